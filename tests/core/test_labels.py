@@ -1,4 +1,4 @@
-"""Stored data goes on naming a model that moved to another app."""
+"""Labels in stored data still resolve after a model has moved to another app."""
 
 from __future__ import annotations
 
@@ -28,5 +28,7 @@ def test_a_merge_from_before_the_move_is_taken_apart(db: None) -> None:
     say(survey, surveys.codes(survey)[0])
     SurveyAnswer.objects.update(person=world.wang)
     step = ["voice.SurveyAnswer", "person", str(world.wang.pk), [[None, [SurveyAnswer.objects.get().pk]]]]
+
     merging.undo_stored_steps(json.dumps([step]))
+
     assert SurveyAnswer.objects.get().person is None

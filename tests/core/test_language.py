@@ -23,12 +23,14 @@ from mulin.core.publications import news
 def test_a_deadline_names_its_time_only_where_it_ends_before_the_day(end: str, chinese: str, english: str) -> None:
     moment = timezone.make_aware(datetime.fromisoformat(end))
     assert language.format_deadline(moment) == chinese
+
     with translation.override("en"):
         assert language.format_deadline(moment) == english
 
 
 def test_hours_and_sections_are_english_where_they_are_understood() -> None:
     assert translate_opening_hours("周一到周五 8:30-17:00") == "周一到周五 8:30-17:00"
+
     with translation.override("en"):
         assert translate_opening_hours("周一到周五 8:30-17:00").startswith("Mon")
         assert translate_opening_hours("逢集上午") == "逢集上午"

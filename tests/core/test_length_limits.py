@@ -1,4 +1,4 @@
-"""Every field of every form has a length limit, and no reader is given more than one value's length."""
+"""Every form field has a length limit, and the parsers refuse overlong input."""
 
 from __future__ import annotations
 
@@ -44,27 +44,30 @@ READERS: tuple[Callable[[str], object], ...] = (
 
 
 def forms_below(form: type[forms.BaseForm]) -> Iterator[type[forms.BaseForm]]:
-    for below in form.__subclasses__():
-        if below.__module__.startswith("mulin."):
-            yield below
-        yield from forms_below(below)
+    for subclass in form.__subclasses__():
+        if subclass.__module__.startswith("mulin."):
+            yield subclass
+        yield from forms_below(subclass)
 
 
 def has_limit(field: forms.Field) -> bool:
-    """Whether it declares one, or else refuses a long run of letters and one of figures."""
+    """Return whether the field declares a limit or refuses overlong runs of both letters and digits."""
     if getattr(field, "max_length", None):
         return True
-    for sign in "长1":
+
+    for character in "长1":
         try:
-            field.clean(sign * (LONGEST_TEXT + 1))
+            field.clean(character * (LONGEST_TEXT + 1))
         except forms.ValidationError:
             continue
         return False
+
     return True
 
 
 def test_every_field_of_every_form_has_a_limit() -> None:
     assert get_resolver().url_patterns  # imports every view, and so every form
+
     fields = {
         f"{form.__module__}.{form.__name__}.{name}": field
         for form in forms_below(forms.BaseForm)
@@ -76,15 +79,16 @@ def test_every_field_of_every_form_has_a_limit() -> None:
 
 
 def test_a_text_field_that_a_form_adds_later_has_a_limit_too() -> None:
-    made = [
+    char_fields = [
         (f"{path.name}:{node.lineno}", {keyword.arg for keyword in node.keywords})
         for path in Path(mulin.__file__).parent.rglob("*.py")
         if "forms.CharField(" in (source := path.read_text("utf-8"))
         for node in list_nodes(source)
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "forms.CharField"
     ]
-    assert len(made) > 100
-    assert [where for where, keywords in made if "max_length" not in keywords] == []
+
+    assert len(char_fields) > 100
+    assert [location for location, keywords in char_fields if "max_length" not in keywords] == []
 
 
 @pytest.mark.parametrize("read", READERS, ids=lambda read: read.__name__)
@@ -96,11 +100,13 @@ def test_a_reader_refuses_a_long_text_unread(read: Callable[[str], object]) -> N
 
 def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
     blanks = " " * 100_000
+
     assert amounts.parse_amount(f"1.2{blanks}万") == 1_200_000
     assert amounts.parse_costed_options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [
         ("长凳", 90_000),
         ("坡道", 30_000),
     ]
+
     with pytest.raises(Refusal, match="不能超过 60 个字"):
         amounts.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
 

@@ -14,9 +14,11 @@ pytestmark = pytest.mark.django_db
 def test_it_finds_what_a_prefix_finds(path: str) -> None:
     town = build()
     Place.objects.create(parent=town.gh, kind=Kind.BUILDING, code="0", path="BG/GH0/", name="旁边", name_key="旁边")
+
     assert Below.lookup_name == "below"
-    wanted = {place.path for place in Place.objects.all() if place.path.startswith(path)}
-    assert {place.path for place in Place.objects.filter(path__below=path)} == wanted
+
+    expected_paths = {place.path for place in Place.objects.all() if place.path.startswith(path)}
+    assert {place.path for place in Place.objects.filter(path__below=path)} == expected_paths
 
 
 def test_it_goes_by_the_index() -> None:

@@ -18,6 +18,6 @@ def refused(_request: HttpRequest) -> HttpResponse:
 
 @pytest.mark.parametrize(("sent", "error"), [("话\x00话", BadRequest), ("话%00话", DataError)])
 def test_it_is_a_bad_request_and_other_errors_of_data_stay_ours(sent: str, error: type[Exception]) -> None:
-    for ask in (RequestFactory().get, RequestFactory().post):
+    for build_request in (RequestFactory().get, RequestFactory().post):
         with pytest.raises(error):
-            refused(ask("/", {"matter": ["GH-1", sent]}))
+            refused(build_request("/", {"matter": ["GH-1", sent]}))

@@ -1,4 +1,4 @@
-"""One text means one value, or a sentence says why not."""
+"""The parsers return one value for a text, or refuse it with a reason."""
 
 from __future__ import annotations
 
@@ -65,9 +65,9 @@ def test_the_ways_to_write_one_day(text: str) -> None:
     ],
 )
 def test_what_is_no_single_day_is_asked_about(text: str, why: str) -> None:
-    with pytest.raises(Refusal, match=why) as refused:
+    with pytest.raises(Refusal, match=why) as refusal:
         parsing.parse_typed_date(text)
-    assert text.strip() in str(refused.value)
+    assert text.strip() in str(refusal.value)
 
 
 @given(DAYS)
@@ -105,9 +105,9 @@ def _counted(number: int) -> str:
     ],
 )
 def test_the_ways_to_write_one_moment(text: str, clock: time) -> None:
-    read = parsing.parse_typed_datetime(text)
-    assert read == datetime.combine(date(2026, 11, 3), clock, tzinfo=timezone(timedelta(hours=8)))
-    assert read.tzinfo is ZONE
+    moment = parsing.parse_typed_datetime(text)
+    assert moment == datetime.combine(date(2026, 11, 3), clock, tzinfo=timezone(timedelta(hours=8)))
+    assert moment.tzinfo is ZONE
 
 
 def test_the_end_of_a_day_is_the_next_midnight() -> None:
@@ -124,6 +124,7 @@ def test_a_time_alone() -> None:
     assert [parsing.parse_time_of_day(text) for text in ("8:05", "０８：０５", "0805", "8点5分", "八点零五分")] == [
         time(8, 5)
     ] * 5
+
     for text in ("24:00", "8", "830", "上午20点", ""):
         with pytest.raises(Refusal):
             parsing.parse_time_of_day(text)
@@ -144,8 +145,18 @@ def test_a_year_that_is_none_is_asked_about(text: str) -> None:
 
 
 def test_whole_numbers() -> None:
-    written = {"１２": 12, "12。": 12, "12.0": 12, "1,200": 1200, "十二": 12, "一百零二": 102, "一百二": 120, "-3": -3}
-    assert {text: parsing.parse_int(text) for text in written} == written
+    numbers_by_text = {
+        "１２": 12,
+        "12。": 12,
+        "12.0": 12,
+        "1,200": 1200,
+        "十二": 12,
+        "一百零二": 102,
+        "一百二": 120,
+        "-3": -3,
+    }
+    assert {text: parsing.parse_int(text) for text in numbers_by_text} == numbers_by_text
+
     for text in ("12.5", ".5", "1,20", "12人", "3 4", "10万", "1e3", "二三十", "十五六", ""):
         with pytest.raises(Refusal, match="整数"):
             parsing.parse_int(text)
@@ -154,7 +165,8 @@ def test_whole_numbers() -> None:
 @given(st.text(max_size=30))
 def test_any_text_is_read_or_refused(text: str) -> None:
     assert parsing.normalize_input(parsing.normalize_input(text)) == parsing.normalize_input(text)
-    for read in (
+
+    for parse in (
         parsing.parse_typed_date,
         parsing.parse_typed_datetime,
         parsing.parse_time_of_day,
@@ -162,4 +174,4 @@ def test_any_text_is_read_or_refused(text: str) -> None:
         parsing.parse_int,
     ):
         with suppress(Refusal):
-            read(text)
+            parse(text)

@@ -1,4 +1,4 @@
-"""A form shows what it understood before it binds, once, and only where the text does not say it plainly."""
+"""A form asks once to confirm how it interpreted a text, unless the text is unambiguous."""
 
 from __future__ import annotations
 
@@ -35,8 +35,8 @@ class Everything(forms.Form):
 
 def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str) -> Everything:
     """Send the page of a form as a browser without JavaScript does."""
-    boxes = html.fromstring(f"<form>{shown.as_div()}</form>").inputs
-    return Everything({box.name: box.value or "" for box in boxes} | typed, initial=initial)
+    inputs = html.fromstring(f"<form>{shown.as_div()}</form>").inputs
+    return Everything({element.name: element.value or "" for element in inputs} | typed, initial=initial)
 
 
 @pytest.mark.parametrize(
@@ -58,12 +58,14 @@ def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str
     ],
 )
 def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
-    first = press(Everything(), **{name: text})
-    assert first.errors == {name: [f"{text} → {reading}"]}
-    page = first.as_div()
+    form = press(Everything(), **{name: text})
+
+    assert form.errors == {name: [f"{text} → {reading}"]}
+
+    page = form.as_div()
     assert "尚未保存" in page
     assert "需要修改" not in page
-    assert press(first).is_valid()
+    assert press(form).is_valid()
 
 
 @pytest.mark.parametrize(
@@ -86,20 +88,23 @@ def test_what_is_typed_plainly_goes_through_at_once(name: str, text: str) -> Non
 
 
 def test_a_changed_text_is_read_back_again() -> None:
-    second = press(press(Everything(), sum="1.2万"), sum="12万")
-    assert second.errors == {"sum": ["12万 → 120,000 元"]}
-    third = press(second)
-    assert third.is_valid()
-    assert third.cleaned_data["sum"] == 12_000_000
+    changed_form = press(press(Everything(), sum="1.2万"), sum="12万")
+    assert changed_form.errors == {"sum": ["12万 → 120,000 元"]}
+
+    confirmed_form = press(changed_form)
+    assert confirmed_form.is_valid()
+    assert confirmed_form.cleaned_data["sum"] == 12_000_000
 
 
 def test_a_reading_stays_confirmed_while_a_mistake_is_mended() -> None:
-    first = press(Everything(), sum="1.2万", phone="没有")
-    assert "需要修改" in first.as_div()
-    second = press(first, phone="还是没有")
-    assert list(second.errors) == ["phone"]
-    assert "→ 12,000 元" in second.as_div()
-    assert press(second, phone="").is_valid()
+    first_attempt = press(Everything(), sum="1.2万", phone="没有")
+
+    assert "需要修改" in first_attempt.as_div()
+
+    second_attempt = press(first_attempt, phone="还是没有")
+    assert list(second_attempt.errors) == ["phone"]
+    assert "→ 12,000 元" in second_attempt.as_div()
+    assert press(second_attempt, phone="").is_valid()
 
 
 def test_a_form_posted_without_the_page_goes_through_at_once() -> None:
@@ -109,21 +114,26 @@ def test_a_form_posted_without_the_page_goes_through_at_once() -> None:
 
 
 def test_what_the_form_was_opened_with_is_not_questioned() -> None:
-    stored = {"clock": time(2), "phone": "0571-1"}
-    assert press(Everything(initial=stored), stored).is_valid()
-    assert list(press(Everything(initial=stored), stored, phone="0571-2").errors) == ["phone"]
+    initial = {"clock": time(2), "phone": "0571-1"}
+    assert press(Everything(initial=initial), initial).is_valid()
+    assert list(press(Everything(initial=initial), initial, phone="0571-2").errors) == ["phone"]
 
 
 def test_a_chosen_file_is_asked_for_again() -> None:
-    sent = press(Everything(), sum="1.2万")
-    assert "请重新选择" not in sent.as_div()
-    assert "请重新选择" in Everything(sent.data, {"receipt": object()}).as_div()
+    form = press(Everything(), sum="1.2万")
+    assert "请重新选择" not in form.as_div()
+    assert "请重新选择" in Everything(form.data, {"receipt": object()}).as_div()
 
 
 @pytest.mark.django_db
 def test_a_resident_is_shown_a_door_that_could_be_misheard() -> None:
     world = build()
-    said = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
-    shown = Client().post("/say/", {**said, "door": "三幢二百一", "key": uuid4().hex})
-    assert (shown.status_code, "3 幢（组） 210 号" in shown.text, "楼道灯不亮" in shown.text) == (422, True, True)
-    assert Client().post("/say/", {**said, "door": "三幢二零一", "key": uuid4().hex}).status_code == 302
+    fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
+    response = Client().post("/say/", {**fields, "door": "三幢二百一", "key": uuid4().hex})
+
+    assert (response.status_code, "3 幢（组） 210 号" in response.text, "楼道灯不亮" in response.text) == (
+        422,
+        True,
+        True,
+    )
+    assert Client().post("/say/", {**fields, "door": "三幢二零一", "key": uuid4().hex}).status_code == 302

@@ -18,10 +18,10 @@ from mulin.core.registry import Registry
 
 @pytest.fixture
 def registry() -> Registry[str, int]:
-    made: Registry[str, int] = Registry()
-    made.add("voice", 1)
-    made.add("care", 2)
-    return made
+    filled_registry: Registry[str, int] = Registry()
+    filled_registry.add("voice", 1)
+    filled_registry.add("care", 2)
+    return filled_registry
 
 
 def test_items_are_read_in_the_order_of_registration(registry: Registry[str, int]) -> None:
@@ -45,21 +45,25 @@ def test_an_override_ends_with_its_block_even_after_an_error(registry: Registry[
 
 def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
     modules = [module for name, module in list(sys.modules.items()) if name.startswith("mulin.")]
-    registries = [one for module in modules for one in vars(module).values() if type(one) is Registry]
+    registries = [value for module in modules for value in vars(module).values() if type(value) is Registry]
 
     def list_keys() -> list[list[tuple[object, int]]]:
-        """Count a tuple's length too, for the handlers of an event."""
-        return [[(key, len(item) if type(item) is tuple else 1) for key, item in one.items()] for one in registries]
+        """List each registry's keys with the number of values; an event holds a tuple of handlers."""
+        return [
+            [(key, len(value) if type(value) is tuple else 1) for key, value in registry.items()]
+            for registry in registries
+        ]
 
-    before = list_keys()
-    assert len(before) > 60
+    keys_before = list_keys()
+    assert len(keys_before) > 60
+
     with ExitStack() as stack:
-        for one in registries:
-            stack.enter_context(one.override())
+        for registry in registries:
+            stack.enter_context(registry.override())
         for config in apps.get_app_configs():
             if config.name.startswith("mulin."):
                 config.ready()
-        assert list_keys() == before
+        assert list_keys() == keys_before
 
 
 @pytest.mark.parametrize(
@@ -75,12 +79,13 @@ def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
     ],
 )
 def test_appending_to_a_former_list_registers_with_a_warning(former_list, target, register) -> None:
-    before = list(target.values())
+    values_before = list(target.values())
     first = object()
     second = object()
+
     with target.override():
-        for item in (first, second, first):
+        for value in (first, second, first):
             with pytest.deprecated_call(match=rf"call {register.__module__}\.{register.__name__}\(name") as caught:
-                former_list.append(item)
-        assert list(target.values()) == [*before, first, second]
+                former_list.append(value)
+        assert list(target.values()) == [*values_before, first, second]
     assert caught[0].filename == __file__

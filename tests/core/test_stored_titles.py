@@ -1,4 +1,4 @@
-"""What Mulin itself wrote down in Chinese is read in English; what people typed is left alone."""
+"""Titles that Mulin stored in Chinese are translated to English; what people typed is left alone."""
 
 from __future__ import annotations
 
@@ -35,10 +35,11 @@ def test_retold_in_english_alone(written: str, english: str) -> None:
 def test_every_form_is_still_written_somewhere() -> None:
     root = Path(mulin.__file__).parent
     paths = [*root.glob("*/*/actions/*.py"), *root.glob("apps/*/actions.py"), *root.glob("apps/*/models.py")]
-    written = "".join(path.read_text("utf-8") for path in paths)
+    source = "".join(path.read_text("utf-8") for path in paths)
     parts = {
         part
-        for form in (*stored_titles.PHRASE_TEMPLATES, *stored_titles.FIXED_PHRASES)
-        for part in re.split(r"%\(\w+\)s", form)
+        for phrase in (*stored_titles.PHRASE_TEMPLATES, *stored_titles.FIXED_PHRASES)
+        for part in re.split(r"%\(\w+\)s", phrase)
     }
-    assert [part for part in parts if part not in written and not part.startswith("起的租金，")] == []
+
+    assert [part for part in parts if part not in source and not part.startswith("起的租金，")] == []

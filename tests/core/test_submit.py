@@ -1,4 +1,4 @@
-"""A refusal stays with the form or the page from which it came; other faults pass."""
+"""A refusal becomes an error of the form it came from; other exceptions propagate."""
 
 from __future__ import annotations
 
@@ -34,10 +34,11 @@ def test_a_refusal_stands_at_its_field(refusal: Refusal, files: str, field: str)
 
 def test_what_was_typed_stays_over_the_new_version() -> None:
     form = sent()
-    with refusal_as_form_error(form) as tried:
+    with refusal_as_form_error(form) as attempt:
         raise Changed("别人改过了")
     update_form_version(form, 2)
-    assert isinstance(tried.refusal, Changed)
+
+    assert isinstance(attempt.refusal, Changed)
     assert (form["words"].value(), form["based_on"].value()) == ("路灯", "2")
 
 

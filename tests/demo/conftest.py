@@ -18,13 +18,13 @@ from mulin.core.dates import to_local_date
 from mulin.demo import build, routine_repairs, stories, year
 from mulin.project.settings import build_database_settings
 
-TODAY = to_local_date(timezone.now())  # as `make demo` builds it: what looks at the clock finds the day it expects
+TODAY = to_local_date(timezone.now())  # as in `make demo`, so that code reading the clock sees the demo's day
 FEW = build.DemoOptions(TODAY, seed=3, residents=220, communities=("HB", "CP"))
 
 
 @dataclass(frozen=True)
 class Home:
-    """Where a demo lies."""
+    """The database file and media folder of a demo."""
 
     database: Path
     files: Path
@@ -32,28 +32,30 @@ class Home:
 
 
 def _part() -> None:
-    """Let go of the connection, so that the next use makes one from the settings of then."""
+    """Drop the default connection, so that the next use reconnects with the current settings."""
     connections["default"].close()
     del connections["default"]
 
 
 @contextmanager
 def lives_in(home: Home) -> Iterator[None]:
-    """Let the default database be that file and the files that folder, whatever the run uses otherwise."""
-    entry = connections.settings["default"]
-    plain = dict(entry)
-    media = plain_settings.MEDIA_ROOT
+    """Switch the default database and MEDIA_ROOT to those of `home` for the block."""
+    database_settings = connections.settings["default"]
+    original_settings = dict(database_settings)
+    original_media_root = plain_settings.MEDIA_ROOT
+
     _part()
-    entry.update({**build_database_settings(""), "NAME": home.database})
+    database_settings.update({**build_database_settings(""), "NAME": home.database})
     plain_settings.MEDIA_ROOT = home.files
     cache.clear()
+
     try:
         yield
     finally:
         _part()
-        entry.clear()
-        entry.update(plain)
-        plain_settings.MEDIA_ROOT = media
+        database_settings.clear()
+        database_settings.update(original_settings)
+        plain_settings.MEDIA_ROOT = original_media_root
         cache.clear()
 
 
@@ -63,15 +65,15 @@ def demo_home(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: Djang
     folder = tmp_path_factory.mktemp("demo")
     home = Home(folder / "mulin.sqlite3", folder / "files")
     with django_db_blocker.unblock(), lives_in(home):
-        built = build.build_demo(build.DemoOptions(TODAY, showcase=True))
-    return Home(home.database, home.files, built)
+        demo_info = build.build_demo(build.DemoOptions(TODAY, showcase=True))
+    return Home(home.database, home.files, demo_info)
 
 
 @pytest.fixture
 def demo(
     demo_home: Home, django_db_blocker: DjangoDbBlocker, _files_in_a_folder_of_their_own: None
 ) -> Iterator[build.DemoInfo]:
-    """Be in the demo; what a test writes there stays for the next, so it writes no more than sessions."""
+    """Run the test in the shared demo. Writes persist, so a test may write nothing but sessions."""
     with django_db_blocker.unblock(), lives_in(demo_home):
         assert demo_home.built is not None
         yield demo_home.built
@@ -79,7 +81,7 @@ def demo(
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """The demo lies in a file whatever the run uses, so once is enough."""
+    """Mark demo tests `once`: the demo is always in SQLite, whichever database the run uses."""
     for item in items:
         if "demo_home" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.once)

@@ -1,4 +1,4 @@
-"""Walking through the demo in one of its roles: by every link that she is shown."""
+"""A crawler that follows every link shown to one of the demo's roles."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ REPEATS = {
     "desk": 4,  # each kind of task has its query, and four kinds list setbacks
     "tasks": 4,  # the same list
     "nearby:standing": 5,  # it asks for the map of today and of four quarters before
-    "people:person": 4,  # it logs one look each for her record, her care, her ethnicity and her marks
+    "people:person": 4,  # it logs one look each for the person's record, care, ethnicity and marks
 }
-PASSED_BY = {"demo-step", "set-language", "set-size"}  # they make another visitor of her
+PASSED_BY = {"demo-step", "set-language", "set-size"}  # these change the visitor's role or settings
 
 
 @cache
 def _view(path: str) -> tuple[str, bool]:
-    """Its name, and whether everybody is let in. Most links stand on every page."""
+    """Return the view's name and whether it is public. Cached, as most links are on every page."""
     return resolve(urlsplit(path).path).view_name, may_open_url(path, ANONYMOUS)
 
 
 def _repeats(client: Client, path: str) -> dict[str, int]:
-    """What a second request repeats; the first also fills the caches that all pages share."""
-    with statements() as sent:
+    """Return the queries that a second request repeats; the first also fills the shared caches."""
+    with statements() as queries:
         client.get(path)
-    return find_repeats(sent, REPEATS.get(_view(path)[0], MOST_REPEATS))
+    return find_repeats(queries, REPEATS.get(_view(path)[0], MOST_REPEATS))
 
 
 def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
@@ -43,37 +43,43 @@ def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
     Of each view so many pages are opened. Only who strolls follows links from one public page to another.
     """
     client = Client()
-    start = client.post(reverse("demo-step", args=[role.key]))["Location"]
-    shut = []
-    costly = []
-    opened = Counter[str]()
-    seen: set[str] = set()
-    queue = deque([(start, ""), ("/", "")])
+    start_path = client.post(reverse("demo-step", args=[role.key]))["Location"]
+
+    access_failures = []
+    query_failures = []
+    pages_per_view = Counter[str]()
+    seen_paths: set[str] = set()
+    queue = deque([(start_path, ""), ("/", "")])
+
     while queue:
-        path, on = queue.popleft()
-        view, public = _view(path)
-        if path in seen or view in PASSED_BY or opened[view] == each:
+        path, referrer = queue.popleft()
+        view_name, is_public = _view(path)
+        if path in seen_paths or view_name in PASSED_BY or pages_per_view[view_name] == each:
             continue
-        if public and on and not strolls and _view(on)[1]:
+        if is_public and referrer and not strolls and _view(referrer)[1]:
             continue
-        with statements() as questions:
-            answer = client.get(path)
-        seen.add(path)
-        opened[view] += 1
-        if answer.status_code not in {200, 302}:
-            shut.append(f"{answer.status_code} {path} on {on}")
-        if answer.status_code != 200 or not answer.headers["Content-Type"].startswith("text/html"):
+
+        with statements() as queries:
+            response = client.get(path)
+
+        seen_paths.add(path)
+        pages_per_view[view_name] += 1
+        if response.status_code not in {200, 302}:
+            access_failures.append(f"{response.status_code} {path} on {referrer}")
+        if response.status_code != 200 or not response.headers["Content-Type"].startswith("text/html"):
             continue
-        if find_repeats(questions) and (again := _repeats(client, path)):
-            costly.append(f"{path}: {again}")
-        page = Page(path, {}, answer)
+        if find_repeats(queries) and (repeated_queries := _repeats(client, path)):
+            query_failures.append(f"{path}: {repeated_queries}")
+
+        page = Page(path, {}, response)
         queue += [(link.partition("#")[0], path) for link in page.links()]
-        viewer = answer.wsgi_request.viewer
-        shut += [
+        viewer = response.wsgi_request.viewer
+        access_failures += [
             f"form to {form.action} on {path}"
             for form in page.forms()
             if form.method == "post" and not may_open_url(form.action, viewer)
         ]
-    assert not shut, "\n".join(shut)
-    assert not costly, "\n".join(costly)
-    assert len(opened) > (10 if strolls else 1)
+
+    assert not access_failures, "\n".join(access_failures)
+    assert not query_failures, "\n".join(query_failures)
+    assert len(pages_per_view) > (10 if strolls else 1)

@@ -1,4 +1,4 @@
-"""What the paper of the demo says can be read, and a year of it stands in the demo."""
+"""The articles of the demo's newspaper parse, and the demo holds a year of them."""
 
 from __future__ import annotations
 
@@ -15,33 +15,39 @@ NAMED = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | {"百果街道
 
 
 def test_every_article_reads_as_it_is_meant() -> None:
-    known = article_markup.MarkupVocabulary(
+    vocabulary = article_markup.MarkupVocabulary(
         {str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/"
     )
-    told = {story.key for story in stories.load_all_demo_stories()}
-    used = set()
-    for raw in articles.load_articles():
-        text = articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", raw["text"])
-        blocks = article_markup.parse_article_markup(articles.fill_figure_titles(text, known), known)
-        used |= {type(block) for block in blocks}
-        shown = [block.photo for block in blocks if isinstance(block, Picture)]
-        assert sorted(shown) == list(range(1, len(raw.get("photos", ())) + 1)), raw["title"]
-        assert {found[1][1:] for found in articles.PLACEHOLDER.finditer(raw["text"]) if found[1][0] == "#"} <= told
-        assert len(raw["title"]) <= 24, raw["title"]
-    assert {Heading, Quote, Points, Picture, LiveFigure} <= used
+    story_keys = {story.key for story in stories.load_all_demo_stories()}
+    block_types = set()
+
+    for article in articles.load_articles():
+        text = articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", article["text"])
+        blocks = article_markup.parse_article_markup(articles.fill_figure_titles(text, vocabulary), vocabulary)
+        block_types |= {type(block) for block in blocks}
+
+        photo_numbers = [block.photo for block in blocks if isinstance(block, Picture)]
+        assert sorted(photo_numbers) == list(range(1, len(article.get("photos", ())) + 1)), article["title"]
+        assert {
+            found[1][1:] for found in articles.PLACEHOLDER.finditer(article["text"]) if found[1][0] == "#"
+        } <= story_keys
+        assert len(article["title"]) <= 24, article["title"]
+
+    assert {Heading, Quote, Points, Picture, LiveFigure} <= block_types
 
 
 def test_a_notice_leaves_a_night_and_names_the_right_day() -> None:
     for day in range(1, 15):
-        published = date(2026, 11, day)
-        coming = articles.compute_next_weekday("周四", published)
-        assert coming.isoweekday() == 4
-        assert 2 <= (coming - published).days <= 8
+        published_on = date(2026, 11, day)
+        next_thursday = articles.compute_next_weekday("周四", published_on)
+        assert next_thursday.isoweekday() == 4
+        assert 2 <= (next_thursday - published_on).days <= 8
 
 
 def test_a_year_of_the_paper(demo: build.DemoInfo) -> None:
     assert demo.actions
+
     states = set(Article.objects.values_list("state", flat=True))
     assert states == {State.DRAFT, State.REVIEW, State.SCHEDULED, State.PUBLISHED, State.WITHDRAWN}
     assert Article.objects.filter(state=State.PUBLISHED).count() >= 35
-    assert Photo.objects.filter(people=Photo.People.AGREED).count() == 2  # the third took her yes back
+    assert Photo.objects.filter(people=Photo.People.AGREED).count() == 2  # a third consent was withdrawn

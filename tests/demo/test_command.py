@@ -22,13 +22,18 @@ from mulin.project.cli import parser
 from tests.demo.conftest import Home
 
 
-def mulin(*words: str) -> list[str]:
-    return [sys.executable, "-m", "mulin", "demo", *words]
+def mulin(*arguments: str) -> list[str]:
+    return [sys.executable, "-m", "mulin", "demo", *arguments]
 
 
 def environment(home: Path, mode: str = "demo") -> dict[str, str]:
-    kept = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
-    return {**kept, "MULIN_HOME": str(home), "MULIN_MODE": mode, "DJANGO_SETTINGS_MODULE": "mulin.project.settings"}
+    inherited_variables = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
+    return {
+        **inherited_variables,
+        "MULIN_HOME": str(home),
+        "MULIN_MODE": mode,
+        "DJANGO_SETTINGS_MODULE": "mulin.project.settings",
+    }
 
 
 def test_its_options_are_known() -> None:
@@ -45,32 +50,36 @@ def test_progress_without_a_terminal_is_a_line_for_each_stage(capsys: pytest.Cap
     report = command.ProgressLines()
     for stage, hundredths in (("database", 0), ("2026-05", 28), ("2026-05", 30), ("done", 100)):
         report(stage, hundredths)
+
     assert capsys.readouterr().err == "  0%  database\n 28%  2026-05\n100%  done\n"
 
 
 def test_a_taken_port_is_passed_over() -> None:
-    with socket.socket() as taken:
-        taken.bind((ports.LOOPBACK, 0))
-        taken.listen()
-        port = taken.getsockname()[1]
+    with socket.socket() as listener:
+        listener.bind((ports.LOOPBACK, 0))
+        listener.listen()
+        port = listener.getsockname()[1]
         assert ports.find_free_port(port) > port
 
 
 def test_it_runs_nowhere_but_in_demo_mode(tmp_path: Path) -> None:
-    done = subprocess.run(mulin(), env=environment(tmp_path, "production"), capture_output=True, text=True, check=False)
-    assert done.returncode == 2
+    process = subprocess.run(
+        mulin(), env=environment(tmp_path, "production"), capture_output=True, text=True, check=False
+    )
+    assert process.returncode == 2
     assert not (tmp_path / "mulin.sqlite3").exists()
 
 
 def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Path) -> None:
-    """On a copy: its worker ends what fell due since the day of the demo."""
+    """Run on a copy, because the worker closes whatever has fallen due since the demo's day."""
     home = tmp_path / "served"
     shutil.copytree(demo_home.database.parent, home)
     with socket.socket() as probe:
         probe.bind((ports.LOOPBACK, 0))
-        wanted = probe.getsockname()[1]
+        free_port = probe.getsockname()[1]
+
     process = subprocess.Popen(
-        mulin("--port", str(wanted)),
+        mulin("--port", str(free_port)),
         env=environment(home),
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -78,28 +87,31 @@ def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Pat
     )
     try:
         assert process.stdout is not None
+
         lines = []
         for line in process.stdout:
             lines.append(line)
             if "Ctrl-C" in line:
                 break
-        told = "".join(lines)
-        address = re.search(r"http://127\.0\.0\.1:\d+/tour/", told)
+
+        output = "".join(lines)
+        address = re.search(r"http://127\.0\.0\.1:\d+/tour/", output)
         assert address is not None
-        assert "baiguo-demo" in told
+        assert "baiguo-demo" in output
         assert _answers(address[0]) == 200
         assert _answers(address[0].replace("/tour/", "/demo/")) == 200
     finally:
         process.send_signal(signal.SIGINT)
         process.wait(30)
+
     assert process.returncode == 0
 
 
 def _answers(address: str) -> int:
     for _ in range(150):
         try:
-            with urllib.request.urlopen(address, timeout=10) as answer:  # noqa: S310
-                return int(answer.status)
+            with urllib.request.urlopen(address, timeout=10) as response:  # noqa: S310
+                return int(response.status)
         except OSError:
             time.sleep(0.1)
     pytest.fail(f"{address} does not answer")
@@ -108,6 +120,7 @@ def _answers(address: str) -> int:
 @pytest.mark.django_db
 def test_it_leaves_a_database_alone_that_holds_something_else() -> None:
     assert command._describe_database_problem(None, fresh=False, sqlite=True) == ""
+
     Place.objects.create(kind="street", code="XX", path="XX/", name="真的街道", name_key="真的街道")
     assert "holds something else" in command._describe_database_problem(None, fresh=False, sqlite=True)
     assert "holds something else" in command._describe_database_problem(None, fresh=True, sqlite=True)

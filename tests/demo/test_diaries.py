@@ -1,4 +1,4 @@
-"""Two workers of the demo keep a diary: every way out, what was done and what is late, voices drawn and dealt with."""
+"""Two workers of the demo keep diaries, with every kind of follow-up, overdue items and voices drawn from them."""
 
 from __future__ import annotations
 
@@ -13,9 +13,11 @@ from mulin.demo.diaries import WRITERS, load_diary_entries
 
 
 def test_two_diaries_are_written_through_the_whole_year(demo: build.DemoInfo) -> None:
-    kept = Counter(DiaryEntry.objects.values_list("author", flat=True))
-    assert len(kept) == len(WRITERS)
-    assert min(kept.values()) >= 28
+    entries_per_author = Counter(DiaryEntry.objects.values_list("author", flat=True))
+
+    assert len(entries_per_author) == len(WRITERS)
+    assert min(entries_per_author.values()) >= 28
+
     texts = list(DiaryEntry.objects.values_list("text", flat=True))
     assert len(set(texts)) == len(texts)
     assert set(DiaryThing.objects.values_list("way", flat=True)) == set(Way.values)
@@ -28,15 +30,17 @@ def test_every_door_of_the_diaries_is_one_of_the_demo(demo: build.DemoInfo) -> N
     assert not [
         row.door for row in DiaryEntry.objects.exclude(door="").select_related("place") if row.place.kind != "door"
     ]
-    tagged = [raw for name in WRITERS for raw in load_diary_entries(name) if raw.get("tag")]
-    assert DiaryEntry.objects.filter(people__isnull=False).distinct().count() == len(tagged)
+
+    tagged_entries = [entry for name in WRITERS for entry in load_diary_entries(name) if entry.get("tag")]
+    assert DiaryEntry.objects.filter(people__isnull=False).distinct().count() == len(tagged_entries)
 
 
 def test_voices_drawn_from_them_were_answered_or_became_matters(demo: build.DemoInfo) -> None:
-    drawn = Voice.objects.filter(pk__in=DiaryVoice.objects.values("voice"))
-    states = Counter(drawn.values_list("state", flat=True))
+    diary_voices = Voice.objects.filter(pk__in=DiaryVoice.objects.values("voice"))
+    states = Counter(diary_voices.values_list("state", flat=True))
+
     assert states[Voice.State.ANSWERED] >= 4
-    assert Matter.objects.filter(thread__number__in=drawn.values("thread__number")).count() == 2
+    assert Matter.objects.filter(thread__number__in=diary_voices.values("thread__number")).count() == 2
 
 
 def test_something_is_late_and_something_due(demo: build.DemoInfo) -> None:
@@ -45,4 +49,5 @@ def test_something_is_late_and_something_due(demo: build.DemoInfo) -> None:
         for author in set(DiaryEntry.objects.values_list("author", flat=True))
         for one in load_due_diary_items(select_open_diary_items(Viewer(ref=author, name="")), today=demo.today)
     ]
+
     assert set(late) == {True, False}

@@ -1,4 +1,4 @@
-"""The plan of the sub-district holds together."""
+"""The generated layout of the sub-district is consistent."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from mulin.demo.layout import CommunityLayout, Ring, Spot
 
 
 def inside(spot: Spot, ring: Ring) -> bool:
-    """Whether a convex outline (counted against the clock) has the spot in it."""
+    """Return whether a convex, anticlockwise outline contains the spot."""
     turns = [
         (bx - ax) * (spot[1] - ay) - (by - ay) * (spot[0] - ax)
         for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True)
@@ -21,9 +21,9 @@ def inside(spot: Spot, ring: Ring) -> bool:
 
 def apart(one: Ring, other: Ring) -> bool:
     """Whether an edge of one of two convex outlines has the other wholly on its far side."""
-    for ring, far in ((one, other), (other, one)):
+    for ring, other_ring in ((one, other), (other, one)):
         for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True):
-            if all((bx - ax) * (y - ay) - (by - ay) * (x - ax) <= 0 for x, y in far):
+            if all((bx - ax) * (y - ay) - (by - ay) * (x - ax) <= 0 for x, y in other_ring):
                 return True
     return False
 
@@ -68,6 +68,7 @@ def test_the_same_seed_draws_the_same_town() -> None:
 def test_coordinates_are_whole_and_the_outline_is_closed() -> None:
     area: CommunityLayout = layout.generate_town_layout(1).get_community_layout("GH")
     ring = json.loads(neighbourhood.format_geojson_polygon(area.outline))["coordinates"][0]
+
     assert ring[0] == ring[-1]
     assert [round(value * 10**7) for value in ring[0]] == [
         layout.compute_longitude_e7(area.outline[0]),

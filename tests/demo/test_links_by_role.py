@@ -13,7 +13,7 @@ from mulin.demo import build
 from mulin.demo.start_page import ROLES, DemoRole
 from tests.demo.link_crawler import walk
 
-# A stranger, a resident, and who has most verbs; test_unusual_build_dates.py has a worker.
+# A stranger, a resident, and the role with most verbs; test_unusual_build_dates.py has a worker.
 STROLLING = {"slip", "card", "office"}
 
 
@@ -22,7 +22,7 @@ def test_no_door_is_shown_that_stays_shut(
     demo: build.DemoInfo, settings: Any, request: pytest.FixtureRequest, role: DemoRole
 ) -> None:
     settings.MULIN_MODE = "demo"
-    if role.key != "office":  # she is led to most paper; the others ask for it, but it is not typeset again
+    if role.key != "office":  # the office has most PDFs; the other roles request them without typesetting
         request.getfixturevalue("_unset_paper")
     walk(role, strolls=role.key in STROLLING)
 

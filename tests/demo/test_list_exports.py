@@ -72,48 +72,53 @@ def _table(client: Client, path: str) -> list[list[str]]:
 
 
 def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
-    for path, head in SAVED.items():
+    for path, first_heading in SAVED.items():
         page = office.get(path, follow=True)
         lines = _table(office, path)
         # The residents are over 5,000, too many for a workbook to be made within the request.
         assert ("save=xlsx" in page.content.decode()) == (path != "/desk/people/"), path
-        assert lines[0][0] == head, path
+        assert lines[0][0] == first_heading, path
         assert len(lines) - 1 == page.context["page"].paginator.count, path
         assert {len(line) for line in lines} == {len(lines[0])}, path
 
 
 def test_tables_that_are_longer_than_their_page(office: Client) -> None:
-    for path, head in OTHERS.items():
+    for path, first_heading in OTHERS.items():
         lines = _table(office, path)
-        assert lines[0][0] == head, path
+        assert lines[0][0] == first_heading, path
         assert {len(line) for line in lines} == {len(lines[0])}, path
 
 
 def test_saved_voices_are_known_by_their_number(office: Client) -> None:
-    """What is here already must not come in a second time."""
+    """The number keeps a re-import from adding the same voices again."""
     assert {"words", "number"} <= guess_column_mapping(VOICES, tuple(_table(office, "/desk/voices/")[0])).keys()
 
 
 def test_the_steward_saves_who_can_sign_in(steward: Client) -> None:
     page = steward.get("/desk/logins/")
     lines = _table(steward, "/desk/logins/")
+
     assert lines[0] == ["姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"]
     assert len(lines) - 1 == page.context["page"].paginator.count
 
 
 def test_who_belongs_to_a_team_and_who_may_come_to_a_meeting(office: Client) -> None:
     team = office.get("/desk/hours/teams/").context["page"][0]
+
     assert _table(office, f"/desk/hours/teams/{team.uuid}/")[0] == ["姓名", "社区", "哪天参加"]
-    meeting = Listed.objects.values_list("meeting__thread__number", flat=True)[0]
-    lines = _table(office, f"/desk/meetings/{meeting}/roll/")
+
+    meeting_number = Listed.objects.values_list("meeting__thread__number", flat=True)[0]
+    lines = _table(office, f"/desk/meetings/{meeting_number}/roll/")
     assert lines[0][0] == "姓名"
-    assert len(lines) - 1 == Listed.objects.filter(meeting__thread__number=meeting).count()
+    assert len(lines) - 1 == Listed.objects.filter(meeting__thread__number=meeting_number).count()
 
 
 def test_what_was_promised_is_a_table_too(office: Client) -> None:
     lines = _table(office, "/desk/matters/?list=promises")
+
     assert lines[0][4:7] == ["答应了什么", "哪天答应的", "哪天前办好"]
     assert len(lines) - 1 == Commitment.objects.count()
+
     office.post("/demo/step/unit/")
     unit = Group.objects.get(name="桂花新村物业")
     assert {line[7] for line in _table(office, "/unit/")[1:]} == {unit.name}

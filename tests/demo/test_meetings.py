@@ -1,4 +1,4 @@
-"""Fifty-two talks, and two matters carried through the meetings from the first word to the judgement."""
+"""The demo's talks, and two matters followed through meetings from the first voice to the appraisal."""
 
 from __future__ import annotations
 
@@ -17,17 +17,20 @@ from mulin.demo.context import get_story_reference_number
 def test_the_year_has_fifty_four_talks_and_over_twenty_hard_problems_solved(demo: build.DemoInfo) -> None:
     talks = Meeting.objects.filter(kind="talk", state__in=["held", "minutes", "confirmed"])
     assert talks.count() == 54
-    about = talks.values("agenda__about")
-    assert Matter.objects.filter(thread__number__in=about, outcome="solved").count() > 20
+
+    agenda_numbers = talks.values("agenda__about")
+    assert Matter.objects.filter(thread__number__in=agenda_numbers, outcome="solved").count() > 20
 
 
 def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.DemoInfo) -> None:
     matter = Matter.objects.get(thread__number=get_story_reference_number("estate-parking"))
     resolution = Resolution.objects.get(matters__number=matter.thread.number)
-    settled = resolution.matters.values("number")
-    voices = Voice.objects.filter(links__undone_at=None, links__matter__thread__number__in=settled)
+    settled_numbers = resolution.matters.values("number")
+    voices = Voice.objects.filter(links__undone_at=None, links__matter__thread__number__in=settled_numbers)
+
     assert voices.count() == 40
     assert len(set(voices.values_list("channel", flat=True))) >= 6
+
     for voice in voices:
         number = voice.links.get(undone_at=None).matter.thread.number
         assert Resolution.objects.get(matters__number=number) == resolution
@@ -35,10 +38,12 @@ def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.
 
 def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.DemoInfo) -> None:
     resolution = Resolution.objects.get(matters__number=get_story_reference_number("estate-parking"))
-    meeting, said = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
-    (broken,) = meeting.broken
-    assert (broken.entitled, broken.present, meeting.sitting) == (21, 13, 2)
-    (motion,) = said.motions.values()
+    meeting, room_state = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
+    (lost_quorum,) = meeting.broken
+
+    assert (lost_quorum.entitled, lost_quorum.present, meeting.sitting) == (21, 13, 2)
+
+    (motion,) = room_state.motions.values()
     assert motion.vote is not None
     assert motion.vote.passed
     assert motion.vote.present == 17
@@ -48,21 +53,29 @@ def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build
     number = get_story_reference_number("estate-parking")
     duties = Duty.objects.filter(number=number).order_by("due_on")
     matter = Matter.objects.get(thread__number=number)
-    late = [row for row in matter.commitments.all() if row.delivered_at and row.delivered_at.date() > row.due_on]
+    late_commitments = [
+        commitment
+        for commitment in matter.commitments.all()
+        if commitment.delivered_at and commitment.delivered_at.date() > commitment.due_on
+    ]
+
     assert len(duties) == 3
-    done = [to_local_date(duty.done_at) > duty.due_on for duty in duties]  # type: ignore[arg-type]
-    assert done == [False, False, True], "each stays done on its day, also when the matter is reopened"
-    assert len(late) == 1
-    judged = Appraisal.objects.filter(duty=duties.last().uuid)  # type: ignore[union-attr]
-    assert judged.filter(solved=False).count() > judged.filter(solved=True).count()
+
+    done_late = [to_local_date(duty.done_at) > duty.due_on for duty in duties]  # type: ignore[arg-type]
+    assert done_late == [False, False, True], "each stays done on its day, also when the matter is reopened"
+    assert len(late_commitments) == 1
+
+    appraisals = Appraisal.objects.filter(duty=duties.last().uuid)  # type: ignore[union-attr]
+    assert appraisals.filter(solved=False).count() > appraisals.filter(solved=True).count()
     assert (matter.round, matter.outcome) == (2, "solved")
 
 
 def test_the_whole_leadership_sat_in_the_second_meeting(demo: build.DemoInfo) -> None:
     resolution = Resolution.objects.get(matters__number=get_story_reference_number("stamp-journey"))
-    asked = resolution.meeting.invitations.values_list("office", flat=True)
-    assert len(asked) == 5
-    assert set(asked) <= set(resolution.meeting.attendance.values_list("office", flat=True))
+    invited_offices = resolution.meeting.invitations.values_list("office", flat=True)
+
+    assert len(invited_offices) == 5
+    assert set(invited_offices) <= set(resolution.meeting.attendance.values_list("office", flat=True))
 
 
 def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: build.DemoInfo) -> None:
@@ -70,28 +83,37 @@ def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: bu
 
     A collective wants two thirds of all.
     """
-    counted = Motion.objects.filter(counted_at__isnull=False).prefetch_related("counts")
-    assert len(counted) == 5
-    for motion in counted:
-        yes = sum(count.yes for count in motion.counts.all())
-        cast = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
+    counted_motions = Motion.objects.filter(counted_at__isnull=False).prefetch_related("counts")
+
+    assert len(counted_motions) == 5
+
+    for motion in counted_motions:
+        yes_votes = sum(count.yes for count in motion.counts.all())
+        votes_cast = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
         base = motion.entitled if motion.procedure.startswith("party_council") else motion.present - motion.conflicted
         assert 3 * motion.present >= 2 * motion.entitled
-        assert cast <= motion.present
-        enough = 3 * yes >= 2 * motion.entitled if motion.procedure.startswith("member_delegates") else 2 * yes > base
-        assert (motion.state == "passed") == enough
+        assert votes_cast <= motion.present
+
+        has_majority = (
+            3 * yes_votes >= 2 * motion.entitled
+            if motion.procedure.startswith("member_delegates")
+            else 2 * yes_votes > base
+        )
+        assert (motion.state == "passed") == has_majority
 
 
 def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.DemoInfo) -> None:
     _election, council, talk = Meeting.objects.filter(state="noticed").order_by("starts_at").select_related("thread")
     now = start_of_day(demo.today) + year.MORNING
     state = meetings.load_meeting_state(council)
+
     assert (to_local_date(council.starts_at), len(state.roll)) == (demo.today, 9)  # type: ignore[arg-type]
-    missing = [
+
+    blocking_codes = [
         one.code
         for one in list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", now)
         if one.blocks
     ]
-    assert missing == [], "its doors are open"
+    assert blocking_codes == [], "its doors are open"
     assert talk.starts_at > now  # type: ignore[operator]
-    assert all(notice.photo for row in (council, talk) for notice in meetings.load_meeting_state(row).notices)
+    assert all(notice.photo for meeting in (council, talk) for notice in meetings.load_meeting_state(meeting).notices)

@@ -1,4 +1,4 @@
-"""The invented residents: enough, old enough, told exactly, never twice behind one door."""
+"""The generated residents: their number, ages and doors, and the speakers of the stories among them."""
 
 from __future__ import annotations
 
@@ -27,29 +27,33 @@ def plan(residents: int, told: list[Story], seed: int = 1) -> list[list[PlannedR
 def test_there_are_as_many_as_asked_and_each_household_has_its_door(residents: int, all_stories: list[Story]) -> None:
     homes = plan(residents, all_stories)
     assert residents * 0.99 < sum(len(home) for home in homes) <= residents
+
     doors = Counter((home[0].community, home[0].door) for home in homes)
     assert max(doors.values()) == 1
     assert {(person.community, person.door) for home in homes for person in home} == set(doors)
 
 
 def test_who_speaks_in_a_story_lives_as_it_says(all_stories: list[Story]) -> None:
-    living = {(one.community, one.door, one.name, one.born) for home in plan(3000, all_stories) for one in home}
-    for said in stories.list_non_anonymous_story_voices(all_stories):
-        assert (said.community, said.door, said.speaker, said.born) in living
+    residents = {
+        (person.community, person.door, person.name, person.born) for home in plan(3000, all_stories) for person in home
+    }
+    for voice in stories.list_non_anonymous_story_voices(all_stories):
+        assert (voice.community, voice.door, voice.speaker, voice.born) in residents
 
 
 def test_many_are_old(all_stories: list[Story]) -> None:
-    born = [person.born for home in plan(3000, all_stories) for person in home if person.born]
-    old = sum(YEAR - year >= 65 for year in born) / len(born)
-    assert 0.2 < old < 0.45
+    birth_years = [person.born for home in plan(3000, all_stories) for person in home if person.born]
+    elderly_share = sum(YEAR - year >= 65 for year in birth_years) / len(birth_years)
+    assert 0.2 < elderly_share < 0.45
 
 
 def test_some_share_a_name_and_some_names_are_hard(all_stories: list[Story]) -> None:
     everybody = [person for home in plan(3000, all_stories) for person in home]
     namesakes = Counter((person.community, person.name) for person in everybody)
+
     assert sum(count > 1 for count in namesakes.values()) >= 15
     assert any("·" in person.name for person in everybody)
-    assert any(ord(sign) > 0xFFFF for person in everybody for sign in person.name)
+    assert any(ord(character) > 0xFFFF for person in everybody for character in person.name)
 
 
 def test_the_same_seed_gives_the_same_people(all_stories: list[Story]) -> None:

@@ -19,12 +19,12 @@ IN_ANOTHER_ORDER = {"auth_permission", "django_content_type", "django_migrations
 
 def contents(file: Path) -> dict[str, object]:
     with closing(sqlite3.connect(file)) as database:
-        found: dict[str, object] = {ask: set(database.execute(ask)) for ask in (COLUMNS, INDEXES_AND_TRIGGERS)}
+        contents: dict[str, object] = {query: set(database.execute(query)) for query in (COLUMNS, INDEXES_AND_TRIGGERS)}
         for (table,) in database.execute("SELECT name FROM pragma_table_list WHERE type = 'table'").fetchall():
             if not table.startswith("sqlite_"):
                 rows = database.execute(f'SELECT * FROM "{table}"').fetchall()  # noqa: S608
-                found[table] = len(rows) if table in IN_ANOTHER_ORDER else rows
-    return found
+                contents[table] = len(rows) if table in IN_ANOTHER_ORDER else rows
+    return contents
 
 
 @pytest.mark.soak  # landed migrations never change, so only a new dump can differ

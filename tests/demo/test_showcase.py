@@ -40,10 +40,11 @@ LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
 @pytest.mark.parametrize("place", ["", "BG/GH/"])
 def test_every_whole_month_of_the_trend_has_matters(demo: build.DemoInfo, place: str) -> None:
     office = Viewer(grants=(Grant("office.see", "BG/"),))
-    found = compute_overview(office, place=place, span=12, now=timezone.now())
-    assert min(found.list_monthly_counts("opened")[:-1]) >= (1 if place else 8)
-    assert found.get_solved_rate().enough
-    assert found.buildings
+    overview = compute_overview(office, place=place, span=12, now=timezone.now())
+
+    assert min(overview.list_monthly_counts("opened")[:-1]) >= (1 if place else 8)
+    assert overview.get_solved_rate().enough
+    assert overview.buildings
 
 
 def test_activities_take_place_in_many_communities(demo: build.DemoInfo) -> None:
@@ -63,10 +64,12 @@ def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.D
         return re.sub("<[^>]+>", "", page.partition("<h1")[2].partition(">")[2].partition("</h1>")[0])
 
     assert read_heading("en") == LAMP
+
     settings.MULIN_MODE = "demo"
     assert (read_heading("en"), read_heading("zh-CN")) == (LAMP_EN, LAMP)
-    tampering = Client(headers={"accept-language": "en"}).post("/tour/tamper/").text
-    assert "焊上" in tampering, "the word that is changed stays Chinese"
+
+    tamper_page = Client(headers={"accept-language": "en"}).post("/tour/tamper/").text
+    assert "焊上" in tamper_page, "the word that is changed stays Chinese"
 
 
 @pytest.mark.parametrize(
@@ -77,8 +80,8 @@ def test_fields_and_a_visitors_own_sentences_stay_as_they_are(kept: str) -> None
 
 
 def test_a_shortened_quotation_is_shortened_in_english_too() -> None:
-    shown = english.translate_demo_texts_in_html("<p>“那石墩是我摆的，怕车撞墙…”</p>")
-    assert shown == "<p>“I put that stone there, so…”</p>"
+    translated_html = english.translate_demo_texts_in_html("<p>“那石墩是我摆的，怕车撞墙…”</p>")
+    assert translated_html == "<p>“I put that stone there, so…”</p>"
 
 
 @pytest.mark.parametrize(
@@ -102,6 +105,7 @@ def test_cut_highlighted_and_composed_texts_have_subtitles(chinese: str, shown: 
 def test_the_buildings_of_the_community_that_one_enters_are_full(demo: build.DemoInfo) -> None:
     doors = Place.objects.filter(kind=Kind.DOOR, path__startswith="BG/GH/")
     per_building = Counter(doors.values_list("parent__code", flat=True))
+
     assert per_building["11"] == 36
     assert Counter(per_building.values()) == {36: 16, 16: 16, 12: 12}
     assert Household.objects.filter(door__in=doors).count() >= 920
@@ -115,21 +119,24 @@ def test_a_morning_has_few_tasks_and_fewer_overdue(
 ) -> None:
     viewer = build_login_viewer(Login.objects.get(username=username), today=demo.today)
     tasks = list_open_tasks(viewer, now=start_of_day(demo.today) + year.MORNING)
+
     assert 3 <= len(tasks) <= most
     assert sum(task.due < demo.today for task in tasks) <= most_overdue
 
 
 @pytest.mark.parametrize(("place", "percent"), [("BG/", 140), ("BG/GH/", 180)])
 def test_the_last_thirty_days_are_no_spike(demo: build.DemoInfo, place: str, percent: int) -> None:
-    heard = Voice.objects.filter(place_path__startswith=place)
-    recent = heard.filter(heard_at__gte=start_of_day(demo.today - timedelta(days=30))).count()
-    usual = (heard.count() - recent) * 30 / 335
-    assert recent <= usual * percent / 100
+    voices = Voice.objects.filter(place_path__startswith=place)
+    recent_count = voices.filter(heard_at__gte=start_of_day(demo.today - timedelta(days=30))).count()
+    usual_count = (voices.count() - recent_count) * 30 / 335
+
+    assert recent_count <= usual_count * percent / 100
 
 
 def test_every_event_of_the_work_log_has_a_photo(demo: build.DemoInfo) -> None:
     office = build_login_viewer(Login.objects.get(username="office-1"), today=demo.today)
     events = list_events(EventQuery(viewer=office))
+
     assert len(events) >= 90
     assert [event.title for event in events if event.lacks_photos or event.lacks_sheet] == []
 

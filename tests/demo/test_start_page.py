@@ -26,23 +26,24 @@ def visitor(demo: build.DemoInfo, settings: object) -> Client:
 def test_outside_the_demo_it_does_not_exist(demo: build.DemoInfo, settings: object, mode: str, path: str) -> None:
     settings.MULIN_MODE = mode
     client = Client()
+
     assert client.get(path).status_code == 404
     assert client.post(path).status_code in {404, 405}
 
 
 def test_everybody_is_there_to_be(visitor: Client) -> None:
-    told = visitor.get("/demo/").content.decode()
+    page = visitor.get("/demo/").content.decode()
     for role in ROLES:
-        assert str(role.title) in told
-        assert reverse("demo-step", args=[role.key]) in told
-    assert PASSWORD in told
+        assert str(role.title) in page
+        assert reverse("demo-step", args=[role.key]) in page
+    assert PASSWORD in page
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
 def test_one_button_steps_into_a_role(visitor: Client, role: object) -> None:
-    answer = visitor.post(reverse("demo-step", args=[role.key]))
-    assert answer.status_code == 302
-    assert visitor.get(answer["Location"]).status_code == 200
+    response = visitor.post(reverse("demo-step", args=[role.key]))
+    assert response.status_code == 302
+    assert visitor.get(response["Location"]).status_code == 200
 
 
 def test_looking_at_a_role_does_not_step_into_it(visitor: Client) -> None:
@@ -53,7 +54,9 @@ def test_looking_at_a_role_does_not_step_into_it(visitor: Client) -> None:
 def test_another_role_leaves_nothing_of_the_one_before(visitor: Client) -> None:
     visitor.post("/demo/step/slip/")
     number, _secret = get_story_receipt(choose_story_for_demo_receipt())
+
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 200
+
     visitor.post("/demo/step/unit/")
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 404
 
@@ -63,20 +66,22 @@ def test_there_is_no_other_role(visitor: Client) -> None:
 
 
 def test_it_gives_the_day_of_a_list_that_lets_one_elect_today(visitor: Client) -> None:
-    listed = timezone.localdate() - timedelta(days=20)
-    assert f"选民名单的公布日期填 {format_short_date(listed)}" in visitor.get(reverse("demo")).text
+    list_date = timezone.localdate() - timedelta(days=20)
+    assert f"选民名单的公布日期填 {format_short_date(list_date)}" in visitor.get(reverse("demo")).text
 
 
 def test_the_slip_waits_to_be_judged(visitor: Client) -> None:
     assert choose_story_for_demo_receipt() == "now-bench-slats"
+
     number, secret = get_story_receipt("now-bench-slats")
-    answer = visitor.post("/slip/", {"number": number, "secret": secret})
-    assert answer["Location"] == reverse("voice:slip", args=[number])
+    response = visitor.post("/slip/", {"number": number, "secret": secret})
+    assert response["Location"] == reverse("voice:slip", args=[number])
 
 
 def test_the_card_is_one_that_a_resident_holds(visitor: Client) -> None:
-    found = find_demo_card_and_pin()
-    assert found is not None
-    card, pin = found
+    card_and_pin = find_demo_card_and_pin()
+    assert card_and_pin is not None
+
+    card, pin = card_and_pin
     assert card.person.place_path.startswith("BG/GH/")
     assert len(pin) == 6

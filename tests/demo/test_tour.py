@@ -56,34 +56,37 @@ def test_unknown_stop_is_not_found(visitor: Client) -> None:
 
 
 def test_the_button_shows_red_for_the_copies_and_green_for_the_original(visitor: Client) -> None:
-    before = list(Entry.objects.order_by("seq").values_list("hash", "payload"))
-    told = visitor.post("/tour/tamper/").content.decode()
-    assert re.findall(r"verdict--(\w+)", told) == ["good", "bad", "bad"]
-    assert list(Entry.objects.order_by("seq").values_list("hash", "payload")) == before
+    entries_before = list(Entry.objects.order_by("seq").values_list("hash", "payload"))
+    page = visitor.post("/tour/tamper/").content.decode()
+
+    assert re.findall(r"verdict--(\w+)", page) == ["good", "bad", "bad"]
+    assert list(Entry.objects.order_by("seq").values_list("hash", "payload")) == entries_before
 
 
 def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo: build.DemoInfo) -> None:
-    found = tamper.simulate_tampering(
+    tampering = tamper.simulate_tampering(
         get_story_reference_number("flagship"), verb="promised", field="what", word="焊上", other="绑好"
     )
-    assert found is not None
-    assert found.original.whole
-    assert found.original.code == found.day.code
-    assert found.clumsy.broken_at == found.seq
-    assert found.clever.broken_at is None
-    assert found.clever.code != found.day.code
-    assert not found.clever.whole
-    assert "绑好" in found.after
-    assert found.entries <= Chain.objects.get(name="register").seq
+
+    assert tampering is not None
+    assert tampering.original.whole
+    assert tampering.original.code == tampering.day.code
+    assert tampering.clumsy.broken_at == tampering.seq
+    assert tampering.clever.broken_at is None
+    assert tampering.clever.code != tampering.day.code
+    assert not tampering.clever.whole
+    assert "绑好" in tampering.after
+    assert tampering.entries <= Chain.objects.get(name="register").seq
 
 
 def test_a_change_that_changes_nothing_is_not_caught(demo: build.DemoInfo) -> None:
-    found = tamper.simulate_tampering(
+    tampering = tamper.simulate_tampering(
         get_story_reference_number("flagship"), verb="promised", field="what", word="焊上", other="焊上"
     )
-    assert found is not None
-    assert found.clumsy.whole
-    assert found.clever.whole
+
+    assert tampering is not None
+    assert tampering.clumsy.whole
+    assert tampering.clever.whole
 
 
 def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> None:

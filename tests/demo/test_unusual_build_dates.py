@@ -1,4 +1,4 @@
-"""A small demo built by `mulin demo` on days that are unlike others: it verifies, and the same doors open."""
+"""A small demo built by `mulin demo` on unusual dates verifies, and its links open."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from mulin.project.cli import main
 from tests.demo.conftest import Home, lives_in
 from tests.demo.link_crawler import walk
 
-HERE = [role for role in ROLES if role.key != KEEPER]  # his village is not in the small demo
+HERE = [role for role in ROLES if role.key != KEEPER]  # the keeper's village is not in the small demo
 DAYS = {  # each with half of the roles
     "New Year, a public holiday": (date(2026, 1, 1), HERE[::2]),
     "29 February, a Sunday": pytest.param(date(2032, 2, 29), HERE[1::2], marks=pytest.mark.soak),
@@ -44,8 +44,8 @@ def test_every_door_opens_on(
     monkeypatch.setattr(build, "DemoOptions", partial(build.DemoOptions, communities=("GH", "HB")))
     with django_db_blocker.unblock(), lives_in(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
         assert main(["demo", "--no-serve", "--residents", "220"]) == 0
-        built = build.find_installed_demo()
-        assert built is not None
-        assert built.today == today
+        demo_info = build.find_installed_demo()
+        assert demo_info is not None
+        assert demo_info.today == today
         for role in roles:
             walk(role, strolls=role.key in {"card", "worker"})

@@ -33,22 +33,34 @@ from tests.portal import indicator_recount
 
 def test_it_is_a_year_of_life(demo: build.DemoInfo, all_stories: list[object]) -> None:
     outcomes = Counter(Matter.objects.values_list("outcome", flat=True))
-    from_diaries = sum("title" in raw for writer in diaries.WRITERS for raw in diaries.load_diary_entries(writer))
-    pledged = Pledge.objects.exclude(number="").count()
-    assert sum(outcomes.values()) - from_diaries - pledged - hotline.MATTERS == len(all_stories) >= 60
-    not_solved = sum(outcomes.values()) - pledged - outcomes[Outcome.SOLVED]
-    assert not_solved >= 30
-    assert outcomes[Outcome.SOLVED] > not_solved
+    diary_matter_count = sum(
+        "title" in entry for writer in diaries.WRITERS for entry in diaries.load_diary_entries(writer)
+    )
+    pledge_count = Pledge.objects.exclude(number="").count()
+
+    assert sum(outcomes.values()) - diary_matter_count - pledge_count - hotline.MATTERS == len(all_stories) >= 60
+
+    unsolved_count = sum(outcomes.values()) - pledge_count - outcomes[Outcome.SOLVED]
+    assert unsolved_count >= 30
+    assert outcomes[Outcome.SOLVED] > unsolved_count
     assert demo.actions <= 20_000
     assert demo.residents == Person.objects.count() > 2900
     assert Place.objects.filter(kind__in=[Kind.COMMUNITY, Kind.VILLAGE]).count() == 15
 
 
 def test_one_election_is_over_and_one_is_today(demo: build.DemoInfo) -> None:
-    over, coming = Election.objects.order_by("starts_at")
-    assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
-    assert (coming.phase, to_local_date(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
-    assert load_election_with_state(coming).headcount == (41, 38)
+    past_election, todays_election = Election.objects.order_by("starts_at")
+    assert (
+        past_election.phase,
+        past_election.boxes.count(),
+        past_election.candidates.exclude(office=None).count(),
+    ) == ("done", 4, 5)
+    assert (todays_election.phase, to_local_date(todays_election.starts_at), todays_election.candidates.count()) == (
+        "preparing",
+        demo.today,
+        7,
+    )
+    assert load_election_with_state(todays_election).headcount == (41, 38)
 
 
 def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.DemoInfo) -> None:
@@ -62,8 +74,10 @@ def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.
 
 def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo: build.DemoInfo) -> None:
     month = shift_month(demo.today, -1)
+
     assert Measured.objects.values("month").distinct().count() == 12
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
+
     assert (
         indicator_recount.of(compute.compute_monthly_indicators(month, "BG/")) == indicator_recount.Recount(month).sums
     )
@@ -77,6 +91,7 @@ def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:
 def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:
     today = to_local_date(timezone.now())
     days = list(Day.objects.order_by("date").values_list("date", flat=True))
+
     assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)  # a visitor of a later day seals the days before
     assert days == [days[0] + timedelta(days=step) for step in range(len(days))]
     assert len(days) >= 365
@@ -90,58 +105,70 @@ def test_time_only_goes_forward(demo: build.DemoInfo) -> None:
 
 def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
     phases = Counter(Matter.objects.values_list("phase", flat=True))
+
     for phase in (Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED, Phase.PROMISED, Phase.PLANNED, Phase.DONE):
         assert phases[phase] >= 1, phase
+
     states = Counter(Voice.objects.values_list("state", flat=True))
     assert set(states) == set(Voice.State.values) - {Voice.State.MISTAKE}, "no list was undone"
     assert states[Voice.State.WAITING] >= 12
-    stack = Voice.objects.filter(stack__isnull=False)
-    assert stack.count() >= 3
-    assert not stack.exclude(slip_printed_at=None).exists()
+
+    stacked_voices = Voice.objects.filter(stack__isnull=False)
+    assert stacked_voices.count() >= 3
+    assert not stacked_voices.exclude(slip_printed_at=None).exists()
     assert Meeting.objects.filter(state__in=HELD_STATES).count() >= 3
 
 
 def test_hotline_tickets_have_deadlines_that_rule(demo: build.DemoInfo) -> None:
     tickets = Voice.objects.filter(ticket_due_at__isnull=False).order_by("pk")
-    assert [(one.replied_at is not None, one.confidential) for one in tickets] == [
+
+    assert [(ticket.replied_at is not None, ticket.confidential) for ticket in tickets] == [
         (True, False),
         (False, False),
         (False, False),
         (False, True),
     ]
-    promised = Matter.objects.get(ticket_due_at__isnull=False, phase=Phase.PROMISED)
-    assert promised.due_at == promised.ticket_due_at < start_of_day(promised.commitments.get().due_on)
+
+    promised_matter = Matter.objects.get(ticket_due_at__isnull=False, phase=Phase.PROMISED)
+    assert (
+        promised_matter.due_at == promised_matter.ticket_due_at < start_of_day(promised_matter.commitments.get().due_on)
+    )
 
 
 def test_danger_is_answered_within_two_hours(demo: build.DemoInfo) -> None:
     dangers = Matter.objects.filter(klass="danger")
     assert dangers.count() >= 5
+
     for matter in dangers:
-        first = Entry.objects.filter(thread=matter.thread, verb__in=["promised", "explained"]).earliest("seq")
-        assert first.at - matter.clock_start <= timedelta(hours=2), matter
+        first_answer = Entry.objects.filter(thread=matter.thread, verb__in=["promised", "explained"]).earliest("seq")
+        assert first_answer.at - matter.clock_start <= timedelta(hours=2), matter
 
 
 def test_what_was_delivered_can_be_seen(demo: build.DemoInfo, demo_home: Home) -> None:
-    rows = Attachment.objects.all()
-    assert rows.count() >= 100
-    assert all((demo_home.files / row.path).is_file() for row in rows)
+    attachments = Attachment.objects.all()
+    assert attachments.count() >= 100
+    assert all((demo_home.files / attachment.path).is_file() for attachment in attachments)
 
 
 def test_nobody_who_owned_a_matter_judged_it(demo: build.DemoInfo) -> None:
-    units = {f"login:{uuid}" for uuid in Login.objects.filter(kind=Login.Kind.UNIT).values_list("uuid", flat=True)}
-    assert units
-    assert not Entry.objects.filter(verb="judged", actor__in=units).exists()
-    by_workers = Entry.objects.filter(verb="judged", actor__startswith="login:").values_list("actor", flat=True)
-    callback = RoleGrant.objects.get(role="callback").login
-    assert Counter(by_workers)[f"login:{callback.uuid}"] >= 50
+    unit_actors = {
+        f"login:{uuid}" for uuid in Login.objects.filter(kind=Login.Kind.UNIT).values_list("uuid", flat=True)
+    }
+
+    assert unit_actors
+    assert not Entry.objects.filter(verb="judged", actor__in=unit_actors).exists()
+
+    judging_actors = Entry.objects.filter(verb="judged", actor__startswith="login:").values_list("actor", flat=True)
+    callback_login = RoleGrant.objects.get(role="callback").login
+    assert Counter(judging_actors)[f"login:{callback_login.uuid}"] >= 50
 
 
 Head = tuple[int, str, str]
 
 
 def _head() -> Head:
-    last = Entry.objects.latest("seq")
-    return last.seq, last.hash, Day.objects.latest("date").code
+    last_entry = Entry.objects.latest("seq")
+    return last_entry.seq, last_entry.hash, Day.objects.latest("date").code
 
 
 @pytest.fixture(scope="module")
@@ -158,22 +185,24 @@ def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker:
 def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> None:
     """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
     assert build.is_database_empty()
-    built = build.seed_database(FEW)
-    assert build.find_installed_demo() == built
+
+    demo_info = build.seed_database(FEW)
+    assert build.find_installed_demo() == demo_info
     assert not build.is_database_empty()
     assert _head() == head_of_another
     assert head_of_another[0] > 200
-    said = Entry.objects.count()
+
+    entry_count = Entry.objects.count()
     run_minute_tick(start_of_day(TODAY) + year.MORNING)
-    assert Entry.objects.count() == said  # what falls due was done already; doing it again changes nothing
+    assert Entry.objects.count() == entry_count  # what falls due was done already; doing it again changes nothing
     assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
 
 
 @pytest.mark.once
 @pytest.mark.django_db
 def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPatch) -> None:
-    found = checks.Finding("#1", "不对")
-    monkeypatch.setattr(checks, "run_integrity_checks", lambda: iter([found]))
+    finding = checks.Finding("#1", "不对")
+    monkeypatch.setattr(checks, "run_integrity_checks", lambda: iter([finding]))
     monkeypatch.setattr(year, "seed_demo_year", lambda *_args, **_words: None)
     with pytest.raises(build.DemoIsWrong, match="#1"):
         build.seed_database(build.DemoOptions(TODAY, residents=60, communities=("CP",)))

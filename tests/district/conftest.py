@@ -17,8 +17,8 @@ def world(db):
 @pytest.fixture
 def start(world, settings):
     settings.MULIN_DISTRICT = True
-    with mock_streets() as starting:
-        yield starting
+    with mock_streets() as start_street:
+        yield start_street
 
 
 @pytest.fixture

@@ -46,15 +46,17 @@ class MockStreet:
 
     def answer(self, name: str, query: dict[str, str]) -> Any:
         if name == "status":
-            nights = {"backups_on": True, "backup": None, "drill": None, "verification": None}
-            who = {"identity": self.entries[0], "name": self.name, "name_en": "", "version": "0.3.0"}
-            return {"format": 1, "made_at": timezone.now().isoformat(), **who, **nights, **self.status}
+            nightly_status = {"backups_on": True, "backup": None, "drill": None, "verification": None}
+            identity = {"identity": self.entries[0], "name": self.name, "name_en": "", "version": "0.3.0"}
+            return {"format": 1, "made_at": timezone.now().isoformat(), **identity, **nightly_status, **self.status}
+
         if name == "history":
             return {
                 "days": [{"day": day, "code": code} for day, code in self.days.items()],
                 "head": {"seq": len(self.entries), "hash": self.entries[-1]},
                 "entry_hash": dict(enumerate(self.entries, 1)).get(int(query["entry"])),
             }
+
         if name == "figures":
             months = [one.text for one in Period.ending_this_month(Month(parse_month(query["last"])).start, 12).months]
             return {
@@ -68,11 +70,13 @@ class MockStreet:
                 "requests": [{"month": month, "heard": 0} for month in months],
                 "waiting": 0,
             }
+
         if name == "distances":
             return {"month": query["month"], "figures": self.distances}
         if name == "offers":
             card = json.loads(self.received[-1])["cards"][0]
             return {"card": card["uuid"], "revision": card["revision"], "state": "waiting"}
+
         return {"files": self.files, "offers": []}
 
     def add(self) -> Street:
@@ -81,15 +85,16 @@ class MockStreet:
 
 @contextmanager
 def serving(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[str]:
-    """Give an address at which the street answers."""
+    """Serve the street on loopback and yield its address."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             url = urlsplit(self.path)
             name = url.path.rpartition("/")[2]
-            query = {key: one[0] for key, one in parse_qs(url.query).items()}
+            query = {key: values[0] for key, values in parse_qs(url.query).items()}
             street.tokens.append(self.headers["Authorization"])
             answer = street.instead[name] if name in street.instead else street.answer(name, query)
+
             with suppress(OSError):  # the district may hang up
                 if callable(answer):
                     answer(self)
@@ -117,7 +122,7 @@ def serving(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[s
 
 @contextmanager
 def mock_streets() -> Iterator[Callable[[str], MockStreet]]:
-    """Give a function that starts one."""
+    """Yield a function that starts a mock street; all of them stop with the block."""
     with ExitStack() as stack:
 
         def start(name: str) -> MockStreet:

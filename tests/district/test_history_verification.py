@@ -24,19 +24,20 @@ def test_a_history_that_grows_raises_nothing(start):
     street.days["2026-01-03"] = "CCCC-CCCC-CCCC"
     street.entries.append(digest("new"))
     read_all()
+
     assert (Alarm.objects.count(), WitnessedCode.objects.count(), Street.objects.get().head_seq) == (0, 3, 6)
 
 
 @pytest.mark.parametrize(
     ("change", "kind", "days"),
     [
-        (lambda it: it.days.update({"2026-01-01": "ZZZZ-ZZZZ-ZZZZ"}), "changed", 1),
-        (lambda it: it.days.update({"2025-12-31": "ZZZZ-ZZZZ-ZZZZ"}), "changed", 1),
-        (lambda it: it.days.clear(), "shortened", 2),
-        (lambda it: it.entries.pop(), "shortened", 0),
-        (lambda it: it.entries.insert(3, digest("put in")), "changed", 0),
-        (lambda it: it.entries.reverse(), "replaced", 0),
-        (lambda it: it.status.update(verification=FAULTY), "unverified", 0),
+        (lambda street: street.days.update({"2026-01-01": "ZZZZ-ZZZZ-ZZZZ"}), "changed", 1),
+        (lambda street: street.days.update({"2025-12-31": "ZZZZ-ZZZZ-ZZZZ"}), "changed", 1),
+        (lambda street: street.days.clear(), "shortened", 2),
+        (lambda street: street.entries.pop(), "shortened", 0),
+        (lambda street: street.entries.insert(3, digest("put in")), "changed", 0),
+        (lambda street: street.entries.reverse(), "replaced", 0),
+        (lambda street: street.status.update(verification=FAULTY), "unverified", 0),
     ],
 )
 def test_a_change_raises_one_alarm(start, change, kind, days):
@@ -45,27 +46,33 @@ def test_a_change_raises_one_alarm(start, change, kind, days):
     change(street)
     read_all()
     read_all()
+
     assert list(Alarm.objects.values_list("kind", "days")) == [(kind, days)]
 
 
 def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, office):
     street = start("甲街道")
-    row = street.add()
+    stored_street = street.add()
     street.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
     read_all()
     url = Alarm.objects.get().url
     pages = ("/desk/", "/desk/district/")
+
     assert [url in office.get(page).text for page in pages] == [True, True]
     assert ALERT in list_grave_problems(timezone.now())
+
     assert office.post(url, {"do": "acknowledge", "reason": " "}).status_code == 422
     assert office.post(url, {"do": "acknowledge", "reason": "从备份恢复过"}).status_code == 302
     assert office.post(url, {"do": "acknowledge", "reason": "别的说法"}).status_code == 422
+
     assert [url in office.get(page).text for page in pages] == [False, False]
     assert ALERT not in list_grave_problems(timezone.now())
-    for page in (url, row.url):
+    for page in (url, stored_street.url):
         assert all(text in office.get(page).text for text in ("从备份恢复过", "BBBB-BBBB-BBBB", "ZZZZ-ZZZZ-ZZZZ"))
+
     with pytest.raises(DatabaseError), transaction.atomic():
         WitnessedCode.objects.update(code="")
+
     street.days["2026-01-02"] = "BBBB-BBBB-BBBB"
     read_all()
     assert Alarm.objects.count() == 2
@@ -74,22 +81,28 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
 
 def test_an_overtaken_answer_is_dropped(start):
     street = start("甲街道")
-    row = street.add()
-    early = fetch_street_poll_data(PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], row.head_seq))
+    stored_street = street.add()
+    stale_answer = fetch_street_poll_data(
+        PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], stored_street.head_seq)
+    )
     street.entries.append(digest("new"))
     read_all()
-    polling.store_poll_result(row, early, timezone.now())
+    polling.store_poll_result(stored_street, stale_answer, timezone.now())
+
     assert (Alarm.objects.count(), Street.objects.get().head_seq) == (0, 6)
 
 
 @pytest.mark.parametrize("removed", [False, True])
 def test_a_street_that_is_added_again_with_another_register_raises_an_alarm(start, office, removed):
     street = start("甲街道")
-    row = street.add()
+    stored_street = street.add()
     if removed:
-        actions.disconnect_street_server(street=row, by=SYSTEM, now=timezone.now())
+        actions.disconnect_street_server(street=stored_street, by=SYSTEM, now=timezone.now())
+
     street.entries.reverse()
-    assert street.add() == row
+
+    assert street.add() == stored_street
+
     alarm = Alarm.objects.get()
-    assert (alarm.street, alarm.kind, row.codes.count()) == (row, "replaced", 2)
+    assert (alarm.street, alarm.kind, stored_street.codes.count()) == (stored_street, "replaced", 2)
     assert "是否重新安装过" in office.get(alarm.url).text

@@ -19,14 +19,14 @@ from tests.district.mock_streets import MockStreet, serving
 def write_certificate(path):
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name.from_rfc4514_string("CN=street")
-    valid = datetime(2000, 1, 1, tzinfo=UTC), datetime(2200, 1, 1, tzinfo=UTC)
+    validity = datetime(2000, 1, 1, tzinfo=UTC), datetime(2200, 1, 1, tzinfo=UTC)
     certificate = (
-        x509.CertificateBuilder(name, name, key.public_key(), 1, *(at.replace(tzinfo=None) for at in valid))
+        x509.CertificateBuilder(name, name, key.public_key(), 1, *(moment.replace(tzinfo=None) for moment in validity))
         .add_extension(x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), critical=False)
         .sign(key, hashes.SHA256())
     )
-    private = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
-    path.write_bytes(certificate.public_bytes(Encoding.PEM) + private)
+    private_pem = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+    path.write_bytes(certificate.public_bytes(Encoding.PEM) + private_pem)
 
 
 def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch):
@@ -34,9 +34,11 @@ def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch)
     street = MockStreet("甲街道")
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(pem)
+
     with serving(street, tls) as street.address:
         with pytest.raises(Refusal, match="证书验证失败"):
             street.add()
         assert street.tokens == []
+
         monkeypatch.setenv("SSL_CERT_FILE", str(pem))
         assert street.add().problem == ""

@@ -35,30 +35,33 @@ def exported(office, query=""):
 
 
 def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, office):
-    small = start("小街道")
-    large = start("大街道")
-    small.counts = {"opened": 10, "judged": 10, "solved": 10}
-    large.counts = {"opened": 95, "judged": 90, "solved": 45}
-    small.add()
-    second = large.add()
+    small_street = start("小街道")
+    large_street = start("大街道")
+    small_street.counts = {"opened": 10, "judged": 10, "solved": 10}
+    large_street.counts = {"opened": 95, "judged": 90, "solved": 45}
+    small_street.add()
+    stored_large_street = large_street.add()
+
     assert total(office) == [105, 6, 2, "—", "55%"]  # the two rates average 75%
     assert [(row["街道"], row["受理"]) for row in exported(office)] == [
         ("小街道", "10"),
         ("大街道", "95"),
         ("合计", "105"),
     ]
-    large.counts["solved"] = 40
+
+    large_street.counts["solved"] = 40
     read_all()
     assert total(office)[4] == "50%"
-    actions.change_street_display_position(street=second, position=1, by=SYSTEM)
+
+    actions.change_street_display_position(street=stored_large_street, position=1, by=SYSTEM)
     assert [row["街道"] for row in exported(office)] == ["大街道", "小街道", "合计"]
 
 
 def distance(key, version=1, amounts=(), **kept):
     days = {"first": "2026-01-01", "last": "2026-01-31", "distance": "care", "recounted": None}
-    counted = [{"amount": amount, "n": n} for amount, n in amounts]
+    amount_counts = [{"amount": amount, "n": count} for amount, count in amounts]
     kept = {"good": 0, "silent": 0, "median": None, **kept}
-    return {"key": key, "version": version, **days, "kept": kept, "amounts": counted}
+    return {"key": key, "version": version, **days, "kept": kept, "amounts": amount_counts}
 
 
 def test_distances_pool_amounts_and_leave_out_another_version(start, office):
@@ -69,36 +72,40 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
     second.distances = [distance("helped", good=10, n=40), distance("walk", 2, amounts=[(20, 3)], n=3, median=20)]
     second.distances[0]["recounted"] = {"good": 20, "n": 40, "silent": 0, "median": None}
     newer.distances = [distance("helped", 99, good=50, n=50), distance("unheard-of", good=1, n=1)]
-    for one in (first, second, newer):
-        one.add()
-    care = next(one for one in office.get(PAGE).context["distances"] if one["title"] == "弱势关爱")
+    for street in (first, second, newer):
+        street.add()
+
+    care = next(section for section in office.get(PAGE).context["distances"] if section["title"] == "弱势关爱")
+
     assert [(cell.text, cell.note) for cell in care["total"]] == [
         ("40%", "20/50 · 重新统计后 60%"),
         ("—", "无可比数据"),
         ("2 分钟", "13"),
     ]
     assert "丙街道" in care["lacking"]
-    assert [value for head, value in exported(office)[-1].items() if "几分钟" in head] == ["2", "13"]
+    assert [value for heading, value in exported(office)[-1].items() if "几分钟" in heading] == ["2", "13"]
 
 
 def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, office, world):
-    silent = start("甲街道")
-    other = start("乙街道")
-    silent.counts = {"opened": 7}
-    other.counts = {"opened": 5}
-    answered = silent.add().answered_at
-    other.add()
-    silent.instead["status"] = 401
+    silent_street = start("甲街道")
+    other_street = start("乙街道")
+    silent_street.counts = {"opened": 7}
+    other_street.counts = {"opened": 5}
+    answered_at = silent_street.add().answered_at
+    other_street.add()
+    silent_street.instead["status"] = 401
     read_all()
+
     assert total(office)[0] == 12
     assert "数据截至其最近一次应答" in office.get(PAGE).text
     assert exported(office)[-1]["数据情况"].startswith("旧数据：甲街道")
-    assert Street.objects.get(name="甲街道").answered_at == answered
+    assert Street.objects.get(name="甲街道").answered_at == answered_at
     assert "已被街道作废" in office.get(f"{PAGE}streets/").text
+
     with time_machine.travel(timezone.now() + timedelta(days=32)):
         read_all()
-        later = signed_in("office-1", "office", world.street)
-        rows = exported(later, "&span=1")
+        later_office = signed_in("office-1", "office", world.street)
+        rows = exported(later_office, "&span=1")
         assert [(row["受理"], row["在办"]) for row in rows] == [("", ""), ("5", "3"), ("5", "3")]
         assert rows[-1]["数据情况"].startswith("缺：甲街道")
         assert "有街道超过一天未应答。" in list_grave_problems(timezone.now())
@@ -136,6 +143,7 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     street.counts = {"opened": 8}
     street.instead[part] = answer
     read_all()
+
     assert (Street.objects.get().problem, total(office)[0], Alarm.objects.count()) == (problem, 7, 0)
 
 
@@ -143,8 +151,9 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
 def test_impossible_counts_are_refused_and_the_history_is_still_witnessed(start, office, counts):
     street = start("甲街道")
     street.counts = counts
-    row = street.add()
-    assert (row.problem, row.figures, row.codes.count()) == ("invalid", "", 2)
+    stored_street = street.add()
+
+    assert (stored_street.problem, stored_street.figures, stored_street.codes.count()) == ("invalid", "", 2)
     assert total(office) == ["—"] * 5
 
 
@@ -152,7 +161,9 @@ def test_a_newer_street_may_send_more_and_its_name_stays_text(start, office):
     street = start("<b>甲</b>")
     street.status = {"version": "9.0", "added_later": [1.5]}
     street.counts = {"opened": 2, "added_later": 4}
+
     assert street.add().problem == ""
+
     text = office.get(PAGE).text
     assert "&lt;b&gt;甲" in text
     assert ">9.0<" in text
@@ -191,22 +202,26 @@ def test_addresses_that_are_refused_unasked(typed):
 
 def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     street = start("甲街道")
-    other = start("乙街道")
-    row = street.add()
-    how = {"by": SYSTEM, "now": timezone.now()}
-    assert street.add() == row
-    assert TOKEN not in row.token
-    with serving(street) as second:
+    other_street = start("乙街道")
+    stored_street = street.add()
+    action_arguments = {"by": SYSTEM, "now": timezone.now()}
+
+    assert street.add() == stored_street
+    assert TOKEN not in stored_street.token
+
+    with serving(street) as second_address:
         with pytest.raises(Refusal, match="已接入"):
-            actions.connect_street_server(address=second, token=TOKEN, **how)
+            actions.connect_street_server(address=second_address, token=TOKEN, **action_arguments)
         with pytest.raises(Refusal, match="台账与当前街道的不一致"):
-            actions.change_street_server_url(street=row, address=other.address, **how)
-        actions.change_street_server_url(street=row, address=f"{second}/desk/", **how)
-        assert Street.objects.get().address == second
-    actions.disconnect_street_server(street=row, **how)
+            actions.change_street_server_url(street=stored_street, address=other_street.address, **action_arguments)
+        actions.change_street_server_url(street=stored_street, address=f"{second_address}/desk/", **action_arguments)
+        assert Street.objects.get().address == second_address
+
+    actions.disconnect_street_server(street=stored_street, **action_arguments)
     assert (Street.objects.get().token, office.get(PAGE).context["rows"]) == ("", [])
+
     street.days["2026-01-02"] = "CCCC-CCCC-CCCC"
-    assert street.add() == row
+    assert street.add() == stored_street
     assert Alarm.objects.get().kind == "changed"
 
 
@@ -214,38 +229,46 @@ def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(st
     streets = [start(f"第{number}街道") for number in range(7)]
     streets[0].add()
     office.get(PAGE)
-    with statements() as few:
+    with statements() as queries_for_one:
         office.get(PAGE)
-    for one in streets:
-        one.add()
-        one.counts = {"opened": 2}
+
+    for street in streets:
+        street.add()
+        street.counts = {"opened": 2}
+
     streets[0].instead["status"] = 500
     now = timezone.now()
     for _twice in range(2):
         polling.queue_hourly_poll(now)
+
     assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
     assert (Job.objects.count(), total(office)[0]) == (1, 12)
-    with statements() as many:
+
+    with statements() as queries_for_seven:
         office.get(PAGE)
-    assert len(many) <= len(few)
+    assert len(queries_for_seven) <= len(queries_for_one)
 
 
 def test_the_administrator_adds_a_street_in_the_browser(start, world):
     street = start("甲街道")
     steward = signed_in("gh-colleague", "steward", world.street)
-    sent = {"do": "add", "address": street.address, "token": f" {TOKEN}\n"}
+    fields = {"do": "add", "address": street.address, "token": f" {TOKEN}\n"}
     street.instead["status"] = 401
-    refused = steward.post(f"{PAGE}streets/", sent)
-    assert (refused.status_code, "已被街道作废" in refused.text, street.address in refused.text) == (422, True, True)
+    response = steward.post(f"{PAGE}streets/", fields)
+
+    assert (response.status_code, "已被街道作废" in response.text, street.address in response.text) == (422, True, True)
+
     street.instead.clear()
-    assert "BBBB-BBBB-BBBB" in steward.post(f"{PAGE}streets/", sent, follow=True).text
+    assert "BBBB-BBBB-BBBB" in steward.post(f"{PAGE}streets/", fields, follow=True).text
 
 
 def test_an_ordinary_street_sees_none_of_it(office, settings):
     polling.queue_hourly_poll(timezone.now())
+
     assert not Job.objects.exists()
     assert PAGE not in office.get("/desk/menu/").text
     assert [office.get(PAGE + path).status_code for path in ("", "streets/", "methods/")] == [404] * 3
+
     settings.MULIN_DISTRICT = True
     assert PAGE in office.get("/desk/menu/").text
     assert "暂无接入的街道" in office.get(PAGE).text
@@ -259,6 +282,8 @@ def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(sta
     answering.add()
     broken.add()
     page = office.get(PAGE)
+
     assert "共 2 个街道，1 个应答正常" in page.text
-    drawn, unknown = (sparkline for _row, sparkline, _cells in page.context["rows"])
-    assert ("<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn, unknown) == (True, "—")
+
+    drawn_sparkline, missing_sparkline = (sparkline for _row, sparkline, _cells in page.context["rows"])
+    assert ("<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn_sparkline, missing_sparkline) == (True, "—")

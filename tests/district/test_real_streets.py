@@ -33,9 +33,9 @@ for number in range({matters}):
 
 def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
     settings.MULIN_DISTRICT = True
-    top = add_place(parent=None, kind="street", code="QU", name="青山区", by=SYSTEM, now=timezone.now())
+    district = add_place(parent=None, kind="street", code="QU", name="青山区", by=SYSTEM, now=timezone.now())
     Login.objects.create(username="clerk", display_name="区里", kind="staff", created_at=timezone.now(), password="!")
-    office = signed_in("clerk", "office", top)
+    office = signed_in("clerk", "office", district)
     with ExitStack() as stack:
         for folder, name, matters in (("first", "百果街道", 2), ("second", "青石街道", 3)):
             home = stack.enter_context(new_home(tmp_path / folder))
@@ -45,14 +45,18 @@ def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
             port = stack.enter_context(server(home.env(), threads=1)).port
             assert cli.main(["district", "add", f"http://127.0.0.1:{port}/desk/"]) == 0
             assert name in capsys.readouterr().out
+
         rows = office.get("/desk/district/").context["rows"]
+
         assert [(row.street.name, row.old, row.counts["opened"]) for row, _sparkline, _cells in rows] == [
             ("百果街道", False, 2),
             ("青石街道", False, 3),
         ]
+
         home.succeeds("district", "revoke")
         read_all()
     assert list(Street.objects.order_by("pk").values_list("problem", flat=True)) == ["", "refused"]
+
     page = office.get("/desk/district/")
     assert (page.context["total"][0].text, "数据截至其最近一次应答" in page.text, Alarm.objects.count()) == (5, True, 0)
     assert office.get("/desk/").status_code == 200

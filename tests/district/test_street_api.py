@@ -30,8 +30,8 @@ PARTS = ("status", "history", "figures", "distances", "methods")
 
 
 def issue(world, scope="district.read"):
-    made = create_api_key(world.street, name="区里", scope=scope, by=SYSTEM, now=timezone.now())
-    return made, Client(headers={"Authorization": f"Bearer {made.token}"})
+    api_key = create_api_key(world.street, name="区里", scope=scope, by=SYSTEM, now=timezone.now())
+    return api_key, Client(headers={"Authorization": f"Bearer {api_key.token}"})
 
 
 def statuses(client):
@@ -39,13 +39,16 @@ def statuses(client):
 
 
 def test_only_a_district_key_in_force_opens_it_and_its_use_is_shown(world, office):
-    made, district = issue(world)
+    api_key, district = issue(world)
+
     assert (statuses(Client()), statuses(office), statuses(issue(world, "open311.post")[1])) == ({401},) * 3
     assert statuses(district) == {200}
+
     headers = district.get(f"{api_schemas.ROOT}/status").headers
     assert (headers["Cache-Control"], "Access-Control-Allow-Origin" in headers) == ("private, no-store", False)
     assert "来自 127.0.0.1，累计 6 次" in signed_in("gh-colleague", "steward", world.street).get("/desk/keys/").text
-    revoke_api_key(made.row, world.street, by=SYSTEM, now=timezone.now())
+
+    revoke_api_key(api_key.row, world.street, by=SYSTEM, now=timezone.now())
     assert statuses(district) == {401}
     assert api_schemas.ROOT not in Client().get("/api/").text
 
@@ -58,31 +61,43 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
     unit_actions.deliver_commitment(
         number=numbers[0], commitment=promise.uuid, text="换了", photos=photos, by=world.unit, now=now
     )
+
     speaker = Viewer(slips=frozenset(numbers))
     evaluations.record_evaluation(
         voice=numbers[0], heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now, key="j"
     )
     Thread.objects.filter(number=numbers[2]).update(public=False)
+
     district = issue(world)[1]
+
     with time_machine.travel(now + timedelta(days=31)):
         compute.store_monthly_indicators(now=timezone.now())
-        answers = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}
-        own = compute_overview(world.clerk, span=12, now=timezone.now())
+        responses = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}
+        overview = compute_overview(world.clerk, span=12, now=timezone.now())
+
     figures = validation.validate_case_statistics_response(
-        answers["figures"].json(), [month.text for month in own.year.months]
+        responses["figures"].json(), [month.text for month in overview.year.months]
     )
-    monthly = ("opened", "delivered", "judged", "solved")
-    standing = ("running", "late")
-    sent = [sum(row[name] for row in figures["monthly"]) for name in (*monthly, "due", "on_time")]
-    sent += [sum(row[name] for row in figures["standing"]) for name in standing]
-    shown = [*map(own.sum_period, monthly), *(own.counts[name, TOTAL] for name in ("due", "on-time", *standing))]
-    assert sent == shown == [3, 1, 1, 1, 3, 1, 2, 2]
+    monthly_names = ("opened", "delivered", "judged", "solved")
+    standing_names = ("running", "late")
+    api_counts = [sum(row[name] for row in figures["monthly"]) for name in (*monthly_names, "due", "on_time")]
+    api_counts += [sum(row[name] for row in figures["standing"]) for name in standing_names]
+    overview_counts = [
+        *map(overview.sum_period, monthly_names),
+        *(overview.counts[name, TOTAL] for name in ("due", "on-time", *standing_names)),
+    ]
+
+    assert api_counts == overview_counts == [3, 1, 1, 1, 3, 1, 2, 2]
     assert {row["category"]: row["opened"] for row in figures["monthly"] if row["opened"]} == {"green": 1, "shared": 2}
-    distances = validation.validate_indicators_response(answers["distances"].json(), "2999-01")
+
+    distances = validation.validate_indicators_response(responses["distances"].json(), "2999-01")
     assert {row["distance"] for row in distances["figures"]} == {"voice", "care", "culture", "contact"}
-    assert not [word for word in (WORDS, NAME, PHONE, "河边的树") for one in answers.values() if word in one.text]
-    fixed = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()
-    assert (fixed["months"], fixed["monthly"]) == (["2019-12", "2020-01", "2020-02"], [])
+    assert not [
+        word for word in (WORDS, NAME, PHONE, "河边的树") for response in responses.values() if word in response.text
+    ]
+
+    past_figures = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()
+    assert (past_figures["months"], past_figures["monthly"]) == (["2019-12", "2020-01", "2020-02"], [])
 
 
 @pytest.mark.parametrize("query", ["last=2026-13", "last=x", "months=0", "last=2999-12&months=25"])
@@ -103,13 +118,16 @@ def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(wo
         200,
     ]
     assert offer({"file": card_file()}).json() == {"card": UUID, "revision": 1, "state": "waiting"}
+
     url = f"/desk/method-offers/{Offer.objects.get().uuid}/"
     assert (url in office.get("/desk/").text, Method.objects.count()) == (True, 0)
+
     offer({"file": card_file(2)})
     assert office.post(url, {"do": "accept", "place": "BG", "revision": 1}).status_code == 422
     assert "青石街道河东社区" in office.post(url, {"do": "accept", "place": "BG", "revision": 2}, follow=True).text
-    answer = district.get(f"{api_schemas.ROOT}/methods").json()
-    assert answer == {"files": [], "offers": [{"card": UUID, "revision": 2, "state": "taken"}]}
+
+    methods = district.get(f"{api_schemas.ROOT}/methods").json()
+    assert methods == {"files": [], "offers": [{"card": UUID, "revision": 2, "state": "taken"}]}
 
 
 def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
@@ -117,14 +135,17 @@ def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
     target = start("乙街道")
     source.files = ["not a card", card_file()]
     source.add()
-    row = target.add()
+    stored_target = target.add()
     url = f"/desk/district/methods/{MethodCard.objects.get().uuid}/"
+
     assert url in office.get("/desk/district/methods/").text
     for _twice in range(2):
-        assert office.post(url, {"do": "send", "streets": [row.uuid]}).status_code == 302
+        assert office.post(url, {"do": "send", "streets": [stored_target.uuid]}).status_code == 302
+
     running.run_next_job(timezone.now)
     read_all()
     assert (target.received, Delivery.objects.get().state) == ([card_file()], "waiting")
+
     source.files = []
     read_all()
     assert office.get(url).status_code == 404

@@ -34,9 +34,9 @@ def street(world, time_machine) -> Street:
             )
 
     time_machine.move_to(datetime(2026, 12, 30, 2, tzinfo=UTC), tick=False)
-    key = create_api_key(world.street, name="区里", scope="district.read", by=SYSTEM, now=timezone.now())
-    answer = Client(headers={"Authorization": f"Bearer {key.token}"}).get(f"{api_schemas.ROOT}/figures")
-    return Street(name="百果街道", figures=answer.text, added_at=timezone.now(), answered_at=timezone.now())
+    api_key = create_api_key(world.street, name="区里", scope="district.read", by=SYSTEM, now=timezone.now())
+    response = Client(headers={"Authorization": f"Bearer {api_key.token}"}).get(f"{api_schemas.ROOT}/figures")
+    return Street(name="百果街道", figures=response.text, added_at=timezone.now(), answered_at=timezone.now())
 
 
 def sum_last_months(street: Street, span: int):
@@ -46,9 +46,9 @@ def sum_last_months(street: Street, span: int):
 
 @pytest.mark.parametrize(("span", "opened"), [(1, 2), (3, 5)])
 def test_total_counts_only_the_months_of_the_period(world, street, span, opened):
-    own = compute_overview(world.clerk, span=span, now=timezone.now())
+    overview = compute_overview(world.clerk, span=span, now=timezone.now())
 
-    assert sum_last_months(street, span).counts["opened"] == own.sum_period("opened") == opened
+    assert sum_last_months(street, span).counts["opened"] == overview.sum_period("opened") == opened
 
 
 def test_merged_matter_owes_no_answer_of_its_own(street):

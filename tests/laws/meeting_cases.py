@@ -30,8 +30,8 @@ DAY = START.date()  # a Tuesday, weeks away from any holiday
 
 
 def _roll(representatives, committee=0, affected=0):
-    lines = [RollLineState("representative", n < affected) for n in range(representatives)]
-    return {str(n): line for n, line in enumerate([RollLineState("committee")] * committee + lines)}
+    lines = [RollLineState("representative", index < affected) for index in range(representatives)]
+    return {str(index): line for index, line in enumerate([RollLineState("committee")] * committee + lines)}
 
 
 def _no(code, procedure, at=START, **facts):
@@ -67,16 +67,17 @@ def speech_seconds(seconds, procedure):
 
 
 def speeches_each(count, procedure):
-    held = meeting(procedure=procedure, seats={"a": Seat("member", "", START)})
+    meeting_state = meeting(procedure=procedure, seats={"a": Seat("member", "", START)})
     fact = {"item": 1, "seat": "a", "side": "for", "seconds": 60, "speech": "", "gist": None, "at": START.isoformat()}
     room = Room()
     try:
-        for n in range(count):
+        for act in range(count):
             room = speaking_queue.apply_speech_given(
-                room, held, EntryData("spoken", "", "", START, fact | {"act": str(n)})
+                room, meeting_state, EntryData("spoken", "", "", START, fact | {"act": str(act)})
             )
     except Refusal:
         return False
+
     return True
 
 
@@ -92,8 +93,8 @@ def least_age(age, procedure):
 
 def quorum(present, procedure):
     """Of 48, who at a representatives' meeting are 41 representatives and 7 committee members."""
-    plain = {str(n): RollLineState(min(ELIGIBLE[procedure.eligible])) for n in range(48)}
-    roll = _roll(41, 7) if procedure.kind == "delegates" else plain
+    plain_roll = {str(index): RollLineState(min(ELIGIBLE[procedure.eligible])) for index in range(48)}
+    roll = _roll(41, 7) if procedure.kind == "delegates" else plain_roll
     seats = {name: Seat(roll[name].capacity, "", START, listed=name) for name in list(roll)[:present]}
     return compute_headcount_at(procedure, meeting(procedure=procedure, roll=roll, seats=seats), START).ok
 

@@ -54,8 +54,8 @@ def objects(days, code):
 
 
 def ruling_in_time(days, code):
-    waiting = replace(hung(0, code), starts_at=NOW + timedelta(days=20), objections=(Objection(TODAY),))
-    return TODAY + timedelta(days=days) <= waiting.due_on
+    awaiting_ruling = replace(hung(0, code), starts_at=NOW + timedelta(days=20), objections=(Objection(TODAY),))
+    return TODAY + timedelta(days=days) <= awaiting_ruling.due_on
 
 
 def handover_in_time(days, code):
@@ -81,8 +81,8 @@ def ballot(names, seats=5, vote=1):
 
 def enough(seats):
     def asked(n, code):
-        free = replace(state(code), rules=replace(SHIPPED[code], woman="free"))
-        return not list(ballots.describe_candidate_shortages(free, ballot(n, seats)))
+        without_womans_seat = replace(state(code), rules=replace(SHIPPED[code], woman="free"))
+        return not list(ballots.describe_candidate_shortages(without_womans_seat, ballot(n, seats)))
 
     return asked
 
@@ -157,11 +157,12 @@ def test_the_page_shows_each_figure_with_its_source(db, code):
     page = Client().get(f"/procedures/{code}/").content.decode()
     for rule in RULES[code]:
         rule.check_shown(page)
+
     assert ("未核对原文" in page) == (code == "party")
 
 
 def test_a_place_can_only_be_stricter(db):
-    how = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build().clerk, "now": NOW}
+    arguments = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build().clerk, "now": NOW}
     with pytest.raises(Refusal, match="不得放宽"):
-        create_procedure_version(figures={"list_days": 19}, **how)
-    assert create_procedure_version(figures={"proxies": 2}, **how).sources["proxies"] == "省选举办法"
+        create_procedure_version(figures={"list_days": 19}, **arguments)
+    assert create_procedure_version(figures={"proxies": 2}, **arguments).sources["proxies"] == "省选举办法"

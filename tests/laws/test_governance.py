@@ -21,13 +21,14 @@ from tests.laws.rule import Rule
 def dismissed_after(times, town):
     with transaction.atomic():
         chair = supervisor(town.gh)
-        for n in range(times):
-            sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=n - 2)).open(chair)
+        for index in range(times):
+            sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=index - 2)).open(chair)
             appraisals.record_committee_ratings(
                 votes={sitting.row.roll.get(capacity="committee"): (2, 0, 3)}, confirmed=True, **sitting.how
             )
         dismissed = not list_serving_members("committee", town.gh.path, TODAY)
         transaction.set_rollback(not dismissed)
+
     return dismissed
 
 

@@ -55,10 +55,10 @@ def bring(folder: Path, text: str, *options: str) -> int:
 
 
 def test_each_rule_holds_and_is_shown() -> None:
-    shown = signed_in("office-1", "office", build().street).get("/desk/calendar/?year=2027").text
+    page = signed_in("office-1", "office", build().street).get("/desk/calendar/?year=2027").text
     for rule in RULES:
         rule.check()
-        rule.check_shown(shown)
+        rule.check_shown(page)
 
 
 def test_an_upgrade_completes_a_year_that_was_begun_by_hand() -> None:
@@ -67,6 +67,7 @@ def test_an_upgrade_completes_a_year_that_was_begun_by_hand() -> None:
         year=2027, days=[calendar.EnteredDay(date(2027, 1, 1), works=True)], source="值班", by=SYSTEM, now=NOON
     )
     calendar.seed_official_holidays(using="default")
+
     assert (works("2027-01-01"), works("2027-02-05")) == (True, False)
 
 
@@ -75,6 +76,7 @@ def test_the_command_brings_a_year_once_and_leaves_local_days(tmp_path: Path) ->
     assert works("2060-01-01")
     assert bring(tmp_path, year_file()) == 0
     assert (works("2060-01-01"), works("2060-01-04")) == (False, True)
+
     calendar.record_calendar_days(
         year=2060, days=[calendar.EnteredDay(date(2060, 1, 1), works=True)], source="值班", by=build().clerk, now=NOON
     )
@@ -98,8 +100,10 @@ def test_a_missing_year_is_named_beside_the_date_until_its_file_is_uploaded() ->
 
     assert "2060 年的节假日安排尚未录入" in Promising({"due": "2060-03-01"}).as_div()
     assert calendar.list_years_without_holidays(date(2059, 12, 1)) == [2059, 2060]
-    sent = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", year_file().encode())}
-    signed_in("office-1", "office", build().street).post("/desk/calendar/", sent)
+
+    fields = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", year_file().encode())}
+    signed_in("office-1", "office", build().street).post("/desk/calendar/", fields)
     cache.delete(calendar.KEY)
+
     assert "2060 年的节假日" not in Promising({"due": "2060-03-01"}).as_div()
     cache.delete(calendar.KEY)

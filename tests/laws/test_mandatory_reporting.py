@@ -71,41 +71,49 @@ def test_it_stands_above_the_fields(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     pages = {"voice:say": "请立即打 110", "voice:intake": "请立即拨打 110", "diary:diary": "请立即拨打 110"}
     for name, warning in pages.items():
-        shown = worker.get(reverse(name)).text
-        assert shown.index(warning) < re.search('<textarea|name="words"', shown).start(), name
+        page = worker.get(reverse(name)).text
+        assert page.index(warning) < re.search('<textarea|name="words"', page).start(), name
 
 
 def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) -> None:
-    row = noted(world, key="twice")
-    assert noted(world, key="twice") == row
+    report = noted(world, key="twice")
+
+    assert noted(world, key="twice") == report
+
     [task] = tasks.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
+
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         actions.record_report_to_authority(
-            uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON
+            uuid=report.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON
         )
+
     actions.record_report_to_authority(
-        uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON
+        uuid=report.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON
     )
     assert not tasks.list_open_tasks(world.worker, now=NOON)
+
     with pytest.raises(Refusal, match="已登记结果"):
-        actions.dismiss_mandatory_report(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)
+        actions.dismiss_mandatory_report(uuid=report.uuid, text="记错了", by=world.colleague, now=NOON)
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
 
 
 def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
-    row = noted(world, by=world.worker)
+    report = noted(world, by=world.worker)
     with pytest.raises(Refusal, match="其他同事"):
-        actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.worker, now=NOON)
-    actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.colleague, now=NOON)
+        actions.dismiss_mandatory_report(uuid=report.uuid, text="记重了", by=world.worker, now=NOON)
+    actions.dismiss_mandatory_report(uuid=report.uuid, text="记重了", by=world.colleague, now=NOON)
+
     assert not tasks.list_open_tasks(world.worker, now=NOON)
 
 
 def test_neither_the_household_nor_the_public_learns_what_was_noted(world: World) -> None:
-    row = noted(world)
+    report = noted(world)
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
+
     for viewer in (ANONYMOUS, world.stranger, world.unit, replace(world.worker, person=str(world.li.uuid))):
-        assert not gate.has_permission(viewer, "read", row)
+        assert not gate.has_permission(viewer, "read", report)
+
     [line] = personal_data.find_personal_data_store("statutory").lines(world.wang)
     assert SEEN not in line.text
     assert not Entry.objects.exists()

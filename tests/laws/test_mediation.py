@@ -45,18 +45,37 @@ def law(articles):
 
 RULES = [
     Rule(
-        "consent", "任何一方拒绝的，不得调解", law("17、23"), lambda who: takes("session_noted", agreed=who), BOTH, ONE
+        "consent",
+        "任何一方拒绝的，不得调解",
+        law("17、23"),
+        lambda parties: takes("session_noted", agreed=parties),
+        BOTH,
+        ONE,
     ),
-    Rule("in public", "决定是否公开", law("17、23"), lambda who: replace(DRAFTED, openly=who).public, BOTH, ONE),
+    Rule(
+        "in public", "决定是否公开", law("17、23"), lambda parties: replace(DRAFTED, openly=parties).public, BOTH, ONE
+    ),
     Rule("file", "立卷归档", law(27), lambda day: takes("agreement_drafted", session_on=day), TODAY, None),
     Rule("parties sign", "各方签名", law(29), signs("parties"), [1, 2], [1]),
     Rule("mediator signs", "调解员签名", law(29), signs("mediator"), accepted=True, refused=False),
     Rule("seal", "调解委员会印章", law(29), signs("stamped"), accepted=True, refused=False),
     Rule(
-        "copies", "各执一份", law(29), lambda who: takes("agreement_followed", signed_on=TODAY, copies=who), BOTH, ONE
+        "copies",
+        "各执一份",
+        law(29),
+        lambda parties: takes("agreement_followed", signed_on=TODAY, copies=parties),
+        BOTH,
+        ONE,
     ),
     Rule("court", "30 天内", law(33), lambda days: takes("court_asked", signed_on=TODAY - timedelta(days)), 30, 31),
-    Rule("jointly", "共同", law(33), lambda who: takes("court_asked", {"parties": who}, signed_on=TODAY), [1, 2], [2]),
+    Rule(
+        "jointly",
+        "共同",
+        law(33),
+        lambda parties: takes("court_asked", {"parties": parties}, signed_on=TODAY),
+        [1, 2],
+        [2],
+    ),
     Rule("next step", "每 7 天", "本地做法", lambda days: TODAY + timedelta(days) <= DRAFTED.due_on, 7, 8),
 ]
 

@@ -177,7 +177,7 @@ TABLE = {
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize("code", [one.code for one in DEFAULT_PROCEDURES if not one.steps])
+@pytest.mark.parametrize("code", [procedure.code for procedure in DEFAULT_PROCEDURES if not procedure.steps])
 def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
     procedure = get_procedure_in_force(code, meeting_cases.DAY)
     rules = [
@@ -186,18 +186,24 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
         for codes, figure, source, accepted, refused in rows
         if code in codes.split()
     ]
+
     assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
+
     rows = dict(
         re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', compact_markup(client.get(f"/procedures/{code}/").text))
     )
-    shown = {one.name: rows[one.title] for one in list_procedure_rules_for_display(procedure)}
+    html_by_rule = {
+        displayed_rule.name: rows[displayed_rule.title]
+        for displayed_rule in list_procedure_rules_for_display(procedure)
+    }
+
     for rule in rules:
         rule.check(procedure)
-        rule.check_shown(shown[rule.name])
+        rule.check_shown(html_by_rule[rule.name])
         if "组织法" in rule.source:
-            assert re.search(f"{2025 if '集体' in rule.source else 2026}.*起.*法定要求", shown[rule.name])
+            assert re.search(f"{2025 if '集体' in rule.source else 2026}.*起.*法定要求", html_by_rule[rule.name])
         elif rule.source in (LOCAL, UNREAD, NANTANG):
-            assert "本地可调整" in shown[rule.name]
+            assert "本地可调整" in html_by_rule[rule.name]
 
 
 def test_the_notice_does_not_round_a_local_speaking_time():

@@ -118,32 +118,39 @@ def world() -> World:
 @pytest.mark.parametrize("rule", RULES, ids=str)
 def test_rule(rule: Rule, world: World) -> None:
     rule.check(world)
-    shown = signed_in("office-1", "office", world.street).get("/desk/petitions/rules/").text
-    rule.check_shown(shown)
-    assert f"法定要求：{rule.source}，2022年5月1日起施行" in shown
+    page = signed_in("office-1", "office", world.street).get("/desk/petitions/rules/").text
+    rule.check_shown(page)
+
+    assert f"法定要求：{rule.source}，2022年5月1日起施行" in page
     assert not list(checks.run_integrity_checks())
 
 
 def test_it_is_owed_until_the_last_letter_is_served(world: World) -> None:
-    unsent = Complaint(world)
-    whole = Complaint(world)
-    unsent.write(DECLINED, 1)
-    assert unsent.due() == [15]
+    undelivered_petition = Complaint(world)
+    delivered_petition = Complaint(world)
+    undelivered_petition.write(DECLINED, 1)
+
+    assert undelivered_petition.due() == [15]
+
     with pytest.raises(Refusal, match="尚未送达"):
-        unsent.write(ANSWERED, 2)
-    assert whole.send(ACCEPTED, 3).due() == [63]
+        undelivered_petition.write(ANSWERED, 2)
+    assert delivered_petition.send(ACCEPTED, 3).due() == [63]
+
     with pytest.raises(Refusal, match="不能再延期"):
-        whole.write(EXTENDED, 64, 10)
-    assert whole.send(ANSWERED, 64).due() == []
-    assert [row.place_path for row in Notification.objects.filter(number=whole.number)] == ["BG/"] * 3
+        delivered_petition.write(EXTENDED, 64, 10)
+    assert delivered_petition.send(ANSWERED, 64).due() == []
+    assert [
+        notification.place_path for notification in Notification.objects.filter(number=delivered_petition.number)
+    ] == ["BG/"] * 3
 
 
 def test_the_printed_decision_tells_the_right_to_review(world: World) -> None:
     address = f"/slip/{Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 9).number}/petition/2.pdf"
     printed = "".join(text_of(signed_in("office-1", "office", world.street).get(address).content).split())
+
     assert "30天内，向区人民政府请求复查" in printed
-    for other in (Client(), signed_in("gh-worker", "worker", world.gh)):
-        assert other.get(address).status_code == 404
+    for outsider in (Client(), signed_in("gh-worker", "worker", world.gh)):
+        assert outsider.get(address).status_code == 404
 
 
 def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) -> None:
@@ -154,7 +161,9 @@ def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) 
         assert complaint.due() == []
         with pytest.raises(Http404):
             complaint.write(ACCEPTED, 1)
+
     assert not gate.filter_visible(Voice.objects.all(), accused, "search")
+
     with pytest.raises(Http404):
         intake.withdraw_voice(number=complaint.number, by=accused, now=NOON)
 
@@ -166,18 +175,20 @@ def test_somebody_must_be_left_to_handle_it(world: World) -> None:
 
 
 def test_local_limits_are_shorter_and_leave_earlier_complaints_alone(world: World) -> None:
-    earlier = Complaint(world)
-    local = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
+    earlier_petition = Complaint(world)
+    arguments = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="只能缩短"):
-        petitions.set_petition_time_limits(limits=PetitionLimits(15, 61, 30), **local)
-    petitions.set_petition_time_limits(limits=PetitionLimits(15, 45, 30), **local)
-    assert (earlier.send(ACCEPTED, 0).due(), Complaint(world).send(ACCEPTED, 0).due()) == ([60], [45])
+        petitions.set_petition_time_limits(limits=PetitionLimits(15, 61, 30), **arguments)
+    petitions.set_petition_time_limits(limits=PetitionLimits(15, 45, 30), **arguments)
+
+    assert (earlier_petition.send(ACCEPTED, 0).due(), Complaint(world).send(ACCEPTED, 0).due()) == ([60], [45])
 
 
 def test_erasure_takes_the_letters_and_ends_the_task(world: World) -> None:
     by_slip, by_request = (Complaint(world).send(ACCEPTED, 0) for _n in range(2))
     intake.withdraw_voice(number=by_slip.number, by=Viewer(slips=frozenset({by_slip.number})), now=NOON, forget=True)
     erase_voice(Voice.objects.get(pk=by_request.voice.pk), by=SYSTEM, now=NOON)
+
     assert not Sealed.objects.filter(text=TEXT).exists()
     assert by_slip.due() == by_request.due() == list(checks.run_integrity_checks()) == []
 
@@ -189,10 +200,11 @@ def test_verify_finds_a_moved_deadline(world: World) -> None:
 
 
 def test_a_step_that_is_not_open_keeps_the_typed_words(world: World) -> None:
-    sent = {"step": ANSWERED, "text": TEXT, "authority": "区人民政府"}
-    refused = signed_in("office-1", "office", world.street).post(f"/desk/petitions/{Complaint(world).number}/", sent)
-    assert refused.status_code == 422
-    assert TEXT in refused.text
+    fields = {"step": ANSWERED, "text": TEXT, "authority": "区人民政府"}
+    response = signed_in("office-1", "office", world.street).post(f"/desk/petitions/{Complaint(world).number}/", fields)
+
+    assert response.status_code == 422
+    assert TEXT in response.text
 
 
 def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> None:
@@ -200,8 +212,8 @@ def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> N
     speaker = signed_in("gh-worker", "worker", world.gh)
     Login.objects.filter(username="gh-worker").update(person=world.wang)
     for page in ("/", f"/slip/{number}/"):
-        shown = speaker.get(page).text
-        assert [words for words in ("待告知是否受理", "已转其他部门", "单位能看到") if words in shown] == [
+        text = speaker.get(page).text
+        assert [words for words in ("待告知是否受理", "已转其他部门", "单位能看到") if words in text] == [
             "待告知是否受理"
         ]
 
@@ -209,9 +221,10 @@ def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> N
 def test_the_list_of_calls_does_not_name_the_speaker_to_who_stands_aside() -> None:
     world = build()
     login = Login.objects.create(username="office-2", kind=Login.Kind.STAFF, created_at=NOON, password="!")
-    accused, other = (signed_in(name, "office", world.street) for name in ("office-2", "office-1"))
+    accused, colleague = (signed_in(name, "office", world.street) for name in ("office-2", "office-1"))
     number = Complaint(world, f"login:{login.uuid}").number
+
     for address in ("/desk/told/", "/desk/told/?save=csv", f"/desk/people/{world.wang.uuid}/?topic=notices"):
-        assert [number in one.get(address).getvalue().decode() for one in (accused, other)] == [False, True]
+        assert [number in client.get(address).getvalue().decode() for client in (accused, colleague)] == [False, True]
     assert accused.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 404
-    assert other.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
+    assert colleague.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302

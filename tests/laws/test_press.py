@@ -99,15 +99,19 @@ def test_rule(rule: Rule) -> None:
 )
 def test_what_is_printed_and_who_reads_it(permit: dict[str, str] | None, lines: list[str], status: int) -> None:
     world = build()
+
     assert permit is None or entered(permit, world)
+
     published(world, "楼道灯亮了")
     issue = printed(world)
     for text in on_paper(issue):
         assert [line for line in lines if line not in text] == []
         assert ("第1期" in text, "桂花报" in text) == (permit is not None, permit == REGISTERED)
+
     worker = signed_in("gh-worker", "worker", world.gh)
     for address in ("/newspaper/GH/1/", "/newspaper/GH/1/1.jpg", f"/photo/{issue.outputs.first().file.uuid}/"):
         assert (worker.get(address).status_code, Client().get(address).status_code) == (200, status)
+
     assert ("楼道灯亮了" in Client().get("/newspaper/feed.atom").text) == (status == 200)
 
 

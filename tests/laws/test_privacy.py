@@ -33,9 +33,9 @@ DECEMBER = start_of_day(date(2026, 12, 1))
 
 @pytest.fixture
 def world() -> World:
-    made = build()
-    Person.objects.filter(pk=made.li.pk).update(birth_year=2018)
-    return made
+    new_world = build()
+    Person.objects.filter(pk=new_world.li.pk).update(birth_year=2018)
+    return new_world
 
 
 def filled(kind: str, by: Viewer, year: int = 2026, **more: Any) -> Sheet:
@@ -100,45 +100,55 @@ def test_rule(rule: Rule, world: World) -> None:
 
 
 def test_everything_that_is_held_has_a_purpose() -> None:
-    assert {part.name for part in personal_data.list_personal_data_stores()} == PURPOSES.keys(), (
+    assert {store.name for store in personal_data.list_personal_data_stores()} == PURPOSES.keys(), (
         "add it to apps/privacy/purposes.py"
     )
 
 
 def test_the_notice_follows_the_data(world: World) -> None:
     assert may_set("voice.mistakes", 77)
-    sent = {"name": "百果街道办事处", "address": "桂花弄 8 号", "contact": "党政办"}
-    signed_in("office-1", "office", world.street).post("/desk/privacy/", sent)
-    shown = Client().get("/privacy/").text
+
+    fields = {"name": "百果街道办事处", "address": "桂花弄 8 号", "contact": "党政办"}
+    signed_in("office-1", "office", world.street).post("/desk/privacy/", fields)
+    page = Client().get("/privacy/").text
     for text in (
         "77 天",
-        *sent.values(),
+        *fields.values(),
         *(part.title for part in (*personal_data.list_personal_data_stores(), *retention.list_data_categories())),
     ):
-        assert str(text) in shown
+        assert str(text) in page
 
 
 def test_neither_its_author_nor_somebody_on_it_approves_a_sheet(world: World) -> None:
-    row = filled("access", world.clerk, staff=["login:named"])
+    sheet = filled("access", world.clerk, staff=["login:named"])
     for ref in (world.clerk.ref, "login:named"):
         with pytest.raises(Refusal, match="不能审批"):
-            approve(row, world, ref)
+            approve(sheet, world, ref)
 
 
 def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
-    row = filled("audit", world.clerk)
+    sheet = filled("audit", world.clerk)
+
     assert (tasks(world.clerk), tasks(replace(world.clerk, ref="login:head"))) == ([], ["privacy.sheet"])
-    approve(row, world)
+
+    approve(sheet, world)
     assert tasks(world.clerk) == ["privacy.sheet"]
-    actions.record_audit_filing(uuid=row.uuid, authority="区网信办", on=to_local_date(NOON), by=world.clerk, now=NOON)
+
+    actions.record_audit_filing(uuid=sheet.uuid, authority="区网信办", on=to_local_date(NOON), by=world.clerk, now=NOON)
     assert tasks(world.clerk) == []
 
 
 def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
-    asked = [
+    requests = [
         data_requests.create_data_request(person=world.wang, kind=kind, proof="known", by=world.worker, now=NOON)
         for kind in ("copy", "erasure")
     ]
-    assert [tasks(one).count("people.request") for one in (world.stranger, world.worker, world.clerk)] == [0, 1, 2]
-    data_requests.refuse_data_request(request=asked[0], reason="本人不要了", by=world.clerk, now=NOON)
+
+    assert [tasks(viewer).count("people.request") for viewer in (world.stranger, world.worker, world.clerk)] == [
+        0,
+        1,
+        2,
+    ]
+
+    data_requests.refuse_data_request(request=requests[0], reason="本人不要了", by=world.clerk, now=NOON)
     assert tasks(world.worker) == []

@@ -42,6 +42,7 @@ def may_set(name: str, days: int) -> bool:
         )
     except Refusal:
         return False
+
     return True
 
 
@@ -76,63 +77,78 @@ def test_rule(rule: Rule) -> None:
 
 def test_due_archives_ask_for_a_list_and_then_for_a_second_person() -> None:
     world = build()
-    other = replace(world.clerk, ref="login:other")
+    colleague = replace(world.clerk, ref="login:other")
     answered(world, "灯坏了")
     archive_disposal.record_archives_due_for_disposal(now=NOON)
+
     assert not tasks(world.clerk)
+
     archive_disposal.record_archives_due_for_disposal(now=DUE)
     assert tasks(world.clerk) == [("records.appraise", str(WORDS.title))]
-    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+
+    disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     archive_disposal.record_archives_due_for_disposal(now=DUE)
-    assert (tasks(world.clerk), tasks(other)) == ([], [("records.approve", str(WORDS.title))])
-    archive_disposal.decide_disposal_list(row=row, agreed=True, by=other, now=DUE)
-    assert not tasks(other)
+    assert (tasks(world.clerk), tasks(colleague)) == ([], [("records.approve", str(WORDS.title))])
+
+    archive_disposal.decide_disposal_list(row=disposal_list, agreed=True, by=colleague, now=DUE)
+    assert not tasks(colleague)
 
 
 def test_a_period_made_longer_saves_what_was_listed() -> None:
     world = build()
     answered(world, "灯坏了")
-    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.decide_disposal_list(
+        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
+    )
+
     assert may_set("voice.words", retention.FOREVER)
+
     night()
     assert "灯坏了" in texts()
 
 
 def test_a_local_period_is_shown_with_its_own_source() -> None:
     assert may_set("care.pairs", 200)
-    shown = signed_in("office-1", "office", build().street).get("/desk/archives/").text
-    assert "200 天" in shown
-    assert "区档案局（本地设定，2026-03-02 起）" in shown
+
+    page = signed_in("office-1", "office", build().street).get("/desk/archives/").text
+    assert "200 天" in page
+    assert "区档案局（本地设定，2026-03-02 起）" in page
 
 
 def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -> None:
     council(members=5)
     entitled = Person.objects.filter(pk__in=Listed.objects.values("person"))
+
     assert entitled.exists()
     assert not personal_data.exclude_people_with_open_items(entitled).exists()
 
 
 def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_records() -> None:
     world = build()
-    names = retention.find_retention_category("meetings.names")
-    ordinary = answered(world, "灯坏了")
-    soon = NOON + timedelta(days=4000)
+    names_category = retention.find_retention_category("meetings.names")
+    ordinary_number = answered(world, "灯坏了")
+    in_eleven_years = NOON + timedelta(days=4000)
     Complaint(world)
     Sitting(world.gh, "council", "member", 1, start=NOON)
+
     assert may_set("voice.words", 3653)
     assert may_set("meetings.names", 1)
-    assert [row.thread.number for row in retention.list_expired_rows(WORDS, now=soon)] == [ordinary]
-    assert retention.list_expired_rows(names, now=soon)
+    assert [voice.thread.number for voice in retention.list_expired_rows(WORDS, now=in_eleven_years)] == [
+        ordinary_number
+    ]
+    assert retention.list_expired_rows(names_category, now=in_eleven_years)
+
     Place.objects.filter(pk=world.gh.pk).update(kind="village")
-    assert not retention.list_expired_rows(WORDS, now=soon)
-    assert not retention.list_expired_rows(names, now=soon)
+    assert not retention.list_expired_rows(WORDS, now=in_eleven_years)
+    assert not retention.list_expired_rows(names_category, now=in_eleven_years)
     assert len(retention.list_expired_rows(WORDS, now=DUE)) == 2
 
 
 def test_the_page_of_an_archive_cites_its_law_and_announces_no_deletion() -> None:
-    typed = {"days": 1, "starts_on": "2099-01-01", "source": "区里", "try": "1"}
-    shown = signed_in("office-1", "steward", build().street).post("/desk/retention/meetings.names/", typed).text
-    assert "法定要求：《档案法》" in shown
-    assert "到期待鉴定" in shown
-    assert "今晚将删除" not in shown
+    fields = {"days": 1, "starts_on": "2099-01-01", "source": "区里", "try": "1"}
+    page = signed_in("office-1", "steward", build().street).post("/desk/retention/meetings.names/", fields).text
+
+    assert "法定要求：《档案法》" in page
+    assert "到期待鉴定" in page
+    assert "今晚将删除" not in page

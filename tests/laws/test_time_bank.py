@@ -35,14 +35,14 @@ NOW = later(days=3)
 
 
 def passes(step: Callable[..., object], refusal: str, *first: object) -> Callable[[object, World], bool]:
-    """Whether the step goes through. A refusal for another reason fails the test."""
+    """Build a check of whether the step is accepted. A refusal for another reason fails the test."""
 
     def allows(case: object, world: World) -> bool:
         try:
             with transaction.atomic():
                 step(*first, case, world)
-        except Refusal as why:
-            if refusal not in str(why):
+        except Refusal as error:
+            if refusal not in str(error):
                 raise
             return False
         return True
@@ -59,15 +59,19 @@ def earn(world: World, pack: str = "") -> Holder:
 
 def record(day: date, world: World) -> None:
     """The help was on Tuesday 3 March."""
-    row = planned(world)
+    help_session = planned(world)
     helping.record_help_given(
-        row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=start_of_day(day)
+        row=help_session,
+        began=help_session.planned_from,
+        ended=help_session.planned_until,
+        by=world.worker,
+        now=start_of_day(day),
     )
 
 
 def plan_risky(insurance: str, world: World) -> None:
-    said = HelpPlan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
-    helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    plan = HelpPlan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
+    helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def redeem(pack: str, age: int, world: World) -> None:
@@ -77,10 +81,10 @@ def redeem(pack: str, age: int, world: World) -> None:
 
 def give_to_grandparent(pack: str, world: World) -> None:
     earn(world, pack)
-    row = applications.create_card_application(
+    application = applications.create_card_application(
         person=world.li, kind="gift", minutes=60, to=world.wang, relation="grandparent", by=world.worker, now=NOW
     )
-    applications.approve_card_application(row=row, by=world.colleague, now=NOW)
+    applications.approve_card_application(row=application, by=world.colleague, now=NOW)
 
 
 def help_in_changning(hours: int, world: World) -> None:
@@ -134,16 +138,25 @@ def test_the_rules_page_shows_each_figure_and_source() -> None:
     page = signed_in("office-1", "office", build().street).get(reverse("timebank:rules")).content.decode()
     for rule in RULES:
         rule.check_shown(page)
+
     assert "未核对" in page
 
 
 def test_a_worker_records_late_help_with_a_reason() -> None:
     world = build()
     now = later(days=40)
-    row = planned(world)
-    late = {"row": row, "began": row.planned_from, "ended": row.planned_until, "late_reason": "条子刚找到", "now": now}
+    help_session = planned(world)
+    late_arguments = {
+        "row": help_session,
+        "began": help_session.planned_from,
+        "ended": help_session.planned_until,
+        "late_reason": "条子刚找到",
+        "now": now,
+    }
     with pytest.raises(Refusal, match="由社工"):
-        helping.record_help_given(by=seen_by(world.li), **late)
-    helping.record_help_given(by=world.worker, signed=True, **late)
-    assert claims.approve_help(row=row, by=world.colleague, now=now).minutes == 120
+        helping.record_help_given(by=seen_by(world.li), **late_arguments)
+
+    helping.record_help_given(by=world.worker, signed=True, **late_arguments)
+
+    assert claims.approve_help(row=help_session, by=world.colleague, now=now).minutes == 120
     assert not findings()

@@ -90,8 +90,8 @@ class Installation:
 
     def add_map(self, *longitudes: str) -> None:
         """Adopt a map of one road from east to west, and put the buildings and then the facilities on it."""
-        nodes = "".join(f'<node id="{n}" lat="30.0" lon="120.{n:03}"/>' for n in range(1, 21))
-        road = "".join(f'<nd ref="{n}"/>' for n in range(1, 21)) + '<tag k="highway" v="residential"/>'
+        nodes = "".join(f'<node id="{node_id}" lat="30.0" lon="120.{node_id:03}"/>' for node_id in range(1, 21))
+        road = "".join(f'<nd ref="{node_id}"/>' for node_id in range(1, 21)) + '<tag k="highway" v="residential"/>'
         file = SimpleUploadedFile("map.osm", f'<osm version="0.6">{nodes}<way id="1">{road}</way></osm>'.encode())
         job = self.open("/desk/nearby/maps/", OFFICE).follow("上传地图").submit(file=file)
         finish_job(job).follow("查看地图").follow("启用地图").submit()
@@ -122,6 +122,7 @@ def _follow_checklist(site: Installation) -> None:
     }
     for step, lines in steps.items():
         site.open("/desk/setup/", ADMIN).follow(step).press("检查", lines=lines).press("保存")
+
     site.open("/desk/setup/", ADMIN).follow("查看默认分工").submit().submit()
 
 
@@ -137,10 +138,10 @@ def set_up_installation() -> None:
     for url in switches.main.xpath('.//a[contains(@href, "do=on")]/@href'):
         switches.open(url).submit()
 
-    standing = dict.fromkeys(RESIDENTS, "群众") | dict.fromkeys(PARTY_MEMBERS, "党员")
+    political_status = dict.fromkeys(RESIDENTS, "群众") | dict.fromkeys(PARTY_MEMBERS, "党员")
     rows = [
-        f"{name},桂花园{1 + n % 2}幢{101 + n}室,{1945 + 3 * n},1380000000{n},{standing[name]}"
-        for n, name in enumerate(RESIDENTS)
+        f"{name},桂花园{1 + index % 2}幢{101 + index}室,{1945 + 3 * index},1380000000{index},{political_status[name]}"
+        for index, name in enumerate(RESIDENTS)
     ]
     roll = ("姓名,家庭住址,出生年份,电话,政治面貌", *rows)
     site.import_list("people", SECRETARY, *roll)

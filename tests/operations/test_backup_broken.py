@@ -1,4 +1,4 @@
-"""Broken, foreign, newer and wrongly keyed backups: each gets a sentence in both languages, nothing is begun."""
+"""Broken, foreign, newer and wrongly keyed backups are refused in both languages before anything is restored."""
 
 from __future__ import annotations
 
@@ -38,10 +38,12 @@ def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_p
         shelf = BackupFolder(tmp_path_factory.mktemp("made"))
         now = timezone.now()
         MADE.append(creation.create_backup_set(shelf, BackupRetention(), now=now))
-        sealed = str(IDENTITY.to_public())
+
+        recipient = str(IDENTITY.to_public())
         MADE.append(
-            creation.create_backup_set(shelf, BackupRetention(), now=now + timedelta(seconds=1), recipient=sealed)
+            creation.create_backup_set(shelf, BackupRetention(), now=now + timedelta(seconds=1), recipient=recipient)
         )
+
     shutil.copytree(MADE[0].keys.parent.parent, tmp_path / "shelf")
     return replace(
         MADE[0],
@@ -53,14 +55,14 @@ def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_p
 def open_it(source: Path, tmp_path: Path, identity: Path | None = None) -> OpenedBackup:
     scratch = tmp_path / "scratch"
     scratch.mkdir(exist_ok=True)
-    with opening.opened(source, identity, scratch) as found:
-        return found
+    with opening.opened(source, identity, scratch) as opened_backup:
+        return opened_backup
 
 
 def both(error: pytest.ExceptionInfo[Unusable]) -> None:
     text = str(error.value)
-    assert any("一" <= sign <= "鿿" for sign in text), text
-    assert sum(sign.isascii() and sign.isalpha() for sign in text) > 10, text
+    assert any("一" <= character <= "鿿" for character in text), text
+    assert sum(character.isascii() and character.isalpha() for character in text) > 10, text
 
 
 def cut(path: Path) -> None:
@@ -68,9 +70,9 @@ def cut(path: Path) -> None:
 
 
 def flip(path: Path) -> None:
-    data = bytearray(path.read_bytes())
-    data[len(data) // 2] ^= 1
-    path.write_bytes(bytes(data))
+    content = bytearray(path.read_bytes())
+    content[len(content) // 2] ^= 1
+    path.write_bytes(bytes(content))
 
 
 def part(folder: Path, name: str) -> Path:
@@ -89,6 +91,7 @@ def test_a_harmed_part_is_named(
     with pytest.raises(Unusable, match=sentence) as error:
         open_it(made.folder, tmp_path)
     both(error)
+
     assert path.name in str(error.value)
 
 
@@ -98,9 +101,11 @@ def test_a_harmed_photo_is_left_out_and_fails_the_drill(
 ) -> None:
     path = part(made.folder / "files", "")
     harm(path)
-    found = open_it(made.folder, tmp_path)
-    assert found.files == []
-    assert path.name in found.damaged[0]
+    opened_backup = open_it(made.folder, tmp_path)
+
+    assert opened_backup.files == []
+    assert path.name in opened_backup.damaged[0]
+
     assert (
         path.name
         in restore_drill.run_restore_drill(
@@ -110,16 +115,22 @@ def test_a_harmed_photo_is_left_out_and_fails_the_drill(
 
 
 def test_a_sealed_text_opens_only_unchanged_and_in_its_place() -> None:
-    own = {"key": b"k" * 32, "salt": b"s" * 16, "name": UUID(int=7)}
-    data = encryption.encrypt_sealed_text(b"words", **own)
-    assert encryption.decrypt_sealed_text(data, **own) == b"words"
-    for other in ({"key": b"x" * 32}, {"salt": b"x" * 16}, {"name": UUID(int=8)}):
+    parameters = {"key": b"k" * 32, "salt": b"s" * 16, "name": UUID(int=7)}
+    ciphertext = encryption.encrypt_sealed_text(b"words", **parameters)
+
+    assert encryption.decrypt_sealed_text(ciphertext, **parameters) == b"words"
+
+    for wrong_parameter in ({"key": b"x" * 32}, {"salt": b"x" * 16}, {"name": UUID(int=8)}):
         with pytest.raises(Unusable):
-            encryption.decrypt_sealed_text(data, **own | other)
-    for at in range(len(data)):
-        for changed in (data[:at], data[:at] + bytes([data[at] ^ 1]) + data[at + 1 :]):
+            encryption.decrypt_sealed_text(ciphertext, **parameters | wrong_parameter)
+
+    for position in range(len(ciphertext)):
+        for damaged in (
+            ciphertext[:position],
+            ciphertext[:position] + bytes([ciphertext[position] ^ 1]) + ciphertext[position + 1 :],
+        ):
             with pytest.raises(Unusable):
-                encryption.decrypt_sealed_text(changed, **own)
+                encryption.decrypt_sealed_text(damaged, **parameters)
 
 
 def write_manifest(folder: Path, **changes: object) -> None:
@@ -132,9 +143,16 @@ def write_manifest(folder: Path, **changes: object) -> None:
 
 def test_a_manifest_that_was_touched_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     path = made.folder / "manifest.json"
-    whole = path.read_text()
-    for text in (whole.replace('"files":1', '"files":2'), whole[:-20], "[]", "", "null", '{"app":"mulin","format":1}'):
-        assert text != whole
+    original_text = path.read_text()
+    for text in (
+        original_text.replace('"files":1', '"files":2'),
+        original_text[:-20],
+        "[]",
+        "",
+        "null",
+        '{"app":"mulin","format":1}',
+    ):
+        assert text != original_text
         path.write_text(text)
         with pytest.raises(Unusable, match=r"清单已被改动|不是睦邻") as error:
             open_it(made.folder, tmp_path)
@@ -146,6 +164,7 @@ def test_foreign_and_newer_sets_are_refused(made: creation.BackupResult, tmp_pat
     with pytest.raises(Unusable, match="不是睦邻的备份") as error:
         open_it(made.folder, tmp_path)
     both(error)
+
     write_manifest(made.folder, app="mulin", format=manifest.FORMAT + 1, version="9.9")
     with pytest.raises(Unusable, match=r"9\.9.*先升级") as error:
         open_it(made.folder, tmp_path)
@@ -153,8 +172,8 @@ def test_foreign_and_newer_sets_are_refused(made: creation.BackupResult, tmp_pat
 
 
 def keys_of(path: Path, tmp_path: Path, identity: pyrage.x25519.Identity | None = None) -> KeysFile:
-    with (tmp_path / "plain").open("w+b") as out:
-        return keys_file.read_keys_file(path, identity, out)
+    with (tmp_path / "plain").open("w+b") as plain_file:
+        return keys_file.read_keys_file(path, identity, plain_file)
 
 
 def refused(found: OpenedBackup, keys: KeysFile) -> RestoreResult:
@@ -169,32 +188,40 @@ def test_a_set_with_migrations_nobody_here_knows_is_newer(made: creation.BackupR
 
 
 def test_another_kind_of_database_is_named(made: creation.BackupResult, tmp_path: Path) -> None:
-    other = "sqlite" if made.manifest.engine == "postgresql" else "postgresql"
-    write_manifest(made.folder, engine=other)
+    other_engine = "sqlite" if made.manifest.engine == "postgresql" else "postgresql"
+    write_manifest(made.folder, engine=other_engine)
     with pytest.raises(Unusable, match="mulin move") as error:
         refused(open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path))
     both(error)
 
 
 def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupResult, tmp_path: Path) -> None:
-    found = open_it(made.folder, tmp_path)
+    opened_backup = open_it(made.folder, tmp_path)
     keys = keys_of(made.keys, tmp_path)
-    assert len(keys.keys) == found.manifest.counts["records_sealed"]
-    restoring.fit(found, keys)
-    for wrong, sentence in (
+
+    assert len(keys.keys) == opened_backup.manifest.counts["records_sealed"]
+
+    restoring.fit(opened_backup, keys)
+    for wrong_keys, sentence in (
         (replace(keys, first="0" * 64), "其他街道"),
         (replace(keys, sequence=keys.sequence - 1), "比备份旧"),
         (replace(keys, heads={"register": [1, ""]}), "比备份旧"),
     ):
         with pytest.raises(Unusable, match=sentence) as error:
-            restoring.fit(found, wrong)
+            restoring.fit(opened_backup, wrong_keys)
         both(error)
 
 
 def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
-    whole = made.keys.read_bytes()
-    for data in (whole[:-7], whole[: len(whole) // 2], b"", b"no gzip", whole[:-1] + bytes([whole[-1] ^ 1])):
-        made.keys.write_bytes(data)
+    original = made.keys.read_bytes()
+    for damaged in (
+        original[:-7],
+        original[: len(original) // 2],
+        b"",
+        b"no gzip",
+        original[:-1] + bytes([original[-1] ^ 1]),
+    ):
+        made.keys.write_bytes(damaged)
         with pytest.raises(Unusable, match="密钥文件") as error:
             keys_of(made.keys, tmp_path)
         both(error)
@@ -203,27 +230,30 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
 
 
 def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
-    sealed = made.folder.parent / MADE[1].folder.name
-    own = tmp_path / "own"
-    other = tmp_path / "other"
-    none = tmp_path / "none"
-    own.write_text(f"# mine\n{IDENTITY}\n")
-    other.write_text(str(pyrage.x25519.Identity.generate()))
-    none.write_text("nothing")
+    sealed_set = made.folder.parent / MADE[1].folder.name
+    own_identity = tmp_path / "own"
+    other_identity = tmp_path / "other"
+    invalid_identity = tmp_path / "none"
+    own_identity.write_text(f"# mine\n{IDENTITY}\n")
+    other_identity.write_text(str(pyrage.x25519.Identity.generate()))
+    invalid_identity.write_text("nothing")
     for identity, sentence in (
         (None, "--identity"),
-        (other, "无法解密"),
-        (none, "没有 age 私钥"),
+        (other_identity, "无法解密"),
+        (invalid_identity, "没有 age 私钥"),
         (tmp_path, "没有 age"),
     ):
         with pytest.raises(Unusable, match=sentence) as error:
-            open_it(sealed, tmp_path, identity)
+            open_it(sealed_set, tmp_path, identity)
         both(error)
-    assert open_it(sealed, tmp_path, own).manifest.recipient == str(IDENTITY.to_public())
+
+    assert open_it(sealed_set, tmp_path, own_identity).manifest.recipient == str(IDENTITY.to_public())
+
     keys = made.keys.parent / MADE[1].keys.name
     with pytest.raises(Unusable, match="无法解密"):
         keys_of(keys, tmp_path, pyrage.x25519.Identity.generate())
     assert len(keys_of(keys, tmp_path, IDENTITY).keys) == 2
+
     cut(keys)
     with pytest.raises(Unusable, match=r"无法解密|不完整"):
         keys_of(keys, tmp_path, IDENTITY)
@@ -240,42 +270,48 @@ def test_a_recipient_that_is_none_is_refused(transactional_db: None, tmp_path: P
 def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(
     made: creation.BackupResult, tmp_path: Path
 ) -> None:
-    packed = tmp_path / "set.tar"
-    with tarfile.open(packed, "w") as archive:
+    archive_path = tmp_path / "set.tar"
+    with tarfile.open(archive_path, "w") as archive:
         archive.add(made.folder, made.folder.name)
+
     scratch = tmp_path / "fine"
     scratch.mkdir()
-    with opening.opened(packed, None, scratch) as found:
-        assert found.manifest == manifest.read_manifest(made.folder)
-    (tmp_path / "cut.tar").write_bytes(packed.read_bytes()[: packed.stat().st_size // 2])
+    with opening.opened(archive_path, None, scratch) as opened_backup:
+        assert opened_backup.manifest == manifest.read_manifest(made.folder)
+
+    (tmp_path / "cut.tar").write_bytes(archive_path.read_bytes()[: archive_path.stat().st_size // 2])
     (tmp_path / "text.tar").write_text("no archive")
     with tarfile.open(tmp_path / "out.tar", "w") as archive:
         info = tarfile.TarInfo("../out")
         info.size = 1
         archive.addfile(info, io.BytesIO(b"x"))
+
     with tarfile.open(tmp_path / "empty.tar", "w"):
         pass
+
     for number, name in enumerate(("cut.tar", "text.tar", "out.tar", "empty.tar", "missing.tar")):
         scratch = tmp_path / f"bad{number}"
         scratch.mkdir()
         with pytest.raises(Unusable) as error, opening.opened(tmp_path / name, None, scratch):
             pytest.fail(name)
         both(error)
+
     assert not (tmp_path / "out").exists()
 
 
 def test_a_file_name_that_leads_out_of_the_set_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     (tmp_path / "shelf" / "outside").write_bytes(b"x")
-    listed = made.folder / "files.jsonl"
-    listed.write_text(json.dumps(["../../../outside", 1, hashlib.sha256(b"x").hexdigest()]) + "\n")
-    data = listed.read_bytes()
+    file_list = made.folder / "files.jsonl"
+    file_list.write_text(json.dumps(["../../../outside", 1, hashlib.sha256(b"x").hexdigest()]) + "\n")
+    content = file_list.read_bytes()
     parts = [
-        {"name": one.name, "size": one.size, "sha256": one.sha256}
-        for one in made.manifest.parts
-        if one.name != "files.jsonl"
+        {"name": part.name, "size": part.size, "sha256": part.sha256}
+        for part in made.manifest.parts
+        if part.name != "files.jsonl"
     ]
-    parts.append({"name": "files.jsonl", "size": len(data), "sha256": hashlib.sha256(data).hexdigest()})
+    parts.append({"name": "files.jsonl", "size": len(content), "sha256": hashlib.sha256(content).hexdigest()})
     write_manifest(made.folder, parts=parts)
     with pytest.raises(Unusable, match="leads out") as error:
         open_it(made.folder, tmp_path)
+
     both(error)

@@ -36,17 +36,19 @@ def shelf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BackupFolder:
 
 def night(shelf: BackupFolder, days: int) -> creation.BackupResult:
     now = timezone.now() + days * DAY
-    made = creation.create_backup_set(shelf, BackupRetention(), now=now)
-    copies.copy_backup_to_mirrors(made, status.read_backup_settings(), now=now)
-    return made
+    backup = creation.create_backup_set(shelf, BackupRetention(), now=now)
+    copies.copy_backup_to_mirrors(backup, status.read_backup_settings(), now=now)
+    return backup
 
 
 def chosen(root: Path, keys: Path | None = None) -> tuple[str, int]:
     """The set that a restore takes from there, and the sequence of the keys."""
-    with opening.opened(root, None, root) as found:
-        newest = restoring.newest_keys(found, opening.keys_files(found.folder, keys), root / "plain")
-        restoring.fit(found, newest)
-        return found.folder.name, newest.sequence
+    with opening.opened(root, None, root) as opened_backup:
+        newest_keys = restoring.newest_keys(
+            opened_backup, opening.keys_files(opened_backup.folder, keys), root / "plain"
+        )
+        restoring.fit(opened_backup, newest_keys)
+        return opened_backup.folder.name, newest_keys.sequence
 
 
 @pytest.mark.parametrize("days", [(0, 30, 1, 2), (0, -400, 1)])
@@ -55,29 +57,31 @@ def test_the_last_state_is_taken_even_without_a_new_entry(
 ) -> None:
     for day in days:
         Person.objects.update(birth_year=1950 + day % 7)
-        made = night(shelf, day)
-        wanted = made.folder.name, made.manifest.sequence
-        assert chosen(shelf.root) == chosen(tmp_path / "copy", tmp_path / "safe") == wanted
-        assert status.find_latest_backup().name == made.folder.name
-    assert shelf.list_keys_files()[-1] == made.keys, "keys dated ahead would keep erased texts readable"
+        backup = night(shelf, day)
+        expected = backup.folder.name, backup.manifest.sequence
+        assert chosen(shelf.root) == chosen(tmp_path / "copy", tmp_path / "safe") == expected
+        assert status.find_latest_backup().name == backup.folder.name
+
+    assert shelf.list_keys_files()[-1] == backup.keys, "keys dated ahead would keep erased texts readable"
 
 
 def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFolder) -> None:
-    first = night(shelf, 0)
-    manifest.write_manifest(first.folder, replace(first.manifest, heads={"register": [10**6, ""]}))
-    second = night(shelf, 100)
-    assert shelf.list_complete_sets() == [second.folder, first.folder]
-    assert status.find_latest_backup().overtaken_by == first.folder.name
+    first_backup = night(shelf, 0)
+    manifest.write_manifest(first_backup.folder, replace(first_backup.manifest, heads={"register": [10**6, ""]}))
+    second_backup = night(shelf, 100)
+
+    assert shelf.list_complete_sets() == [second_backup.folder, first_backup.folder]
+    assert status.find_latest_backup().overtaken_by == first_backup.folder.name
 
 
 def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> None:
-    first = night(shelf, 0)
-    second = night(shelf, 1)
-    second.keys.write_bytes(b"cut")
-    with pytest.raises(Unusable, match=second.keys.name):
-        chosen(first.folder)
-    (second.folder / "manifest.json").write_text("{")
-    with pytest.raises(Unusable, match=second.folder.name):
+    first_backup = night(shelf, 0)
+    second_backup = night(shelf, 1)
+    second_backup.keys.write_bytes(b"cut")
+    with pytest.raises(Unusable, match=second_backup.keys.name):
+        chosen(first_backup.folder)
+    (second_backup.folder / "manifest.json").write_text("{")
+    with pytest.raises(Unusable, match=second_backup.folder.name):
         chosen(shelf.root)
 
 
@@ -91,25 +95,28 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
         by=world.worker, now=timezone.now(), words="最后一句", channel="counter", place=world.door, speaker=speaker
     )
     (get_media_folder() / town.photo.path).unlink()
+
     assert main(["backup"]) == 0
     assert town.photo.path in capsys.readouterr().out
     assert status.find_latest_backup().missing == 1
+
     with new_home(tmp_path / "new") as home:
         home.folder.mkdir()
         (home.folder / "mulin.sqlite3").touch()  # as `mulin check` leaves it on a new machine
-        done = home.run("restore", str(tmp_path / "copy"), "--keys", str(tmp_path / "safe"))
-        assert done.returncode == 0, done.stderr
-        assert town.first in done.stdout
-        assert "erased again" not in done.stdout
+        process = home.run("restore", str(tmp_path / "copy"), "--keys", str(tmp_path / "safe"))
+        assert process.returncode == 0, process.stderr
+        assert town.first in process.stdout
+        assert "erased again" not in process.stdout
         assert "最后一句" in home.ask("from mulin.core.records.models import Sealed; print(*Sealed.objects.values())")
 
 
 def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    made = [night(shelf, day) for day in (0, 100, 105)]
+    backups = [night(shelf, day) for day in (0, 100, 105)]
     copy = BackupFolder(tmp_path / "copy")
     safe = BackupFolder(tmp_path / "safe")
-    assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in made[1:]]
-    assert [one.name for one in safe.list_keys_files()] == [made[2].keys.name]
+
+    assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in backups[1:]]
+    assert [one.name for one in safe.list_keys_files()] == [backups[2].keys.name]
     assert copy.list_keys_files() == safe.list_complete_sets() == []
     assert len({(one / "files" / town.photo.path).stat().st_ino for one in copy.list_complete_sets()}) == 1
 
@@ -121,14 +128,15 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
     with pytest.raises(Unusable, match="mounted"):
         night(shelf, 0)
     [copy] = BackupFolder(tmp_path / "copy").list_complete_sets()
+
     assert not status.is_backup_set_in_all_mirrors(status.read_backup_settings(), copy.name)
     assert not (tmp_path / "safe").exists()
 
 
 def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    made = night(shelf, 0)
-    [theirs] = BackupFolder(tmp_path / "copy").list_complete_sets()
-    manifest.write_manifest(theirs, replace(made.manifest, first="another"))
+    backup = night(shelf, 0)
+    [foreign_set] = BackupFolder(tmp_path / "copy").list_complete_sets()
+    manifest.write_manifest(foreign_set, replace(backup.manifest, first="another"))
     with pytest.raises(Unusable, match="another installation"):
         night(shelf, 100)
-    assert theirs.exists()
+    assert foreign_set.exists()

@@ -1,4 +1,4 @@
-"""Backups and drills at night: asked once, done by the worker, said in figures."""
+"""Nightly backups and drills are queued once, run by the worker and reported with figures."""
 
 from __future__ import annotations
 
@@ -33,11 +33,14 @@ def switched(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest
 def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.MonkeyPatch, db: None) -> None:
     switched.setenv("MULIN_BACKUP", "off")
     schedule.register_backup_jobs()
+
     assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_nightly_job_schedule())
+
     switched.setenv("MULIN_BACKUP", "on")
     schedule.register_backup_jobs()
     schedule.register_backup_jobs()
     assert [kind for _hour, kind in nightly.list_nightly_job_schedule()].count(schedule.DRILL) == 1
+
     for _ in range(2):
         nightly.queue_due_nightly_jobs(NIGHT)
     assert Job.objects.filter(kind=schedule.BACKUP).count() == 1
@@ -49,12 +52,15 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
 ) -> None:
     settle()
     job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
+
     assert running.run_next_job(timezone.now)
+
     job.refresh_from_db()
     assert job.state == State.DONE
-    last = status.find_latest_backup()
-    assert last is not None
-    assert json.loads(job.told)["files"] == last.files == 1
+
+    latest_backup = status.find_latest_backup()
+    assert latest_backup is not None
+    assert json.loads(job.told)["files"] == latest_backup.files == 1
     assert BackupFolder(tmp_path / "backups").list_complete_sets()
 
 
@@ -65,5 +71,6 @@ def test_a_setting_nobody_can_read_is_the_jobs_failure(
     job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
     running.run_next_job(timezone.now)
     job.refresh_from_db()
+
     assert "MULIN_BACKUP_RECIPIENT" in job.failure
     assert not BackupFolder(tmp_path / "backups").list_complete_sets()

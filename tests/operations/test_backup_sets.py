@@ -43,18 +43,19 @@ def shelf(tmp_path: Path) -> BackupFolder:
 
 
 def plain(made: creation.BackupResult) -> bytes:
-    """Everything a thief of the set could read, unsqueezed and undumped."""
-    out = b""
+    """Return everything that a thief of the set could read, decompressed and with dumps restored to SQL."""
+    content = b""
     for path in sorted(made.folder.rglob("*")):
         if path.suffix == ".gz":
-            out += gzip.decompress(path.read_bytes())
+            content += gzip.decompress(path.read_bytes())
         elif path.suffix == ".pgdump":
-            out += subprocess.run(
+            content += subprocess.run(
                 [locate_postgres_tool("pg_restore"), "-f", "-", str(path)], capture_output=True, check=True
             ).stdout
         elif path.is_file():
-            out += path.read_bytes()
-    return out
+            content += path.read_bytes()
+
+    return content
 
 
 def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: BackupFolder) -> None:
@@ -62,44 +63,52 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
     session = SessionStore()
     session["who"] = "somebody"
     session.save()
-    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
-    found = plain(made)
-    assert "王桂芳".encode() in found
-    assert town.first.encode() in found
+
+    backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    content = plain(backup)
+
+    assert "王桂芳".encode() in content
+    assert town.first.encode() in content
+
     secrets = [bytes(key.secret) for key in SealKey.objects.all()]
     assert secrets
     for secret in secrets:
-        assert secret not in found
-        assert secret.hex().encode() not in found
+        assert secret not in content
+        assert secret.hex().encode() not in content
     for text in (SAID, SECOND):
-        assert text.encode() not in found
-    assert str(session.session_key).encode() not in found
-    assert secrets[0] not in (kept := gzip.decompress(made.keys.read_bytes()))
-    assert json.loads(kept.splitlines()[-1])["end"]
+        assert text.encode() not in content
+    assert str(session.session_key).encode() not in content
+
+    assert secrets[0] not in (keys_content := gzip.decompress(backup.keys.read_bytes()))
+    assert json.loads(keys_content.splitlines()[-1])["end"]
 
 
 def test_manifest_counts_what_was_there(town: Town, shelf: BackupFolder) -> None:
-    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
-    closed = manifest.read_manifest(made.folder)
+    backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    set_manifest = manifest.read_manifest(backup.folder)
     chain = Chain.objects.get(name="register")
-    assert closed.heads["register"] == [chain.seq, chain.head]
-    assert closed.counts["records_entry"] == Entry.objects.count() > 0
-    assert closed.counts["records_sealed"] == Sealed.objects.count() > 0
-    assert closed.files == 1
-    assert closed.engine == connection.vendor
-    assert {part.name.split(".")[0] for part in closed.parts} == {"data", "sealed", "files", "recovery"}
-    last = status.find_latest_backup(shelf.root)
-    assert last is not None
-    assert (last.name, last.sets, last.encrypted) == (made.folder.name, 1, False)
-    assert last.keys_at is not None
+
+    assert set_manifest.heads["register"] == [chain.seq, chain.head]
+    assert set_manifest.counts["records_entry"] == Entry.objects.count() > 0
+    assert set_manifest.counts["records_sealed"] == Sealed.objects.count() > 0
+    assert set_manifest.files == 1
+    assert set_manifest.engine == connection.vendor
+    assert {part.name.split(".")[0] for part in set_manifest.parts} == {"data", "sealed", "files", "recovery"}
+
+    latest_backup = status.find_latest_backup(shelf.root)
+    assert latest_backup is not None
+    assert (latest_backup.name, latest_backup.sets, latest_backup.encrypted) == (backup.folder.name, 1, False)
+    assert latest_backup.keys_at is not None
 
 
 def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder) -> None:
     now = timezone.now()
     first = creation.create_backup_set(shelf, RULE, now=now)
     second = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=1))
-    one, other = (made.folder / "files" / town.photo.path for made in (first, second))
-    assert one.stat().st_ino == other.stat().st_ino
+    first_photo, second_photo = (backup.folder / "files" / town.photo.path for backup in (first, second))
+
+    assert first_photo.stat().st_ino == second_photo.stat().st_ino
+
     (first.folder / "files" / town.photo.path).unlink()
     (second.folder / "files" / town.photo.path).write_bytes(b"cut")
     third = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=2))
@@ -108,7 +117,7 @@ def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder
 
 def test_a_set_is_whole_while_others_write(town: Town, shelf: BackupFolder) -> None:
     stop = threading.Event()
-    wrong = list[BaseException]()
+    errors = list[BaseException]()
 
     def write() -> None:
         try:
@@ -118,37 +127,41 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: BackupFolder) -> N
                     for _ in range(3):
                         writer.add_entry(thread, "said", {})
         except BaseException as error:  # noqa: BLE001 - told below
-            wrong.append(error)
+            errors.append(error)
         finally:
             connection.close()
 
     writer = threading.Thread(target=write)
-    before = Entry.objects.count()
+    entries_before = Entry.objects.count()
     writer.start()
     try:
-        while Entry.objects.count() < before + 9:
+        while Entry.objects.count() < entries_before + 9:
             stop.wait(0.01)
-        closed = creation.create_backup_set(shelf, RULE, now=timezone.now()).manifest
+        set_manifest = creation.create_backup_set(shelf, RULE, now=timezone.now()).manifest
     finally:
         stop.set()
         writer.join()
-    assert not wrong
-    assert closed.heads["register"][0] == closed.counts["records_entry"] > before
-    assert (closed.counts["records_entry"] - before) % 3 == 0, "half a transaction was seen"
+
+    assert not errors
+    assert set_manifest.heads["register"][0] == set_manifest.counts["records_entry"] > entries_before
+    assert (set_manifest.counts["records_entry"] - entries_before) % 3 == 0, "half a transaction was seen"
 
 
 def test_what_a_killed_backup_left_goes_and_is_never_taken_for_a_set(town: Town, shelf: BackupFolder) -> None:
-    half = shelf.sets / ".making-20260101T000000Z"
-    half.mkdir(parents=True)
-    (half / "data").write_bytes(b"half")
-    unfinished = shelf.sets / "20260102T000000Z"
-    unfinished.mkdir()
+    half_written = shelf.sets / ".making-20260101T000000Z"
+    half_written.mkdir(parents=True)
+    (half_written / "data").write_bytes(b"half")
+    without_manifest = shelf.sets / "20260102T000000Z"
+    without_manifest.mkdir()
+
     assert shelf.list_complete_sets() == []
     assert status.find_latest_backup(shelf.root) is None
+
     with pytest.raises(Unusable, match="备份未完成"):
-        manifest.read_manifest(unfinished)
+        manifest.read_manifest(without_manifest)
+
     creation.create_backup_set(shelf, RULE, now=timezone.now())
-    assert not half.exists()
+    assert not half_written.exists()
     assert len(shelf.list_complete_sets()) == 1
 
 
@@ -156,10 +169,11 @@ def test_plain_copies_of_a_killed_run_go_at_the_next(
     town: Town, shelf: BackupFolder, settings: object, tmp_path: Path
 ) -> None:
     settings.HOME = tmp_path  # type: ignore[attr-defined]
-    left = tmp_path / "tmp" / "backup-killed"
-    left.mkdir(parents=True)
-    (left / "copy.sqlite3").write_bytes(SAID.encode())
+    leftover = tmp_path / "tmp" / "backup-killed"
+    leftover.mkdir(parents=True)
+    (leftover / "copy.sqlite3").write_bytes(SAID.encode())
     creation.create_backup_set(shelf, RULE, now=timezone.now())
+
     assert list((tmp_path / "tmp").iterdir()) == []
 
 
@@ -185,7 +199,7 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
     shelf = BackupFolder(tmp_path)
     rule = BackupRetention(daily=5, weekly=4, keys=2)
     night = datetime(2026, 1, 1, 18, tzinfo=UTC)  # two in the morning in Shanghai
-    held: dict[int, set[str]] = {}
+    sets_by_day: dict[int, set[str]] = {}
     for day in range(70):
         now = night + timedelta(days=day)
         with shelf.lock_folder():
@@ -194,33 +208,43 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
             (folder / "manifest.json").touch()
             (shelf.keys / f"{format_backup_set_name(now)}.keys").touch()
             shelf.prune_expired(rule, now)
-        held[day] = {path.name for path in shelf.list_complete_sets()}
+
+        sets_by_day[day] = {path.name for path in shelf.list_complete_sets()}
         oldest_keys = min(path.name for path in shelf.list_keys_files())
+
         assert oldest_keys >= format_backup_set_name(now - timedelta(days=2))
         assert len(shelf.list_keys_files()) == min(2, day + 1)
-    last = night + timedelta(days=69)
-    days = {format_backup_set_name(last - timedelta(days=back)) for back in range(5)}
-    local = [(last - timedelta(days=back) + timedelta(hours=8)).date() for back in range(70)]
-    monday = local[0] - timedelta(days=local[0].weekday())
-    sundays = {
-        format_backup_set_name(last - timedelta(days=back))
-        for back, day in enumerate(local)
+
+    last_night = night + timedelta(days=69)
+    daily_sets = {format_backup_set_name(last_night - timedelta(days=days_back)) for days_back in range(5)}
+    local_days = [(last_night - timedelta(days=days_back) + timedelta(hours=8)).date() for days_back in range(70)]
+    monday = local_days[0] - timedelta(days=local_days[0].weekday())
+    weekly_sets = {
+        format_backup_set_name(last_night - timedelta(days=days_back))
+        for days_back, day in enumerate(local_days)
         if day.weekday() == 6 and day >= monday - timedelta(weeks=3)
     }
-    assert held[69] == days | sundays
-    assert len(sundays) == 3
+
+    assert sets_by_day[69] == daily_sets | weekly_sets
+    assert len(weekly_sets) == 3
 
 
 def test_the_newest_stays_whatever_the_rule_says() -> None:
-    old = datetime(2026, 1, 1, tzinfo=UTC)
-    later = old + timedelta(days=900)
-    assert select_backup_sets_to_keep([old], RULE, later) == select_keys_files_to_keep([old], RULE, later) == {old}
+    made_at = datetime(2026, 1, 1, tzinfo=UTC)
+    later = made_at + timedelta(days=900)
+
+    assert (
+        select_backup_sets_to_keep([made_at], RULE, later)
+        == select_keys_files_to_keep([made_at], RULE, later)
+        == {made_at}
+    )
     assert select_backup_sets_to_keep([], RULE, later) == set()
 
 
 def test_everything_of_today_stays() -> None:
     noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
     hours = [noon - timedelta(hours=back) for back in range(6)]  # from seven in the morning in Shanghai
+
     assert select_backup_sets_to_keep(hours, BackupRetention(1, 0, 1), noon) == set(hours)
     assert select_backup_sets_to_keep(hours, BackupRetention(1, 0, 1), noon + timedelta(days=1)) == {noon}
 
@@ -232,6 +256,6 @@ def test_a_rule_nobody_can_read_is_refused(text: str) -> None:
 
 
 def test_only_the_owner_reads_sets_and_keys(town: Town, shelf: BackupFolder) -> None:
-    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
-    for path in [made.keys, *made.folder.rglob("*"), *shelf.root.iterdir()]:
+    backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    for path in [backup.keys, *backup.folder.rglob("*"), *shelf.root.iterdir()]:
         assert path.stat().st_mode & 0o077 == 0, path

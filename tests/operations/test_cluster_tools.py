@@ -22,7 +22,7 @@ from tools.cluster.streets import Street, choose_street, read_site
 FILLED = {"CLUSTER_SECRET": "s" * 32, "STORE_ACCESS_KEY": "key", "STORE_SECRET_KEY": "a$b"}
 BAIGUO = Street("baiguo", "https://baiguo.example.cn", 8101)
 RECEIPTS = [Receipt("灯", "GH-1", 1, 2), Receipt("门", "GH-2", 9, 11), Receipt("水", "GH-3", 29, 30)]
-STORED = [Stored(one.words, one.number, photo_readable=True) for one in RECEIPTS]
+STORED = [Stored(receipt.words, receipt.number, photo_readable=True) for receipt in RECEIPTS]
 
 
 def read_example(folder: Path, **changes: str) -> tuple[Cluster, config.Machine]:
@@ -39,8 +39,10 @@ def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     """The example's three machines, each with its files in a folder."""
     monkeypatch.setattr(config, "find_postgres", lambda: Path("/pg"))
     monkeypatch.setattr(config.shutil, "chown", lambda *_path, **_owner: None)
-    read, _this = read_example(tmp_path)
-    return replace(read, machines=tuple(replace(one, root=f"{tmp_path}/{one.name}") for one in read.machines))
+    example, _this_machine = read_example(tmp_path)
+    return replace(
+        example, machines=tuple(replace(machine, root=f"{tmp_path}/{machine.name}") for machine in example.machines)
+    )
 
 
 @pytest.mark.parametrize(
@@ -61,6 +63,7 @@ def test_a_wrong_line_of_the_clusters_file_is_named(tmp_path: Path, changes: dic
 
 def test_the_third_machine_gets_etcd_and_needs_no_secret(cluster: Cluster, tmp_path: Path) -> None:
     assert read_example(tmp_path, THIS_MACHINE="10.0.0.3", CLUSTER_SECRET="")[1].name == "machine3"
+
     settings, fence = config.configure(cluster, cluster.machines[2])
     assert config.read_env(settings)["ETCD_INITIAL_CLUSTER"] == (
         "machine1=http://10.0.0.1:2380,machine2=http://10.0.0.2:2380,machine3=http://10.0.0.3:2380"
@@ -71,8 +74,10 @@ def test_the_third_machine_gets_etcd_and_needs_no_secret(cluster: Cluster, tmp_p
 def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(cluster: Cluster) -> None:
     files = {path.name: path for path in config.configure(cluster, cluster.servers[1])}
     lines = {line.strip() for line in files["config.yml"].read_text(encoding="utf-8").splitlines()}
+
     assert {"synchronous_mode: true", "listen: 10.0.0.2:5432", 'mode: "off"'} <= lines
     assert "hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379" in lines
+
     password = cluster.derive("role postgres")
     assert [name for name, path in files.items() if password in path.read_text(encoding="utf-8")] == ["config.yml"]
     assert files["config.yml"].stat().st_mode & 0o777 == 0o640
@@ -80,18 +85,26 @@ def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(clu
 
 
 def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no_secret(cluster: Cluster) -> None:
-    other = Street("qu", "https://qu.example.cn", 8102, is_district=True)
-    found = []
-    for server, street in ((cluster.servers[0], BAIGUO), (cluster.servers[1], BAIGUO), (cluster.servers[0], other)):
+    district_street = Street("qu", "https://qu.example.cn", 8102, is_district=True)
+    environments = []
+    for server, street in (
+        (cluster.servers[0], BAIGUO),
+        (cluster.servers[1], BAIGUO),
+        (cluster.servers[0], district_street),
+    ):
         streets.write_settings(cluster, server, street)
-        found.append(streets.build_environment(server, street))
-    first, second, district = found
+        environments.append(streets.build_environment(server, street))
+
+    first, second, district = environments
+
     assert {name for name in first if name.startswith("MULIN_")} <= KNOWN_VARIABLES
     for name in ("MULIN_SECRET_KEY", "DATABASE_URL", "MULIN_MIGRATE_URL", "MULIN_S3_PREFIX"):
         assert first[name] == second[name] != district[name]
+
     entry = build_database_settings(first["DATABASE_URL"])
     assert (entry["HOST"], entry["USER"]) == ("10.0.0.1,10.0.0.2", "street_baiguo_app")
     assert entry["OPTIONS"]["target_session_attrs"] == "read-write"
+
     store = build_storage_settings(first)["OPTIONS"]
     assert (store["location"], store["secret_key"]) == ("baiguo/files", "a$b")
     assert (first["MULIN_HTTPS"], first["MULIN_DISTRICT"], district["MULIN_DISTRICT"]) == ("1", "0", "1")
@@ -102,8 +115,10 @@ def test_the_proxy_has_both_servers_no_size_limit_and_keeps_the_operators_change
     streets.write_settings(cluster, cluster.servers[0], BAIGUO)
     entry = cluster.servers[0].path("/etc/caddy/streets/baiguo.caddy")
     text = entry.read_text(encoding="utf-8")
+
     assert "reverse_proxy 10.0.0.1:8101 10.0.0.2:8101 {" in text
     assert not re.search(r"(?m)max_size|lb_try|lb_retries|^\s*log\b", text)
+
     entry.write_text("mine", encoding="utf-8")
     streets.write_settings(cluster, cluster.servers[0], BAIGUO)
     assert entry.read_text(encoding="utf-8") == "mine"
@@ -114,6 +129,7 @@ def test_the_proxys_check_passes_without_a_database_or_the_streets_name(client: 
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
     text = (config.TEMPLATES / "street.caddy").read_text(encoding="utf-8")
     ((path, header, value),) = re.findall(r"health_uri (\S+)\s+health_headers \{\s+(\S+) (\S+)", text)
+
     assert client.head(path, headers={header: value, "Host": "10.0.0.2:8101"}).status_code == 200
 
 
@@ -136,9 +152,9 @@ def test_a_street_is_found_again_and_a_new_one_gets_the_next_port() -> None:
     ],
 )
 def test_a_street_that_would_clash_is_refused(key: str, address: str, said: str, *, is_district: bool) -> None:
-    known = [BAIGUO, Street("qu", "https://qu.example.cn", 8102, is_district=True)]
+    existing_streets = [BAIGUO, Street("qu", "https://qu.example.cn", 8102, is_district=True)]
     with pytest.raises(ClusterError, match=said):
-        choose_street(key, read_site(address), known, is_district=is_district)
+        choose_street(key, read_site(address), existing_streets, is_district=is_district)
 
 
 def test_missing_programs_are_named_with_the_command_that_installs_them(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -150,6 +166,7 @@ def test_missing_programs_are_named_with_the_command_that_installs_them(monkeypa
 def test_the_pause_ends_with_a_request_that_was_sent_after_the_kill() -> None:
     unanswered = Stored("路", "GH-4", photo_readable=False)
     outcome = count(RECEIPTS, [*STORED, unanswered], kills={"primary killed": 10}, verified=True)
+
     assert outcome.describe().splitlines() == [
         "acknowledged writes: 3",
         "acknowledged writes lost: 0 (must be 0)",

@@ -24,14 +24,15 @@ NOW = timezone.now()
 
 
 def first(**more: str) -> tuple[str, str]:
-    wanted = {"name": "周敏", "username": "steward", "street_name": "百果街道", "code": "BG", **more}
-    return create_or_reset_admin(now=NOW, **wanted)
+    arguments = {"name": "周敏", "username": "steward", "street_name": "百果街道", "code": "BG", **more}
+    return create_or_reset_admin(now=NOW, **arguments)
 
 
 @pytest.mark.django_db
 def test_on_an_empty_installation_she_gets_a_street_and_a_password_for_once() -> None:
     username, password = first()
     login = sign_in_by_password(username=username, password=password, address="127.0.0.1", now=NOW)
+
     assert Place.objects.get().path == "BG/"
     assert build_login_viewer(login, today=to_local_date(NOW)).can("access.manage", "BG/")
     assert login.first_until is not None
@@ -55,15 +56,16 @@ def test_without_a_street_she_is_told_to_name_one() -> None:
 
 @pytest.mark.django_db
 def test_a_steward_who_lost_phone_and_password_comes_back_in() -> None:
-    _name, before = first()
+    _name, old_password = first()
     login = Login.objects.get()
     start_second_factor_setup(login)
     _other, _password = first(username="second", name="胡兰")
     disable_login(login, by=SYSTEM, now=NOW)
-    _name, after = first(street_name="")
-    assert after != before
+    _name, new_password = first(street_name="")
+
+    assert new_password != old_password
     assert not SecondFactor.objects.exists()
-    assert sign_in_by_password(username="steward", password=after, address="127.0.0.1", now=NOW) == login
+    assert sign_in_by_password(username="steward", password=new_password, address="127.0.0.1", now=NOW) == login
 
 
 @pytest.mark.django_db
@@ -80,11 +82,13 @@ def test_the_command_prints_it_once(capsys: pytest.CaptureFixture[str], monkeypa
     assert main(["steward", "周敏"]) == 2
     assert "--street" in capsys.readouterr().err
     assert main(["steward", "周敏", "--street", "百果街道", "--code", "BG"]) == 0
-    told = capsys.readouterr().out
-    password = re.search(r"([0-9A-Z]{4}-){3}[0-9A-Z]{4}", told)
+
+    output = capsys.readouterr().out
+    password = re.search(r"([0-9A-Z]{4}-){3}[0-9A-Z]{4}", output)
     assert password
-    assert "steward" in told
+    assert "steward" in output
     assert sign_in_by_password(username="steward", password=password[0], address="127.0.0.1", now=timezone.now())
+
     monkeypatch.setattr(preflight, "count_pending_migrations", lambda: 3)
     assert main(["steward", "周敏"]) == 2
     assert "mulin migrate" in capsys.readouterr().err

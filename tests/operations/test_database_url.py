@@ -35,15 +35,18 @@ def test_hosts_and_ports_are_read(rest: str, host: str, port: str) -> None:
 
 def test_only_a_list_of_hosts_asks_for_the_primary_by_default() -> None:
     rests = ("db/m", "db1,db2/m", "db1,db2/m?target_session_attrs=primary")
-    asked = [build_database_settings(f"postgresql://{rest}")["OPTIONS"].get("target_session_attrs") for rest in rests]
-    assert asked == [None, "read-write", "primary"]
+    session_attributes = [
+        build_database_settings(f"postgresql://{rest}")["OPTIONS"].get("target_session_attrs") for rest in rests
+    ]
+    assert session_attributes == [None, "read-write", "primary"]
 
 
 def test_options_reach_django_and_the_backup_tools_but_the_password_is_in_no_command_line() -> None:
     query = "schema=a&sslmode=verify-full&sslrootcert=/my%20ca.pem&connect_timeout=3&options=-c%20work_mem%3D8MB"
     entry = build_database_settings(f"postgresql://app@db/mulin?{query}&password=hush")
-    for_tools = conninfo_to_dict(build_postgres_connection_args(entry)[0].removeprefix("--dbname="))
-    for options in (entry["OPTIONS"], for_tools):
+    tool_options = conninfo_to_dict(build_postgres_connection_args(entry)[0].removeprefix("--dbname="))
+
+    for options in (entry["OPTIONS"], tool_options):
         assert (
             options.items() >= {"sslmode": "verify-full", "sslrootcert": "/my ca.pem", "connect_timeout": "3"}.items()
         )
@@ -83,14 +86,16 @@ def test_django_and_pg_dump_try_each_host_and_obey_the_options(
     hosts = quote(
         f"{tmp_path},{build_database_settings(postgres_url)['HOST']}", safe=""
     )  # no server listens in the first folder
-    joint = "&" if "?" in postgres_url else "?"
-    entry = build_database_settings(f"{postgres_url}{joint}host={hosts}&target_session_attrs={wanted}")
+    separator = "&" if "?" in postgres_url else "?"
+    entry = build_database_settings(f"{postgres_url}{separator}host={hosts}&target_session_attrs={wanted}")
     dump = subprocess.run(
         [locate_postgres_tool("pg_dump"), "--schema-only", *build_postgres_connection_args(entry)],
         capture_output=True,
         check=False,
     )
+
     assert (dump.returncode == 0) is connects
+
     connection = ConnectionHandler({"default": entry})["default"]
     if connects:
         connection.ensure_connection()

@@ -27,20 +27,22 @@ class Unit(configparser.RawConfigParser):
 
 
 def unit() -> configparser.SectionProxy:
-    read = Unit()
-    read.read_string((DEPLOY / "mulin.service").read_text(encoding="utf-8"))
-    return read["Service"]
+    unit_file = Unit()
+    unit_file.read_string((DEPLOY / "mulin.service").read_text(encoding="utf-8"))
+    return unit_file["Service"]
 
 
 def test_the_unit_starts_a_command_that_there_is() -> None:
     _program, *words = shlex.split(unit()["ExecStart"])
     args = parser().parse_args(words)
+
     assert args.command == "serve"
     assert args.bind == "127.0.0.1:8000"
 
 
 def test_the_unit_keeps_the_program_in() -> None:
     service = unit()
+
     for name in ("NoNewPrivileges", "PrivateTmp", "PrivateDevices", "ProtectHome", "RestrictNamespaces"):
         assert service[name] == "yes", name
     assert service["ProtectSystem"] == "strict"
@@ -60,19 +62,23 @@ def test_the_unit_stops_gently_and_does_not_insist_after_a_refusal() -> None:
 def test_the_container_runs_as_nobody_special_what_there_is() -> None:
     text = (DEPLOY / "Containerfile").read_text(encoding="utf-8")
     lines = text.splitlines()
+
     assert "--require-hashes" in text
+
     command = json.loads(next(line for line in lines if line.startswith("CMD ")).removeprefix("CMD "))
     assert parser().parse_args(command[1:]).command == "serve"
-    user = next(index for index, line in enumerate(lines) if line == "USER mulin")
-    assert user < next(index for index, line in enumerate(lines) if line.startswith("CMD "))
-    assert not [line for line in lines[user:] if line.startswith(("RUN", "COPY"))]
+
+    user_line = next(index for index, line in enumerate(lines) if line == "USER mulin")
+    assert user_line < next(index for index, line in enumerate(lines) if line.startswith("CMD "))
+    assert not [line for line in lines[user_line:] if line.startswith(("RUN", "COPY"))]
 
 
 def test_no_file_names_a_variable_that_nobody_reads() -> None:
     files = filter(Path.is_file, DEPLOY.rglob("*"))
-    named = {name for path in files for name in VARIABLE.findall(path.read_text(encoding="utf-8"))}
-    assert named >= {"MULIN_SECRET_KEY", "MULIN_HOSTS", "MULIN_MIGRATE_URL", "MULIN_BACKUP_DIR"}
-    assert named - KNOWN_VARIABLES == set()
+    variables = {name for path in files for name in VARIABLE.findall(path.read_text(encoding="utf-8"))}
+
+    assert variables >= {"MULIN_SECRET_KEY", "MULIN_HOSTS", "MULIN_MIGRATE_URL", "MULIN_BACKUP_DIR"}
+    assert variables - KNOWN_VARIABLES == set()
 
 
 def test_the_proxy_writes_no_access_log() -> None:
@@ -90,8 +96,10 @@ def test_the_template_for_several_streets_differs_only_in_names_and_size() -> No
 
     template = lines("mulin@.service")
     assert {"User=mulin-%i", "StateDirectory=mulin-%i", "EnvironmentFile=/etc/mulin/%i.env"} <= set(template)
-    alone = [line.replace("-%i", "").replace("%i", "mulin").replace("${PORT}", "8000") for line in template]
-    assert alone == lines("mulin.service")
+    single_street_lines = [
+        line.replace("-%i", "").replace("%i", "mulin").replace("${PORT}", "8000") for line in template
+    ]
+    assert single_street_lines == lines("mulin.service")
 
 
 @pytest.mark.parametrize(("file", "street"), [("mulin.service", []), ("mulin@.service", ["@baiguo"])])
@@ -101,11 +109,13 @@ def test_run_asks_for_the_user_folders_and_settings_of_the_unit(file: str, stree
 
     (tmp_path / ("baiguo.env" if street else "mulin.env")).touch()
     script = local("run").replace("systemd-run", r"printf '%s\n'")
-    asked = subprocess.check_output(
+    arguments = subprocess.check_output(
         ["/bin/sh", "-c", script, "run", *street, "steward", "周 敏"], text=True
     ).splitlines()
-    assert asked[-3:] == [unit()["ExecStart"].split()[0], "steward", "周 敏"]
+
+    assert arguments[-3:] == [unit()["ExecStart"].split()[0], "steward", "周 敏"]
+
     options = {"User": "--uid", "Group": "--gid", "Environment": "--setenv", "WorkingDirectory": "--working-directory"}
     for key, values in re.findall(r"(?m)^(User|Group|UMask|Environment\w*|\w+Directory\w*)=(.*)", local(file)):
         option = options.get(key, f"--property={key}")
-        assert {f"{option}={value}" for value in values.split()} <= set(asked)
+        assert {f"{option}={value}" for value in values.split()} <= set(arguments)

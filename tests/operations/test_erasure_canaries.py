@@ -75,14 +75,15 @@ def _say(town: world.World, words: str, **more: object) -> Voice:
     return slip.voice
 
 
-def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixture) -> None:
+def _live_through(town: world.World, resident: Person, caplog: pytest.LogCaptureFixture) -> None:
     """Everything one person can do or have done for her."""
     now = timezone.now()
-    herself = Viewer(ref="", person=str(her.uuid))
-    speaker = Speaker(person=her)
-    solved = _say(town, WORDS["voice"], speaker=speaker, words_public=True)
-    number = solved.thread.number
-    intake.add_voice_supplement(number=number, words=WORDS["correction"], by=herself, now=now)
+    resident_viewer = Viewer(ref="", person=str(resident.uuid))
+    speaker = Speaker(person=resident)
+    solved_voice = _say(town, WORDS["voice"], speaker=speaker, words_public=True)
+    number = solved_voice.thread.number
+    intake.add_voice_supplement(number=number, words=WORDS["correction"], by=resident_viewer, now=now)
+
     matters.open_matter(
         number=number,
         title="狗叫",
@@ -93,9 +94,10 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         by=town.worker,
         now=now,
     )
+
     unit_actions.make_commitment(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
-    wanted = unit_actions.request_call_to_reporting_resident(number=number, text="在家吗", by=town.unit, now=now)
-    matters.record_call_outcome(request=wanted, outcome=WORDS["call"], by=town.worker, now=now)
+    call_request = unit_actions.request_call_to_reporting_resident(number=number, text="在家吗", by=town.unit, now=now)
+    matters.record_call_outcome(request=call_request, outcome=WORDS["call"], by=town.worker, now=now)
     unit_actions.deliver_commitment(
         number=number,
         commitment=Commitment.objects.get().uuid,
@@ -104,57 +106,71 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         by=town.unit,
         now=now,
     )
+
     evaluations.record_evaluation(
-        voice=number, heard=True, solved=True, satisfied=5, how="card", comment=WORDS["comment"], by=herself, now=now
+        voice=number,
+        heard=True,
+        solved=True,
+        satisfied=5,
+        how="card",
+        comment=WORDS["comment"],
+        by=resident_viewer,
+        now=now,
     )
-    evaluations.reopen_closed_matter(voice=number, text=WORDS["again"], by=herself, now=now)
-    answered = _say(town, "另一件", speaker=speaker)
-    intake.answer_voice_directly(number=answered.thread.number, text=WORDS["answer"], by=town.worker, now=now)
+    evaluations.reopen_closed_matter(voice=number, text=WORDS["again"], by=resident_viewer, now=now)
+
+    answered_voice = _say(town, "另一件", speaker=speaker)
+    intake.answer_voice_directly(number=answered_voice.thread.number, text=WORDS["answer"], by=town.worker, now=now)
     _say(town, "留了名字的一件", speaker=Speaker(name=NAME, phone=PHONE))
-    _gives_a_file(answered, her, now)
+    _gives_a_file(answered_voice, resident, now)
+
     son = people.add_person(name="王小明", place=town.door, by=SYSTEM, now=now)
     people.create_delegation(
-        principal=her, delegate=son, purposes=["voice"], starts_on=to_local_date(now), by=town.worker, now=now
+        principal=resident, delegate=son, purposes=["voice"], starts_on=to_local_date(now), by=town.worker, now=now
     )
-    people.record_consent(person=her, purpose="news", wording=WORDS["consent"], by=town.worker, now=now)
-    add_group_member(group=town.committee, person=her, on=date(2024, 1, 1), by=SYSTEM, now=now)
+    people.record_consent(person=resident, purpose="news", wording=WORDS["consent"], by=town.worker, now=now)
+
+    add_group_member(group=town.committee, person=resident, on=date(2024, 1, 1), by=SYSTEM, now=now)
     appoint_to_office(
         group=town.committee,
         title="楼组长",
-        person=her,
+        person=resident,
         starts_on=date(2020, 1, 1),
         ends_on=date(2021, 1, 1),
         by=SYSTEM,
         now=now,
     )
-    _goes_to_a_meeting(town, her)
-    _signs_in(her)
-    with access.log_access(subjects=[her.uuid], field="phone", purpose=number, by=town.worker, now=now):
+
+    _goes_to_a_meeting(town, resident)
+    _signs_in(resident)
+    with access.log_access(subjects=[resident.uuid], field="phone", purpose=number, by=town.worker, now=now):
         pass
+
     staging.stage_upload(
         f"姓名,备注\n{NAME},门牌名单丙子狗\n".encode(), kind="people", owner="x", name="a.csv", now=now
     )
-    wrong = people.create_data_request(
-        person=her,
+
+    correction_request = people.create_data_request(
+        person=resident,
         kind="correction",
         proof="identity",
         wrong=Correction("other", "", WORDS["right"]),
         by=town.worker,
         now=now,
     )
-    people.refuse_data_request(request=wrong, reason=WORDS["refused"], by=town.worker, now=now)
+    people.refuse_data_request(request=correction_request, reason=WORDS["refused"], by=town.worker, now=now)
 
 
-def _gives_a_file(voice: Voice, her: Person, now: object) -> None:
-    """A photo she brings to the counter."""
-    with write_to_register(by=SYSTEM, now=now, on_behalf_of=str(her.uuid)) as writer:  # type: ignore[arg-type]
-        row = attachments.create_attachment(
+def _gives_a_file(voice: Voice, resident: Person, now: object) -> None:
+    """Attach a photo that the resident brings to the counter."""
+    with write_to_register(by=SYSTEM, now=now, on_behalf_of=str(resident.uuid)) as writer:  # type: ignore[arg-type]
+        attachment = attachments.create_attachment(
             voice.thread, world.photo("navy"), role="voice", caption=WORDS["file"], now=writer.now
         )
-        writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
+        writer.add_entry(voice.thread, "corrected", {"photos": [attachment.sha256]})
 
 
-def _goes_to_a_meeting(town: world.World, her: Person) -> None:
+def _goes_to_a_meeting(town: world.World, resident: Person) -> None:
     now = timezone.now()
     secretary = Viewer(ref="login:secretary", grants=(Grant("meeting.call", "BG/"),))
     meeting = create_meeting(kind="talk", title="狗的事", place=town.gh, by=secretary, now=now)
@@ -167,22 +183,27 @@ def _goes_to_a_meeting(town: world.World, her: Person) -> None:
         by=secretary,
         now=now,
     )
-    held = now + timedelta(days=5)
+
+    meeting_time = now + timedelta(days=5)
     number = meeting.thread.number
     meetings.add_agenda_item(number=number, title="狗", by=secretary, now=now)
-    meetings.add_to_meeting_roll(number=number, lines=[meetings.NewRollLine("resident", her)], by=secretary, now=now)
-    seat = sign_in_attendee(number=number, person=her, by=secretary, now=held).uuid
-    meetings.record_agenda_item_result(number=number, order=1, text="拴好", by=secretary, now=held)
-    meetings.close_meeting(number=number, summary="拴狗", by=secretary, now=held)
-    meetings.post_minutes(number=number, text="都同意拴狗。", by=secretary, now=held)
-    meetings.object_to_minutes(number=number, seat=seat, text=WORDS["objection"], by=secretary, now=held)
+    meetings.add_to_meeting_roll(
+        number=number, lines=[meetings.NewRollLine("resident", resident)], by=secretary, now=now
+    )
+    seat = sign_in_attendee(number=number, person=resident, by=secretary, now=meeting_time).uuid
+    meetings.record_agenda_item_result(number=number, order=1, text="拴好", by=secretary, now=meeting_time)
+    meetings.close_meeting(number=number, summary="拴狗", by=secretary, now=meeting_time)
+    meetings.post_minutes(number=number, text="都同意拴狗。", by=secretary, now=meeting_time)
+    meetings.object_to_minutes(number=number, seat=seat, text=WORDS["objection"], by=secretary, now=meeting_time)
 
 
-def _signs_in(her: Person) -> Client:
-    issued = access.issue_neighbour_card(her, by=SYSTEM, now=timezone.now())
+def _signs_in(resident: Person) -> Client:
+    issued = access.issue_neighbour_card(resident, by=SYSTEM, now=timezone.now())
     client = Client()
+
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     assert NAME in client.get("/me/").content.decode()
+
     return client
 
 
@@ -194,6 +215,7 @@ def tables() -> Iterator[tuple[str, str]]:
             names = [row[0] for row in cursor.fetchall()]
         else:
             names = connection.introspection.table_names(cursor)
+
         for name in names:
             cursor.execute(f"SELECT * FROM {connection.ops.quote_name(name)}")  # noqa: S608 - a table's own name
             for row in cursor.fetchall():
@@ -217,30 +239,32 @@ def in_the_search_index() -> set[str]:
         if connection.vendor == "sqlite":
             cursor.execute("CREATE VIRTUAL TABLE temp.known USING fts5vocab('main', 'records_found', 'row')")
             cursor.execute("SELECT term FROM temp.known")
-            known = {row[0] for row in cursor.fetchall()}
+            index_words = {row[0] for row in cursor.fetchall()}
             cursor.execute("DROP TABLE temp.known")
         else:
             cursor.execute("SELECT word FROM ts_stat('SELECT terms FROM records_findable')")
-            known = {row[0] for row in cursor.fetchall()}
-    return {canary for canary in CANARIES if known & set(index_terms(canary[-3:-1]).split()[:1])}
+            index_words = {row[0] for row in cursor.fetchall()}
+
+    return {canary for canary in CANARIES if index_words & set(index_terms(canary[-3:-1]).split()[:1])}
 
 
 def found(caplog: pytest.LogCaptureFixture) -> set[str]:
     """Where any of the canaries still is."""
-    where = {
+    locations = {
         f"table {name}: {canary}"
         for name, text in tables()
         for canary in CANARIES
         if canary in text or terms(canary) in text
     }
-    where |= {f"index: {canary}" for canary in in_the_search_index()}
+    locations |= {f"index: {canary}" for canary in in_the_search_index()}
     for path in files():
-        data = path.read_bytes()
-        where |= {f"file {path.name}: {canary}" for canary in CANARIES if canary.encode() in data}
-    kept = repr(list(getattr(cache, "_cache", {}).values()))
-    where |= {f"cache: {canary}" for canary in CANARIES if canary in kept}
-    where |= {f"log: {canary}" for canary in CANARIES if canary in caplog.text}
-    return where
+        content = path.read_bytes()
+        locations |= {f"file {path.name}: {canary}" for canary in CANARIES if canary.encode() in content}
+
+    cache_text = repr(list(getattr(cache, "_cache", {}).values()))
+    locations |= {f"cache: {canary}" for canary in CANARIES if canary in cache_text}
+    locations |= {f"log: {canary}" for canary in CANARIES if canary in caplog.text}
+    return locations
 
 
 def in_the_database_file() -> set[str]:
@@ -248,16 +272,16 @@ def in_the_database_file() -> set[str]:
 
     Another process reads them: if this one did, SQLite would lose its locks with the file that is closed again.
     """
-    name = Path(str(connection.settings_dict["NAME"]))
-    paths = [path for path in (name, name.with_name(name.name + "-wal")) if path.exists()]
-    data = subprocess.run(["/bin/cat", *paths], capture_output=True, check=True).stdout
-    return {canary for canary in CANARIES if canary.encode() in data or terms(canary).encode() in data}
+    database_path = Path(str(connection.settings_dict["NAME"]))
+    paths = [path for path in (database_path, database_path.with_name(database_path.name + "-wal")) if path.exists()]
+    content = subprocess.run(["/bin/cat", *paths], capture_output=True, check=True).stdout
+    return {canary for canary in CANARIES if canary.encode() in content or terms(canary).encode() in content}
 
 
 def _is_told_truly(person: Person) -> None:
-    """What she is shown before an erasure says of each part what its rows say."""
-    shown = {part.holding.name: (part.goes, set(part.stays)) for part in personal_data.preview_person_erasure(person)}
-    assert shown == {
+    """Assert that the erasure preview says of each part what its rows say."""
+    preview = {part.holding.name: (part.goes, set(part.stays)) for part in personal_data.preview_person_erasure(person)}
+    assert preview == {
         part.holding.name: (any(not row.stays for row in part.rows), {row.stays for row in part.rows if row.stays})
         for part in personal_data.collect_personal_data(person)
     }
@@ -273,25 +297,29 @@ def test_one_person_is_forgotten_everywhere(
     caplog.set_level(logging.DEBUG)
     town = world.build()
     now = timezone.now()
-    her = people.add_person(name=NAME, place=town.door, phone=PHONE, birth_year=1950, by=SYSTEM, now=now)
-    other = _say(town, "别人说的一件", speaker=Speaker(person=town.li))
-    _live_through(town, her, caplog)
-    her_login = Login.objects.get(person=her)
-    untouched = _everything_of(town.li)
-    assert untouched
-    asked = people.create_data_request(
-        person=her, kind="erasure", proof="identity", note=WORDS["note"], by=town.worker, now=timezone.now()
+    resident = people.add_person(name=NAME, place=town.door, phone=PHONE, birth_year=1950, by=SYSTEM, now=now)
+    neighbours_voice = _say(town, "别人说的一件", speaker=Speaker(person=town.li))
+    _live_through(town, resident, caplog)
+
+    resident_login = Login.objects.get(person=resident)
+    neighbours_data = _everything_of(town.li)
+    assert neighbours_data
+
+    erasure_request = people.create_data_request(
+        person=resident, kind="erasure", proof="identity", note=WORDS["note"], by=town.worker, now=timezone.now()
     )
     for person in Person.objects.all():
         _is_told_truly(person)
-    told = data_request_documents.build_data_copy_json_response(
-        her, personal_data.collect_personal_data(her), now=now, discloses=NOBODY
+
+    data_copy = data_request_documents.build_data_copy_json_response(
+        resident, personal_data.collect_personal_data(resident), now=now, discloses=NOBODY
     ).content.decode()
-    missing = [canary for canary in CANARIES if canary not in told and canary != "门牌名单丙子狗"]
-    assert not missing, "the copy does not hold everything"
-    assert "a.csv" in told
-    seen = found(caplog)
-    assert {canary for place in seen for canary in CANARIES if place.endswith(canary)} >= set(CANARIES[:1]) | set(
+    missing_canaries = [canary for canary in CANARIES if canary not in data_copy and canary != "门牌名单丙子狗"]
+    assert not missing_canaries, "the copy does not hold everything"
+    assert "a.csv" in data_copy
+
+    locations = found(caplog)
+    assert {canary for place in locations for canary in CANARIES if place.endswith(canary)} >= set(CANARIES[:1]) | set(
         WORDS.values()
     ), "the scan sees"
     assert {WORDS["voice"], WORDS["correction"]} <= in_the_search_index(), "the scan of the index sees"
@@ -299,19 +327,21 @@ def test_one_person_is_forgotten_everywhere(
         assert set(WORDS.values()) - in_the_database_file() <= {WORDS["file"]}, "the scan of the bytes sees"
 
     clerk = Viewer(ref=town.clerk.ref, grants=(Grant("people.erase", "BG/"), Grant("people.edit", "BG/")))
-    people.grant_erasure_request(request=asked, by=clerk, now=timezone.now())
+    people.grant_erasure_request(request=erasure_request, by=clerk, now=timezone.now())
 
     assert not found(caplog)
     if connection.vendor == "sqlite":
         vacuum.checkpoint_database_wal()
         assert not in_the_database_file()
     assert not list(checks.run_integrity_checks()), "the register still verifies"
-    assert not Login.objects.filter(pk=her_login.pk).exists()
+    assert not Login.objects.filter(pk=resident_login.pk).exists()
     assert not Attachment.objects.filter(role="voice").exists()
     assert CallRequest.objects.get().outcome == ""
-    assert not queries.list_current_residents().filter(uuid=her.uuid).exists()
-    assert _everything_of(town.li) == untouched
-    other.refresh_from_db()
-    assert other.words.text == "别人说的一件"
-    said = capsys.readouterr()
-    assert not [canary for canary in CANARIES if canary in said.out + said.err]
+    assert not queries.list_current_residents().filter(uuid=resident.uuid).exists()
+    assert _everything_of(town.li) == neighbours_data
+
+    neighbours_voice.refresh_from_db()
+    assert neighbours_voice.words.text == "别人说的一件"
+
+    output = capsys.readouterr()
+    assert not [canary for canary in CANARIES if canary in output.out + output.err]

@@ -1,4 +1,4 @@
-"""Restoring and moving cut off by kill -9 at every stage: nothing half is taken for whole, and once more is enough."""
+"""A restore or move killed at any stage leaves no half installation, and one more run completes it."""
 
 from __future__ import annotations
 
@@ -70,43 +70,47 @@ MOVE = [
 ]
 
 
-def cut_off(home: Home, where: tuple[str, str, str], *words: str) -> None:
+def cut_off(home: Home, where: tuple[str, str, str], *arguments: str) -> None:
     """Run a command in a process that ends itself with -9 at that place."""
-    done = subprocess.run(
-        [sys.executable, "-c", KILLED, *where, *words], env=home.env(), capture_output=True, text=True, check=False
+    process = subprocess.run(
+        [sys.executable, "-c", KILLED, *where, *arguments], env=home.env(), capture_output=True, text=True, check=False
     )
-    assert done.returncode == -signal.SIGKILL, done.stdout + done.stderr
+    assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
 
 def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None:
     """Cut a restore off at each place in turn, then let one run through."""
     town = settle()
     shelf = BackupFolder(tmp_path / "backups")
-    made = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    backup = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
-        words = ("restore", str(shelf.root), "--to-home", str(home.folder))
-        for where in places:
-            cut_off(home, where, *words)
-            assert not (home.folder / "mulin.sqlite3").exists() or where[1] == "drop_restore_marker", where
-            for command in ("serve", "check", "migrate") if where == places[0] else ("serve",):
-                refused = Home(home.folder, home.url, PRODUCTION).run(command)
-                assert refused.returncode == 2, (where, command)
-                assert "mulin restore" in refused.stdout + refused.stderr, (where, command)
-        done = home.run(*words)
-        assert done.returncode == 0, done.stdout + done.stderr
-        assert "finished" in done.stdout, "what was checked already is only put in its place"
+        arguments = ("restore", str(shelf.root), "--to-home", str(home.folder))
+        for kill_point in places:
+            cut_off(home, kill_point, *arguments)
+            assert not (home.folder / "mulin.sqlite3").exists() or kill_point[1] == "drop_restore_marker", kill_point
+            for command in ("serve", "check", "migrate") if kill_point == places[0] else ("serve",):
+                refused_run = Home(home.folder, home.url, PRODUCTION).run(command)
+                assert refused_run.returncode == 2, (kill_point, command)
+                assert "mulin restore" in refused_run.stdout + refused_run.stderr, (kill_point, command)
+
+        process = home.run(*arguments)
+
+        assert process.returncode == 0, process.stdout + process.stderr
+        assert "finished" in process.stdout, "what was checked already is only put in its place"
+
         texts, people, entries, files, findings = json.loads(home.ask(LOOK))
         assert {SAID, SECOND} <= set(texts), "the keys of its own night give everything back"
-        assert (people, entries) == (made.manifest.counts["people_person"], made.manifest.counts["records_entry"])
+        assert (people, entries) == (backup.manifest.counts["people_person"], backup.manifest.counts["records_entry"])
         assert files == [town.photo.path]
         assert (home.folder / "files" / town.photo.path).stat().st_size == town.photo.size
         assert findings == []
         assert sorted(path.name for path in home.folder.iterdir() if path.name.startswith(".")) == []
-        assert home.run(*words).returncode == 2, "an installation lives here now"
+        assert home.run(*arguments).returncode == 2, "an installation lives here now"
+
         if home.url:
-            with psycopg.connect(home.url) as plain:
-                rows = plain.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ 'restoring'").fetchall()
+            with psycopg.connect(home.url) as database:
+                rows = database.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ 'restoring'").fetchall()
             assert rows == []
 
 
@@ -121,14 +125,15 @@ def test_a_restore_cut_off_at_every_stage(tmp_path: Path) -> None:
     restored_at_last(RESTORE, tmp_path)
 
 
-def without_room(here: Home, *words: str) -> None:
-    """A `mulin` command where no file may grow beyond a limit, which the system says like a full disk."""
-    done = subprocess.run(
-        [sys.executable, "-c", NO_ROOM, *words], env=here.env(), capture_output=True, text=True, check=False
+def without_room(here: Home, *arguments: str) -> None:
+    """Run a `mulin` command under a file size limit, which it must report as a full disk."""
+    process = subprocess.run(
+        [sys.executable, "-c", NO_ROOM, *arguments], env=here.env(), capture_output=True, text=True, check=False
     )
-    assert done.returncode == 2, done.stdout + done.stderr
-    assert "磁盘已满，" in done.stderr or "磁盘已满或损坏" in done.stderr, done.stderr
-    assert "Traceback" not in done.stderr
+
+    assert process.returncode == 2, process.stdout + process.stderr
+    assert "磁盘已满，" in process.stderr or "磁盘已满或损坏" in process.stderr, process.stderr
+    assert "Traceback" not in process.stderr
 
 
 @pytest.mark.django_db(transaction=True)
@@ -140,6 +145,7 @@ def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> 
     with new_home(tmp_path / "new") as home:
         without_room(home, "restore", str(shelf.root), "--to-home", str(home.folder))
         assert not list(home.folder.iterdir())
+
     with new_home(tmp_path / "old") as home:
         schema_dump.furnish(home.folder, home.url)
         without_room(home, "backup", "--to", str(shelf.root))
@@ -153,18 +159,22 @@ def moved_at_last(places: list[tuple[str, str, str]], postgres_url: str, tmp_pat
     schema_dump.furnish(source.folder)
     source.ask("from tests.project.homes import settle\nsettle()")
     with empty_database(postgres_url, f"cut_{tmp_path.name[:20]}") as url:
-        words = ("move", "--to", url, "--schema", "street")
-        for where in places:
-            cut_off(source, where, *words)
-            with psycopg.connect(url) as plain:
-                found = plain.execute("SELECT 1 FROM pg_tables WHERE schemaname = 'street'").fetchall()
-            assert found == [], where
-        done = source.run(*words)
-        assert done.returncode == 0, done.stdout + done.stderr
-        moved = Home(source.folder, f"{url}&schema=street" if "?" in url else f"{url}?schema=street")
-        assert moved.ask(LOOK) == source.ask(LOOK)
-        with psycopg.connect(url) as plain:
-            rows = plain.execute("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'street%'").fetchall()
+        arguments = ("move", "--to", url, "--schema", "street")
+        for kill_point in places:
+            cut_off(source, kill_point, *arguments)
+            with psycopg.connect(url) as database:
+                tables = database.execute("SELECT 1 FROM pg_tables WHERE schemaname = 'street'").fetchall()
+            assert tables == [], kill_point
+
+        process = source.run(*arguments)
+
+        assert process.returncode == 0, process.stdout + process.stderr
+
+        moved_home = Home(source.folder, f"{url}&schema=street" if "?" in url else f"{url}?schema=street")
+        assert moved_home.ask(LOOK) == source.ask(LOOK)
+
+        with psycopg.connect(url) as database:
+            rows = database.execute("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'street%'").fetchall()
         assert rows == [("street",)]
 
 

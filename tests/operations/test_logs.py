@@ -1,4 +1,4 @@
-"""Logs that hold nothing of people: planted words in every place that could carry them out."""
+"""Logs hold no personal data: a canary is planted wherever it could leak into them."""
 
 from __future__ import annotations
 
@@ -39,23 +39,23 @@ class Lines:
 
 @pytest.fixture
 def lines() -> Iterator[Lines]:
-    made = Lines()
+    captured = Lines()
     root = logging.getLogger()
-    ours = logging.getLogger("mulin")
-    before = ours.level
-    root.addHandler(made.handler)
-    ours.setLevel(logging.INFO)
-    yield made
-    root.removeHandler(made.handler)
-    ours.setLevel(before)
+    mulin_logger = logging.getLogger("mulin")
+    former_level = mulin_logger.level
+    root.addHandler(captured.handler)
+    mulin_logger.setLevel(logging.INFO)
+    yield captured
+    root.removeHandler(captured.handler)
+    mulin_logger.setLevel(former_level)
 
 
 def fail() -> None:
     try:
         {}[CANARY]
     except KeyError as error:
-        said = CANARY
-        raise ValueError(f"no {said}") from error
+        canary = CANARY
+        raise ValueError(f"no {canary}") from error
 
 
 def test_of_an_exception_only_class_and_places(lines: Lines) -> None:
@@ -63,7 +63,9 @@ def test_of_an_exception_only_class_and_places(lines: Lines) -> None:
         fail()
     except ValueError:
         logging.getLogger("mulin.anything").exception("it failed for %s at %s", CANARY, 42)
+
     (line,) = lines.all()
+
     assert CANARY not in lines.text
     assert line["event"] == "it failed for %s at %s"
     assert line["numbers"] == [42]
@@ -83,6 +85,7 @@ def test_gunicorn_writes_into_the_same_log_and_no_access_log(lines: Lines) -> No
     logger.warning(f"Invalid request from ip=::1: GET /?q={CANARY}")  # noqa: G004
     logger.error("Error handling request %s", f"/?q={CANARY}")
     logger.access_log.info(CANARY)
+
     assert [line["event"] for line in lines.all()] == ["(not kept)", "Error handling request %s"]
     assert CANARY not in lines.text
 
@@ -94,22 +97,31 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
     session["note"] = CANARY
     session.save()
     client.cookies["plain"] = "canary-cookie"
-    answer = client.get("/", {"q": CANARY})
+
+    response = client.get("/", {"q": CANARY})
     client.post("/slip/", {"number": CANARY, "secret": CANARY})
     client.get(f"/{CANARY}/")
     client.get(f"/t/{CANARY}/")
     client.get("/static/css/mulin.css")
     client.get("/robots.txt")
-    first, second, third, fourth, program = (line for line in lines.all() if line["logger"] == "mulin.request")
+    home_line, slip_line, unknown_path_line, thread_line, robots_line = (
+        line for line in lines.all() if line["logger"] == "mulin.request"
+    )
+
     assert CANARY not in lines.text
     assert "canary-cookie" not in lines.text
-    assert (first["path"], first["route"], first["status"], first["viewer"]) == ("/", "home", 200, "passer-by")
-    assert first["request"] == answer["X-Request-ID"]
-    assert second["route"] == "voice:slip_door"
-    assert (third["path"], third["route"], third["status"]) == ("", "", 404)
-    assert (fourth["path"], fourth["route"], fourth["status"]) == ("", "voice:thread", 404)
-    assert isinstance(first["ms"], int)
-    assert program["viewer"] == "passer-by"
+    assert (home_line["path"], home_line["route"], home_line["status"], home_line["viewer"]) == (
+        "/",
+        "home",
+        200,
+        "passer-by",
+    )
+    assert home_line["request"] == response["X-Request-ID"]
+    assert slip_line["route"] == "voice:slip_door"
+    assert (unknown_path_line["path"], unknown_path_line["route"], unknown_path_line["status"]) == ("", "", 404)
+    assert (thread_line["path"], thread_line["route"], thread_line["status"]) == ("", "voice:thread", 404)
+    assert isinstance(home_line["ms"], int)
+    assert robots_line["viewer"] == "passer-by"
 
 
 def test_the_log_does_not_find_out_who_asked(rf: RequestFactory) -> None:
@@ -125,16 +137,18 @@ def test_a_page_of_trouble_shows_the_number_that_the_log_knows(lines: Lines, mon
 
     monkeypatch.setattr(context_processors, "get_site_contact", broken)
     client = Client(raise_request_exception=False)
-    answer = client.get("/", {"q": CANARY})
-    assert answer.status_code == 500
-    number = answer["X-Request-ID"]
-    assert number in answer.content.decode()
-    assert CANARY not in answer.content.decode()
-    trouble, request = lines.all()
-    assert trouble["request"] == request["request"] == number
-    assert trouble["errors"][0]["class"] == "builtins.ValueError"
-    assert trouble["errors"][0]["frames"][-1].endswith(" broken")
-    assert request["status"] == 500
+    response = client.get("/", {"q": CANARY})
+
+    assert response.status_code == 500
+    request_id = response["X-Request-ID"]
+    assert request_id in response.content.decode()
+    assert CANARY not in response.content.decode()
+
+    error_line, request_line = lines.all()
+    assert error_line["request"] == request_line["request"] == request_id
+    assert error_line["errors"][0]["class"] == "builtins.ValueError"
+    assert error_line["errors"][0]["frames"][-1].endswith(" broken")
+    assert request_line["status"] == 500
     assert CANARY not in lines.text
 
 
@@ -147,6 +161,6 @@ def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, role: str |
     world = build()
     name = "gh-worker" if role else "unit-gh-property"
     signed_in(name, role, world.gh).get("/")
-    told = [line["viewer"] for line in lines.all() if line["logger"] == "mulin.request"]
-    assert told == ["staff" if role else "unit"]
+    viewers = [line["viewer"] for line in lines.all() if line["logger"] == "mulin.request"]
+    assert viewers == ["staff" if role else "unit"]
     assert name not in lines.text

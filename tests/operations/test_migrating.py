@@ -19,8 +19,8 @@ pytestmark = pytest.mark.once  # they bring their own PostgreSQL
 
 def with_database(url: str, name: str, user: str = "") -> str:
     parts = urlsplit(url)
-    who = f"{user}@" if user else f"{parts.username}@"
-    return urlunsplit(parts._replace(netloc=who, path=f"/{name}"))
+    user_part = f"{user}@" if user else f"{parts.username}@"
+    return urlunsplit(parts._replace(netloc=user_part, path=f"/{name}"))
 
 
 @pytest.fixture
@@ -46,13 +46,18 @@ def mulin(home: Path, *words: str, **more: str) -> subprocess.CompletedProcess[s
 def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[str, str], tmp_path: Path) -> None:
     owner, app = two_roles
     schema_dump.furnish(tmp_path, owner)
-    done = mulin(tmp_path, "migrate", DATABASE_URL=app, MULIN_MIGRATE_URL=owner)
-    assert done.returncode == 0, done.stderr
-    made = mulin(tmp_path, "steward", "周敏", "--street", "百果街道", "--code", "BG", DATABASE_URL=app)
-    assert made.returncode == 0, made.stderr
+    migrate_run = mulin(tmp_path, "migrate", DATABASE_URL=app, MULIN_MIGRATE_URL=owner)
+
+    assert migrate_run.returncode == 0, migrate_run.stderr
+
+    steward_run = mulin(tmp_path, "steward", "周敏", "--street", "百果街道", "--code", "BG", DATABASE_URL=app)
+    assert steward_run.returncode == 0, steward_run.stderr
+
     with psycopg.connect(app, autocommit=True) as connection:
         count = connection.execute("SELECT count(*) FROM records_entry").fetchone()
+
         assert count == (4,)
+
         for statement in (
             "UPDATE records_entry SET payload = '{}'",
             "DELETE FROM records_entry",
@@ -69,5 +74,5 @@ def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[st
 
 
 def test_the_owners_url_alone_is_a_mistake(tmp_path: Path) -> None:
-    done = mulin(tmp_path, "migrate", DATABASE_URL="", MULIN_MIGRATE_URL="postgresql://owner@/mulin")
-    assert (done.returncode, "DATABASE_URL" in done.stderr) == (2, True)
+    process = mulin(tmp_path, "migrate", DATABASE_URL="", MULIN_MIGRATE_URL="postgresql://owner@/mulin")
+    assert (process.returncode, "DATABASE_URL" in process.stderr) == (2, True)

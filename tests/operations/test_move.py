@@ -129,53 +129,60 @@ def digests(source: Home) -> str:
 @pytest.fixture(scope="module")
 def moved(source: Home, database: str) -> Home:
     """The installation on PostgreSQL, where it came at the second try; the source is as it was."""
-    before = (source.folder / "mulin.sqlite3").read_bytes()
-    killed = source.script(move(database, "street_a", signal.SIGKILL))
-    assert killed.returncode == -signal.SIGKILL, killed.stderr
+    source_bytes = (source.folder / "mulin.sqlite3").read_bytes()
+    killed_run = source.script(move(database, "street_a", signal.SIGKILL))
+
+    assert killed_run.returncode == -signal.SIGKILL, killed_run.stderr
     assert listing(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
+
     source.ask(move(database, "street_a"))  # verifies the target
     assert listing(database) == {"street_a"}
-    assert (source.folder / "mulin.sqlite3").read_bytes() == before
+    assert (source.folder / "mulin.sqlite3").read_bytes() == source_bytes
+
     return Home(source.folder, replace_url_schema(database, "street_a"))
 
 
 @pytest.mark.parametrize("tables", ["ready-made", pytest.param("migrated", marks=pytest.mark.soak)])
 def test_back_into_a_file(moved: Home, digests: str, tmp_path: Path, tables: str) -> None:
-    """It stands before the test that writes to the moved installation."""
-    back = tmp_path / "back" / "mulin.sqlite3"
+    """Must run before the test that writes to the moved installation."""
+    sqlite_file = tmp_path / "back" / "mulin.sqlite3"
     if tables == "migrated":
-        moved.succeeds("move", "--to", f"sqlite:///{back}")
+        moved.succeeds("move", "--to", f"sqlite:///{sqlite_file}")
     else:
-        moved.ask(move(f"sqlite:///{back}"))
-    assert Home(back.parent).ask(DIGESTS) == digests
-    assert [path.name for path in back.parent.iterdir()] == ["mulin.sqlite3"]
+        moved.ask(move(f"sqlite:///{sqlite_file}"))
+
+    assert Home(sqlite_file.parent).ask(DIGESTS) == digests
+    assert [path.name for path in sqlite_file.parent.iterdir()] == ["mulin.sqlite3"]
 
 
 def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, database: str, digests: str) -> None:
     assert moved.ask(DIGESTS + GOES_ON).splitlines() == [digests, f"[] {2**31 + 8}", "1 1"]
-    again = source.run("move", "--to", database, "--schema", "street_a")
-    assert again.returncode == 2
-    assert "不会覆盖" in again.stderr
+
+    second_move = source.run("move", "--to", database, "--schema", "street_a")
+    assert second_move.returncode == 2
+    assert "不会覆盖" in second_move.stderr
 
 
 def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tmp_path: Path) -> None:
     """Somebody writes between the first and the last row; then a text the target cannot hold."""
     file = tmp_path / "mulin.sqlite3"
     file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
-    told = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{FURNISHED}{HINDERED}").splitlines()
-    assert "原数据库有写入" in told[0]
+    messages = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{FURNISHED}{HINDERED}").splitlines()
+
+    assert "原数据库有写入" in messages[0]
     assert not list(tmp_path.glob("other/*"))
-    assert "people_person" in told[1]
-    assert "无法写入目标数据库" in told[1]
+    assert "people_person" in messages[1]
+    assert "无法写入目标数据库" in messages[1]
     assert not {name for name in listing(database) if name.startswith("street_w")}
 
 
 def test_a_changed_value_is_a_difference() -> None:
     rows = [(1, "甲", None), (2, "乙", b"\x00")]
     count, sha = copying.hash_table_rows(rows)
+
     assert count == 2
-    for other in ([(1, "甲", None), (2, "乙", b"\x01")], rows[::-1], rows[:1], [(1, "甲 ", None), rows[1]]):
-        assert copying.hash_table_rows(other) != (count, sha)
+    for changed_rows in ([(1, "甲", None), (2, "乙", b"\x01")], rows[::-1], rows[:1], [(1, "甲 ", None), rows[1]]):
+        assert copying.hash_table_rows(changed_rows) != (count, sha)
 
 
 @pytest.mark.parametrize(

@@ -63,22 +63,26 @@ def work(*, later: timedelta = timedelta()) -> None:
 
 
 def test_a_report_keeps_its_photo_while_the_store_is_away(store: dict[str, str], settings: Any) -> None:
-    client, sent = open_form(build())
+    client, fields = open_form(build())
     with take_away(store):
-        answer = client.post("/say/", sent | {"photos": pick_photo()})
-    assert (answer.status_code, Voice.objects.count()) == (503, 0)
-    assert client.post("/say/", carried(answer.content.decode())[1]).status_code == 302
-    row = Attachment.objects.get()
-    assert list_names() == [row.path]
+        response = client.post("/say/", fields | {"photos": pick_photo()})
+    assert (response.status_code, Voice.objects.count()) == (503, 0)
+    assert client.post("/say/", carried(response.content.decode())[1]).status_code == 302
+
+    attachment = Attachment.objects.get()
+    assert list_names() == [attachment.path]
     assert not list(settings.MEDIA_ROOT.iterdir())
-    assert client.get(f"/say/photo/{row.uuid}/").getvalue()[:3] == b"\xff\xd8\xff"
+    assert client.get(f"/say/photo/{attachment.uuid}/").getvalue()[:3] == b"\xff\xd8\xff"
+
     with take_away(store):
-        assert client.get(f"/say/photo/{row.uuid}/").status_code == 503, "not 404: the photo is not gone"
+        assert client.get(f"/say/photo/{attachment.uuid}/").status_code == 503, "not 404: the photo is not gone"
 
 
 def test_streets_of_one_bucket_see_only_their_own_files(store: dict[str, str]) -> None:
     storage.save_file("ab/one.jpg", b"0123456789")
+
     assert storage.read_file("ab/one.jpg", range(2, 5)) == b"234"
+
     for prefix in ("", "ab", "a/b"):
         with use(store | {"MULIN_S3_PREFIX": prefix}):
             assert (list_names(), storage.read_file("ab/one.jpg")) == ([], None)
@@ -98,20 +102,23 @@ def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Tow
         attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
         erase_person(person=town.world.li, by=town.world.worker, now=timezone.now())
     assert len(list_names()) == 3
+
     work(later=timedelta(minutes=1))
     assert list_names() == []
 
 
 def test_a_staged_list_is_encrypted_and_goes_with_a_person_in_it_or_after_a_day(town: Town) -> None:
     now = timezone.now()
-    his, other = (
+    upload_with_him, other_upload = (
         staging.stage_upload(f"姓名\n{name}\n".encode(), kind="people", owner="a", name="名单.csv", now=now)
         for name in ("李志强", "别人")
     )
-    assert "李志强".encode() not in (storage.read_file(f"imports/{his.uuid}.data") or "李志强".encode())
-    assert his.data.decode() == "姓名\n李志强\n"
+
+    assert "李志强".encode() not in (storage.read_file(f"imports/{upload_with_him.uuid}.data") or "李志强".encode())
+    assert upload_with_him.data.decode() == "姓名\n李志强\n"
+
     erase_person(person=town.world.li, by=town.world.worker, now=now)
-    assert set(staging.load_all_uploads()) == {other.uuid}
+    assert set(staging.load_all_uploads()) == {other_upload.uuid}
     assert staging.delete_expired_uploads(now=now + timedelta(days=1)) == 1
     assert list_names() == [town.photo.path]
 
@@ -120,30 +127,34 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     town: Town, settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
-    data = b"ID3" + bytes(range(256)) * 40
+    recording = b"ID3" + bytes(range(256)) * 40
     by = town.world.worker
     now = timezone.now()
     number = lessons.create_lesson(
         words=lessons.LessonContent("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now
     ).number
-    have = [
+    received_sizes = [
         recording_uploads.receive_upload_chunk(
-            number=number, size=len(data), mark="m", offset=at, data=[data[at:to]], by=by, now=now
+            number=number, size=len(recording), mark="m", offset=start, data=[recording[start:end]], by=by, now=now
         )
-        for at, to in ((0, 1000), (0, 1000), (1000, None))
+        for start, end in ((0, 1000), (0, 1000), (1000, None))
     ]
-    assert have == [1000, 1000, 10243]
+
+    assert received_sizes == [1000, 1000, 10243]
+
     settings.HOME = tmp_path
     work()
     name = f"lessons/{Lesson.objects.get().sound}"
-    assert storage.read_file(name) == data
+    assert storage.read_file(name) == recording
     assert set(list_names()) == {town.photo.path, name}
 
 
 def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path: Path) -> None:
     assert list(file_checks.verify_attachment_files()) == []
+
     storage.delete_file(town.photo.path)
-    assert [town.photo.path in str(one) for one in file_checks.verify_attachment_files()] == [True]
+    assert [town.photo.path in str(finding) for finding in file_checks.verify_attachment_files()] == [True]
+
     assert creation.create_backup_set(
         BackupFolder(tmp_path), BackupRetention(), now=timezone.now()
     ).manifest.missing == [town.photo.path]
@@ -160,49 +171,57 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 ) -> None:
     shelf = BackupFolder(tmp_path / "backups")
     now = timezone.now()
-    stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
-    old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
-    assert (old.manifest.files, old.manifest.missing) == (2, [])
+    kept_photo = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
+    old_backup = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
+
+    assert (old_backup.manifest.files, old_backup.manifest.missing) == (2, [])
+
     attachments.delete_attachment(town.photo, by=town.world.worker, now=now)
-    new = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    new_backup = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     with new_home(tmp_path / "new") as home:
-        words = ("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
+        arguments = ("restore", str(old_backup.folder), "--keys", str(new_backup.keys), "--to-home", str(home.folder))
         home.extra = store
-        refused = home.run(*words)
-        assert (refused.returncode, "name a new MULIN_S3_PREFIX" in refused.stderr) == (2, True)
+        refused_run = home.run(*arguments)
+        assert (refused_run.returncode, "name a new MULIN_S3_PREFIX" in refused_run.stderr) == (2, True)
         home.extra = store | {"MULIN_S3_PREFIX": "again"}
-        home.succeeds(*words)
+        home.succeeds(*arguments)
         assert not (home.folder / "files").exists()
+
     with use(home.extra):
-        assert list_names() == [stays.path]
+        assert list_names() == [kept_photo.path]
         assert list(file_checks.verify_attachment_files()) == []
+
     for name, value in store.items():
         monkeypatch.setenv(name, value)
     assert restore_drill.run_restore_drill(shelf, now=timezone.now()).wrong == ()
-    assert list_names() == [stays.path], "the drill leaves the living store alone"
+    assert list_names() == [kept_photo.path], "the drill leaves the living store alone"
 
 
 def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dict[str, str]) -> None:
     with use({}):
         town = settle()
-        stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
+        kept_photo = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
         with pytest.raises(NotMoved, match="No object store is set"):
             move_stored_files(into_store=True, progress=print)
     assert "names files that are not in" in peer_checks.check_storage_matches_database()
     assert move_stored_files(into_store=True, progress=print)[0] == 2
     assert (peer_checks.check_storage_matches_database(), list(file_checks.verify_attachment_files())) == ("", [])
+
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     assert move_stored_files(into_store=True, progress=print)[0] == 1
-    assert list_names() == [stays.path]
-    newer = attachments.create_attachment(stays.thread, photo("teal"), role="photo", now=timezone.now())
+    assert list_names() == [kept_photo.path]
+
+    newer_photo = attachments.create_attachment(kept_photo.thread, photo("teal"), role="photo", now=timezone.now())
     assert move_stored_files(into_store=False, progress=print)[0] == 2
+
     with use({}):
-        assert set(list_names()) == {stays.path, newer.path}
+        assert set(list_names()) == {kept_photo.path, newer_photo.path}
 
 
 def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
     storage.save_file(peer_checks.OWNER, b"0" * 64)
     assert "files of another street" in peer_checks.check_storage_matches_database()
+
     with pytest.raises(NotMoved, match="files of another street"):
         move_stored_files(into_store=True, progress=print)
 
@@ -212,8 +231,8 @@ def test_a_second_server_joins_only_through_the_same_store(town: Town, store: di
     try:
         assert peer_checks.WorkerPresence().join_servers() == ""
         assert peer_checks.find_server_conflict() == ""
-        for other in ({}, store | {"MULIN_S3_PREFIX": "b"}):
-            with use(other):
+        for other_store in ({}, store | {"MULIN_S3_PREFIX": "b"}):
+            with use(other_store):
                 assert "does not share the files" in peer_checks.WorkerPresence().join_servers()
     finally:
         connection.close()

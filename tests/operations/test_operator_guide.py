@@ -30,9 +30,11 @@ def test_its_commands_settings_and_files_exist() -> None:
 def test_its_examples_lead_to_the_first_voice(tmp_path: Path, client: Client) -> None:
     assert cli.main(next(words for words in COMMANDS if words[0] == "steward")) == 0
     assert [kind for kind, _table in LISTS] == ["places", "units", "people", "facilities"]
+
     for kind, table in LISTS:
         rows = [map(str.strip, line.split("|")[1:-1]) for line in table.splitlines() if "---" not in line]
         (tmp_path / "list.csv").write_bytes(build_csv(rows))
         assert cli.main(["import", kind, str(tmp_path / "list.csv")]) == 0
-    said = {"community": Place.objects.get(code="GH").pk, "words": "楼道灯不亮", "kind": "complaint"}
-    assert client.post("/say/", said)["Location"].startswith("/said/GH-")
+
+    fields = {"community": Place.objects.get(code="GH").pk, "words": "楼道灯不亮", "kind": "complaint"}
+    assert client.post("/say/", fields)["Location"].startswith("/said/GH-")

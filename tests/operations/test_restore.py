@@ -72,62 +72,68 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
 ) -> None:
     identity = tmp_path / "identity"
     assert create_backup_key(identity) == 0
-    key = capsys.readouterr().out.split("MULIN_BACKUP_RECIPIENT=")[1].split()[0]
+    recipient = capsys.readouterr().out.split("MULIN_BACKUP_RECIPIENT=")[1].split()[0]
+
     now = timezone.now() - timedelta(hours=1)
-    old = creation.create_backup_set(shelf, RULE, now=now, recipient=key)
-    seq = Entry.objects.count()
-    everything = b"".join(path.read_bytes() for path in shelf.root.rglob("*") if path.is_file())
-    assert "王桂芳".encode() not in everything
-    assert b"\xff\xd8\xff" not in (old.folder / "files" / f"{town.photo.path}.age").read_bytes()[:16]
+    old_backup = creation.create_backup_set(shelf, RULE, now=now, recipient=recipient)
+    entry_count = Entry.objects.count()
+    shelf_bytes = b"".join(path.read_bytes() for path in shelf.root.rglob("*") if path.is_file())
+    assert "王桂芳".encode() not in shelf_bytes
+    assert b"\xff\xd8\xff" not in (old_backup.folder / "files" / f"{town.photo.path}.age").read_bytes()[:16]
 
     intake.withdraw_voice(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
-    new = creation.create_backup_set(shelf, RULE, now=timezone.now(), recipient=key)
+    new_backup = creation.create_backup_set(shelf, RULE, now=timezone.now(), recipient=recipient)
 
-    packed = tmp_path / "set.tar"
-    subprocess.run(["tar", "cf", str(packed), "-C", str(shelf.sets), old.folder.name], check=True)
+    archive = tmp_path / "set.tar"
+    subprocess.run(["tar", "cf", str(archive), "-C", str(shelf.sets), old_backup.folder.name], check=True)
     with new_home(tmp_path / "new") as home:
-        assert bring(home, str(old.folder)).returncode == 2, "no identity"
+        assert bring(home, str(old_backup.folder)).returncode == 2, "no identity"
         assert not (home.folder / "mulin.sqlite3").exists()
-        done = bring(home, str(packed), "--identity", str(identity), "--keys", str(new.keys))
-        assert done.returncode == 0, done.stdout + done.stderr
-        assert "erased again" in done.stdout
+
+        process = bring(home, str(archive), "--identity", str(identity), "--keys", str(new_backup.keys))
+        assert process.returncode == 0, process.stdout + process.stderr
+        assert "erased again" in process.stdout
         assert home.folder.stat().st_mode & 0o077 == 0
-        found = json.loads(home.ask(LOOK))
-        assert SAID in found["texts"]
-        assert SECOND not in found["texts"]
-        assert found["people"] == ["王桂芳"]
-        assert found["files"] == found["sessions"] == 0
+
+        restored = json.loads(home.ask(LOOK))
+        assert SAID in restored["texts"]
+        assert SECOND not in restored["texts"]
+        assert restored["people"] == ["王桂芳"]
+        assert restored["files"] == restored["sessions"] == 0
         assert not [path for path in (home.folder / "files").rglob("*") if path.is_file()]
-        assert [town.second, "withdrawn", None] in found["names"]
-        assert town.second in found["said"]
-        assert found["entries"] > seq
-        assert found["next"] > 2
-        assert found["findings"] == []
-        before = _files(home)
-        again = bring(home, str(old.folder), "--identity", str(identity))
-        assert again.returncode == 2
-        assert "不会覆盖" in again.stderr
-        assert _files(home) == before
+        assert [town.second, "withdrawn", None] in restored["names"]
+        assert town.second in restored["said"]
+        assert restored["entries"] > entry_count
+        assert restored["next"] > 2
+        assert restored["findings"] == []
+
+        files_before = _files(home)
+        second_restore = bring(home, str(old_backup.folder), "--identity", str(identity))
+        assert second_restore.returncode == 2
+        assert "不会覆盖" in second_restore.stderr
+        assert _files(home) == files_before
 
 
 def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
-    (made.folder / "manifest.json").unlink()
-    counts = {**made.manifest.counts, "people_person": 3, "no_such_table": 1}
-    manifest.write_manifest(made.folder, replace(made.manifest, counts=counts))
+    backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    (backup.folder / "manifest.json").unlink()
+    counts = {**backup.manifest.counts, "people_person": 3, "no_such_table": 1}
+    manifest.write_manifest(backup.folder, replace(backup.manifest, counts=counts))
     with new_home(tmp_path / "wrong") as home:
-        done = bring(home, str(shelf.root))
-        assert done.returncode == 1
-        assert "people_person" in done.stderr
-        assert "no_such_table" in done.stderr
+        process = bring(home, str(shelf.root))
+
+        assert process.returncode == 1
+        assert "people_person" in process.stderr
+        assert "no_such_table" in process.stderr
         assert not (home.folder / "mulin.sqlite3").exists()
         assert not (home.folder / "files").exists()
         assert (home.folder / "faulty").is_dir()
+
         if home.url:
-            with psycopg.connect(home.url) as plain:
-                rows = plain.execute("SELECT schemaname FROM pg_tables WHERE tablename = 'records_entry'").fetchall()
+            with psycopg.connect(home.url) as database:
+                rows = database.execute("SELECT schemaname FROM pg_tables WHERE tablename = 'records_entry'").fetchall()
             assert rows == [("public_faulty",)]
 
 
@@ -137,19 +143,21 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     recording_storage.get_recordings_folder().mkdir()
     for name in ("film.mp4", "sound.mp3"):
         (recording_storage.get_recordings_folder() / name).write_bytes(b"recorded")
-    run = restore_drill._run_subprocess
-    unpacked = set[str]()
+    run_subprocess = restore_drill._run_subprocess
+    unpacked_names = set[str]()
 
     def watched(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
-        unpacked.update(path.name for path in Path(env["MULIN_HOME"]).glob("files/lessons/*"))
-        return run(command, env)
+        unpacked_names.update(path.name for path in Path(env["MULIN_HOME"]).glob("files/lessons/*"))
+        return run_subprocess(command, env)
 
     monkeypatch.setattr(restore_drill, "_run_subprocess", watched)
     assert status.find_latest_restore_drill(shelf.root) is None
-    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
+
+    backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
     now = timezone.now()
-    done = restore_drill.run_restore_drill(shelf, now=now)
-    assert done.wrong == ()
+    drill = restore_drill.run_restore_drill(shelf, now=now)
+
+    assert drill.wrong == ()
     assert {
         restore_drill.VERIFY,
         restore_drill.COUNTS,
@@ -157,19 +165,29 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
         "/",
         "/desk/people/",
         "/meetings/",
-    } <= set(done.checked)
-    assert done.name == made.folder.name
-    assert (made.folder / "files/lessons/film.mp4").exists()
-    assert unpacked == {"sound.mp3"}
-    kept = status.find_latest_restore_drill(shelf.root)
-    assert kept is not None
-    assert (kept.name, kept.at, kept.good, kept.checked) == (done.name, now, True, done.checked)
-    data = made.folder / made.manifest.get_part("data").name
-    data.write_bytes(data.read_bytes()[:-9])
-    failed = restore_drill.run_restore_drill(shelf, now=now)
-    assert not failed.good
-    assert "文件不完整" in " ".join(failed.wrong)
-    assert status.find_latest_restore_drill(shelf.root) == replace(failed, seconds=int(failed.seconds * 1000) / 1000)
+    } <= set(drill.checked)
+    assert drill.name == backup.folder.name
+    assert (backup.folder / "files/lessons/film.mp4").exists()
+    assert unpacked_names == {"sound.mp3"}
+
+    stored_drill = status.find_latest_restore_drill(shelf.root)
+    assert stored_drill is not None
+    assert (stored_drill.name, stored_drill.at, stored_drill.good, stored_drill.checked) == (
+        drill.name,
+        now,
+        True,
+        drill.checked,
+    )
+
+    data_file = backup.folder / backup.manifest.get_part("data").name
+    data_file.write_bytes(data_file.read_bytes()[:-9])
+    failed_drill = restore_drill.run_restore_drill(shelf, now=now)
+    assert not failed_drill.good
+    assert "文件不完整" in " ".join(failed_drill.wrong)
+    assert status.find_latest_restore_drill(shelf.root) == replace(
+        failed_drill, seconds=int(failed_drill.seconds * 1000) / 1000
+    )
+
     if connection.vendor == "postgresql":
         with connection.cursor() as cursor:
             cursor.execute("SELECT COUNT(*) FROM pg_database WHERE datname LIKE 'mulin_drill%%'")

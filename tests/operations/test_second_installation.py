@@ -79,14 +79,17 @@ def find_form(page: Page, field: str) -> Form:
 def submit(client: Client, page: Page, field: str, **typed: object) -> Page:
     """Send the form that has this field. What is typed for a list of choices is the label of one."""
     form = find_form(page, field)
-    sent: dict[str, object] = {name: one.value for name, one in form.fields.items() if one.value}
+    fields: dict[str, object] = {name: form_field.value for name, form_field in form.fields.items() if form_field.value}
     for name, value in typed.items():
-        chosen = page.tree.xpath("//select[@name=$n]/option[contains(., $v)]/@value", n=name, v=str(value))
-        sent[name] = chosen[0] if chosen else value
-    answer = client.post(form.action, sent, follow=True)
-    after = Page(answer.redirect_chain[-1][0] if answer.redirect_chain else form.action, {}, answer)
-    assert answer.status_code == 200, read_text(after)
-    return after
+        option_values = page.tree.xpath("//select[@name=$n]/option[contains(., $v)]/@value", n=name, v=str(value))
+        fields[name] = option_values[0] if option_values else value
+
+    response = client.post(form.action, fields, follow=True)
+    next_page = Page(response.redirect_chain[-1][0] if response.redirect_chain else form.action, {}, response)
+
+    assert response.status_code == 200, read_text(next_page)
+
+    return next_page
 
 
 def import_list(client: Client, kind: str, table: str) -> None:
@@ -98,13 +101,14 @@ def import_list(client: Client, kind: str, table: str) -> None:
 
 def sign_in(username: str, first_password: str) -> Client:
     client = Client(raise_request_exception=False)
-    own = "三棵桂花树下的长凳-88"
+    own_password = "三棵桂花树下的长凳-88"
     page = submit(client, open_page(client, "/in/staff/"), "password", username=username, password=first_password)
-    page = submit(client, page, "again", password=own, again=own)
+    page = submit(client, page, "again", password=own_password, again=own_password)
     if page.path.startswith("/in/"):
         key = re.search(r"(?:[A-Z2-7]{4} ?){8}", read_text(page))
         assert key, read_text(page)
         submit(client, page, "code", code=f"{TOTP(b32decode(key[0].replace(' ', ''))).token():06d}")
+
     return client
 
 
@@ -136,13 +140,14 @@ def begin(client: Client, path: str, **typed: object) -> str:
     page = open_page(client, path)
     for _press in range(2):
         form = page.tree.xpath("//main//form[@method='post'][not(contains(@action, '/call/'))]")[0]
-        sent: dict[str, object] = dict(form.form_values())
+        fields: dict[str, object] = dict(form.form_values())
         for name, value in typed.items():
-            chosen = form.xpath(".//select[@name=$n]//option[contains(., $v)]/@value", n=name, v=str(value))
-            sent[name] = chosen[0] if chosen else value
-        page = Page(path, {}, client.post(path, sent))
+            option_values = form.xpath(".//select[@name=$n]//option[contains(., $v)]/@value", n=name, v=str(value))
+            fields[name] = option_values[0] if option_values else value
+        page = Page(path, {}, client.post(path, fields))
         if page.answer.status_code == 302:
             return ""
+
     return f"{path}: {' '.join(' '.join(page.tree.xpath('//main//text()')).split())[:300]}"
 
 
@@ -151,29 +156,39 @@ def begin_every_practice(office: Client) -> None:
     person = next(link for link in open_page(office, "/desk/people/?q=王桂芳").links() if PERSON.search(link))
     uuid = person.split("/")[-2]
     day = str(timezone.localdate() + timedelta(days=60))
-    gh = "桂花社区"
+    community = "桂花社区"
     form = openpyxl.Workbook()
     form.active.append(["序号", "姓名", "住址"])
     form.save(file := io.BytesIO())
     method = dict.fromkeys(("problem", "steps", "people", "cost", "result"), "挨家挨户问一遍")
     steps: dict[str, dict[str, object]] = {
-        "/desk/press/new/?kind=notice": {"place": gh, "title": "停水", "text": "星期五上午停水。"},
+        "/desk/press/new/?kind=notice": {"place": community, "title": "停水", "text": "星期五上午停水。"},
         "/desk/diary/": {"text": "楼道里堆了纸箱", "door": "3-201"},
-        "/desk/sheets/?do=upload": {"file": SimpleUploadedFile("表.xlsx", file.getvalue()), "place": gh},
-        "/desk/mediation/new/": {"first": "王桂芳", "second": "何田", "text": "漏水", "place": gh},
+        "/desk/sheets/?do=upload": {"file": SimpleUploadedFile("表.xlsx", file.getvalue()), "place": community},
+        "/desk/mediation/new/": {"first": "王桂芳", "second": "何田", "text": "漏水", "place": community},
         f"/desk/care/people/{uuid}/?do=assess": {"needs": "company", "risk": "高度关注", "agreed": "on"},
-        "/desk/care/pairing/?do=propose": {"place": gh},
+        "/desk/care/pairing/?do=propose": {"place": community},
         f"/desk/hours/card/{uuid}/?do=open": {},
-        "/desk/meetings/new/": {"title": "说说停车", "place": gh},
+        "/desk/meetings/new/": {"title": "说说停车", "place": community},
         "/governance/GH/demand/": {"who": "王桂芳", "topic": "商量停车", "body": "assembly"},
-        "/desk/elections/new/": {"group": gh, "code": "residents", "starts_at": f"{day}T09:00", "room": "活动室"},
+        "/desk/elections/new/": {
+            "group": community,
+            "code": "residents",
+            "starts_at": f"{day}T09:00",
+            "room": "活动室",
+        },
         "/collective/?do=open": {"place": "荷塘村", "name": "荷塘村股份经济合作社"},
         "/desk/surveys/?do=new": {"title": "缺什么", "purpose": "定明年的事", "closes_on": day, "counting": "person"},
         "/desk/briefs/?do=new": {"title": "加一班公交", "asked": "区交通局", "ask": "早上加一班"},
-        "/desk/nearby/facilities/new/": {"need": "图书室", "name": "桂花图书室", "community": gh, "source": "去看过"},
-        "/desk/activities/new/": {"kind": "讲座", "title": "防骗", "place": gh, "day": day, "spot": "活动室"}
+        "/desk/nearby/facilities/new/": {
+            "need": "图书室",
+            "name": "桂花图书室",
+            "community": community,
+            "source": "去看过",
+        },
+        "/desk/activities/new/": {"kind": "讲座", "title": "防骗", "place": community, "day": day, "spot": "活动室"}
         | {"starts": "09:00", "ends": "10:00"},
-        "/desk/associations/?do=found": {"name": "合唱队", "place": gh, "founders": "neighbours"}
+        "/desk/associations/?do=found": {"name": "合唱队", "place": community, "founders": "neighbours"}
         | {"leader": "王桂芳", "purpose": "唱歌"},
         "/desk/lessons/?do=new": {"title": "用手机挂号", "text": "先打开微信。"},
         "/desk/lend/": {"facility": "桂花图书室", "group": "桂花社区居委会"},
@@ -182,7 +197,9 @@ def begin_every_practice(office: Client) -> None:
         "/desk/methods/new/": {"title": "敲门问事", **method},
     }
     refusals = [begin(office, path, **typed) for path, typed in steps.items()]
+
     assert not any(refusals), "\n".join(filter(None, refusals))
+
     while run_next_job(timezone.now) is not None:
         pass
 
@@ -190,18 +207,21 @@ def begin_every_practice(office: Client) -> None:
 def crawl(client: Client) -> Iterator[tuple[str, Page]]:
     """Yield the offering page and the page of each link; of one view and query, the first two addresses."""
     queue = deque([("", "/")])
-    seen = {"/"}
-    opened = Counter[object]()
+    seen_paths = {"/"}
+    visits = Counter[object]()
     while queue:
         origin, path = queue.popleft()
         kind = shape(path), *sorted(parse_qs(urlsplit(path).query))
-        opened[kind] += 1
-        if (kind[0] and opened[kind] > (1 if kind[1:] else 2)) or path.startswith(("/size/", "/language/")):
+        visits[kind] += 1
+        if (kind[0] and visits[kind] > (1 if kind[1:] else 2)) or path.startswith(("/size/", "/language/")):
             continue
+
         page = open_page(client, path)
         yield origin, page
-        links = [link for link in dict.fromkeys(one.partition("#")[0] for one in page.links()) if link not in seen]
-        seen.update(links)
+        links = [
+            link for link in dict.fromkeys(href.partition("#")[0] for href in page.links()) if link not in seen_paths
+        ]
+        seen_paths.update(links)
         queue.extend((path, link) for link in links)
 
 
@@ -214,14 +234,16 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     switch_everything_on(steward)
     import_list(steward, "places", PLACES)
     import_list(steward, "units", UNITS)
-    roles = {role: open_account(steward, "staff", f"{role}1", role=role, place=at) for role, at in STAFF.items()}
+
+    roles = {role: open_account(steward, "staff", f"{role}1", role=role, place=place) for role, place in STAFF.items()}
     roles |= {"steward": steward, "unit": open_account(steward, "unit", "property1", group="桂花物业")}
     import_list(roles["office"], "people", PEOPLE)
     roles["resident"] = issue_card(roles["worker"])
     assert "王桂芳" in read_text(open_page(roles["resident"], "/"))
+
     roles["visitor"] = visitor = Client(raise_request_exception=False)
-    said = visitor.post("/say/", {"community": find_community(visitor), "words": "楼道灯不亮", "kind": "complaint"})
-    assert said["Location"].startswith("/said/")
+    response = visitor.post("/say/", {"community": find_community(visitor), "words": "楼道灯不亮", "kind": "complaint"})
+    assert response["Location"].startswith("/said/")
     assert "3幢201室" in read_text(open_page(roles["office"], "/desk/people/"))
     assert "值班电话 0571-88000001" in read_text(open_page(visitor, "/community/GH/"))
 
@@ -236,8 +258,8 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
             count += 1
             if page.answer.status_code >= 400:
                 faults.append(f"{role}: {page.answer.status_code} {page.path}, offered on {origin}")
-            elif found := INVENTED.search(read_text(page)):
-                faults.append(f"{role}: {found[0]} on {page.path}")
+            elif invented := INVENTED.search(read_text(page)):
+                faults.append(f"{role}: {invented[0]} on {page.path}")
     assert not faults, "\n".join(faults)
     assert count > 500
 
@@ -247,6 +269,6 @@ def find_community(client: Client) -> str:
 
 
 def read_first_password(text: str) -> str:
-    found = re.search(r"\b[0-9A-Za-z]{4}(?:-[0-9A-Za-z]{4}){2,}\b", text)
-    assert found, text
-    return found[0]
+    match = re.search(r"\b[0-9A-Za-z]{4}(?:-[0-9A-Za-z]{4}){2,}\b", text)
+    assert match, text
+    return match[0]

@@ -62,6 +62,7 @@ def test_a_nightly_job_is_asked_for_once_at_the_streets_minute(settings: Any) ->
     for now in (due - timedelta(seconds=1), due, due, due + timedelta(hours=5)):
         nightly.queue_due_nightly_jobs(now)
         counts.append(Job.objects.filter(kind="verify").count())
+
     assert counts == [0, 1, 1, 1]
 
 
@@ -81,16 +82,20 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
 @pytest.mark.postgresql
 @pytest.mark.usefixtures("own_connection")
 def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any, tmp_path: Path) -> None:
-    shared = settings.MEDIA_ROOT
+    shared_folder = settings.MEDIA_ROOT
     key = settings.SECRET_KEY
+
     assert peer_checks.WorkerPresence().join_servers() == ""
     assert peer_checks.WorkerPresence().join_servers() == ""
+
     settings.SECRET_KEY = "another"
     assert "another MULIN_SECRET_KEY" in peer_checks.WorkerPresence().join_servers()
+
     settings.SECRET_KEY = key
     settings.MEDIA_ROOT = tmp_path / "own"
     assert f"does not share the files in {tmp_path}/own" in peer_checks.WorkerPresence().join_servers()
-    shutil.rmtree(shared)
+
+    shutil.rmtree(shared_folder)
     connection.close()  # the others stop
     assert peer_checks.WorkerPresence().join_servers() == ""
 
@@ -101,12 +106,13 @@ def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any
 def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(channel: str) -> None:
     connection.ensure_connection()
     shared_cache._start_cache_invalidation_listener(connections["default"])
-    before = READ_VERSION()
+    version_before = READ_VERSION()
     cache.set("calendar", "old")
     parameters = connection.get_connection_params()
-    with psycopg.connect(**parameters) as other:
-        other.execute("SELECT pg_notify(%s, 'calendar')", [channel])
+    with psycopg.connect(**parameters) as other_connection:
+        other_connection.execute("SELECT pg_notify(%s, 'calendar')", [channel])
     assert select([connection.connection.fileno()], [], [], 120)[0]
+
     shared_cache.apply_pending_cache_invalidations()
     assert cache.get("calendar") == (None if channel == "mulin_cache" else "old")
-    assert READ_VERSION() > before
+    assert READ_VERSION() > version_before

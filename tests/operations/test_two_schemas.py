@@ -81,10 +81,11 @@ class Living:
         assert line == "ready\n", self.process.communicate()[1]
 
     def tell(self) -> dict[str, Any]:
-        out, error = self.process.communicate("go\n", timeout=120)
+        stdout, error = self.process.communicate("go\n", timeout=120)
         assert self.process.returncode == 0, error
-        found: dict[str, Any] = json.loads(out)
-        return found
+
+        report: dict[str, Any] = json.loads(stdout)
+        return report
 
 
 @pytest.fixture(scope="module")
@@ -95,18 +96,26 @@ def database(postgres_url: str) -> Iterator[str]:
 
 @pytest.fixture(scope="module")
 def both(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
-    one, two = (Home(tmp_path_factory.mktemp(name), replace_url_schema(database, f"street_{name}")) for name in "ab")
-    furnish(one.folder, database, "street_a")  # from a schema that `mulin migrate` made once for the whole run
-    with psycopg.connect(database) as plain:
-        before = tables(plain, "street_a")
-        assert tables(plain, "public") == tables(plain, "street_b") == set()
-    second = two.run("migrate")
-    assert second.returncode == 0, second.stderr
-    with psycopg.connect(database) as plain:
-        assert tables(plain, "street_a") == before
-        assert {name for name, _oid in tables(plain, "street_b")} == {name for name, _oid in before}
-        assert tables(plain, "public") == set()
-    return one, two
+    first_home, second_home = (
+        Home(tmp_path_factory.mktemp(name), replace_url_schema(database, f"street_{name}")) for name in "ab"
+    )
+    furnish(first_home.folder, database, "street_a")  # from a schema that `mulin migrate` made once for the whole run
+    with psycopg.connect(database) as database_connection:
+        tables_before = tables(database_connection, "street_a")
+        assert tables(database_connection, "public") == tables(database_connection, "street_b") == set()
+
+    migration = second_home.run("migrate")
+
+    assert migration.returncode == 0, migration.stderr
+
+    with psycopg.connect(database) as database_connection:
+        assert tables(database_connection, "street_a") == tables_before
+        assert {name for name, _oid in tables(database_connection, "street_b")} == {
+            name for name, _oid in tables_before
+        }
+        assert tables(database_connection, "public") == set()
+
+    return first_home, second_home
 
 
 def tables(plain: psycopg.Connection[Any], schema: str) -> set[tuple[str, int]]:
@@ -115,31 +124,33 @@ def tables(plain: psycopg.Connection[Any], schema: str) -> set[tuple[str, int]]:
 
 
 def test_two_live_side_by_side_and_nothing_crosses(both: tuple[Home, Home], database: str) -> None:
-    one = Living(both[0], "金丝雀甲")
-    two = Living(both[1], "金丝雀乙")
-    one.ready()
-    two.ready()
-    told = one.tell()
-    other = two.tell()
-    assert told["path"] == "street_a"
-    assert other["path"] == "street_b"
-    assert told["functions"] == ["street_a"]
-    assert other["functions"] == ["street_b"]
-    assert told["missing"] == other["missing"] == []
-    assert told["numbers"] == other["numbers"], "each counts for itself"
-    assert len(set(told["numbers"])) == 14
-    assert told["seqs"] == list(range(1, len(told["seqs"]) + 1))
-    assert other["seqs"] == told["seqs"]
-    assert told["heads"] != other["heads"]
-    assert "金丝雀甲" in told["pages"]
-    assert "金丝雀乙" in other["pages"]
-    for mine, foreign in ((told, "金丝雀乙"), (other, "金丝雀甲")):
-        assert foreign not in json.dumps(mine, ensure_ascii=False)
-    assert told["found"] == other["found"] == []
-    with psycopg.connect(database) as plain:
-        plain.execute("ALTER TABLE street_b.records_entry DISABLE TRIGGER USER")
-        plain.execute("UPDATE street_b.records_entry SET payload = '{}' WHERE seq = 2")
-        plain.execute("ALTER TABLE street_b.records_entry ENABLE TRIGGER USER")
+    first_street = Living(both[0], "金丝雀甲")
+    second_street = Living(both[1], "金丝雀乙")
+    first_street.ready()
+    second_street.ready()
+    first_report = first_street.tell()
+    second_report = second_street.tell()
+
+    assert first_report["path"] == "street_a"
+    assert second_report["path"] == "street_b"
+    assert first_report["functions"] == ["street_a"]
+    assert second_report["functions"] == ["street_b"]
+    assert first_report["missing"] == second_report["missing"] == []
+    assert first_report["numbers"] == second_report["numbers"], "each counts for itself"
+    assert len(set(first_report["numbers"])) == 14
+    assert first_report["seqs"] == list(range(1, len(first_report["seqs"]) + 1))
+    assert second_report["seqs"] == first_report["seqs"]
+    assert first_report["heads"] != second_report["heads"]
+    assert "金丝雀甲" in first_report["pages"]
+    assert "金丝雀乙" in second_report["pages"]
+    for report, foreign_canary in ((first_report, "金丝雀乙"), (second_report, "金丝雀甲")):
+        assert foreign_canary not in json.dumps(report, ensure_ascii=False)
+    assert first_report["found"] == second_report["found"] == []
+
+    with psycopg.connect(database) as database_connection:
+        database_connection.execute("ALTER TABLE street_b.records_entry DISABLE TRIGGER USER")
+        database_connection.execute("UPDATE street_b.records_entry SET payload = '{}' WHERE seq = 2")
+        database_connection.execute("ALTER TABLE street_b.records_entry ENABLE TRIGGER USER")
     assert both[0].run("verify").returncode == 0
     assert both[1].run("verify").returncode == 1
 
@@ -177,21 +188,21 @@ ASK = "print(' '.join(hold(name) for name in locks))"
 
 
 def test_a_lock_of_one_does_not_hold_the_other(both: tuple[Home, Home]) -> None:
-    held = subprocess.Popen(
+    holder = subprocess.Popen(
         [sys.executable, "-c", SETUP + HOLD + HOLDER],
         env=both[0].env(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
     )  # fmt: skip
     try:
-        assert held.stdout is not None
-        assert held.stdout.readline() == "held\n"
+        assert holder.stdout is not None
+        assert holder.stdout.readline() == "held\n"
         assert both[1].ask(HOLD + ASK) == "taken taken taken"
         assert both[0].ask(HOLD + ASK) == "waits waits waits", "the locks are none"
     finally:
-        held.communicate("done\n")
+        holder.communicate("done\n")
 
 
 def test_a_schema_with_other_signs_is_refused(tmp_path: Path, database: str) -> None:
-    done = Home(tmp_path, replace_url_schema(database, 'a", public')).run("verify")
-    assert done.returncode != 0
-    assert "schema" in done.stderr
-    assert "only a-z" in done.stderr
+    process = Home(tmp_path, replace_url_schema(database, 'a", public')).run("verify")
+    assert process.returncode != 0
+    assert "schema" in process.stderr
+    assert "only a-z" in process.stderr

@@ -152,8 +152,8 @@ ENGLISH = """async () => {
 
 def accessible(page: Page, *, thorough: bool = SOAK, frame: bool = True) -> list[str]:
     """Violations that axe finds, in a line each with the first element concerned."""
-    found = json.loads(page.evaluate(LOOK, {"tags": RULES, "thorough": thorough, "frame": frame}))
-    return [f"{v['id']}: {v['help']}: {[n['html'][:160] for n in v['nodes'][:2]]}" for v in found]
+    violations = json.loads(page.evaluate(LOOK, {"tags": RULES, "thorough": thorough, "frame": frame}))
+    return [f"{v['id']}: {v['help']}: {[n['html'][:160] for n in v['nodes'][:2]]}" for v in violations]
 
 
 def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True, frame: bool = True) -> list[str]:
@@ -163,17 +163,21 @@ def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True, frame
     elements than most pages, and axe leaves out its rules about the frame.
     """
     limits = {"target": TARGET["m"] if desk else TARGET[size], "smallest": SMALLEST, "line": LEAST_LINE}
-    seen = page.evaluate(MEASURE, {**limits, "frame": frame, "mouse": WITH_A_MOUSE if desk else None})
-    body = (DESK_BODY if desk else BODY)[size]
-    wrong = [f"{what}: {thing}" for what in ("small", "tiny", "tight", "wide", "outside") for thing in seen[what]]
-    wrong += [f"{seen[what]} × {what}" for what in ("styled", "inline", "adopted") if seen[what]]
-    if abs(seen["body"] - body) > 0.05:
-        wrong.append(f"body text is {seen['body']} px, not {body}")
-    if not seen["phone"]:
-        wrong.append("no telephone number")
-    if not seen["title"].strip():
-        wrong.append("no title")
-    return wrong + (accessible(page, frame=frame) if axe or seen["keyless"] else [])
+    measured = page.evaluate(MEASURE, {**limits, "frame": frame, "mouse": WITH_A_MOUSE if desk else None})
+    body_px = (DESK_BODY if desk else BODY)[size]
+
+    faults = [
+        f"{kind}: {element}" for kind in ("small", "tiny", "tight", "wide", "outside") for element in measured[kind]
+    ]
+    faults += [f"{measured[kind]} × {kind}" for kind in ("styled", "inline", "adopted") if measured[kind]]
+    if abs(measured["body"] - body_px) > 0.05:
+        faults.append(f"body text is {measured['body']} px, not {body_px}")
+    if not measured["phone"]:
+        faults.append("no telephone number")
+    if not measured["title"].strip():
+        faults.append("no title")
+
+    return faults + (accessible(page, frame=frame) if axe or measured["keyless"] else [])
 
 
 def resized(page: Page, size: str) -> None:
@@ -193,13 +197,13 @@ def into_english(page: Page) -> None:
 
 def needs_script(page: Page, sent: str) -> list[str]:
     """What somebody misses on the open page whose browser runs no script."""
-    found = page.evaluate(BARE, sent)
-    missing = [f"heading: {text}" for text in found["seen"] if text not in found["sent"]]
-    return missing + [f"form without a button: {form}" for form in found["stuck"]]
+    comparison = page.evaluate(BARE, sent)
+    missing_headings = [f"heading: {text}" for text in comparison["seen"] if text not in comparison["sent"]]
+    return missing_headings + [f"form without a button: {form}" for form in comparison["stuck"]]
 
 
-def check_page(page: Page, url: str, size: str, *, status: int = 200, **how: bool) -> str:
-    """Open the address, insist on every rule and give the HTML as it was sent. `how` is passed to `faults`."""
+def check_page(page: Page, url: str, size: str, *, status: int = 200, **options: bool) -> str:
+    """Open the address, assert every rule and return the HTML as it was sent. Options go to `list_page_faults`."""
     complaints: list[str] = []
 
     def console(message: ConsoleMessage) -> None:
@@ -213,13 +217,14 @@ def check_page(page: Page, url: str, size: str, *, status: int = 200, **how: boo
     page.on("pageerror", error)
     try:
         response = page.goto(url)
-        wrong = faults(page, size, **how) + complaints
+        page_faults = faults(page, size, **options) + complaints
     finally:  # the window is used for the next page
         page.remove_listener("console", console)
         page.remove_listener("pageerror", error)
+
     assert response is not None
     assert response.status == status, f"{url} answers {response.status}"
     assert urlsplit(page.url).netloc == urlsplit(url).netloc, f"{url} leads to {page.url}"
     assert "?next=" not in page.url, f"{url} asks for a sign-in"
-    assert not wrong, f"{url} at {size}:\n" + "\n".join(wrong)
+    assert not page_faults, f"{url} at {size}:\n" + "\n".join(page_faults)
     return response.text()

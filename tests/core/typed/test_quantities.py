@@ -119,12 +119,13 @@ def test_a_bare_area_is_in_the_unit_of_its_column() -> None:
     assert parsing.parse_area("3", "亩") == parsing.Quantity(200_000)
     assert parsing.parse_area("3", "万平方米") == parsing.Quantity(3_000_000)
     assert parsing.parse_area("3㎡", "亩") == parsing.Quantity(300, "平方米")
+
     with pytest.raises(Refusal):
         parsing.parse_area("3万", "万平方米")
 
 
 def test_the_unit_of_area_in_a_head() -> None:
-    heads = {
+    units_by_heading = {
         "面积（㎡）": "平方米",
         "占地（万亩）": "万亩",
         "面积（平方千米）": "平方公里",
@@ -132,13 +133,24 @@ def test_the_unit_of_area_in_a_head() -> None:
         "千亩": "",
         "面积": "",
     }
-    assert {head: parsing.find_area_unit(head) for head in heads} == heads
+
+    assert {heading: parsing.find_area_unit(heading) for heading in units_by_heading} == units_by_heading
 
 
 def test_percentages() -> None:
-    written = {"5%": 500, "５％": 500, "2.5 %": 250, "百分之五": 500, "百分之二点五": 250, "千分之五": 50, "0%": 0}
-    assert {text: parsing.parse_percent(text).hundredths for text in written} == written
+    hundredths_by_text = {
+        "5%": 500,
+        "５％": 500,
+        "2.5 %": 250,
+        "百分之五": 500,
+        "百分之二点五": 250,
+        "千分之五": 50,
+        "0%": 0,
+    }
+
+    assert {text: parsing.parse_percent(text).hundredths for text in hundredths_by_text} == hundredths_by_text
     assert parsing.parse_percent("5", "%") == parsing.Quantity(500)
+
     for text, unit in (("5", ""), ("0.05", "%"), ("3-5%", "%"), ("百分之三四", ""), ("百分之5%", ""), ("5 5%", "")):
         with pytest.raises(Refusal, match="百分号"):
             parsing.parse_percent(text, unit)
@@ -171,14 +183,15 @@ def test_a_term_without_both_days_in_order_is_refused(text: str) -> None:
 
 
 def in_words(number: int) -> str:
-    """A number below 10**8 as a school book writes it."""
-    signs = "零一二三四五六七八九"
+    """Spell a number below 10**8 in standard Chinese numerals."""
+    numerals = "零一二三四五六七八九"
     places = ("", "十", "百", "千")
     if number >= 10_000:
         high, low = divmod(number, 10_000)
         return f"{in_words(high)}万" + ("零" if 0 < low < 1000 else "") + (in_words(low) if low else "")
+
     said = "".join(
-        signs[int(d)] + (places[at] if d != "0" else "") for at, d in reversed(list(enumerate(str(number)[::-1])))
+        numerals[int(d)] + (places[at] if d != "0" else "") for at, d in reversed(list(enumerate(str(number)[::-1])))
     )
     return said.replace("零零", "零").rstrip("零")
 
@@ -190,7 +203,7 @@ def test_any_number_in_words_is_that_number(number: int) -> None:
 
 @given(st.text("0125.,零一二两五十百千万亿点元块角分亩半平% -", max_size=9))
 def test_any_text_is_read_or_refused(text: str) -> None:
-    for read in (
+    for parse in (
         parsing.parse_money,
         parsing.parse_area,
         parsing.parse_percent,
@@ -198,4 +211,4 @@ def test_any_text_is_read_or_refused(text: str) -> None:
         parsing.parse_date_range,
     ):
         with suppress(Refusal):
-            read(text)
+            parse(text)

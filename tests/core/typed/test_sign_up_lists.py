@@ -54,12 +54,13 @@ def test_a_withdrawal_and_a_spare_number_are_doubts():
 def test_every_kind_of_running_number_is_read_and_headings_are_set_aside():
     heading = ["#接龙", "周六剪纸，限20人", "1. 时间：10月1日 9:00", "10.1 国庆", "例 5幢302 张三 2人"]
     lines = ["1. 甲", "2.5幢302乙", "3、丙", "4）丁", "⑤ 戊", "6 己", "7庚", "8️⃣ 辛", "９．如意", "3-402 壬", "10."]
-    read = parse_sign_up_list("\r\n".join([*heading, "", *lines]))
-    assert [(entry.number, entry.text) for entry in read.entries] == [
+    sign_up_list = parse_sign_up_list("\r\n".join([*heading, "", *lines]))
+
+    assert [(entry.number, entry.text) for entry in sign_up_list.entries] == [
         (1, "甲"), (2, "5幢302乙"), (3, "丙"), (4, "丁"), (5, "戊"), (6, "己"), (7, "庚"), (8, "辛"), (9, "如意"),
         (None, "3-402 壬"),
     ]  # fmt: skip
-    assert read.other == (*heading, "10.")
+    assert sign_up_list.other == (*heading, "10.")
 
 
 @pytest.mark.parametrize("text", ["剪纸课接龙 1.张三 2.李四 2人，3、王五 3-201", "张三\n李四 2人\n王五 3-201"])

@@ -65,6 +65,7 @@ def test_a_24_hour_clock_settles_figures_but_not_speech() -> None:
         == parsing.parse_typed_datetime("2026/11/3 4:30", twenty_four=True).time()
         == time(4, 30)
     )
+
     with pytest.raises(Refusal, match="无法确定"):
         parsing.parse_time_of_day("四点半", twenty_four=True)
 
@@ -121,6 +122,7 @@ def test_a_year_of_birth_from_an_old_register() -> None:
     assert [parsing.parse_birth_year(text) for text in ("民国三十三年", "1944年三月初五", "1944年正月初一生")] == [
         1944
     ] * 3
+
     for text in ("民国83年", "1944年腊月初八", "1944年12月初八"):
         with pytest.raises(Refusal):
             parsing.parse_birth_year(text)

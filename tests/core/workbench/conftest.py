@@ -23,7 +23,7 @@ def world(db: None, settings: Any) -> World:
 @pytest.fixture
 @prebuilt
 def people(world: World) -> dict[str, Person]:
-    """They were registered at 00:30 local time, which is the day before in UTC."""
+    """Four residents registered at 00:30 local time, which is the day before in UTC."""
     Person.objects.all().delete()
     rows = [("赵一", 1960, 1), ("=钱二", None, 2), ("赵三", 1950, 3), ("孙四", 1970, 4)]
     home = {"place": world.door, "place_path": world.door.path}

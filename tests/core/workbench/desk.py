@@ -40,17 +40,17 @@ def build_year_action(people: list[Person], *, offered: bool = True) -> Action:
     def set_year(form: YearForm) -> None:
         if form.cleaned_data["year"] < 1900:
             raise Refusal("年份太早了。")
-        Person.objects.filter(pk__in=[one.pk for one in people]).update(birth_year=form.cleaned_data["year"])
+        Person.objects.filter(pk__in=[person.pk for person in people]).update(birth_year=form.cleaned_data["year"])
 
     return Action("改年份", set_year, YearForm, offered=offered, note="不公开。")
 
 
 @declare_page_access(verb="people.read", post=True)
 def list_people(request: Request, kind: str) -> HttpResponse:
-    rows = gate.filter_visible(Person.objects.order_by("pk"), request.viewer, "list")
+    residents = gate.filter_visible(Person.objects.order_by("pk"), request.viewer, "list")
     listing = Listing(
         title="居民",
-        rows=rows if kind == "queryset" else list(rows),
+        rows=residents if kind == "queryset" else list(residents),
         views=[ListTab("全部"), ListTab("五〇年生", "?year=1950")],
         filters=[
             SearchFilter("姓名", ["name"]),
@@ -58,12 +58,12 @@ def list_people(request: Request, kind: str) -> HttpResponse:
             DateFilter("登记日期", "added_at__date"),
         ],
         columns=[
-            Column("姓名", lambda one: Cell(one.name, href=f"/person/{one.uuid}/")),
+            Column("姓名", lambda person: Cell(person.name, href=f"/person/{person.uuid}/")),
             Column("出生年份", "birth_year", sort="birth_year", numeric=True),
         ],
         key="uuid",
         bulk={"year": BulkAction("改年份", build_year_action)},
-        export=Export(lambda people: Disclosure([one.uuid for one in people], "phone", "导出")),
+        export=Export(lambda people: Disclosure([person.uuid for person in people], "phone", "导出")),
         default_post="year",
         per_page=3,
     )

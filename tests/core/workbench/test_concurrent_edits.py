@@ -40,9 +40,9 @@ class EventForm(forms.Form):
 
 
 def send_stale_form(theirs, hers):
-    data = {**UNTOUCHED, **hers, "opened_with": get_form_snapshot(EventForm(initial=OPENED))}
-    stored = {**OPENED, **theirs, "based_on": "2"}
-    return bind_edit_form(partial(EventForm, initial=stored), RequestFactory().post("/", data))
+    posted_values = {**UNTOUCHED, **hers, "opened_with": get_form_snapshot(EventForm(initial=OPENED))}
+    stored_values = {**OPENED, **theirs, "based_on": "2"}
+    return bind_edit_form(partial(EventForm, initial=stored_values), RequestFactory().post("/", posted_values))
 
 
 @pytest.mark.parametrize("theirs", [{"day": date(2026, 12, 2)}, {"text": ""}, {"text": "三"}, {"public": False}])
@@ -67,10 +67,10 @@ def test_the_same_change_by_both_is_no_conflict():
 
 
 def test_a_field_that_both_changed_shows_both_and_saves_hers_at_the_second_press(street):
-    hers = open_record(street, "贺敏", "edit/")
+    own_form = open_record(street, "贺敏", "edit/")
     open_record(street, "贺敏", "edit/", "colleague").submit(name="贺明", birth_year="1951")
 
-    conflict = hers.send(name="贺民")
+    conflict = own_form.send(name="贺民")
     assert "同事刚将此项改为“贺明”，您填写的是“贺民”" in conflict.text
     assert get_person("贺明").birth_year == 1951
 
@@ -79,20 +79,20 @@ def test_a_field_that_both_changed_shows_both_and_saves_hers_at_the_second_press
 
 
 def test_a_telephone_that_both_replaced_is_shown_masked(street):
-    hers = open_record(street, "贺敏", "edit/")
+    own_form = open_record(street, "贺敏", "edit/")
     open_record(street, "贺敏", "edit/", "colleague").submit(phone="13800000001")
 
-    conflict = hers.send(phone="13900000002")
+    conflict = own_form.send(phone="13900000002")
 
     assert "改为“138****0001”，您填写的是“13900000002”" in conflict.text
     assert get_person("贺敏").phone == "13800000001"
 
 
 def test_a_duty_phone_that_both_replaced_shows_both(street):
-    hers = street.open("/desk/emergency-phones/", "office")
+    own_form = street.open("/desk/emergency-phones/", "office")
     street.open("/desk/emergency-phones/", "office").submit(duty_BG_GH="13800000001")
 
-    assert "改为“13800000001”，您填写的是“13900000002”" in hers.send(duty_BG_GH="13900000002").text
+    assert "改为“13800000001”，您填写的是“13900000002”" in own_form.send(duty_BG_GH="13900000002").text
 
 
 def test_a_new_spot_keeps_a_colleagues_postponement(street):
@@ -105,10 +105,10 @@ def test_a_new_spot_keeps_a_colleagues_postponement(street):
         "spot": "东门",
     }
     url = street.open("/desk/activities/new/", "worker").submit(**plan, then_post=[]).url + "1/?do=move"
-    hers = street.open(url, "worker")
+    own_form = street.open(url, "worker")
     street.open(url).submit(day="2027-01-21", why="老师改期")
 
-    hers.submit(spot="西门", why="东门修路")
+    own_form.submit(spot="西门", why="东门修路")
 
     occasion = Occasion.objects.get()
     assert (to_local_date(occasion.starts_at), occasion.spot) == (date(2027, 1, 21), "西门")
@@ -122,22 +122,22 @@ def start_article(street):
 
 def test_a_new_headline_keeps_a_colleagues_text(street):
     url = start_article(street)
-    hers = street.open(url, "worker")
+    own_form = street.open(url, "worker")
     street.open(url).submit(text="东门和西门的路灯都修好了。")
 
-    saved = hers.submit(title="两盏路灯亮了")
+    saved_page = own_form.submit(title="两盏路灯亮了")
 
-    assert "两盏路灯亮了" in saved.text
-    assert "东门和西门的路灯都修好了。" in saved.text
+    assert "两盏路灯亮了" in saved_page.text
+    assert "东门和西门的路灯都修好了。" in saved_page.text
 
 
 def test_an_article_that_both_rewrote_shows_the_differences_before_it_is_saved(street):
     url = start_article(street)
-    hers = street.open(url, "worker")
-    rest = "晚上回家的居民不用再摸黑走路了，物业答应以后每个月检查一遍，坏了当天就换。"
-    street.open(url).submit(text=f"西门的路灯修好了，{rest}")
+    own_form = street.open(url, "worker")
+    ending = "晚上回家的居民不用再摸黑走路了，物业答应以后每个月检查一遍，坏了当天就换。"
+    street.open(url).submit(text=f"西门的路灯修好了，{ending}")
 
-    conflict = hers.send(text=f"北门的路灯修好了，{rest}")
+    conflict = own_form.send(text=f"北门的路灯修好了，{ending}")
 
     assert conflict.main.xpath(".//del/text()") == ["北门的路灯修好了，"]
     assert conflict.main.xpath(".//ins/text()") == ["西门的路灯修好了，"]
@@ -146,12 +146,12 @@ def test_an_article_that_both_rewrote_shows_the_differences_before_it_is_saved(s
 
 def test_a_logo_keeps_a_colleagues_colour_and_names_both_where_they_differ(street):
     url = reverse("press:face", args=["GH"])
-    renaming = street.open(url, "office")
-    recolouring = street.open(url, "office")
+    name_form = street.open(url, "office")
+    colour_form = street.open(url, "office")
     street.open(url).submit(hue="250")
 
-    renaming.submit(name="桂花邻里")
-    conflict = recolouring.send(hue="22")
+    name_form.submit(name="桂花邻里")
+    conflict = colour_form.send(hue="22")
 
     assert list(Identity.objects.values_list("name", "hue")) == [("桂花邻里", 250)]
     assert "改为“天蓝”，您填写的是“石榴红”" in conflict.text
@@ -174,10 +174,10 @@ def list_attendees():
 
 
 def test_two_corrections_of_a_roll_call_are_both_kept(street):
-    hers, theirs = open_roll_call_twice(street)
-    theirs.submit(**mark("贺敏", "0"), others="段建军", guests="3")
+    own_form, colleague_form = open_roll_call_twice(street)
+    colleague_form.submit(**mark("贺敏", "0"), others="段建军", guests="3")
 
-    hers.submit(**mark("高立群", "2"))
+    own_form.submit(**mark("高立群", "2"))
 
     assert list_attendees() == ["段建军"]
     assert Occasion.objects.get().came == 4
@@ -185,10 +185,10 @@ def test_two_corrections_of_a_roll_call_are_both_kept(street):
 
 
 def test_a_mark_that_both_changed_shows_both(street):
-    hers, theirs = open_roll_call_twice(street)
-    theirs.submit(**mark("贺敏", "0"), others="段建军")
+    own_form, colleague_form = open_roll_call_twice(street)
+    colleague_form.submit(**mark("贺敏", "0"), others="段建军")
 
-    conflict = hers.send(**mark("贺敏", "2"))
+    conflict = own_form.send(**mark("贺敏", "2"))
     assert "贺敏：同事刚将此项改为“未到”，您填写的是“请假”" in conflict.text.replace(" ", "")
 
     conflict.submit()
@@ -198,10 +198,10 @@ def test_a_mark_that_both_changed_shows_both(street):
 
 def test_a_corrected_day_of_death_survives_a_form_opened_before(street):
     open_record(street, "贺敏", "left/").submit(died="on", on="2026-11-01")
-    hers = open_record(street, "贺敏", "left/")
+    own_form = open_record(street, "贺敏", "left/")
     open_record(street, "贺敏", "left/", "colleague").submit(on="2026-11-03")
 
-    hers.send()
+    own_form.send()
 
     assert get_person("贺敏").left_on == date(2026, 11, 3)
 
@@ -210,7 +210,7 @@ def test_a_summary_that_both_wrote_is_quoted_in_one_line(street):
     course = Class(street.community, day=-5)
     street.open(f"/desk/activities/{course.number}/1/?do=roll").submit(guests="3")
     url = f"/desk/activities/{course.number}/?do=report"
-    hers = street.open(url, "worker")
+    own_form = street.open(url, "worker")
     street.open(url).submit(outcome="来了三位\n都学会了")
 
-    assert "改为“来了三位 都学会了”，您填写的是“下月再办”" in hers.send(outcome="下月再办").response.text
+    assert "改为“来了三位 都学会了”，您填写的是“下月再办”" in own_form.send(outcome="下月再办").response.text

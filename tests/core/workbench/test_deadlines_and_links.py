@@ -25,4 +25,5 @@ def test_only_paper_opens_in_a_tab_of_its_own() -> None:
         "/", {}, "", [Link("通知", "/notice.pdf", "printer"), Link("名单", "/roll/", "users-round")]
     )
     page = lxml.html.fromstring(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
+
     assert page.xpath("//a[@target='_blank']/@href") == ["/notice.pdf"]

@@ -74,17 +74,18 @@ def test_a_chip_removes_only_its_own_filter(worker: Client, url: str) -> None:
 
 
 def test_the_tab_of_the_filters_is_current_in_any_order(worker: Client, url: str) -> None:
-    current = "//nav[@aria-label='视图']/a[@aria-current]/text()"
-    assert find(worker.get(f"{url}?year=1950&sort=birth_year"), current) == ["五〇年生"]
-    assert find(worker.get(url), current) == ["全部"]
-    assert find(worker.get(f"{url}?year=1960"), current) == []
+    current_tab_xpath = "//nav[@aria-label='视图']/a[@aria-current]/text()"
+    assert find(worker.get(f"{url}?year=1950&sort=birth_year"), current_tab_xpath) == ["五〇年生"]
+    assert find(worker.get(url), current_tab_xpath) == ["全部"]
+    assert find(worker.get(f"{url}?year=1960"), current_tab_xpath) == []
 
 
 def test_the_export_follows_filters_and_order_and_is_logged(worker: Client, url: str, people: People) -> None:
     response = worker.get(f"{url}?from=2026-03-03&sort=-birth_year&page=2&save=csv")
     assert response.content.decode("utf-8-sig").splitlines() == ["姓名,出生年份", "孙四,1970", "赵三,1950", "'=钱二,"]
-    logged = {str(subject) for subject in Look.objects.values_list("subject", flat=True)}
-    assert logged == {str(people[name].uuid) for name in ("孙四", "赵三", "=钱二")}
+
+    logged_uuids = {str(subject) for subject in Look.objects.values_list("subject", flat=True)}
+    assert logged_uuids == {str(people[name].uuid) for name in ("孙四", "赵三", "=钱二")}
 
 
 def test_only_ticked_rows_are_exported(worker: Client, url: str, people: People) -> None:
@@ -94,9 +95,10 @@ def test_only_ticked_rows_are_exported(worker: Client, url: str, people: People)
 
 
 def test_a_bulk_action_shows_and_changes_the_ticked_rows(worker: Client, url: str, people: People) -> None:
-    action = f"{url}?q=%E8%B5%B5&do=year&id={people['赵一'].uuid}&id={people['赵三'].uuid}"
-    assert find(worker.get(action), "//ul[@class='lines']//div/text()") == ["赵一", "赵三"]
-    assert worker.post(action, {"do": "year", "year": "1944"}).url == f"{url}?q=%E8%B5%B5"
+    action_url = f"{url}?q=%E8%B5%B5&do=year&id={people['赵一'].uuid}&id={people['赵三'].uuid}"
+    assert find(worker.get(action_url), "//ul[@class='lines']//div/text()") == ["赵一", "赵三"]
+
+    assert worker.post(action_url, {"do": "year", "year": "1944"}).url == f"{url}?q=%E8%B5%B5"
     assert list(Person.objects.order_by("pk").values_list("birth_year", flat=True)) == [1944, None, 1944, 1970]
 
 
@@ -114,23 +116,24 @@ def test_a_row_hidden_by_the_gate_cannot_be_ticked(world: World, url: str, peopl
 
 
 def test_a_saved_view_is_her_own_and_keeps_no_name_of_a_resident(worker: Client, world: World, url: str) -> None:
-    (save,) = find(worker.get(f"{url}?q=赵&year=1960"), "//a[contains(., '存为视图')]/@href")
-    assert worker.post(save, {"name": "六〇年生"}).url == f"{url}?year=1960"
-    tabs = "//nav[@aria-label='视图']/a/text()"
-    assert find(worker.get(url), tabs) == ["全部", "五〇年生", "六〇年生"]
+    (save_url,) = find(worker.get(f"{url}?q=赵&year=1960"), "//a[contains(., '存为视图')]/@href")
+    assert worker.post(save_url, {"name": "六〇年生"}).url == f"{url}?year=1960"
+    tabs_xpath = "//nav[@aria-label='视图']/a/text()"
+    assert find(worker.get(url), tabs_xpath) == ["全部", "五〇年生", "六〇年生"]
 
     colleague = signed_in("gh-colleague", "worker", world.gh)
-    (delete,) = find(worker.get(f"{url}?year=1960"), "//a[contains(., '删除视图')]/@href")
-    assert find(colleague.get(url), tabs) == ["全部", "五〇年生"]
-    assert colleague.post(delete).status_code == 404
-    assert worker.post(delete).status_code == 302
+    (delete_url,) = find(worker.get(f"{url}?year=1960"), "//a[contains(., '删除视图')]/@href")
+    assert find(colleague.get(url), tabs_xpath) == ["全部", "五〇年生"]
+    assert colleague.post(delete_url).status_code == 404
+
+    assert worker.post(delete_url).status_code == 302
     assert not SavedView.objects.exists()
 
 
 def test_the_eleventh_view_is_refused_but_one_can_be_replaced(worker: Client) -> None:
-    save = f"/desk/views/?list={quote('/people/queryset/?year=1950')}"
-    assert [worker.post(save, {"name": number}).status_code for number in range(11)] == [302] * 10 + [422]
-    assert worker.post(save, {"name": "3"}).status_code == 302
+    save_url = f"/desk/views/?list={quote('/people/queryset/?year=1950')}"
+    assert [worker.post(save_url, {"name": number}).status_code for number in range(11)] == [302] * 10 + [422]
+    assert worker.post(save_url, {"name": "3"}).status_code == 302
 
 
 @pytest.mark.parametrize("address", ["//example.org/?a=1", "https://example.org/?a=1", "/nowhere/?a=1", "/desk/"])

@@ -25,6 +25,7 @@ def test_an_action_has_one_form_and_leads_back_to_the_record(worker: Client, url
     (main,) = lxml.html.fromstring(worker.get(f"{url}?do=year").content.decode()).xpath("//main")
     assert main.xpath(".//form//input/@name") == ["csrfmiddlewaretoken", "do", "year"]
     assert "不公开。" in main.text_content()
+
     assert worker.post(url, {"do": "year", "year": "1955"}).url == url
     assert Person.objects.get(name="=钱二").birth_year == 1955
 
@@ -43,11 +44,12 @@ def test_a_refused_action_keeps_what_was_typed(worker: Client, url: str) -> None
 def test_the_page_of_an_action_whose_time_is_over_says_so(worker: Client, url: str) -> None:
     worker.post(url, {"do": "year", "year": "1955"})
     response = worker.get(f"{url}?do=year", follow=True)
+
     assert response.redirect_chain == [(url, 302)]
     assert "当前无法“改年份”" in response.content.decode()
     assert "?do=year" not in response.content.decode()
 
 
 def test_an_unknown_action_is_not_found(worker: Client, url: str) -> None:
-    answers = [worker.get(f"{url}?do=erase"), worker.post(url, {"do": "erase"}), worker.post(url)]
-    assert [answer.status_code for answer in answers] == [404, 404, 404]
+    responses = [worker.get(f"{url}?do=erase"), worker.post(url, {"do": "erase"}), worker.post(url)]
+    assert [response.status_code for response in responses] == [404, 404, 404]

@@ -26,9 +26,9 @@ def build_facts(s: Scene, category: str) -> EventFacts:
 def test_writing_up(s: Scene) -> None:
     content = actions.WriteupInput()
     for category in ("activity", "talk"):
-        key = s.do(actions.write_up_event, facts=build_facts(s, category), content=content, by=s.worker)
-        s.do(actions.update_event_files, event_key=key, needs_sheet=False, by=s.worker)
-        s.do(actions.delete_recorded_event, event_key=key, by=s.worker)
+        event_key = s.do(actions.write_up_event, facts=build_facts(s, category), content=content, by=s.worker)
+        s.do(actions.update_event_files, event_key=event_key, needs_sheet=False, by=s.worker)
+        s.do(actions.delete_recorded_event, event_key=event_key, by=s.worker)
 
     party_day = build_facts(s, "party_day")
     allowed = "activity.run and meeting.call"

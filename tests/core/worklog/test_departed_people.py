@@ -35,14 +35,14 @@ def test_he_is_ticked_and_found_for_a_day_on_which_he_lived(street: NewStreet) -
 
 
 def test_a_visit_to_him_and_his_own_hours_are_entered(street: NewStreet) -> None:
-    lines = {
+    visit_fields = {
         "person-0": "钱美芳",
         "helper-0": "贺敏",
         "day-0": "2026-12-22",
         "person-1": "吕福生",
         "helper-1": "段建军",
     }
-    street.open("/desk/care/visits/?do=past", "worker").submit(**lines)
+    street.open("/desk/care/visits/?do=past", "worker").submit(**visit_fields)
     street.open("/desk/hours/?do=past", "worker").submit(
         helpers="吕福生", day="2026-12-17", began="9:00", ended="10:00"
     )

@@ -34,8 +34,8 @@ def type_in_a_month(street: NewStreet) -> Page:
         {"category": "activity", "title": "反诈讲座", "day": "2026-12-12", "headcount": 38},
         {"category": "service", "title": "楼道清理", "day": "2026-12-19", "headcount": 18},
     ]
-    for typed in events:
-        assert street.write_up(**typed).status == 200
+    for event_fields in events:
+        assert street.write_up(**event_fields).status == 200
 
     visits = {}
     for index, name in enumerate(["钱美芳", "孙国平"] * 5):
@@ -77,11 +77,13 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     ]
     assert sum("media/" in name for name in zipfile.ZipFile(io.BytesIO(record)).namelist()) == 3
 
-    log = street.open("/desk/worklog/")
-    assert "共 6 场，142 人次" in log.text
-    job = log.open("?category=talk&category=party_day").follow("全部下载").submit()
+    worklog_page = street.open("/desk/worklog/")
+    assert "共 6 场，142 人次" in worklog_page.text
+
+    job_page = worklog_page.open("?category=talk&category=party_day").follow("全部下载").submit()
     run_next_job(timezone.now)
-    download = street.open(job.url).follow("下载压缩包")
+
+    download = street.open(job_page.url).follow("下载压缩包")
     archive = zipfile.ZipFile(io.BytesIO(download.content))
     assert archive.namelist() == [
         "000 目录.docx",
@@ -92,7 +94,7 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     assert "共3场，40人次。" in read_word_text(archive.read("000 目录.docx"))
     assert street.open(download.url, "office").status == 404
 
-    summary = log.follow("生成工作总结").open("?period=month&save=docx")
+    summary = worklog_page.follow("生成工作总结").open("?period=month&save=docx")
     assert read_word_text(summary.content).splitlines() == [
         "桂花社区2026年12月工作总结",
         "现将我社区12月1日至28日工作情况总结如下。",
@@ -115,9 +117,9 @@ def test_a_summary_has_no_empty_section_and_a_worker_gets_only_her_own(street: N
     street.write_up(headcount=9)
     street.write_up("worker", category="activity", title="包饺子", day="2026-12-22", headcount=46)
 
-    own = read_word_text(street.open("/desk/worklog/summary/?period=last_week&save=docx", "worker").content)
+    own_summary = read_word_text(street.open("/desk/worklog/summary/?period=last_week&save=docx", "worker").content)
 
-    assert own.splitlines()[:5] == [
+    assert own_summary.splitlines()[:5] == [
         "王芳2026年12月21日至27日工作总结",
         "现将本人12月21日至27日工作情况总结如下。",
         "一、主要工作情况",
@@ -139,12 +141,12 @@ def test_the_streets_summary_takes_a_letterhead_and_the_monthly_report(street: N
 
 
 def test_an_offices_own_word_form_is_filled_from_an_event(street: NewStreet) -> None:
-    blank = docx.Document()
+    template = docx.Document()
     labels = ("会议主题", "时间", "会议地点", "参加人员", "主持人")
-    for row, label in zip(blank.add_table(rows=len(labels), cols=2).rows, labels, strict=True):
+    for row, label in zip(template.add_table(rows=len(labels), cols=2).rows, labels, strict=True):
         row.cells[0].text = label
     file = io.BytesIO()
-    blank.save(file)
+    template.save(file)
     page = street.write_up(room="车棚", names="贺敏 高立群")
 
     preview = page.follow("填入本单位表格").submit(file=SimpleUploadedFile("记录表.docx", file.getvalue()))

@@ -36,6 +36,7 @@ def test_yesterdays_talk_is_one_form_and_becomes_a_held_meeting(street: NewStree
     assert "2026年12月27日 19:00 · 车棚" in page.text
     assert "桂明月 · 12月28日补记" in page.text
     assert "以下人员无居民档案，仅记录姓名：林晓舟" in page.text
+
     meeting = Meeting.objects.get()
     assert (meeting.kind, meeting.state, meeting.unnamed) == ("talk", "held", 20)
     assert {(seat.name, seat.person is None) for seat in meeting.attendance.all()} == {
@@ -48,6 +49,7 @@ def test_yesterdays_talk_is_one_form_and_becomes_a_held_meeting(street: NewStree
         "物业介绍了方案。",
         "贺敏反映，坡道结冰。",
     ]
+
     report = Voice.objects.get()
     assert (report.speaker, report.words.text, report.state) == (
         street.people["贺敏"],
@@ -91,8 +93,9 @@ def test_a_record_is_on_no_public_page(street: NewStreet, category: str) -> None
         "/sitemap.xml",
     ]
     for url in public_urls:
-        answer = street.open(url, "")
-        assert "低保复核".encode() not in answer.content, url
+        response = street.open(url, "")
+        assert "低保复核".encode() not in response.content, url
+
     for url in (f"/meetings/{number}/", f"/activities/{number}/", f"/post/{number}/"):
         assert street.open(url, "").status == 404, url
     assert street.open(photo_url, "").response["Content-Type"] != "image/jpeg"
@@ -182,9 +185,9 @@ def test_a_deleted_record_counts_nowhere_and_leaves_its_report(street: NewStreet
         category=category, names="贺敏", photo=build_photo(), **{"note-0": "灯坏了", "report-0": "on"}
     )
 
-    log = page.follow("删除").submit()
+    worklog_page = page.follow("删除").submit()
 
-    assert "该时段暂无记录" in log.text
+    assert "该时段暂无记录" in worklog_page.text
     assert street.open(page.url).status == 404
     assert [model.objects.count() for model in (Attendance, Presence, Attachment, Note, Voice)] == [0, 0, 0, 0, 1]
     assert list_verify_findings() == []
@@ -257,10 +260,10 @@ def test_a_planned_activity_takes_its_attendance_and_photos(
 def test_missing_files_are_listed_until_added_or_waived(street: NewStreet) -> None:
     street.write_up()
 
-    gaps = street.open("/desk/worklog/?lacking=1")
-    gaps.follow("缺照片").submit(photo=build_photo(), no_sheet="on")
+    missing_files_page = street.open("/desk/worklog/?lacking=1")
+    missing_files_page.follow("缺照片").submit(photo=build_photo(), no_sheet="on")
 
-    assert "电动车充电恳谈会" not in street.open(gaps.url).text
+    assert "电动车充电恳谈会" not in street.open(missing_files_page.url).text
     assert "1 张照片 不需要" in street.open("/desk/worklog/").text
 
 
@@ -293,7 +296,8 @@ def test_erasing_a_person_takes_her_name_out_of_the_notes(street: NewStreet) -> 
     street.write_up(names="贺敏", agreed="由贺敏汇总。", **{"note-0": "贺敏讲了一课。"})
     (store,) = (store for store in list_personal_data_stores() if store.name == "worklog")
 
-    assert [row.text for row in store.lines(street.people["贺敏"])] == ["贺敏讲了一课。", "由贺敏汇总。"]
+    assert [line.text for line in store.lines(street.people["贺敏"])] == ["贺敏讲了一课。", "由贺敏汇总。"]
+
     erase_person(person=street.people["贺敏"], by=SYSTEM, now=timezone.now())
 
     assert (Note.objects.get().text, Writeup.objects.get().agreed) == ("（已删除）讲了一课。", "由（已删除）汇总。")

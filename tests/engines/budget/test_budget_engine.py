@@ -16,21 +16,30 @@ def polls(n):
 
 
 def by_the_book(costs, ballots, money, total):
-    """The definition, voter by voter, in fractions."""
+    """Apply the definition of equal shares voter by voter, in exact fractions."""
     purses = [Fraction(total, len(ballots))] * len(ballots)
     chosen = []
     while True:
         offers = []
         for key in (key for key in costs if key not in chosen and costs[key] <= money):
-            has = sorted(purse for purse, ballot in zip(purses, ballots, strict=True) if key in ballot)
-            caps = [Fraction(costs[key] - sum(has[:poor]), len(has) - poor) for poor in range(len(has))]
-            offers += [(cap / costs[key], key) for cap in caps if sum(min(cap, one) for one in has) == costs[key]]
+            supporter_purses = sorted(purse for purse, ballot in zip(purses, ballots, strict=True) if key in ballot)
+            caps = [
+                Fraction(costs[key] - sum(supporter_purses[:exhausted]), len(supporter_purses) - exhausted)
+                for exhausted in range(len(supporter_purses))
+            ]
+            offers += [
+                (cap / costs[key], key)
+                for cap in caps
+                if sum(min(cap, purse) for purse in supporter_purses) == costs[key]
+            ]
+
         if not offers:
             return chosen
-        part, key = min(offers)
+
+        price_share, key = min(offers)
         chosen.append(key)
         purses = [
-            max(0, purse - part * costs[key]) if key in ballot else purse
+            max(0, purse - price_share * costs[key]) if key in ballot else purse
             for purse, ballot in zip(purses, ballots, strict=True)
         ]
 
@@ -40,16 +49,19 @@ def test_equal_shares_is_its_definition_with_add1():
         if not ballots:
             assert equal_shares(costs, ballots, money).chosen == ()
             continue
+
         total = money
         chosen = by_the_book(costs, ballots, money, money)
+
         assert list(equal_shares(costs, ballots, money, step=0).chosen) == chosen
-        wanted = {key for ballot in ballots for key in ballot}
-        while any(sum(costs[key] for key in (*chosen, more)) <= money for more in wanted - set(chosen)):
+
+        ticked_keys = {key for ballot in ballots for key in ballot}
+        while any(sum(costs[key] for key in (*chosen, extra_key)) <= money for extra_key in ticked_keys - set(chosen)):
             total += len(ballots)
-            raised = by_the_book(costs, ballots, money, total)
-            if sum(costs[key] for key in raised) > money:
+            chosen_with_more = by_the_book(costs, ballots, money, total)
+            if sum(costs[key] for key in chosen_with_more) > money:
                 break
-            chosen = raised
+            chosen = chosen_with_more
         assert list(equal_shares(costs, ballots, money, step=1).chosen) == chosen
 
 
@@ -67,9 +79,9 @@ def test_no_overspending_and_every_loser_has_a_figure(rule):
 def test_the_missing_ticks_are_the_fewest_that_would_have_done():
     for costs, ballots, money in polls(150):
         for line in most_ticks(costs, ballots, money).lines:
-            for more in range(1, line.ticks_missing + 1):
-                chosen = most_ticks(costs, ballots + [[line.key]] * more, money).chosen
-                assert (line.key in chosen) == (more == line.ticks_missing)
+            for extra_ticks in range(1, line.ticks_missing + 1):
+                chosen = most_ticks(costs, ballots + [[line.key]] * extra_ticks, money).chosen
+                assert (line.key in chosen) == (extra_ticks == line.ticks_missing)
 
 
 def test_a_tie_is_left_to_people_and_so_is_what_follows_it():

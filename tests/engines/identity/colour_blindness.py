@@ -21,8 +21,9 @@ def simulate_colour_blindness(colour: Rgb, sight: Sight) -> Rgb:
     >>> simulate_colour_blindness((255, 255, 255), "deutan")
     (255, 255, 255)
     """
-    light = [_srgb_to_linear(each) for each in colour]
+    light = [_srgb_to_linear(channel) for channel in colour]
     red, green, blue = (
-        sum(part * each for part, each in zip(row, light, strict=True)) for row in COLOUR_BLIND_MATRICES[sight]
+        sum(weight * channel for weight, channel in zip(row, light, strict=True))
+        for row in COLOUR_BLIND_MATRICES[sight]
     )
     return _linear_to_srgb(red), _linear_to_srgb(green), _linear_to_srgb(blue)

@@ -1,4 +1,4 @@
-"""A community as the tests dress it."""
+"""A sample community identity for the tests."""
 
 from functools import cache
 
@@ -17,6 +17,6 @@ POINTERS = (
 
 @cache
 def types() -> Type:
-    """The machine's own faces."""
+    """Load the typefaces installed on this machine."""
     book = FontBook.of_machine()
     return Type(*(Letters(book.files(*each)) for each in (("serif", 700), ("sans", 700), ("sans", 400))))

@@ -28,12 +28,15 @@ def test_there_are_motifs_enough_and_no_two_are_alike():
 
 def test_every_need_that_mulin_knows_has_a_sign_of_its_own():
     assert {need.code for need in DEFAULT_NEEDS} <= set(SYMBOLS)
-    drawn = {"".join(shape.outline.data for shape in shapes) for shapes in SYMBOLS.values()}
-    assert len(drawn) == len(SYMBOLS)
+    outlines = {"".join(shape.outline.data for shape in shapes) for shapes in SYMBOLS.values()}
+    assert len(outlines) == len(SYMBOLS)
 
 
 @pytest.mark.parametrize("code", SYMBOLS)
 def test_a_sign_stays_in_its_square(code):
     for shape in SYMBOLS[code]:
         if shape.tone == "light":
-            assert max(abs(each) for _, points in shape.outline.pieces for point in points for each in point) <= 27
+            assert (
+                max(abs(coordinate) for _, points in shape.outline.pieces for point in points for coordinate in point)
+                <= 27
+            )

@@ -33,6 +33,7 @@ def test_white_stands_on_the_main_colour_and_dark_text_on_every_tint():
 def test_what_lies_on_the_colour_is_told_apart_by_eyes_that_lack_cones():
     for hue in HUES:
         colours = palette(hue)
+
         assert compute_contrast(colours.gold, colours.main) >= MIN_ACCENT_CONTRAST
         for sight in ("protan", "deutan", "tritan"):
             assert (
@@ -44,14 +45,15 @@ def test_what_lies_on_the_colour_is_told_apart_by_eyes_that_lack_cones():
 
 
 def test_neighbouring_hues_are_neighbouring_colours():
-    """No hue falls out of the row: a community that moves a step sees a step."""
-    for one, other in pairwise([*HUES, 0]):
-        assert max(abs(a - b) for a, b in zip(palette(one).main, palette(other).main, strict=True)) <= 24
+    """A step of one degree in hue changes the main colour only slightly."""
+    for hue, next_hue in pairwise([*HUES, 0]):
+        assert max(abs(a - b) for a, b in zip(palette(hue).main, palette(next_hue).main, strict=True)) <= 24
 
 
 def test_the_theme_changes_only_tokens_that_the_pages_have():
     css = CSS.read_text(encoding="utf-8")
     lines = [line.strip() for line in theme(Face("荷塘村", "", 255, "lotus")).splitlines() if "--" in line]
+
     assert len(lines) == 7
     for line in lines:
         assert f"{line.split(':')[0]}: #" in css

@@ -11,7 +11,7 @@ from collections import defaultdict
 
 
 class Auditor:
-    """Keeps totals from accepted rows alone and says what does not fit."""
+    """Keeps totals from accepted rows alone and asserts that each row fits them."""
 
     def __init__(self) -> None:
         self.balance = defaultdict(int)
@@ -25,26 +25,32 @@ class Auditor:
         self.last = 0
 
     def take(self, row) -> None:
-        """One row more."""
+        """Check the next row and add it to the totals."""
         text = json.dumps(list(row)[:-1], ensure_ascii=False, separators=(",", ":"))
         self.head = hashlib.sha256(f"{self.head}\n{text}".encode()).hexdigest()
+
         assert row.hash == self.head, "chain"
         assert row.number == self.last + 1, "gap"
         assert row.key not in self.keys, "key twice"
+
         self.keys[row.key] = row.number
         self.last = row.number
         self.count[row.src] += 1
         assert row.src_seq == self.count[row.src], "sequence of the source"
+
         if row.phase == "account":
             if row.kind in {"open", "limits"}:
                 self.floor[row.src] = json.loads(row.basis)["floor"]
             return
         assert row.minutes > 0, "minutes"
+
         self.count[row.dst] += 1
         assert row.dst_seq == self.count[row.dst], "sequence of the destination"
+
         for target in {row.reverses, row.settles} - {None}:
             assert target not in self.answered, "answered twice"
             self.answered.add(target)
+
         if row.phase in {"posted", "settled"}:
             self.balance[row.src] -= row.minutes
             self.balance[row.dst] += row.minutes
@@ -55,13 +61,15 @@ class Auditor:
         if row.kind == "repay":
             self.owed[row.src] -= row.minutes
         assert (row.src_after, row.dst_after) == (self.balance[row.src], self.balance[row.dst]), "balance after"
+
         for account in (row.src, row.dst):
             floor = self.floor[account]
             assert floor is None or self.balance[account] - self.out[account] >= floor, "floor"
 
     def compare(self, accounts) -> None:
-        """Balances as stored against what was counted."""
+        """Assert that the stored accounts match the auditor's own totals."""
         assert sum(account.posted for account in accounts) == 0, "sum"
+
         for account in accounts:
-            counted = (self.balance[account.id], self.out[account.id], self.owed[account.id], self.count[account.id])
-            assert counted == (account.posted, account.held_out, account.owed, account.seq), account
+            totals = (self.balance[account.id], self.out[account.id], self.owed[account.id], self.count[account.id])
+            assert totals == (account.posted, account.held_out, account.owed, account.seq), account

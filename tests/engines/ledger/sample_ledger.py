@@ -41,7 +41,7 @@ POLICIES = (
 
 
 def opening(account: int, kind: str = "person", **settings: object) -> Command:
-    """Command that opens an account."""
+    """Build the command that opens an account."""
     values = {"kind": kind, "owner": f"p{account}"} | settings
     return Command(
         f"open-{account}", "open", account, at=NOW, made_by="clerk", approved_by="head", settings=Settings(**values)
@@ -49,26 +49,26 @@ def opening(account: int, kind: str = "person", **settings: object) -> Command:
 
 
 def accounts() -> list[Command]:
-    """Roles, a pool, a fund, a partner and four people."""
-    bounded = {"floor": -60, "ceiling": 900, "pool": POOL}
+    """Build the commands that open the system accounts, a pool, a fund, a partner and four people."""
+    person_settings = {"floor": -60, "ceiling": 900, "pool": POOL}
     return [
         opening(ISSUE, "issue", floor=None),
         opening(DEBT, "debt", floor=None),
         opening(POOL, "pool"),
         opening(FUND, "fund"),
         opening(PARTNER, "partner", floor=-600, ceiling=600),
-        *(opening(person, **bounded) for person in (ANNA, BOB, CLEO, DORA)),
+        *(opening(person, **person_settings) for person in (ANNA, BOB, CLEO, DORA)),
     ]
 
 
 def founded(store: Store) -> Store:
-    """The store with the community's accounts opened."""
+    """Open the community's accounts in the store and return it."""
     assert all(isinstance(result, Posted) for result in post(store, accounts()))
     return store
 
 
 def visit(name: str, helper: int, served: str = "elder", begin: int = NOW - 5 * HOUR, minutes: int = 60) -> Visit:
-    """A visit as it should be."""
+    """Build a valid visit."""
     return Visit(
         name,
         "visit",
@@ -85,22 +85,22 @@ def visit(name: str, helper: int, served: str = "elder", begin: int = NOW - 5 * 
 
 
 def earning(key: str, helper: int, minutes: int = 60, **visit_values: object) -> Command:
-    """An earning as it should be."""
+    """Build a valid earning."""
     evidence = visit(f"v-{key}", helper, minutes=minutes, **visit_values)
     return Command(key, "earn", ISSUE, helper, minutes, at=NOW, made_by="clerk", approved_by="head", visit=evidence)
 
 
 def moving(key: str, kind: str, src: int, dst: int, minutes: int, **values: object) -> Command:
-    """A transfer approved as it should be."""
+    """Build a properly approved transfer."""
     return Command(key, kind, src, dst, minutes, **({"at": NOW, "made_by": "clerk", "approved_by": "head"} | values))
 
 
 def referring(key: str, kind: str, target: str, **values: object) -> Command:
-    """A reversal or a second step."""
+    """Build a command that reverses, settles, voids or expires the row with the key `target`."""
     field = "reverses" if kind == "reversal" else "settles"
     return Command(key, kind, **({field: target, "at": NOW + 60, "made_by": "clerk", "approved_by": "chair"} | values))
 
 
 def code(result: object) -> str:
-    """Code of a refusal, or the name of the answer."""
+    """Return a refusal's code, or the class name of any other result."""
     return getattr(result, "code", type(result).__name__)

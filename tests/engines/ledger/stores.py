@@ -15,21 +15,23 @@ from tests.engines.ledger import sample_ledger
 
 
 def sqlite(path: Path, policies: tuple[Policy, ...] = sample_ledger.POLICIES) -> SqliteStore:
-    """A store on a file; tables are made when it is new."""
-    new = not path.exists()
+    """Open a store in a SQLite file, creating its tables if the file is new."""
+    is_new = not path.exists()
     connection = sqlite3.connect(path, isolation_level=None, timeout=30)
     connection.execute("PRAGMA journal_mode = WAL")
-    connection.execute("PRAGMA synchronous = FULL" if not new else "PRAGMA synchronous = OFF")
+    connection.execute("PRAGMA synchronous = FULL" if not is_new else "PRAGMA synchronous = OFF")
+
     store = SqliteStore(connection, policies)
-    if new:
+    if is_new:
         store.create()
         connection.execute("PRAGMA synchronous = FULL")
+
     return store
 
 
 @contextmanager
 def schema(url: str) -> Iterator[str]:
-    """A schema of its own, dropped afterwards."""
+    """Create a PostgreSQL schema, yield its name and drop it afterwards."""
     name = f"bank_{uuid.uuid4().hex[:12]}"
     with psycopg.connect(url, autocommit=True) as connection:
         connection.execute(f"CREATE SCHEMA {name}")
@@ -43,7 +45,7 @@ def schema(url: str) -> Iterator[str]:
 def postgres(
     url: str, name: str, *, create: bool = False, policies: tuple[Policy, ...] = sample_ledger.POLICIES
 ) -> PostgresStore:
-    """A store in a schema."""
+    """Open a store in the named PostgreSQL schema."""
     connection = psycopg.connect(url, autocommit=True, options=f"-c search_path={name}")
     store = PostgresStore(connection, policies)
     if create:

@@ -1,4 +1,4 @@
-"""Nobody mints alone: each way to cheat is refused by name, and nothing is written."""
+"""Earning rules: each way to cheat is refused with its own code, and nothing is written."""
 
 from __future__ import annotations
 
@@ -52,29 +52,34 @@ def with_visit(**changes: object) -> Command:
     ],
 )
 def test_a_way_to_cheat_is_refused(store: MemoryStore, expected: str, command: Command) -> None:
-    before = store.head()
+    head_before = store.head()
     assert sample_ledger.code(post(store, [command])[0]) == expected
-    assert store.head() == before
+    assert store.head() == head_before
 
 
 def test_grace_counts_and_the_rate_is_rounded_down(store: MemoryStore) -> None:
-    late = with_visit(checkout=BEGIN + 64 * 60 + 59)._replace(minutes=64)
-    assert sample_ledger.code(post(store, [late])[0]) == "Posted"
+    late_checkout = with_visit(checkout=BEGIN + 64 * 60 + 59)._replace(minutes=64)
+    assert sample_ledger.code(post(store, [late_checkout])[0]) == "Posted"
+
     meal = sample_ledger.earning("m", BOB)
     meal = meal._replace(visit=meal.visit._replace(service="meal", checkout=BEGIN + 59 * 60), minutes=29)
     assert sample_ledger.code(post(store, [meal])[0]) == "Posted"
 
 
 def test_a_visit_earns_once_and_again_only_after_a_whole_reversal(store: MemoryStore) -> None:
-    first = sample_ledger.earning("a", ANNA)
-    again = first._replace(key="b", minutes=45)
-    back = sample_ledger.referring("r", "reversal", "a")
-    assert [sample_ledger.code(result) for result in post(store, [first, again, back, again])] == [
+    first_earning = sample_ledger.earning("a", ANNA)
+    second_earning = first_earning._replace(key="b", minutes=45)
+    reversal = sample_ledger.referring("r", "reversal", "a")
+
+    assert [
+        sample_ledger.code(result) for result in post(store, [first_earning, second_earning, reversal, second_earning])
+    ] == [
         "Posted",
         "visit_used",
         "Posted",
         "Posted",
     ]
+
     rows = store.find(["a", "b"])
     assert (rows["a"].turn, rows["b"].turn) == (1, 2)
     assert sample_ledger.code(post(store, [sample_ledger.referring("r2", "reversal", "a")])[0]) == "reversed"
@@ -83,6 +88,7 @@ def test_a_visit_earns_once_and_again_only_after_a_whole_reversal(store: MemoryS
 def test_the_same_slip_at_two_desks_is_harmless(store: MemoryStore) -> None:
     slip = sample_ledger.earning("slip", ANNA)
     first, second = post(store, [slip, slip._replace(at=NOW + 99, made_by="other desk")])
+
     assert (sample_ledger.code(second), second.row) == ("Exists", first.row)
     assert sample_ledger.code(post(store, [slip._replace(minutes=59)])[0]) == "key_reused"
 
@@ -94,11 +100,13 @@ def test_visits_of_one_helper_do_not_overlap_but_may_touch(store: MemoryStore) -
         sample_ledger.earning("c", ANNA, begin=BEGIN + 60 * 60),
         sample_ledger.earning("d", BOB, begin=BEGIN),
     ]
+
     assert [sample_ledger.code(result) for result in post(store, commands)] == ["Posted", "overlap", "Posted", "Posted"]
 
 
 def test_the_day_is_a_day_in_shanghai(store: MemoryStore) -> None:
     midnight = NOW - (NOW + 8 * HOUR) % (24 * HOUR)
+
     assert (
         sample_ledger.code(post(store, [sample_ledger.earning("a", ANNA, minutes=240, begin=midnight - 5 * HOUR)])[0])
         == "Posted"
@@ -107,16 +115,19 @@ def test_the_day_is_a_day_in_shanghai(store: MemoryStore) -> None:
         sample_ledger.code(post(store, [sample_ledger.earning("b", ANNA, minutes=30, begin=midnight - HOUR)])[0])
         == "day_cap"
     )
+
     late = sample_ledger.earning("c", ANNA, minutes=240, begin=midnight)._replace(at=midnight + 5 * HOUR)
     assert sample_ledger.code(post(store, [late])[0]) == "Posted"
 
 
 def test_a_circle_waits_for_a_third_person(store: MemoryStore) -> None:
-    one = sample_ledger.earning("a", ANNA, served=f"p{BOB}", begin=BEGIN)
-    two = sample_ledger.earning("b", BOB, served=f"p{ANNA}", begin=BEGIN + 2 * HOUR)
-    first, second = post(store, [one, two])
+    anna_helps_bob = sample_ledger.earning("a", ANNA, served=f"p{BOB}", begin=BEGIN)
+    bob_helps_anna = sample_ledger.earning("b", BOB, served=f"p{ANNA}", begin=BEGIN + 2 * HOUR)
+    first, second = post(store, [anna_helps_bob, bob_helps_anna])
+
     assert (first.review, second.review, second.row.phase) == (None, "circle", "held")
     assert store.accounts()[6].posted == 0
+
     settle = sample_ledger.referring("s", "settle", "b")
     for approver in ("", "clerk", "head", f"p{BOB}", f"p{ANNA}", "neighbour"):
         assert sample_ledger.code(post(store, [settle._replace(approved_by=approver)])[0]) == "not_approved"
@@ -125,27 +136,35 @@ def test_a_circle_waits_for_a_third_person(store: MemoryStore) -> None:
 
 
 def test_a_burst_goes_to_review(store: MemoryStore) -> None:
-    burst = [sample_ledger.earning(f"k{n}", CLEO, minutes=30, begin=BEGIN + n * HOUR // 2) for n in range(5)]
+    burst = [
+        sample_ledger.earning(f"k{index}", CLEO, minutes=30, begin=BEGIN + index * HOUR // 2) for index in range(5)
+    ]
     results = post(store, burst)
+
     assert [result.review for result in results if isinstance(result, Posted)] == [None] * 4 + ["burst"]
-    later = sample_ledger.earning("later", CLEO, minutes=30, begin=BEGIN + 4 * HOUR)._replace(at=NOW + 600)
-    assert post(store, [later])[0].review is None
+
+    later_earning = sample_ledger.earning("later", CLEO, minutes=30, begin=BEGIN + 4 * HOUR)._replace(at=NOW + 600)
+    assert post(store, [later_earning])[0].review is None
 
 
 def test_an_exchange_is_paid_by_the_one_served(store: MemoryStore) -> None:
     post(store, [sample_ledger.earning("a", BOB)])
     evidence = sample_ledger.visit("x", ANNA, f"p{BOB}")
-    good = sample_ledger.moving("x", "exchange", BOB, ANNA, 60, visit=evidence)
-    assert sample_ledger.code(post(store, [good._replace(key="y", src=CLEO)])[0]) == "not_the_payer"
-    assert sample_ledger.code(post(store, [good])[0]) == "Posted"
+    exchange = sample_ledger.moving("x", "exchange", BOB, ANNA, 60, visit=evidence)
+
+    assert sample_ledger.code(post(store, [exchange._replace(key="y", src=CLEO)])[0]) == "not_the_payer"
+    assert sample_ledger.code(post(store, [exchange])[0]) == "Posted"
     assert {account.id: account.posted for account in store.accounts() if account.posted} == {ISSUE: -60, ANNA: 60}
 
 
 def test_a_voided_visit_may_be_entered_again(store: MemoryStore) -> None:
-    held = sample_ledger.earning("a", ANNA)._replace(pending=NOW + 1000)
+    pending_earning = sample_ledger.earning("a", ANNA)._replace(pending=NOW + 1000)
     void = sample_ledger.referring("v", "void", "a")
-    again = sample_ledger.earning("b", ANNA)._replace(visit=held.visit)
-    assert [sample_ledger.code(result) for result in post(store, [held, again, void, again])] == [
+    second_earning = sample_ledger.earning("b", ANNA)._replace(visit=pending_earning.visit)
+
+    assert [
+        sample_ledger.code(result) for result in post(store, [pending_earning, second_earning, void, second_earning])
+    ] == [
         "Posted",
         "visit_used",
         "Posted",

@@ -13,7 +13,7 @@ from tests.engines.ledger import sample_ledger, stores
 
 
 class FaultError(Exception):
-    """The injected one."""
+    """The fault that a test injects."""
 
 
 class Tripwire:
@@ -25,21 +25,24 @@ class Tripwire:
         self.after = after
 
     def __getattr__(self, name: str) -> object:
-        value = getattr(self.inner, name)
+        attribute = getattr(self.inner, name)
         if name not in {"execute", "executemany", "cursor", "commit"}:
-            return value
+            return attribute
 
         def guarded(*arguments: object) -> object:
             # What cleans up after the fault must run.
             if arguments and "ROLLBACK" in str(arguments[0]):
-                return value(*arguments)
+                return attribute(*arguments)
+
             self.left -= 1
             if self.left == 0 and not self.after:
                 raise FaultError
-            answer = value(*arguments)
+
+            return_value = attribute(*arguments)
             if self.left == 0:
                 raise FaultError
-            return answer
+
+            return return_value
 
         return guarded
 
@@ -53,26 +56,31 @@ COMMANDS = [
 
 def trial(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool:
     """Post with a fault at one step; say whether the fault was reached."""
-    real = store.connection
-    before = store.head()
-    wire = Tripwire(real, step, after=after)
-    store.connection = wire
-    reached = True
+    real_connection = store.connection
+    head_before = store.head()
+    tripwire = Tripwire(real_connection, step, after=after)
+    store.connection = tripwire
+
+    fault_reached = True
     try:
         post(store, COMMANDS)
-        reached = False
+        fault_reached = False
     except FaultError:
         pass
-    store.connection = real
-    found = store.find(["a", "b", "c"])
-    assert (len(found), store.head() == before) in {(0, True), (3, False)}
+
+    store.connection = real_connection
+    stored_rows = store.find(["a", "b", "c"])
+
+    assert (len(stored_rows), store.head() == head_before) in {(0, True), (3, False)}
     assert audit(store.rows(), store.accounts(), store.head()) == []
+
     # Whoever got no answer asks again with the same keys, and again.
     for _ in range(2):
         post(store, COMMANDS)
         assert len(store.find(["a", "b", "c"])) == 3
     assert audit(store.rows(), store.accounts(), store.head()) == []
-    return reached
+
+    return fault_reached
 
 
 def expected_head() -> tuple[int, str]:
@@ -87,11 +95,12 @@ def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> Non
     while True:
         steps += 1
         store = sample_ledger.founded(stores.sqlite(tmp_path / f"{steps}.db"))
-        reached = trial(store, steps, after=moment == "after")
+        fault_reached = trial(store, steps, after=moment == "after")
         assert store.head() == expected_head()
         store.connection.close()
-        if not reached:
+        if not fault_reached:
             break
+
     assert steps > 10
 
 
@@ -104,43 +113,45 @@ def test_a_fault_at_each_statement_on_postgres(
     steps = 0
     while True:
         steps += 1
-        with stores.schema(postgres_url) as name:
-            store = sample_ledger.founded(stores.postgres(postgres_url, name, create=True))
-            reached = trial(store, steps, after=moment == "after")
+        with stores.schema(postgres_url) as schema_name:
+            store = sample_ledger.founded(stores.postgres(postgres_url, schema_name, create=True))
+            fault_reached = trial(store, steps, after=moment == "after")
             assert store.head() == expected_head()
             store.connection.close()
-        if not reached:
+        if not fault_reached:
             break
+
     assert steps > (2 if part > 1 else 3)
 
 
 def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> None:
     store = sample_ledger.founded(stores.sqlite(tmp_path / "l.db"))
     store.connection.execute("CREATE TRIGGER lose BEFORE UPDATE ON ledger_account BEGIN SELECT RAISE(IGNORE); END")
-    before = store.head()
+    head_before = store.head()
     with pytest.raises(TornError):
         post(store, COMMANDS[:1])
-    assert store.head() == before
+    assert store.head() == head_before
 
 
 def test_the_constraints_hold_what_the_engine_promises(tmp_path: Path) -> None:
     store = sample_ledger.founded(stores.sqlite(tmp_path / "l.db"))
     post(store, COMMANDS[:1])
     row = store.find(["a"])["a"]
-    ahead = row._replace(number=store.head()[0] + 1, key="z", visit="other", src_seq=99, dst_seq=99)
+    next_row = row._replace(number=store.head()[0] + 1, key="z", visit="other", src_seq=99, dst_seq=99)
     insert = f"INSERT INTO ledger_row VALUES ({','.join('?' * len(Row._fields))})"  # noqa: S608 - only question marks
-    for broken in (
-        ahead._replace(key="a"),
-        ahead._replace(src_seq=row.src_seq),
-        ahead._replace(dst_seq=row.dst_seq),
-        ahead._replace(visit=row.visit),
-        ahead._replace(visit=None, turn=None),
-        ahead._replace(minutes=0),
-        ahead._replace(minutes=-5),
-        ahead._replace(dst=ahead.src),
-        ahead._replace(dst=None),
-        ahead._replace(number=ahead.number + 1),
-        ahead._replace(kind="reversal"),
+
+    for invalid_row in (
+        next_row._replace(key="a"),
+        next_row._replace(src_seq=row.src_seq),
+        next_row._replace(dst_seq=row.dst_seq),
+        next_row._replace(visit=row.visit),
+        next_row._replace(visit=None, turn=None),
+        next_row._replace(minutes=0),
+        next_row._replace(minutes=-5),
+        next_row._replace(dst=next_row.src),
+        next_row._replace(dst=None),
+        next_row._replace(number=next_row.number + 1),
+        next_row._replace(kind="reversal"),
     ):
         with pytest.raises(sqlite3.IntegrityError):
-            store.connection.execute(insert, broken)
+            store.connection.execute(insert, invalid_row)

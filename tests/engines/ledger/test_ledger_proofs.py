@@ -45,11 +45,13 @@ def store() -> MemoryStore:
 @given(st.integers(0, 10**6), st.lists(st.integers(0, 10**5), max_size=12), st.sampled_from(["proportional", "equal"]))
 def test_shares_sum_exactly_and_nobody_gets_more_than_asked(total: int, claims: list[int], rule: str) -> None:
     parts = pool_split(total, claims, rule)
+
     assert sum(parts) == min(total, sum(claims))
     assert all(0 <= part <= claim for part, claim in zip(parts, claims, strict=True))
-    for mine, my_part in zip(claims, parts, strict=True):
-        for other, other_part in zip(claims, parts, strict=True):
-            assert mine <= other or my_part >= other_part - 1
+
+    for claim, part in zip(claims, parts, strict=True):
+        for other_claim, other_part in zip(claims, parts, strict=True):
+            assert claim <= other_claim or part >= other_part - 1
 
 
 def test_shares_refuse_nonsense() -> None:
@@ -61,37 +63,44 @@ def test_shares_refuse_nonsense() -> None:
 @settings(max_examples=25)
 @given(st.integers(1, 40))
 def test_every_leaf_is_proven_and_nothing_else(size: int) -> None:
-    hashes = [f"h{n}" for n in range(size)]
-    top = compute_merkle_root(hashes)
-    for place in range(size):
-        proof = build_inclusion_proof(hashes, place)
-        assert is_valid_inclusion_proof(f"h{place}", place, size, proof, top)
-        assert not is_valid_inclusion_proof("forged", place, size, proof, top)
-        assert not is_valid_inclusion_proof(f"h{place}", place, size, [*proof, top], top)
-        assert not is_valid_inclusion_proof(f"h{place}", size, size, proof, top)
+    hashes = [f"h{index}" for index in range(size)]
+    root = compute_merkle_root(hashes)
+    for position in range(size):
+        proof = build_inclusion_proof(hashes, position)
+        assert is_valid_inclusion_proof(f"h{position}", position, size, proof, root)
+        assert not is_valid_inclusion_proof("forged", position, size, proof, root)
+        assert not is_valid_inclusion_proof(f"h{position}", position, size, [*proof, root], root)
+        assert not is_valid_inclusion_proof(f"h{position}", size, size, proof, root)
 
 
 def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> None:
     rows = list(store.rows())
     for position in range(0, len(rows), 25):
-        known = replay(rows[:position])
-        for account in known.accounts.values():
-            shown = statement(rows[:position], account.id, rows[-1].at)
-            assert (shown.balance, shown.held_out, shown.held_in) == (account.posted, account.held_out, account.held_in)
-    whole = statement(rows, ANNA, rows[-1].at)
-    assert [line.balance for line in whole.lines if line.number][-1] == whole.balance
+        state = replay(rows[:position])
+        for account in state.accounts.values():
+            partial_statement = statement(rows[:position], account.id, rows[-1].at)
+            assert (partial_statement.balance, partial_statement.held_out, partial_statement.held_in) == (
+                account.posted,
+                account.held_out,
+                account.held_in,
+            )
+
+    full_statement = statement(rows, ANNA, rows[-1].at)
+
+    assert [line.balance for line in full_statement.lines if line.number][-1] == full_statement.balance
     assert head(replay(rows)).hex() == store.head()[1]
 
 
 def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
     commands = [*sample_ledger.accounts(), *Workload(3).stream(300)]
     heads = set()
-    for cut in (1, 7, 100, len(commands)):
+    for batch_size in (1, 7, 100, len(commands)):
         store = MemoryStore(sample_ledger.POLICIES)
-        for start in range(0, len(commands), cut):
-            post(store, commands[start : start + cut])
+        for start in range(0, len(commands), batch_size):
+            post(store, commands[start : start + batch_size])
         post(store, commands[:50])
         heads.add(store.head())
+
     assert len(heads) == 1
 
 
@@ -101,6 +110,7 @@ def test_hours_lapse_oldest_first() -> None:
     post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 70)])
     rows = list(store.rows())
     policy = sample_ledger.POLICIES[1]
+
     assert lapsing(rows, ANNA, NOW + 365 * DAY, policy) == 0
     assert lapsing(rows, ANNA, NOW + 366 * DAY, policy) == 50
     assert lapsing(rows, ANNA, NOW + 999 * DAY, Policy("never", policy.valid_from)) == 0
@@ -108,35 +118,43 @@ def test_hours_lapse_oldest_first() -> None:
 
 def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
-    post(store, [sample_ledger.earning(f"k{n}", ANNA, begin=NOW - n * DAY - 5 * HOUR) for n in range(4)])
+    post(
+        store,
+        [sample_ledger.earning(f"k{days_ago}", ANNA, begin=NOW - days_ago * DAY - 5 * HOUR) for days_ago in range(4)],
+    )
     post(store, [sample_ledger.earning("other", BOB), sample_ledger.referring("r", "reversal", "k1")])
-    held = sample_ledger.earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
-    post(store, [held, sample_ledger.referring("s", "settle", "held")])
+    pending_earning = sample_ledger.earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
+    post(store, [pending_earning, sample_ledger.referring("s", "settle", "held")])
     rows = list(store.rows())
-    printed = seal(rows)
+    printed_seal = seal(rows)
     proof = certificate(rows, f"p{ANNA}", NOW - 30 * DAY, NOW)
+
     assert (proof.minutes, len(proof.rows)) == (240, 4)
-    assert proves(proof, printed)
-    first = proof.rows[0]
-    more = first._replace(row=first.row._replace(minutes=90))
-    assert not proves(proof._replace(minutes=270, rows=(more, *proof.rows[1:])), printed)
-    assert not proves(proof._replace(minutes=300, rows=(first, *proof.rows)), printed)
-    assert not proves(proof._replace(person=f"p{BOB}"), printed)
+    assert proves(proof, printed_seal)
+
+    first_row = proof.rows[0]
+    inflated_row = first_row._replace(row=first_row.row._replace(minutes=90))
+    assert not proves(proof._replace(minutes=270, rows=(inflated_row, *proof.rows[1:])), printed_seal)
+    assert not proves(proof._replace(minutes=300, rows=(first_row, *proof.rows)), printed_seal)
+    assert not proves(proof._replace(person=f"p{BOB}"), printed_seal)
     assert not proves(proof, seal(rows[:-1]))
     assert certificate(rows, f"p{ANNA}", NOW, NOW + DAY).minutes == 0
 
 
 def relinked(rows: list[Row], position: int, **changes: object) -> list[Row]:
     """The journal as a forger would leave it: one row changed, all later hashes made to fit."""
-    forged: list[Row] = []
-    for place, row in enumerate(rows):
-        values = row._replace(**changes) if place == position else row
-        forged.append(
-            values._replace(
-                hash=compute_chain_hash(forged[-1].hash if forged else GENESIS, serialize_row_for_hash(values))
+    forged_rows: list[Row] = []
+    for index, row in enumerate(rows):
+        forged_row = row._replace(**changes) if index == position else row
+        forged_rows.append(
+            forged_row._replace(
+                hash=compute_chain_hash(
+                    forged_rows[-1].hash if forged_rows else GENESIS, serialize_row_for_hash(forged_row)
+                )
             )
         )
-    return forged
+
+    return forged_rows
 
 
 def test_the_audit_finds_what_a_forger_leaves() -> None:
@@ -145,7 +163,7 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 30), sample_ledger.referring("d", "reversal", "b")])
     rows = list(store.rows())
     accounts = store.accounts()
-    first = len(sample_ledger.accounts())
+    first_transfer = len(sample_ledger.accounts())
 
     def found(journal: list[Row], balances: list[object] = accounts) -> set[str]:
         return {finding.code for finding in audit(journal, balances)}
@@ -154,17 +172,19 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     assert found(relinked(rows, 0)) == set()
     assert "hash" in {finding.code for finding in audit(relinked(rows, 3, made_by="x"), accounts, store.head())}
     assert "hash" in found([rows[0]._replace(made_by="x"), *rows[1:]])
-    assert "gap" in found(rows[:first] + rows[first + 1 :])
-    assert {"balance", "stored"} <= found(relinked(rows, first, minutes=600))
-    assert "sequence" in found(relinked(rows, first, src_seq=9))
-    assert "key" in found(relinked(rows, first + 1, key="a"))
+    assert "gap" in found(rows[:first_transfer] + rows[first_transfer + 1 :])
+    assert {"balance", "stored"} <= found(relinked(rows, first_transfer, minutes=600))
+    assert "sequence" in found(relinked(rows, first_transfer, src_seq=9))
+    assert "key" in found(relinked(rows, first_transfer + 1, key="a"))
     assert {"visit", "overlap"} <= found(
-        relinked(rows, first + 1, visit="v-a", began=rows[first].began, ended=rows[first].ended)
+        relinked(
+            rows, first_transfer + 1, visit="v-a", began=rows[first_transfer].began, ended=rows[first_transfer].ended
+        )
     )
-    assert "approval" in found(relinked(rows, first, approved_by="clerk"))
+    assert "approval" in found(relinked(rows, first_transfer, approved_by="clerk"))
     assert "reference" in found(relinked(rows, len(rows) - 1, reverses=None))
-    assert "account" in found(relinked(rows, first, dst=99))
-    assert "floor" in found(relinked(rows, first + 2, minutes=300))
-    assert "visit" in found(relinked(rows, first, visit=None))
+    assert "account" in found(relinked(rows, first_transfer, dst=99))
+    assert "floor" in found(relinked(rows, first_transfer + 2, minutes=300))
+    assert "visit" in found(relinked(rows, first_transfer, visit=None))
     assert found(rows, [*accounts[:5], accounts[5]._replace(posted=999), *accounts[6:]]) == {"stored"}
-    assert rows[first].src == ISSUE
+    assert rows[first_transfer].src == ISSUE

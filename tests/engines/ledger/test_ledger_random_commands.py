@@ -15,41 +15,59 @@ from tests.engines.ledger.workload import Workload
 def run(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
     store = MemoryStore(sample_ledger.POLICIES)
     auditor = Auditor()
-    work = Workload(seed)
-    answers: set[str] = set()
+    workload = Workload(seed)
+    refusal_codes: set[str] = set()
     commands = [*sample_ledger.accounts()]
+
     for position in range(steps):
-        command = commands[position] if position < len(commands) else work.next()
-        before = store.head()
+        command = commands[position] if position < len(commands) else workload.next()
+        head_before = store.head()
         (result,) = post(store, [command])
         if isinstance(result, Posted):
             for row in result.rows:
                 auditor.take(row)
         else:
-            assert store.head() == before
+            assert store.head() == head_before
             if isinstance(result, Exists):
                 assert auditor.keys[command.key] == result.row.number
+
         if isinstance(result, Refused):
-            answers.add(result.code)
+            refusal_codes.add(result.code)
+
         assert store.head() == (auditor.last, auditor.head)
+
         if position % 10 == 0:
             auditor.compare(store.accounts())
+
     auditor.compare(store.accounts())
-    return store, answers
+    return store, refusal_codes
 
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_random_steps_agree_with_the_auditor(seed: int) -> None:
-    store, answers = run(1500, seed)
+    store, refusal_codes = run(1500, seed)
     rows = list(store.rows())
+
     assert audit(rows, store.accounts(), store.head()) == []
     assert all(serialize_row_for_hash(row) == canon.to_canonical_json(list(row)[:-1]) for row in rows)
-    rebuilt = replay(rows)
-    assert list(rebuilt.accounts.values()) == store.accounts()
-    assert (rebuilt.number, rebuilt.head) == store.head()
+
+    replayed_state = replay(rows)
+    assert list(replayed_state.accounts.values()) == store.accounts()
+    assert (replayed_state.number, replayed_state.head) == store.head()
+
     # The stream must reach the rules, or it proves nothing.
-    reached = answers | {row.kind for row in rows} | {row.phase for row in rows}
-    assert {"earn", "reversal", "debt", "floor", "overlap", "visit_used", "key_reused", "settled", "surplus"} <= reached
+    covered_cases = refusal_codes | {row.kind for row in rows} | {row.phase for row in rows}
+    assert {
+        "earn",
+        "reversal",
+        "debt",
+        "floor",
+        "overlap",
+        "visit_used",
+        "key_reused",
+        "settled",
+        "surplus",
+    } <= covered_cases
 
 
 @pytest.mark.soak

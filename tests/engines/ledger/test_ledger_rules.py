@@ -30,10 +30,11 @@ def store() -> MemoryStore:
 
 
 def codes(store: MemoryStore, *commands: Command) -> list[str]:
-    answers = [sample_ledger.code(result) for result in post(store, commands)]
-    assert set(answers) - {"Posted", "Exists"} <= REFUSALS.keys()
+    result_codes = [sample_ledger.code(result) for result in post(store, commands)]
+    assert set(result_codes) - {"Posted", "Exists"} <= REFUSALS.keys()
     assert audit(store.rows(), store.accounts(), store.head()) == []
-    return answers
+
+    return result_codes
 
 
 def balances(store: MemoryStore) -> dict[int, int]:
@@ -41,10 +42,11 @@ def balances(store: MemoryStore) -> dict[int, int]:
 
 
 def test_floor_and_pending_reservation(store: MemoryStore) -> None:
-    held = sample_ledger.moving("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR)
+    pending_donation = sample_ledger.moving("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR)
+
     assert codes(
         store,
-        held,
+        pending_donation,
         sample_ledger.moving("a", "donate", ANNA, POOL, 21),
         sample_ledger.moving("b", "donate", ANNA, POOL, 20),
         sample_ledger.referring("s", "settle", "h"),
@@ -55,10 +57,11 @@ def test_floor_and_pending_reservation(store: MemoryStore) -> None:
 
 
 def test_a_reservation_lapses(store: MemoryStore) -> None:
-    held = sample_ledger.moving("h", "donate", ANNA, POOL, 60, pending=NOW + HOUR)
+    pending_donation = sample_ledger.moving("h", "donate", ANNA, POOL, 60, pending=NOW + HOUR)
+
     assert codes(
         store,
-        held,
+        pending_donation,
         sample_ledger.referring("e", "expire", "h", at=NOW + HOUR - 1),
         sample_ledger.referring("s", "settle", "h", at=NOW + HOUR),
         sample_ledger.referring("e", "expire", "h", at=NOW + HOUR),
@@ -71,8 +74,10 @@ def test_surplus_above_the_store_cap_goes_to_the_pool_and_comes_back(store: Memo
         assert codes(store, sample_ledger.earning(f"d{day}", ANNA, 240, begin=NOW - (day + 1) * 24 * HOUR)) == [
             "Posted"
         ]
+
     assert balances(store) == {ISSUE: -720, ANNA: 600, POOL: 120}
     assert codes(store, sample_ledger.moving("g", "gift", BOB, ANNA, 5, relation="child")) == ["store_cap"]
+
     assert codes(store, sample_ledger.referring("r", "reversal", "d2")) == ["Posted"]
     assert balances(store) == {ISSUE: -480, ANNA: 480}
 
@@ -88,6 +93,7 @@ def test_a_reversal_that_would_break_the_floor_becomes_a_debt(store: MemoryStore
         == ["Posted"] * 3
     )
     assert balances(store) == {ISSUE: 120, ANNA: -60, DEBT: -60}
+
     assert codes(
         store,
         sample_ledger.moving("p", "repay", ANNA, DEBT, 61),
@@ -100,10 +106,11 @@ def test_a_reversal_that_would_break_the_floor_becomes_a_debt(store: MemoryStore
 
 
 def test_what_is_not_reversed(store: MemoryStore) -> None:
-    held = sample_ledger.moving("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR)
+    pending_donation = sample_ledger.moving("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR)
+
     assert codes(
         store,
-        held,
+        pending_donation,
         sample_ledger.moving("a", "donate", ANNA, POOL, 10),
         sample_ledger.referring("r1", "reversal", "h"),
         sample_ledger.referring("r2", "reversal", "a", approved_by="clerk"),
@@ -169,8 +176,10 @@ def test_accounts_of_people_who_are_away_or_dead(store: MemoryStore) -> None:
         command("t", "thaw"),
         command("c", "close"),
     ) == ["Posted", "status", "account_frozen", "Posted", "Posted", "not_empty"]
+
     chain = [sample_ledger.moving("last", "donate", ANNA, POOL, 120), command("c", "close")]
     assert [sample_ledger.code(result) for result in post(store, chain, [(0, 2)])] == ["Posted", "Posted"]
+
     assert codes(
         store, sample_ledger.earning("d", ANNA, begin=NOW - 30 * HOUR), sample_ledger.referring("r", "reversal", "a")
     ) == [
@@ -178,6 +187,7 @@ def test_accounts_of_people_who_are_away_or_dead(store: MemoryStore) -> None:
         "Posted",
     ]
     assert balances(store)[ANNA] == -60
+
     assert codes(store, command("t2", "thaw"), sample_ledger.moving("2", "donate", ANNA, POOL, 1)) == [
         "Posted",
         "floor",
@@ -188,9 +198,10 @@ def test_opening_and_limits(store: MemoryStore) -> None:
     def opened(account: int, **settings: object) -> Command:
         return sample_ledger.opening(account, **settings)
 
-    person = {"floor": -60, "ceiling": 900, "pool": POOL, "owner": f"p{ANNA}"}
+    person_settings = {"floor": -60, "ceiling": 900, "pool": POOL, "owner": f"p{ANNA}"}
     limits = Command("l", "limits", ANNA, at=NOW, made_by="clerk", approved_by="head")
     post(store, [sample_ledger.moving("g", "gift", ANNA, BOB, 50, relation="child")])
+
     assert codes(
         store,
         opened(ANNA)._replace(key="x1"),
@@ -202,10 +213,10 @@ def test_opening_and_limits(store: MemoryStore) -> None:
         opened(55, floor=-10)._replace(approved_by=""),
         opened(56),
         opened(0),
-        limits._replace(key="l1", settings=Settings(**person | {"floor": -49})),
-        limits._replace(key="l2", settings=Settings(**person | {"floor": -50}), approved_by=""),
-        limits._replace(key="l3", settings=Settings(**person | {"floor": -50})),
-        limits._replace(key="l4", settings=Settings(**person | {"owner": "else"})),
+        limits._replace(key="l1", settings=Settings(**person_settings | {"floor": -49})),
+        limits._replace(key="l2", settings=Settings(**person_settings | {"floor": -50}), approved_by=""),
+        limits._replace(key="l3", settings=Settings(**person_settings | {"floor": -50})),
+        limits._replace(key="l4", settings=Settings(**person_settings | {"owner": "else"})),
         limits._replace(key="l5"),
         sample_ledger.moving("d", "donate", ANNA, POOL, 1),
     ) == [
@@ -215,25 +226,31 @@ def test_opening_and_limits(store: MemoryStore) -> None:
 
 
 def test_a_chain_is_posted_whole_or_not_at_all(store: MemoryStore) -> None:
-    good = sample_ledger.earning("a", ANNA)
-    bad = sample_ledger.moving("b", "donate", BOB, POOL, 999)
-    assert [sample_ledger.code(result) for result in post(store, [good, bad], [(0, 2)])] == ["linked", "floor"]
+    earning = sample_ledger.earning("a", ANNA)
+    overdraft = sample_ledger.moving("b", "donate", BOB, POOL, 999)
+
+    assert [sample_ledger.code(result) for result in post(store, [earning, overdraft], [(0, 2)])] == ["linked", "floor"]
     assert balances(store) == {}
-    assert [sample_ledger.code(result) for result in post(store, [good, bad], [(1, 2)])] == ["Posted", "floor"]
-    more = [good, bad._replace(minutes=5)]
-    assert [sample_ledger.code(result) for result in post(store, more, [(0, 2)])] == ["linked_partly_known"] * 2
+    assert [sample_ledger.code(result) for result in post(store, [earning, overdraft], [(1, 2)])] == ["Posted", "floor"]
+
+    partly_posted_chain = [earning, overdraft._replace(minutes=5)]
+    assert [sample_ledger.code(result) for result in post(store, partly_posted_chain, [(0, 2)])] == [
+        "linked_partly_known"
+    ] * 2
+
     with pytest.raises(ValueError, match="out of order"):
-        apply_batch(State(), more, [(1, 3)])
+        apply_batch(State(), partly_posted_chain, [(1, 3)])
 
 
 def test_apply_leaves_the_old_state_alone(store: MemoryStore) -> None:
     state = State(sample_ledger.POLICIES)
     for command in sample_ledger.accounts():
         state, _ = apply(state, command)
-    after, result = apply(state, sample_ledger.earning("a", ANNA))
+    new_state, result = apply(state, sample_ledger.earning("a", ANNA))
+
     assert isinstance(result, Posted)
-    assert (state.accounts[ANNA].posted, after.accounts[ANNA].posted) == (0, 60)
-    assert apply(state, sample_ledger.earning("a", ANNA)) == (after, result)
+    assert (state.accounts[ANNA].posted, new_state.accounts[ANNA].posted) == (0, 60)
+    assert apply(state, sample_ledger.earning("a", ANNA)) == (new_state, result)
     assert apply(state, sample_ledger.moving("b", "donate", ANNA, POOL, 500))[0] is state
 
 
@@ -258,15 +275,19 @@ def test_nonsense_is_refused_not_raised(store: MemoryStore, broken: Command) -> 
 def test_a_gap_in_the_policies_is_told_and_stops_posting() -> None:
     gap = (Policy("a", date(2020, 1, 1), date(2026, 1, 31)), Policy("b", date(2026, 7, 1)))
     store = sample_ledger.founded(MemoryStore(gap))
+
     assert codes(store, sample_ledger.moving("k", "donate", ANNA, POOL, 5)) == ["no_policy"]
+
     (flaw,) = flaws(gap)
     assert (flaw.code, flaw.first, flaw.last) == ("gap", date(2026, 2, 1), date(2026, 6, 30))
+
     reversed_dates = Policy("b", date(2026, 8, 1), date(2026, 7, 1), rates={"v": (1, 0)})
     assert sorted(flaw.code for flaw in flaws([*gap, reversed_dates])) == ["empty", "gap", "overlap", "rate", "twice"]
 
 
 def test_the_soft_floor_warns(store: MemoryStore) -> None:
     first, second = post(
-        store, [sample_ledger.moving(f"{n}", "donate", ANNA, POOL, minutes) for n, minutes in enumerate((30, 1))]
+        store,
+        [sample_ledger.moving(f"{index}", "donate", ANNA, POOL, minutes) for index, minutes in enumerate((30, 1))],
     )
     assert (first.warnings, second.warnings) == ((), ("soft_floor",))

@@ -30,8 +30,8 @@ def start(bank: Bank, job: Job) -> subprocess.Popen:
 
 def populate(store: SqliteStore | PostgresStore) -> None:
     sample_ledger.founded(store)
-    people = [sample_ledger.opening(100 + n, floor=-10_000_000) for n in range(PEOPLE)]
-    post(store, people)
+    openings = [sample_ledger.opening(100 + index, floor=-10_000_000) for index in range(PEOPLE)]
+    post(store, openings)
 
 
 def keys(files: list[Path]) -> list[str]:
@@ -40,8 +40,10 @@ def keys(files: list[Path]) -> list[str]:
 
 
 def checked(store: SqliteStore | PostgresStore, files: list[Path], again: Callable[[], None]) -> None:
-    lost = set(keys(files)) - store.find(keys(files)).keys()
-    assert lost == set()
+    lost_keys = set(keys(files)) - store.find(keys(files)).keys()
+
+    assert lost_keys == set()
+
     again()
     rows = list(store.rows())
     assert len({row.key for row in rows}) == len(rows)
@@ -49,9 +51,11 @@ def checked(store: SqliteStore | PostgresStore, files: list[Path], again: Callab
 
 
 def together(bank: Bank, folder: Path, count: int) -> list[Path]:
-    files = [folder / f"ack{n}" for n in range(WRITERS)]
-    writers = [start(bank, Job(n, 7, count, file)) for n, file in enumerate(files)]
+    files = [folder / f"ack{index}" for index in range(WRITERS)]
+    writers = [start(bank, Job(index, 7, count, file)) for index, file in enumerate(files)]
+
     assert [writer.wait(60) for writer in writers] == [0] * WRITERS
+
     return files
 
 
@@ -59,15 +63,17 @@ def test_writers_together_on_sqlite(tmp_path: Path) -> None:
     store = stores.sqlite(tmp_path / "l.db")
     populate(store)
     files = together(Bank("sqlite", str(tmp_path / "l.db")), tmp_path, 40)
+
     assert len(keys(files)) == 40 * WRITERS
+
     checked(store, files, lambda: None)
 
 
 def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None:
-    with stores.schema(postgres_url) as name:
-        store = stores.postgres(postgres_url, name, create=True)
+    with stores.schema(postgres_url) as schema_name:
+        store = stores.postgres(postgres_url, schema_name, create=True)
         populate(store)
-        files = together(Bank("postgres", postgres_url, name), tmp_path, 40)
+        files = together(Bank("postgres", postgres_url, schema_name), tmp_path, 40)
         assert len(keys(files)) == 40 * WRITERS
         checked(store, files, lambda: None)
         store.connection.close()
@@ -75,23 +81,27 @@ def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None
 
 def kill_some(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
     """Writers under load, each killed at a moment drawn from the seed, a new one in its place."""
-    draw = random.Random(seed)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed)  # noqa: S311 - seeded on purpose
     files = []
-    left = kills
-    running: list[subprocess.Popen] = []
-    while left or running:
-        while left and len(running) < 2:
-            files.append(folder / f"ack{seed}-{left}")
-            running.append(start(bank, Job(left, seed, 10_000, files[-1])))
-            left -= 1
-        writer = running.pop(0)
-        file = files[len(files) - len(running) - 1]
+    kills_left = kills
+    running_writers: list[subprocess.Popen] = []
+    while kills_left or running_writers:
+        while kills_left and len(running_writers) < 2:
+            files.append(folder / f"ack{seed}-{kills_left}")
+            running_writers.append(start(bank, Job(kills_left, seed, 10_000, files[-1])))
+            kills_left -= 1
+
+        writer = running_writers.pop(0)
+        file = files[len(files) - len(running_writers) - 1]
         deadline = time.monotonic() + 30
         while not keys([file]) and time.monotonic() < deadline:  # killed under load, not while starting
             time.sleep(0.002)
-        time.sleep(draw.random() * 0.08)
+
+        time.sleep(rng.random() * 0.08)
         writer.send_signal(signal.SIGKILL)
+
         assert writer.wait(30) == -signal.SIGKILL
+
     return files
 
 
@@ -99,8 +109,8 @@ def retry(store: SqliteStore | PostgresStore, folder: Path, seed: int, kills: in
     """Everybody asks again for all that was answered and for what was not, twice, with the same keys."""
     for _ in range(2):
         for writer in range(1, kills + 1):
-            asked = len(keys([folder / f"ack{seed}-{writer}"])) + 1
-            answers = post(store, list(commands(seed, writer, asked)))
+            sent_count = len(keys([folder / f"ack{seed}-{writer}"])) + 1
+            answers = post(store, list(commands(seed, writer, sent_count)))
             assert all(isinstance(answer, Exists) for answer in answers[:-1])
             assert isinstance(answers[-1], Exists | Posted)
 
@@ -108,7 +118,9 @@ def retry(store: SqliteStore | PostgresStore, folder: Path, seed: int, kills: in
 def run_kills(bank: Bank, folder: Path, *, seed: int, kills: int) -> None:
     store = bank.store()
     files = kill_some(bank, folder, seed, kills)
+
     assert all(keys([file]) for file in files)
+
     checked(store, files, lambda: retry(store, folder, seed, kills))
     store.connection.close()
 
@@ -119,9 +131,9 @@ def test_killed_writers_on_sqlite(tmp_path: Path) -> None:
 
 
 def test_killed_writers_on_postgres(postgres_url: str, tmp_path: Path) -> None:
-    with stores.schema(postgres_url) as name:
-        populate(stores.postgres(postgres_url, name, create=True))
-        run_kills(Bank("postgres", postgres_url, name), tmp_path, seed=4, kills=2)
+    with stores.schema(postgres_url) as schema_name:
+        populate(stores.postgres(postgres_url, schema_name, create=True))
+        run_kills(Bank("postgres", postgres_url, schema_name), tmp_path, seed=4, kills=2)
 
 
 @pytest.mark.soak
@@ -138,23 +150,25 @@ def test_five_hundred_kills_on_postgres(postgres_url: str, tmp_path: Path) -> No
     for seed in range(50):
         folder = tmp_path / str(seed)
         folder.mkdir()
-        with stores.schema(postgres_url) as name:
-            populate(stores.postgres(postgres_url, name, create=True))
-            run_kills(Bank("postgres", postgres_url, name), folder, seed=seed, kills=10)
+        with stores.schema(postgres_url) as schema_name:
+            populate(stores.postgres(postgres_url, schema_name, create=True))
+            run_kills(Bank("postgres", postgres_url, schema_name), folder, seed=seed, kills=10)
 
 
 @pytest.mark.soak
 def test_a_backend_that_is_terminated(postgres_url: str) -> None:
-    with stores.schema(postgres_url) as name:
-        keeper = stores.postgres(postgres_url, name, create=True)
+    with stores.schema(postgres_url) as schema_name:
+        keeper = stores.postgres(postgres_url, schema_name, create=True)
         populate(keeper)
-        for n in range(100):
-            store = stores.postgres(postgres_url, name)
+        for attempt in range(100):
+            store = stores.postgres(postgres_url, schema_name)
             store.connection.execute("BEGIN")
-            post(store, [sample_ledger.moving(f"t{n}", "donate", 100 + n % PEOPLE, sample_ledger.POOL, 5)])
+            post(store, [sample_ledger.moving(f"t{attempt}", "donate", 100 + attempt % PEOPLE, sample_ledger.POOL, 5)])
             keeper.connection.execute("SELECT pg_terminate_backend(%s, 2000)", (store.connection.info.backend_pid,))
             with pytest.raises(psycopg.OperationalError):
                 store.connection.execute("COMMIT")
-            assert keeper.find([f"t{n}"]) == {}
+            assert keeper.find([f"t{attempt}"]) == {}
+
         assert audit(keeper.rows(), keeper.accounts(), keeper.head()) == []
+
         keeper.connection.close()

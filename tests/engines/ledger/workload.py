@@ -31,74 +31,82 @@ class Workload:
         return self.random.choice(self.keys[-60:]) if self.keys else "none"
 
     def next(self) -> Command:
-        """One command more."""
-        draw = self.random
-        self.clock += draw.randrange(600)
-        if self.sent and draw.random() < 0.06:
-            again = draw.choice(self.sent[-100:])
-            return again if draw.random() < 0.8 else again._replace(minutes=again.minutes + 1)
-        maker = draw.choices((self._earn, self._move, self._reverse, self._second, self._account), (24, 46, 16, 11, 3))[
-            0
-        ]
-        command = maker()
+        """Return the next command, sometimes an earlier one again."""
+        rng = self.random
+        self.clock += rng.randrange(600)
+        if self.sent and rng.random() < 0.06:
+            repeated_command = rng.choice(self.sent[-100:])
+            return (
+                repeated_command
+                if rng.random() < 0.8
+                else repeated_command._replace(minutes=repeated_command.minutes + 1)
+            )
+
+        build_command = rng.choices(
+            (self._earn, self._move, self._reverse, self._second, self._account), (24, 46, 16, 11, 3)
+        )[0]
+        command = build_command()
         self.sent.append(command)
         self.keys.append(command.key)
         del self.sent[:-200], self.keys[:-200]
         return command
 
     def stream(self, length: int) -> Iterator[Command]:
-        """As many commands."""
+        """Yield the next `length` commands."""
         return (self.next() for _ in range(length))
 
     def _earn(self) -> Command:
-        draw = self.random
+        rng = self.random
         helper = self.random.choice(self.people)
-        minutes = draw.choice((15, 30, 60, 90, 120))
-        begin = self.clock - draw.randrange(1, 40) * 2 * sample_ledger.HOUR
-        served = draw.choice(("elder", "widow", f"p{draw.choice(self.people)}"))
+        minutes = rng.choice((15, 30, 60, 90, 120))
+        begin = self.clock - rng.randrange(1, 40) * 2 * sample_ledger.HOUR
+        served = rng.choice(("elder", "widow", f"p{rng.choice(self.people)}"))
         command = sample_ledger.earning(self._key(), helper, minutes, begin=begin, served=served)._replace(
             at=self.clock
         )
-        if draw.random() < 0.15 and self.keys:
+        if rng.random() < 0.15 and self.keys:
             command = command._replace(visit=command.visit._replace(id=f"v-{self._known()}"))
+
         self.earned.append(command.key)
-        if draw.random() < 0.1:
-            command = command._replace(minutes=minutes + draw.choice((-10, 5, 500)))
+        if rng.random() < 0.1:
+            command = command._replace(minutes=minutes + rng.choice((-10, 5, 500)))
+
         return command
 
     def _move(self) -> Command:
-        draw = self.random
-        one = draw.choice(self.people)
-        two = draw.choice(self.people)
-        kind, src, dst = draw.choice(
+        rng = self.random
+        person = rng.choice(self.people)
+        other_person = rng.choice(self.people)
+        kind, src, dst = rng.choice(
             (
-                ("gift", one, two),
-                ("redeem", one, sample_ledger.ISSUE),
-                ("redeem", one, sample_ledger.ISSUE),
-                ("redeem", one, sample_ledger.ISSUE),
-                ("exchange", two, one),
+                ("gift", person, other_person),
+                ("redeem", person, sample_ledger.ISSUE),
+                ("redeem", person, sample_ledger.ISSUE),
+                ("redeem", person, sample_ledger.ISSUE),
+                ("exchange", other_person, person),
                 ("clear", sample_ledger.ISSUE, sample_ledger.PARTNER),
                 ("clear", sample_ledger.PARTNER, sample_ledger.ISSUE),
-                ("donate", one, sample_ledger.POOL),
-                ("grant", sample_ledger.POOL, one),
-                ("send", one, sample_ledger.PARTNER),
-                ("receive", sample_ledger.PARTNER, one),
+                ("donate", person, sample_ledger.POOL),
+                ("grant", sample_ledger.POOL, person),
+                ("send", person, sample_ledger.PARTNER),
+                ("receive", sample_ledger.PARTNER, person),
                 ("issue", sample_ledger.ISSUE, sample_ledger.FUND),
-                ("grant", sample_ledger.FUND, one),
-                ("repay", one, sample_ledger.DEBT),
-                ("writeoff", sample_ledger.ISSUE, one),
-                ("lapse", one, sample_ledger.ISSUE),
-                ("earn", sample_ledger.ISSUE, one),
+                ("grant", sample_ledger.FUND, person),
+                ("repay", person, sample_ledger.DEBT),
+                ("writeoff", sample_ledger.ISSUE, person),
+                ("lapse", person, sample_ledger.ISSUE),
+                ("earn", sample_ledger.ISSUE, person),
             )
         )
-        pending = self.clock + draw.randrange(-5, 9000) if draw.random() < 0.3 else None
+        pending = self.clock + rng.randrange(-5, 9000) if rng.random() < 0.3 else None
         if kind == "exchange":
-            begin = self.clock - draw.randrange(1, 90) * sample_ledger.HOUR
-            evidence = sample_ledger.visit(f"x{self.counter}", one, f"p{two}", begin, 60)
+            begin = self.clock - rng.randrange(1, 90) * sample_ledger.HOUR
+            evidence = sample_ledger.visit(f"x{self.counter}", person, f"p{other_person}", begin, 60)
             return sample_ledger.moving(self._key(), kind, src, dst, 60, at=self.clock, visit=evidence)
+
         return sample_ledger.moving(
-            self._key(), kind, src, dst, draw.choice((0, 5, 60, 60, 200, 300)),
-            at=self.clock, pending=pending, relation=draw.choice(("parent", "friend")), age=draw.choice((50, 70)),
+            self._key(), kind, src, dst, rng.choice((0, 5, 60, 60, 200, 300)),
+            at=self.clock, pending=pending, relation=rng.choice(("parent", "friend")), age=rng.choice((50, 70)),
         )  # fmt: skip
 
     def _reverse(self) -> Command:

@@ -41,29 +41,31 @@ class Job(NamedTuple):
 
 def commands(seed: int, writer: int, count: int) -> Iterator[Command]:
     """Transfers between few people; the same seed and writer give the same ones."""
-    draw = random.Random(seed * 1000 + writer)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed * 1000 + writer)  # noqa: S311 - seeded on purpose
     for number in range(count):
-        src, dst = draw.sample(range(100, 100 + PEOPLE), 2)
+        src, dst = rng.sample(range(100, 100 + PEOPLE), 2)
         yield sample_ledger.moving(
-            f"{seed}-{writer}-{number}", "gift", src, dst, draw.randrange(1, 60), relation="parent"
+            f"{seed}-{writer}-{number}", "gift", src, dst, rng.randrange(1, 60), relation="parent"
         )
 
 
 def main(bank: Bank, job: Job) -> None:
     """Post one by one; a key is noted only after its answer."""
     store = bank.store()
-    queue = Turnstile(Path(bank.where)) if bank.mode == "sqlite" else None
-    with job.acknowledged.open("a", encoding="utf-8") as notes:
+    turnstile = Turnstile(Path(bank.where)) if bank.mode == "sqlite" else None
+    with job.acknowledged.open("a", encoding="utf-8") as acknowledgements:
         for command in commands(job.seed, job.writer, job.count):
-            if queue is None:
+            if turnstile is None:
                 (result,) = post(store, [command])
             else:
-                with queue.turn():
+                with turnstile.turn():
                     (result,) = post(store, [command])
+
             if not isinstance(result, Posted | Exists):
                 raise SystemExit(f"{command.key}: {result}")
-            notes.write(f"{command.key}\n")
-            notes.flush()
+
+            acknowledgements.write(f"{command.key}\n")
+            acknowledgements.flush()
 
 
 if __name__ == "__main__":

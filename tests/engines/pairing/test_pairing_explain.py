@@ -48,17 +48,18 @@ def test_hard_rules_refuse_with_a_reason() -> None:
         Household("secret", 0, consent=False),
         Household("old", 0, assessed_until=date(2026, 4, 30)),
     ]
-    found = candidates(
+    selection = candidates(
         helpers, households, np.array([[60, 1801, -1]]), day=DAY, weights=Weights(required=frozenset({"bath"})),
         bans=frozenset({("banned", "a")}),
     )  # fmt: skip
-    assert found.problem.helpers[found.problem.cols[0]] == "good"
-    assert len(found.problem.rows) == 1
-    assert {(one.code, one.helper or one.household) for one in found.refused} == {
+
+    assert selection.problem.helpers[selection.problem.cols[0]] == "good"
+    assert len(selection.problem.rows) == 1
+    assert {(refusal.code, refusal.helper or refusal.household) for refusal in selection.refused} == {
         ("inactive", "away"), ("no_capacity", "full"), ("untrained", "raw"), ("untrained", "stale"),
         ("no_consent", "secret"), ("not_assessed", "old"),
     }  # fmt: skip
-    assert found.counts["a"] == {"too_far": 2, "banned": 1, "sex": 1, "skill": 1, "slots": 1}
+    assert selection.counts["a"] == {"too_far": 2, "banned": 1, "sex": 1, "skill": 1, "slots": 1}
 
 
 def test_costs_are_seconds_an_officer_can_add_up() -> None:
@@ -67,19 +68,24 @@ def test_costs_are_seconds_an_officer_can_add_up() -> None:
         helper("a", skills=frozenset({"read"}), dialects=frozenset({"wu"})),
         helper("b", 1, skills=frozenset({"bath", "read"})),
     ]
-    found = candidates(helpers, households, np.array([[100, 400]]), day=DAY)
-    assert found.problem.cost.tolist() == [100 + 300, 400 + 120 - 600]
-    assert found.problem.current.tolist() == [False, True]
-    assert verify(found.problem, solve(found.problem)).optimal
+    selection = candidates(helpers, households, np.array([[100, 400]]), day=DAY)
+
+    assert selection.problem.cost.tolist() == [100 + 300, 400 + 120 - 600]
+    assert selection.problem.current.tolist() == [False, True]
+    assert verify(selection.problem, solve(selection.problem)).optimal
 
 
 def test_only_the_nearest_are_kept_but_today_s_helper_always() -> None:
-    helpers = [helper(f"h{n}", n) for n in range(6)]
+    helpers = [helper(f"h{number}", number) for number in range(6)]
     households = [Household("a", 0, helper="h5"), Household("b", 0)]
-    found = candidates(helpers, households, np.array([[10, 20, 30, 40, 50, 1700]]), day=DAY, k=3)
-    kept = [{found.problem.helpers[col] for col in found.problem.cols[found.problem.rows == row]} for row in (0, 1)]
-    assert kept == [{"h0", "h1", "h5"}, {"h0", "h1", "h2"}]
-    assert found.counts["b"] == {"beyond_nearest": 3}
+    selection = candidates(helpers, households, np.array([[10, 20, 30, 40, 50, 1700]]), day=DAY, k=3)
+    kept_helpers = [
+        {selection.problem.helpers[col] for col in selection.problem.cols[selection.problem.rows == row]}
+        for row in (0, 1)
+    ]
+
+    assert kept_helpers == [{"h0", "h1", "h5"}, {"h0", "h1", "h2"}]
+    assert selection.counts["b"] == {"beyond_nearest": 3}
     assert candidates([], households, np.zeros((1, 0), np.int64), day=DAY).nobody() == ["a", "b"]
 
 
@@ -90,14 +96,18 @@ def test_each_pair_is_explained() -> None:
         ints(4, 3, 1, 2),
     )  # fmt: skip
     plan = solve(problem)
+
     assert verify(problem, plan).optimal
+
     paired = explain(problem, plan, "a")
     assert (paired.reason, paired.chosen[0].helper) == ("paired", "far")
     assert paired.others[0].helper == "near"
     assert paired.others[0].more > 0
+
     left_out = explain(problem, plan, "c")
     assert (left_out.reason, left_out.blocked_by) == ("taken", ("b",))
     assert explain(problem, plan, "d").reason == "no_candidates"
+
     with pytest.raises(ValueError, match="nobody"):
         explain(problem, plan, "nobody")
 
@@ -106,23 +116,25 @@ def test_each_pair_is_explained() -> None:
 def test_a_shadow_price_is_what_one_more_helper_really_saves(seed: int) -> None:
     problem = town(seed, 10, 14, 5)
     plan = solve(problem)
-    told = shadow_prices(problem, plan)
-    saved: dict[int, int] = {}
-    for place, node in enumerate(problem.nodes):
-        mine = np.flatnonzero(problem.cols == place)
-        rows = np.concatenate((problem.rows, problem.rows[mine]))
+    prices = shadow_prices(problem, plan)
+    savings: dict[int, int] = {}
+    for col, node in enumerate(problem.nodes):
+        helper_edges = np.flatnonzero(problem.cols == col)
+        rows = np.concatenate((problem.rows, problem.rows[helper_edges]))
         order = np.argsort(rows, kind="stable")
-        more = replace(
+        with_extra_helper = replace(
             problem,
             helpers=[*problem.helpers, "one more"],
             rows=rows[order],
-            cols=np.concatenate((problem.cols, np.full(len(mine), len(problem.helpers))))[order],
-            cost=np.concatenate((problem.cost, problem.cost[mine]))[order],
+            cols=np.concatenate((problem.cols, np.full(len(helper_edges), len(problem.helpers))))[order],
+            cost=np.concatenate((problem.cost, problem.cost[helper_edges]))[order],
             capacity=np.append(problem.capacity, 1),
             current=np.zeros(len(rows), bool),
             nodes=None,
         )
-        saved[node] = max(saved.get(node, 0), reference(problem) - reference(more))
-    assert told == saved
+        savings[node] = max(savings.get(node, 0), reference(problem) - reference(with_extra_helper))
+
+    assert prices == savings
+
     with pytest.raises(ValueError, match="nodes"):
         shadow_prices(replace(problem, nodes=None), plan)

@@ -22,9 +22,9 @@ def test_at_price_0_a_departure_is_repaired_exactly(seed: int) -> None:
     for size in TOWNS:
         problem = town(seed, *size)
         plan = solve(problem)
-        for n in range(4):
-            gone = problem.helpers[(seed * 7 + n * 5) % len(problem.helpers)]
-            plan = repair(problem, plan, leave=[gone], price=0)
+        for departure in range(4):
+            leaving_helper = problem.helpers[(seed * 7 + departure * 5) % len(problem.helpers)]
+            plan = repair(problem, plan, leave=[leaving_helper], price=0)
             proof = verify(problem, plan)
             assert proof.optimal
             assert proof.objective == reference(problem.without(plan.left))
@@ -33,12 +33,12 @@ def test_at_price_0_a_departure_is_repaired_exactly(seed: int) -> None:
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
     for size in TOWNS:
-        whole = town(seed, *size)
-        absent = [whole.helpers[n] for n in range(seed, len(whole.helpers), 6)]
-        plan = solve(whole.without(absent))
-        plan = repair(whole, plan, join=absent, price=0)
-        assert verify(whole, plan).objective == reference(whole)
-        assert verify(whole, plan).optimal
+        problem = town(seed, *size)
+        absent = [problem.helpers[index] for index in range(seed, len(problem.helpers), 6)]
+        plan = solve(problem.without(absent))
+        plan = repair(problem, plan, join=absent, price=0)
+        assert verify(problem, plan).objective == reference(problem)
+        assert verify(problem, plan).optimal
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -46,39 +46,43 @@ def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> Non
     for size in TOWNS:
         problem = town(seed, *size)
         plan = solve(problem)
-        draw = np.random.default_rng(seed)
-        chosen = draw.choice(len(problem.households), 3, replace=False).tolist()
-        touched = np.isin(problem.rows, chosen)
-        cost = np.where(touched, draw.permutation(problem.cost), problem.cost)
-        changed = replace(problem, cost=cost)
-        if changed.unmet != problem.unmet:
-            changed = replace(problem, cost=np.where(touched, problem.cost[::-1] // 2, problem.cost))
-        if changed.unmet != problem.unmet:
+        rng = np.random.default_rng(seed)
+        changed_rows = rng.choice(len(problem.households), 3, replace=False).tolist()
+        changed_edges = np.isin(problem.rows, changed_rows)
+        cost = np.where(changed_edges, rng.permutation(problem.cost), problem.cost)
+        changed_problem = replace(problem, cost=cost)
+        if changed_problem.unmet != problem.unmet:
+            changed_problem = replace(problem, cost=np.where(changed_edges, problem.cost[::-1] // 2, problem.cost))
+        if changed_problem.unmet != problem.unmet:
             continue
-        plan = repair(changed, plan, change=[problem.households[n] for n in chosen], price=0)
-        assert verify(changed, plan).objective == reference(changed)
-        assert verify(changed, plan).optimal
+
+        plan = repair(changed_problem, plan, change=[problem.households[row] for row in changed_rows], price=0)
+
+        assert verify(changed_problem, plan).objective == reference(changed_problem)
+        assert verify(changed_problem, plan).optimal
 
 
 @pytest.mark.parametrize("seed", range(8))
 def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
     problem = town(seed, 80, 70, 10)
     plan = solve(problem)
-    busy = [int(problem.cols[edge]) for edge in plan.edges[:4]]
-    for helper in busy:
-        gone = problem.helpers[helper]
-        before = pairs(problem, plan)
-        repaired = repair(problem, plan, leave=[gone], price=300)
-        exact = solve(problem.without([gone]))
-        proof = verify(problem, repaired)
-        best = verify(problem.without([gone]), exact)
+    busy_helpers = [int(problem.cols[edge]) for edge in plan.edges[:4]]
+    for helper in busy_helpers:
+        leaving_helper = problem.helpers[helper]
+        pairs_before = pairs(problem, plan)
+        repaired_plan = repair(problem, plan, leave=[leaving_helper], price=300)
+        exact_plan = solve(problem.without([leaving_helper]))
+        proof = verify(problem, repaired_plan)
+        exact_proof = verify(problem.without([leaving_helper]), exact_plan)
+
         assert proof.feasible
-        assert proof.cover == best.cover
-        assert best.objective <= proof.objective
-        assert proof.gap >= proof.objective - best.objective
-        orphans = {row for row, col in before if col == helper}
-        broken = {row for row, col in before - pairs(problem, repaired)} - orphans
-        assert len(broken) <= 2 * max(1, len(orphans))
+        assert proof.cover == exact_proof.cover
+        assert exact_proof.objective <= proof.objective
+        assert proof.gap >= proof.objective - exact_proof.objective
+
+        orphans = {row for row, col in pairs_before if col == helper}
+        broken_rows = {row for row, col in pairs_before - pairs(problem, repaired_plan)} - orphans
+        assert len(broken_rows) <= 2 * max(1, len(orphans))
 
 
 def test_chains_tell_who_moves_where() -> None:
@@ -89,23 +93,27 @@ def test_chains_tell_who_moves_where() -> None:
     )  # fmt: skip
     plan = repair(problem, solve(problem), leave=["wang"], price=300)
     (chain,) = plan.chains
+
     assert [(move.household, move.left, move.joins) for move in chain.moves] == [
         ("granny", "wang", "zhang"),
         ("uncle", "zhang", "li"),
     ]
     assert chain.cost == 90 - 50 + 400
     assert plan.left == ("wang",)
-    kept = repair(problem, plan, join=["wang"], price=300)
-    assert pairs(problem, kept) == pairs(problem, plan)
-    back = repair(problem, plan, join=["wang"], price=150)
-    assert pairs(problem, back) == {(0, 0), (1, 1)}
-    assert back.left == ()
+
+    plan_at_high_price = repair(problem, plan, join=["wang"], price=300)
+    assert pairs(problem, plan_at_high_price) == pairs(problem, plan)
+
+    plan_at_low_price = repair(problem, plan, join=["wang"], price=150)
+    assert pairs(problem, plan_at_low_price) == {(0, 0), (1, 1)}
+    assert plan_at_low_price.left == ()
 
 
 def test_a_price_keeps_pairs_that_would_save_little() -> None:
     ints = lambda *values: np.array(values, np.int64)  # noqa: E731
     problem = Problem(["new", "old"], ["a"], ints(0, 0), ints(0, 1), ints(100, 350), ints(1, 1), ints(1))
     plan = solve(problem.without(["new"]))
+
     assert pairs(problem, repair(problem, plan, join=["new"], price=300)) == {(0, 1)}
     assert pairs(problem, repair(problem, plan, join=["new"], price=200)) == {(0, 0)}
 
@@ -114,7 +122,9 @@ def test_nobody_is_left_where_the_last_helper_leaves() -> None:
     ints = lambda *values: np.array(values, np.int64)  # noqa: E731
     problem = Problem(["h"], ["a"], ints(0), ints(0), ints(100), ints(1), ints(4))
     plan = repair(problem, solve(problem), leave=["h"])
+
     assert plan.edges.tolist() == []
+
     (chain,) = plan.chains
     assert [(move.household, move.left, move.joins) for move in chain.moves] == [("a", "h", None)]
     assert verify(problem, plan).optimal

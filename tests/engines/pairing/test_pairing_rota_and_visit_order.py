@@ -16,49 +16,57 @@ def best_by_trying(wishes: list[Wish]) -> int:
     """Largest sum of risks that can be placed for one helper."""
     units = [wish for wish in wishes for _ in range(wish.visits)]
     best = 0
-    for chosen in product([None, *WEEK], repeat=len(units)):
-        placed = [(wish.household, slot.day, slot.id) for wish, slot in zip(units, chosen, strict=True) if slot]
-        allowed = all(slot is None or slot.id in wish.slots for wish, slot in zip(units, chosen, strict=True))
-        one_place = len({slot for _, _, slot in placed}) == len(placed)
-        one_a_day = len({(household, day) for household, day, _ in placed}) == len(placed)
-        if allowed and one_place and one_a_day:
-            best = max(best, sum(wish.risk for wish, slot in zip(units, chosen, strict=True) if slot))
+    for slots in product([None, *WEEK], repeat=len(units)):
+        placements = [(wish.household, slot.day, slot.id) for wish, slot in zip(units, slots, strict=True) if slot]
+        allowed = all(slot is None or slot.id in wish.slots for wish, slot in zip(units, slots, strict=True))
+        no_slot_twice = len({slot for _, _, slot in placements}) == len(placements)
+        no_day_twice = len({(household, day) for household, day, _ in placements}) == len(placements)
+        if allowed and no_slot_twice and no_day_twice:
+            best = max(best, sum(wish.risk for wish, slot in zip(units, slots, strict=True) if slot))
+
     return best
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_the_rota_places_as_much_risk_as_can_be(seed: int) -> None:
-    draw = random.Random(seed)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed)  # noqa: S311 - seeded on purpose
     wishes = [
         Wish(
             "h",
-            f"k{n}",
-            draw.randrange(1, 3),
-            frozenset(draw.sample([slot.id for slot in WEEK], 2)),
-            draw.randrange(1, 5),
+            f"k{number}",
+            rng.randrange(1, 3),
+            frozenset(rng.sample([slot.id for slot in WEEK], 2)),
+            rng.randrange(1, 5),
         )
-        for n in range(3)
+        for number in range(3)
     ]
-    done = rota(wishes, WEEK)
+    week_rota = rota(wishes, WEEK)
     by_household = {wish.household: wish for wish in wishes}
-    assert sum(by_household[duty.household].risk for duty in done.duties) == best_by_trying(wishes)
-    assert sum(wish.visits for wish in wishes) == len(done.duties) + sum(left for _, _, left in done.missing)
+
+    assert sum(by_household[duty.household].risk for duty in week_rota.duties) == best_by_trying(wishes)
+    assert sum(wish.visits for wish in wishes) == len(week_rota.duties) + sum(
+        missing_visits for _, _, missing_visits in week_rota.missing
+    )
 
 
 def test_no_helper_is_in_two_places_and_last_week_is_kept() -> None:
-    twins = [*WEEK, Slot("1a-again", 1, 540, 600)]
+    slots_with_twin = [*WEEK, Slot("1a-again", 1, 540, 600)]
     wishes = [
         Wish("h", "a", 1, frozenset({"1a", "2a"}), usual=frozenset({"2a"})),
         Wish("h", "b", 1, frozenset({"1a-again", "2a"})),
         Wish("other", "a", 1, frozenset({"1a"})),
     ]
-    done = rota(wishes, twins)
-    assert {(duty.helper, duty.household, duty.slot) for duty in done.duties} == {
+    week_rota = rota(wishes, slots_with_twin)
+
+    assert {(duty.helper, duty.household, duty.slot) for duty in week_rota.duties} == {
         ("h", "a", "2a"), ("h", "b", "1a-again"), ("other", "a", "1a"),
     }  # fmt: skip
-    both = rota([Wish("h", "a", 1, frozenset({"1a"}), 2), Wish("h", "b", 1, frozenset({"1a-again"}), 4)], twins)
-    assert ([duty.household for duty in both.duties], both.missing) == (["b"], (("h", "a", 1),))
-    assert rota(wishes[2:], twins, away={("other", "1a")}).missing == (("other", "a", 1),)
+
+    contested_rota = rota(
+        [Wish("h", "a", 1, frozenset({"1a"}), 2), Wish("h", "b", 1, frozenset({"1a-again"}), 4)], slots_with_twin
+    )
+    assert ([duty.household for duty in contested_rota.duties], contested_rota.missing) == (["b"], (("h", "a", 1),))
+    assert rota(wishes[2:], slots_with_twin, away={("other", "1a")}).missing == (("other", "a", 1),)
 
 
 def test_slots_that_overlap_in_part_are_refused() -> None:
@@ -71,29 +79,31 @@ def test_slots_that_overlap_in_part_are_refused() -> None:
 def end_of(
     order: tuple[int, ...], stops: list[int], walk: list[list[int]], windows: list[tuple[int, int]]
 ) -> int | None:
-    now = 0
-    at = len(stops)
+    clock = 0
+    position = len(stops)
     for stop in order:
-        now = max(now + walk[at][stop], windows[stop][0])
-        if now > windows[stop][1]:
+        clock = max(clock + walk[position][stop], windows[stop][0])
+        if clock > windows[stop][1]:
             return None
-        now = now + stops[stop]
-        at = stop
-    return now + walk[at][len(stops)]
+        clock = clock + stops[stop]
+        position = stop
+
+    return clock + walk[position][len(stops)]
 
 
 @pytest.mark.parametrize("seed", range(12))
 def test_a_round_ends_as_early_as_any_order_allows(seed: int) -> None:
-    draw = random.Random(seed)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed)  # noqa: S311 - seeded on purpose
     count = seed % 6 + 1
-    stops = [draw.randrange(300, 1800) for _ in range(count)]
-    walk = [[draw.randrange(30, 900) for _ in range(count + 1)] for _ in range(count + 1)]
-    windows = [(begin := draw.randrange(0, 3000), begin + draw.randrange(600, 6000)) for _ in range(count)]
+    stops = [rng.randrange(300, 1800) for _ in range(count)]
+    walk = [[rng.randrange(30, 900) for _ in range(count + 1)] for _ in range(count + 1)]
+    windows = [(begin := rng.randrange(0, 3000), begin + rng.randrange(600, 6000)) for _ in range(count)]
     ends = [end for order in permutations(range(count)) if (end := end_of(order, stops, walk, windows)) is not None]
-    found = route(stops, walk, windows)
-    assert (found.end if found else None) == (min(ends) if ends else None)
-    if found:
-        assert end_of(found.order, stops, walk, windows) == found.end
+    best_route = route(stops, walk, windows)
+
+    assert (best_route.end if best_route else None) == (min(ends) if ends else None)
+    if best_route:
+        assert end_of(best_route.order, stops, walk, windows) == best_route.end
 
 
 def test_rounds_that_cannot_be() -> None:
@@ -101,9 +111,12 @@ def test_rounds_that_cannot_be() -> None:
     assert route([60], [[0, 5], [-1, 0]]) is None
     assert route([60], [[0, -1], [5, 0]]) is None
     assert route([60, 60], [[0, 5, 5], [5, 0, 5], [5, 5, 0]], [(0, 10), (0, 10)]) is None
+
     with pytest.raises(ValueError, match="12"):
         route([1] * 13, [[0] * 14] * 14)
+
     with pytest.raises(ValueError, match="walk"):
         route([1], [[0]])
+
     with pytest.raises(ValueError, match="windows"):
         route([1], [[0, 1], [1, 0]], [])

@@ -46,16 +46,17 @@ def brute_cover(problem: Problem) -> tuple[int, ...]:
         [None, *problem.cols[problem.start[row] : problem.start[row + 1]].tolist()]
         for row in range(len(problem.households))
     ]
-    best = (-1,)
-    for chosen in product(*choices):
-        load = np.bincount([helper for helper in chosen if helper is not None], minlength=len(problem.helpers))
+    best_cover = (-1,)
+    for assignment in product(*choices):
+        load = np.bincount([helper for helper in assignment if helper is not None], minlength=len(problem.helpers))
         if (load <= problem.capacity).all():
-            covered = tuple(
-                sum(helper is not None and problem.risk[row] == risk for row, helper in enumerate(chosen))
+            cover = tuple(
+                sum(helper is not None and problem.risk[row] == risk for row, helper in enumerate(assignment))
                 for risk in (4, 3, 2, 1)
             )
-            best = max(best, covered)
-    return best
+            best_cover = max(best_cover, cover)
+
+    return best_cover
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -68,12 +69,15 @@ def test_cover_is_lexicographically_greatest(seed: int) -> None:
 def test_never_less_cover_and_never_dearer_than_by_hand() -> None:
     for seed in range(5):
         problem = town(seed, 120, 100, 8)
-        ours = verify(problem, solve(problem))
-        by_hand = verify(problem, replace(solve(problem), edges=np.array(greedy(problem), np.int64)))
-        assert by_hand.feasible
-        assert ours.objective <= by_hand.objective
-        ours_cover, their_cover = (tuple(proof.cover[risk][0] for risk in (4, 3, 2, 1)) for proof in (ours, by_hand))
-        assert ours_cover >= their_cover
+        solver_proof = verify(problem, solve(problem))
+        greedy_proof = verify(problem, replace(solve(problem), edges=np.array(greedy(problem), np.int64)))
+
+        assert greedy_proof.feasible
+        assert solver_proof.objective <= greedy_proof.objective
+        solver_cover, greedy_cover = (
+            tuple(proof.cover[risk][0] for risk in (4, 3, 2, 1)) for proof in (solver_proof, greedy_proof)
+        )
+        assert solver_cover >= greedy_cover
 
 
 def test_everybody_gets_a_first_helper_before_anybody_a_second() -> None:
@@ -81,6 +85,7 @@ def test_everybody_gets_a_first_helper_before_anybody_a_second() -> None:
         ["h1", "h2"], ["a", "b"], ints(0, 0, 1), ints(0, 1, 1), ints(10, 10, 900), ints(1, 1), ints(4, 1), ints(2, 1)
     )
     plan = solve(problem)
+
     assert plan.edges.tolist() == [0, 2]
     assert verify(problem, plan).optimal
 
@@ -96,37 +101,45 @@ def test_continuity_and_stability_keep_a_pair() -> None:
         ints(2),
         current=np.array([True, False]),
     )
+
     assert solve(problem).edges.tolist() == [1]
     assert solve(problem, stability=201).edges.tolist() == [0]
 
 
 def test_nobody_to_pair() -> None:
-    none = ints()
-    empty = Problem([], [], none, none, none, none, none)
-    assert verify(empty, solve(empty)).optimal
-    alone = Problem([], ["a"], none, none, none, none, ints(3))
-    proof = verify(alone, solve(alone))
+    no_values = ints()
+    empty_problem = Problem([], [], no_values, no_values, no_values, no_values, no_values)
+
+    assert verify(empty_problem, solve(empty_problem)).optimal
+
+    without_helpers = Problem([], ["a"], no_values, no_values, no_values, no_values, ints(3))
+    proof = verify(without_helpers, solve(without_helpers))
     assert proof.optimal
     assert proof.cover[3] == (0, 1)
-    idle = Problem(["h"], ["a"], ints(0), ints(0), ints(5), ints(0), ints(3))
-    assert verify(idle, solve(idle)).optimal
-    assert solve(idle).edges.tolist() == []
+
+    without_capacity = Problem(["h"], ["a"], ints(0), ints(0), ints(5), ints(0), ints(3))
+    assert verify(without_capacity, solve(without_capacity)).optimal
+    assert solve(without_capacity).edges.tolist() == []
 
 
 def test_a_forged_plan_is_not_proven() -> None:
     problem = town(1, 40, 40, 8)
     plan = solve(problem)
+
     assert verify(problem, plan).gap == 0
+
     without_one = replace(plan, edges=plan.edges[1:])
     assert verify(problem, without_one).feasible
     assert not verify(problem, without_one).optimal
-    dearer = replace(plan, helper_price=plan.helper_price + 7, household_price=plan.household_price - 3)
-    assert verify(problem, dearer).gap > 0
+
+    with_forged_prices = replace(plan, helper_price=plan.helper_price + 7, household_price=plan.household_price - 3)
+    assert verify(problem, with_forged_prices).gap > 0
     assert verify(problem, replace(plan, household_price=plan.household_price * 3)).gap >= 0
+
     for edges in ([0, 0], [-1], [10**6], list(range(len(problem.rows)))):
-        forged = verify(problem, replace(plan, edges=np.array(edges, np.int64)))
-        assert not forged.feasible
-        assert forged.problems
+        proof = verify(problem, replace(plan, edges=np.array(edges, np.int64)))
+        assert not proof.feasible
+        assert proof.problems
 
 
 @pytest.mark.parametrize(
@@ -146,9 +159,9 @@ def test_a_forged_plan_is_not_proven() -> None:
     ],
 )
 def test_nonsense_is_refused(changes: dict[str, object], message: str) -> None:
-    good = Problem(["h"], ["a"], ints(0), ints(0), ints(5), ints(1), ints(3))
+    problem = Problem(["h"], ["a"], ints(0), ints(0), ints(5), ints(1), ints(3))
     with pytest.raises(ValueError, match=message):
-        replace(good, **changes)
+        replace(problem, **changes)
 
 
 def test_unknown_ways_are_refused() -> None:
@@ -162,8 +175,10 @@ def test_unknown_ways_are_refused() -> None:
 def test_costs_too_large_for_floats_are_solved_in_integers() -> None:
     problem = replace(town(3, 12, 20, 6), cost=town(3, 12, 20, 6).cost * 10**10 + 1)
     plan = solve(problem)
+
     assert plan.backend == "pure"
     assert verify(problem, plan).optimal
     assert verify(problem, plan).objective == reference(problem)
+
     with pytest.raises(ValueError, match="csgraph"):
         solve(problem, backend="csgraph")

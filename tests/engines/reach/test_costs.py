@@ -40,6 +40,7 @@ def test_tobler_up_and_down():
     up, down = total(one(rise_cm=500), "adult")
     if up < down:
         up, down = down, up
+
     assert up == pytest.approx(76_923 * np.exp(3.5 * 0.10 - 0.175), abs=2)
     assert down == pytest.approx(76_923 * np.exp(0 - 0.175), abs=2)
 
@@ -51,9 +52,9 @@ def test_a_ramp_steeper_than_one_in_twelve_stops_a_wheelchair():
 
 
 def test_a_crossing_is_waited_for_once_and_only_on_foot():
-    plain = total(one(Way.FOOTPATH), "old")[0]
-    assert total(one(Way.FOOTPATH, spots=(Spot.SIGNALS, 0)), "old")[0] == plain + 20_000
-    assert total(one(spots=(Spot.SIGNALS, 0)), "old")[0] == plain
+    plain_ms = total(one(Way.FOOTPATH), "old")[0]
+    assert total(one(Way.FOOTPATH, spots=(Spot.SIGNALS, 0)), "old")[0] == plain_ms + 20_000
+    assert total(one(spots=(Spot.SIGNALS, 0)), "old")[0] == plain_ms
 
 
 def test_kerbs_and_turnstiles_stop_a_wheelchair_but_not_a_pram():
@@ -61,6 +62,7 @@ def test_kerbs_and_turnstiles_stop_a_wheelchair_but_not_a_pram():
         net = one(Way.FOOTPATH, spots=(spot, 0))
         assert reach.costs(net, ALL["wheelchair"]).shut.sum() == 1
         assert not reach.costs(net, ALL["pram"]).shut.any()
+
     assert total(one(Way.FOOTPATH, spots=(Spot.KERB, 0)), "pram")[0] == total(one(), "pram")[0] + 4000
     assert reach.costs(one(spots=(Spot.SHUT, 0)), ALL["adult"]).shut.sum() == 1
 
@@ -68,22 +70,27 @@ def test_kerbs_and_turnstiles_stop_a_wheelchair_but_not_a_pram():
 def test_every_arc_costs_something_and_parts_add_up():
     for seed in range(6):
         cost = reach.costs(town(seed), list(ALL.values())[seed % 4])
+
         assert cost.arc_ms.min() >= 1
         assert cost.to_goal.shape == cost.from_start.shape
+
         segment = np.arange(len(cost.ahead))
         length = cost.net.length_mm
         for whole, part in zip((cost.ahead, cost.back), cost.part(segment, length), strict=True):
             assert (part == whole).all()
         for part in cost.part(segment, 0 * length):
             assert (part == 0).all()
-        stuck = np.flatnonzero(cost.ahead >= BLOCKED)
-        assert (cost.part(stuck, length[stuck] * 0 + 1)[0] > 12 * 3600 * 1000).all()
+
+        blocked_segments = np.flatnonzero(cost.ahead >= BLOCKED)
+        assert (cost.part(blocked_segments, length[blocked_segments] * 0 + 1)[0] > 12 * 3600 * 1000).all()
 
 
 def test_closing_leaves_the_rest_alone():
     cost = reach.costs(town(1), ALL["adult"])
-    works = reach.closed(cost, [2])
-    edges = len(cost.net.u)
-    assert works.arc_ms[[2, 2 + edges]].tolist() == [UNREACHED, UNREACHED]
-    rest = np.setdiff1d(np.arange(2 * edges), [2, 2 + edges])
-    assert (works.arc_ms[rest] == cost.arc_ms[rest]).all()
+    closed_cost = reach.closed(cost, [2])
+    edge_count = len(cost.net.u)
+
+    assert closed_cost.arc_ms[[2, 2 + edge_count]].tolist() == [UNREACHED, UNREACHED]
+
+    other_arcs = np.setdiff1d(np.arange(2 * edge_count), [2, 2 + edge_count])
+    assert (closed_cost.arc_ms[other_arcs] == cost.arc_ms[other_arcs]).all()

@@ -20,12 +20,14 @@ def test_door_times_are_the_least_network_times_on_200_random_towns(block):
         points = scatter(net, seed + 1000, 4)
         table = oracle(cost, doors, points)
         limit = 60 + seed
-        answer = reach.nearest(cost, {"a": points}, limit)
-        time, which = answer.at(doors)
-        assert time[:, 0].tolist() == capped(table.min(axis=1), limit).tolist(), seed
-        hit = np.flatnonzero(which[:, 0] >= 0)
-        assert len(hit) == (time[:, 0] < UNREACHED).sum()
-        assert (table[hit, which[hit, 0]] == time[hit, 0]).all(), seed
+        nearest = reach.nearest(cost, {"a": points}, limit)
+        times, facilities = nearest.at(doors)
+
+        assert times[:, 0].tolist() == capped(table.min(axis=1), limit).tolist(), seed
+
+        served_doors = np.flatnonzero(facilities[:, 0] >= 0)
+        assert len(served_doors) == (times[:, 0] < UNREACHED).sum()
+        assert (table[served_doors, facilities[served_doors, 0]] == times[served_doors, 0]).all(), seed
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -35,11 +37,12 @@ def test_k_nearest_are_the_k_least_with_their_facilities(seed):
     doors = scatter(net, seed, 15)
     points = scatter(net, seed + 7, 6)
     table = capped(oracle(cost, doors, points), 300)
-    time, which = reach.several(cost, points, 4, 300).at(doors)
+    times, facilities = reach.several(cost, points, 4, 300).at(doors)
     order = np.lexsort((np.broadcast_to(np.arange(6), table.shape), table), axis=1)[:, :4]
-    wanted = np.take_along_axis(table, order, axis=1)
-    assert (time == wanted).all()
-    assert (which == np.where(wanted < UNREACHED, order, -1)).all()
+    expected_times = np.take_along_axis(table, order, axis=1)
+
+    assert (times == expected_times).all()
+    assert (facilities == np.where(expected_times < UNREACHED, order, -1)).all()
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -48,11 +51,12 @@ def test_a_longer_limit_only_adds(seed):
     cost = reach.costs(net, WALKERS[seed % 4])
     doors = scatter(net, seed, 30)
     points = {"a": scatter(net, seed + 5, 3)}
-    cuts = (30, 90, 200, 600)
-    times = [reach.nearest(cost, points, limit).at(doors)[0] for limit in cuts]
-    for cut, (before, now) in zip(cuts, itertools.pairwise(times), strict=False):
-        assert (now[before < UNREACHED] == before[before < UNREACHED]).all()
-        assert (now[before == UNREACHED] > cut * 1000).all()
+    limits = (30, 90, 200, 600)
+    times = [reach.nearest(cost, points, limit).at(doors)[0] for limit in limits]
+
+    for shorter_limit, (shorter_times, longer_times) in zip(limits, itertools.pairwise(times), strict=False):
+        assert (longer_times[shorter_times < UNREACHED] == shorter_times[shorter_times < UNREACHED]).all()
+        assert (longer_times[shorter_times == UNREACHED] > shorter_limit * 1000).all()
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -61,8 +65,10 @@ def test_a_slower_walker_never_reaches_more(seed):
     doors = scatter(net, seed, 40)
     points = {"a": scatter(net, seed + 5, 3)}
     for walker in WALKERS:
-        slow = walker.with_speed(walker.speed_mm_s * 2 // 3)
-        fast_s, slow_s = (reach.nearest(reach.costs(net, who), points, 240).at(doors)[0] for who in (walker, slow))
+        slow_walker = walker.with_speed(walker.speed_mm_s * 2 // 3)
+        fast_s, slow_s = (
+            reach.nearest(reach.costs(net, body), points, 240).at(doors)[0] for body in (walker, slow_walker)
+        )
         assert (slow_s >= fast_s).all()
 
 
@@ -71,14 +77,15 @@ def test_on_the_flat_there_and_back_take_the_same_time_and_detours_never_pay(see
     net = town(seed, size=5, hills=False, walls=False)
     cost = reach.costs(net, WALKERS[0])
     points = scatter(net, seed, 12, spread=0)
-    time = reach.many_to_many(cost, points, points, 3600).dense(beyond=10**6)
+    times = reach.many_to_many(cost, points, points, 3600).dense(beyond=10**6)
+
     # Halves of a segment are rounded down one by one: 1 ms per end, 1 s after rounding up to seconds.
-    assert (np.abs(time - time.T) <= 1).all()
-    assert (time[:, None, :] <= time[:, :, None] + time[None, :, :] + 1).all()
+    assert (np.abs(times - times.T) <= 1).all()
+    assert (times[:, None, :] <= times[:, :, None] + times[None, :, :] + 1).all()
 
 
 def test_uphill_and_downhill_are_not_confused():
-    """The classic bug when one searches from the facilities: the graph must be turned round."""
+    """The search runs outwards from the facilities, so it must use the reversed graph."""
     points = [
         {"id": 1, "lon7": WEST, "lat7": SOUTH, "height_cm": 0},
         {"id": 2, "lon7": WEST + 40000, "lat7": SOUTH, "height_cm": 5000},
@@ -90,6 +97,7 @@ def test_uphill_and_downhill_are_not_confused():
     down = reach.nearest(cost, {"shop": below}, 3600).at(above)[0][0, 0]
     metres = int(net.length_mm[0]) / 1000
     grade = 50 / metres
+
     assert up == pytest.approx(metres / 1.3 * 1000 * np.exp(3.5 * abs(grade + 0.05) - 0.175), abs=2)
     assert down == pytest.approx(metres / 1.3 * 1000 * np.exp(3.5 * abs(-grade + 0.05) - 0.175), abs=2)
     assert up > down
@@ -98,17 +106,20 @@ def test_uphill_and_downhill_are_not_confused():
 def test_two_facilities_at_one_point_and_one_in_the_canal():
     net = town(3, walls=False)
     cost = reach.costs(net, WALKERS[1])
-    one = scatter(net, 1, 1)
+    point = scatter(net, 1, 1)
     canal = reach.snap(net, [WEST - 300_000], [SOUTH])
+
     assert canal.edge[0] == -1
     assert "没有接上路网" in canal.report()[0][1]
-    both = one.joined(one).joined(canal)
-    time, which = reach.nearest(cost, {"a": both}).at(one)
-    assert time[0, 0] == 2 * (int(one.offset_mm[0]) * 1000 // cost.walker.speed_mm_s)
-    assert which[0, 0] == 0
-    several = reach.several(cost, both, 3).at(one)[1][0]
-    assert several.tolist() == [0, 1, -1]
-    assert reach.nearest(cost, {"a": canal}).seconds(one).tolist() == [[-1]]
+
+    sources = point.joined(point).joined(canal)
+    times, facilities = reach.nearest(cost, {"a": sources}).at(point)
+    assert times[0, 0] == 2 * (int(point.offset_mm[0]) * 1000 // cost.walker.speed_mm_s)
+    assert facilities[0, 0] == 0
+
+    nearest_three = reach.several(cost, sources, 3).at(point)[1][0]
+    assert nearest_three.tolist() == [0, 1, -1]
+    assert reach.nearest(cost, {"a": canal}).seconds(point).tolist() == [[-1]]
 
 
 def test_questions_that_cannot_be_answered():
@@ -116,8 +127,10 @@ def test_questions_that_cannot_be_answered():
     cost = reach.costs(net, WALKERS[0])
     with pytest.raises(reach.BadQuestion, match="步行时限"):
         reach.nearest(cost, {}, 0)
+
     with pytest.raises(reach.BadQuestion, match="至少要一个"):
         reach.several(cost, scatter(net, 1, 2), 0)
+
     with pytest.raises(reach.BadQuestion, match="没有算过"):
         reach.nearest(cost, {"a": scatter(net, 1, 2)}).index("b")
     assert reach.nearest(cost, {}).seconds(scatter(net, 1, 3)).shape == (3, 0)
@@ -127,9 +140,10 @@ def test_the_limit_is_kept_when_seconds_are_rounded():
     net = town(2, walls=False)
     cost = reach.costs(net, replace(WALKERS[0], speed_mm_s=777))
     doors = scatter(net, 9, 60)
-    answer = reach.nearest(cost, {"a": scatter(net, 4, 2)}, 100)
-    seconds = answer.seconds(doors)
-    ms = answer.at(doors)[0]
+    nearest = reach.nearest(cost, {"a": scatter(net, 4, 2)}, 100)
+    seconds = nearest.seconds(doors)
+    ms = nearest.at(doors)[0]
+
     assert ((seconds >= 0) == (ms <= 100_000)).all()
     assert seconds.max() <= 100
 
@@ -137,7 +151,8 @@ def test_the_limit_is_kept_when_seconds_are_rounded():
 def test_a_need_without_facilities_reaches_nobody():
     net = town(1, size=9)
     sources = {"a": scatter(net, 1, 3), "none": scatter(net, 1, 0)}
-    some, none = reach.nearest(reach.costs(net, WALKERS[1]), sources, 400).time_ms
-    assert some.dtype == np.int32
-    assert (some < UNREACHED).any()
-    assert (none == UNREACHED).all()
+    times_with_facilities, times_without = reach.nearest(reach.costs(net, WALKERS[1]), sources, 400).time_ms
+
+    assert times_with_facilities.dtype == np.int32
+    assert (times_with_facilities < UNREACHED).any()
+    assert (times_without == UNREACHED).all()

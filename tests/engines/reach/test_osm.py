@@ -44,46 +44,53 @@ def extract(tmp_path):
 
 def test_ways_one_walks_on_with_their_marks(extract):
     raw = reach.read_osm(extract)
+
     assert raw.way_id.tolist() == [10, 11, 13, 15]
     assert raw.flags.tolist() == [Way.FOOTPATH, Way.STEPS | Way.FOOTPATH, Way.ROUGH, 0]
-    assert [raw.names[n] for n in raw.name] == ["河边", "", "", ""]
-    at = {int(number): index for index, number in enumerate(raw.point_id)}
-    assert sorted(at) == [1, 2, 3, 4, 6, 8]
-    assert raw.spot[at[2]] == Spot.SIGNALS
-    assert raw.spot[at[3]] == Spot.GATE
-    assert raw.spot[at[8]] == 0
-    assert raw.height_cm[at[4]] == 1250
-    assert (raw.lon7[at[4]], raw.lat7[at[4]]) == (WEST + 9000, SOUTH)
+    assert [raw.names[name_index] for name_index in raw.name] == ["河边", "", "", ""]
+
+    index_by_id = {int(number): index for index, number in enumerate(raw.point_id)}
+    assert sorted(index_by_id) == [1, 2, 3, 4, 6, 8]
+    assert raw.spot[index_by_id[2]] == Spot.SIGNALS
+    assert raw.spot[index_by_id[3]] == Spot.GATE
+    assert raw.spot[index_by_id[8]] == 0
+    assert raw.height_cm[index_by_id[4]] == 1250
+    assert (raw.lon7[index_by_id[4]], raw.lat7[index_by_id[4]]) == (WEST + 9000, SOUTH)
     assert reach.build(raw).size == 4  # the gate, the foot of the stairs, two ends
 
 
 def test_a_box_leaves_out_what_lies_outside(extract):
     raw = reach.read_osm(extract, box=(WEST - 10, SOUTH - 10, WEST + 3500, SOUTH + 10))
     assert raw.way_id.tolist() == [10]
+
     with pytest.raises(reach.NoWays, match="所选范围内"):
         reach.read_osm(extract, box=(0, 0, 10, 10))
 
 
 def test_things_along_the_ways(extract):
-    found = {thing.osm_id: thing for thing in reach.read_features(extract)}
-    assert sorted(found) == [5, 20]
-    assert found[5].tags["name"] == "健民药房"
+    features = {feature.osm_id: feature for feature in reach.read_features(extract)}
+
+    assert sorted(features) == [5, 20]
+    assert features[5].tags["name"] == "健民药房"
     # The middle of the three corners; the closing point does not count twice.
-    assert (found[20].lon7 - WEST, found[20].lat7 - SOUTH) == (10_000, 4_000)
-    assert len(found[20].outline) == 4
+    assert (features[20].lon7 - WEST, features[20].lat7 - SOUTH) == (10_000, 4_000)
+    assert len(features[20].outline) == 4
 
 
 def test_a_file_that_was_not_downloaded_to_its_end(extract, tmp_path):
-    short = tmp_path / "short.osm.pbf"
-    short.write_bytes(extract.read_bytes()[:-40])
+    truncated_file = tmp_path / "short.osm.pbf"
+    truncated_file.write_bytes(extract.read_bytes()[:-40])
     with pytest.raises(reach.BadExtract, match="读不完整"):
-        reach.read_osm(short)
+        reach.read_osm(truncated_file)
+
     with pytest.raises(reach.BadExtract, match="读不完整"):
-        list(reach.read_features(short))
-    other = tmp_path / "page.osm.pbf"
-    other.write_text("<html>404</html>")
+        list(reach.read_features(truncated_file))
+
+    html_file = tmp_path / "page.osm.pbf"
+    html_file.write_text("<html>404</html>")
     with pytest.raises(reach.BadExtract, match="读不完整"):
-        reach.read_osm(other)
+        reach.read_osm(html_file)
+
     with pytest.raises(reach.BadExtract, match="找不到文件"):
         reach.read_osm(tmp_path / "none.osm.pbf")
 
@@ -97,6 +104,7 @@ def test_an_extract_with_nothing_to_walk_on(tmp_path):
 def test_progress_is_told(tmp_path):
     nodes = [(i, i * 10, 0, {}) for i in range(1, 2003)]
     path = write(tmp_path / "many.osm.pbf", nodes, [(i, [i, i + 1], {"highway": "path"}) for i in range(1, 2002)])
-    told = []
-    reach.read_osm(path, progress=told.append)
-    assert told == [1000, 2000]
+    progress_counts = []
+    reach.read_osm(path, progress=progress_counts.append)
+
+    assert progress_counts == [1000, 2000]

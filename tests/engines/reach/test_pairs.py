@@ -11,18 +11,20 @@ WALKERS = list(reach.walkers().values())
 def test_pairs_within_the_limit_from_either_side(seed):
     net = town(seed)
     cost = reach.costs(net, WALKERS[seed % 4])
-    a = scatter(net, seed, 9 if seed % 2 else 4)
-    b = scatter(net, seed + 3, 6)
-    pairs = reach.many_to_many(cost, a, b, 200)
-    table = oracle(cost, a, b)
-    wanted = np.where(table <= 200_000, np.ceil(table / 1000), -1)
-    assert (pairs.dense() == wanted).all()
+    origins = scatter(net, seed, 9 if seed % 2 else 4)
+    destinations = scatter(net, seed + 3, 6)
+    pairs = reach.many_to_many(cost, origins, destinations, 200)
+    table = oracle(cost, origins, destinations)
+    expected_seconds = np.where(table <= 200_000, np.ceil(table / 1000), -1)
+
+    assert (pairs.dense() == expected_seconds).all()
     assert pairs.seconds.dtype == np.int32
-    assert (np.diff(pairs.a * len(b) + pairs.b) > 0).all()
+    assert (np.diff(pairs.a * len(destinations) + pairs.b) > 0).all()
 
 
 def test_nobody_on_one_side():
     net = town(1)
     cost = reach.costs(net, WALKERS[0])
+
     assert reach.many_to_many(cost, scatter(net, 1, 0), scatter(net, 1, 3)).dense().shape == (0, 3)
     assert len(reach.many_to_many(cost, scatter(net, 1, 2), scatter(net, 1, 0)).a) == 0

@@ -20,22 +20,29 @@ def test_the_way_told_is_a_way_and_takes_the_time_told(seed):
     if seed % 2:
         ends = scatter(net, seed + 1, 2)
         cost = reach.link(cost, ends.take([0]), ends.take([1]))
+
     doors = scatter(net, seed, 15)
     points = scatter(net, seed + 5, 3)
-    answer = reach.nearest(cost, {"a": points}, 2400)
-    time, which, first = compute_home_to_facility_times(answer, 0, doors, compute_times_to_edge_ends(cost, doors))
-    told = 0
-    for d in range(len(doors)):
-        if which[d] < 0:
+    nearest = reach.nearest(cost, {"a": points}, 2400)
+    times, facilities, first_nodes = compute_home_to_facility_times(
+        nearest, 0, doors, compute_times_to_edge_ends(cost, doors)
+    )
+
+    route_count = 0
+    for door_index in range(len(doors)):
+        if facilities[door_index] < 0:
             continue
-        door = doors.take([d])
-        goal = points.take([which[d]])
-        pieces = trace_route_segments(answer, 0, door, goal, int(first[d]))
+
+        door = doors.take([door_index])
+        goal = points.take([facilities[door_index]])
+        pieces = trace_route_segments(nearest, 0, door, goal, int(first_nodes[door_index]))
         offsets = (
             compute_times_to_edge_ends(cost, door).offset_ms[0] + compute_times_to_edge_ends(cost, goal).offset_ms[0]
         )
-        assert sum_walking_ms(cost, pieces) + offsets == time[d]
-        shut = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
+
+        assert sum_walking_ms(cost, pieces) + offsets == times[door_index]
+
+        shut_points = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
         ends = []
         for seg, begin, end in pieces:
             length = int(cost.net.length_mm[seg])
@@ -44,14 +51,17 @@ def test_the_way_told_is_a_way_and_takes_the_time_told(seed):
             ends.append([(a if mm == 0 else b if mm == length else (seg, mm)) for mm in (begin, end)])
         for (_, left), (right, _) in itertools.pairwise(ends):
             assert left == right or not isinstance(left, int) or not isinstance(right, int)
-            assert left not in shut
-        route = reach.explain(answer, door, "a")
-        assert route.seconds == -(-int(time[d]) // 1000)
+            assert left not in shut_points
+
+        route = reach.explain(nearest, door, "a")
+        assert route.seconds == -(-int(times[door_index]) // 1000)
         assert route.points[0] == (int(door.lon7[0]), int(door.lat7[0]))
         assert route.points[-1] == (int(goal.lon7[0]), int(goal.lat7[0]))
         assert abs(sum(leg.metres for leg in route.legs) + route.off_m - route.metres) <= len(route.legs) + 2
-        told += 1
-    assert told == (which >= 0).sum() > 0
+
+        route_count += 1
+
+    assert route_count == (facilities >= 0).sum() > 0
 
 
 def street(spots=None, flags=(8, 9, 8)):
@@ -62,12 +72,13 @@ def street(spots=None, flags=(8, 9, 8)):
 
 def told(net, walker, limit=1200, **names):
     door, shop = (reach.snap(net, [WEST + east], [SOUTH]) for east in (0, 30_000))
-    answer = reach.nearest(reach.costs(net, ALL[walker]), {"clinic": shop}, limit)
-    return reach.explain(answer, door, "clinic", **names)
+    nearest = reach.nearest(reach.costs(net, ALL[walker]), {"clinic": shop}, limit)
+    return reach.explain(nearest, door, "clinic", **names)
 
 
 def test_one_sentence_says_it_all():
     route = told(street({1: Spot.SIGNALS}, (8, 8, 9)), "old", name="诊所", facility_name="东村诊所")
+
     # 193 m on the flat, 96 m of stairs, one light: 241 + 302 + 20 seconds
     assert route.sentence == "到东村诊所（诊所）步行约 10 分钟，289 米，其中台阶 96 米，过街 1 次。"
     assert (route.seconds, route.metres, route.stairs_m, route.crossings) == (563, 289, 96, 1)
@@ -87,6 +98,7 @@ def test_turns_are_told():
     door = reach.snap(net, [WEST], [SOUTH])
     shop = reach.snap(net, [WEST + 20_000], [SOUTH + 10_000])
     route = reach.explain(reach.nearest(reach.costs(net, ALL["adult"]), {"a": shop}), door, "a")
+
     assert [leg.turn for leg in route.legs] == ["", "左转", "右转"]
 
 
@@ -111,20 +123,24 @@ def test_what_is_in_the_way_is_named(net, walker, kind, words):
 
 def test_distance_is_not_blamed_on_an_obstacle():
     route = told(street(), "wheelchair", limit=60)
+
     assert route.obstacle is None
     assert route.sentence == "1 分钟内走不到clinic。"
+
     net = street(flags=(8, 8, 8))
     cost = reach.costs(net, ALL["adult"])
-    nothing = reach.nearest(cost, {"a": scatter(net, 1, 0)})
-    assert reach.explain(nothing, reach.snap(net, [WEST], [SOUTH]), "a").sentence == "还没有登记a。"
-    far = reach.snap(net, [WEST], [SOUTH + 200_000])
-    assert "没有接上路网" in reach.explain(nothing, far, "a").sentence
+    without_facilities = reach.nearest(cost, {"a": scatter(net, 1, 0)})
+    assert reach.explain(without_facilities, reach.snap(net, [WEST], [SOUTH]), "a").sentence == "还没有登记a。"
+
+    far_door = reach.snap(net, [WEST], [SOUTH + 200_000])
+    assert "没有接上路网" in reach.explain(without_facilities, far_door, "a").sentence
 
 
 def test_a_gate_that_is_closed_now_is_named():
     net = reach.build(street(flags=(8, 8, 8)).raw, [reach.Gate((WEST + 15_000, SOUTH), hours=((0, 60),))])
     door, shop = (reach.snap(net, [WEST + east], [SOUTH]) for east in (0, 30_000))
-    answer = reach.nearest(reach.costs(net, ALL["old"], minute=100), {"a": shop})
-    route = reach.explain(answer, door, "a")
+    nearest = reach.nearest(reach.costs(net, ALL["old"], minute=100), {"a": shop})
+    route = reach.explain(nearest, door, "a")
+
     assert route.obstacle.kind == "gate"
     assert route.sentence == "10 分钟内走不到a：路上有一道门这时候关着。"

@@ -12,40 +12,47 @@ def test_the_foot_is_on_the_nearest_way(seed):
     rng = np.random.default_rng(seed)
     lon7 = WEST + rng.integers(-4000, 20_000, 80)
     lat7 = SOUTH + rng.integers(-4000, 20_000, 80)
-    found = reach.snap(net, lon7, lat7, max_m=40)
+    snapped = reach.snap(net, lon7, lat7, max_m=40)
     lines = shapely.linestrings(np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1))
     for number, place in enumerate(net.project(lon7, lat7)):
         metres = shapely.distance(lines, shapely.Point(place)).min()
-        assert found.offset_mm[number] == pytest.approx(metres * 1000, abs=30)
-        assert (found.edge[number] >= 0) == (found.offset_mm[number] <= 40_000)
-    on = found.edge >= 0
-    assert 0 < on.sum() < 80
-    assert (net.seg_edge[found.segment[on]] == found.edge[on]).all()
-    assert (found.along_mm[on] <= net.length_mm[found.segment[on]]).all()
+        assert snapped.offset_mm[number] == pytest.approx(metres * 1000, abs=30)
+        assert (snapped.edge[number] >= 0) == (snapped.offset_mm[number] <= 40_000)
+
+    is_attached = snapped.edge >= 0
+
+    assert 0 < is_attached.sum() < 80
+    assert (net.seg_edge[snapped.segment[is_attached]] == snapped.edge[is_attached]).all()
+    assert (snapped.along_mm[is_attached] <= net.length_mm[snapped.segment[is_attached]]).all()
 
 
 def test_long_segments_are_found_from_their_middle():
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH} for i, x in enumerate((0, 1_000_000, 1_000_100, 1_000_200))]
     ways = [{"points": [0, 1]}, {"points": [1, 2, 3]}]
     net = reach.build(reach.from_tables(rows, ways))
-    found = reach.snap(net, [WEST + 400_000], [SOUTH + 900])
-    assert found.edge[0] >= 0
-    assert int(found.offset_mm[0]) == pytest.approx(9_977, abs=20)
+    snapped = reach.snap(net, [WEST + 400_000], [SOUTH + 900])
+
+    assert snapped.edge[0] >= 0
+    assert int(snapped.offset_mm[0]) == pytest.approx(9_977, abs=20)
 
 
 def test_a_door_two_kilometres_away_is_reported_and_not_attached():
     net = town(1)
-    found = reach.snap(net, [WEST, WEST - 210_000], [SOUTH, SOUTH])
-    assert found.edge[1] == -1
-    assert found.report() == [(1, f"离最近的路 {int(found.offset_mm[1]) // 1000:,} 米，没有接上路网")]
-    assert found.offset_mm[1] > 1_900_000
-    answer = reach.nearest(reach.costs(net, reach.walkers()["old"]), {"a": found.take([0])}, 3600)
-    assert answer.seconds(found)[1, 0] == -1
+    snapped = reach.snap(net, [WEST, WEST - 210_000], [SOUTH, SOUTH])
+
+    assert snapped.edge[1] == -1
+    assert snapped.report() == [(1, f"离最近的路 {int(snapped.offset_mm[1]) // 1000:,} 米，没有接上路网")]
+    assert snapped.offset_mm[1] > 1_900_000
+
+    nearest = reach.nearest(reach.costs(net, reach.walkers()["old"]), {"a": snapped.take([0])}, 3600)
+    assert nearest.seconds(snapped)[1, 0] == -1
 
 
 def test_no_points_and_wrong_points():
     net = town(1)
+
     assert len(reach.snap(net, [], [])) == 0
+
     with pytest.raises(reach.BadPlace, match="对不上"):
         reach.snap(net, [WEST], [])
     with pytest.raises(reach.BadPlace, match="不在地球上"):

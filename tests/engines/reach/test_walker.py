@@ -5,18 +5,23 @@ from mulin.engines import reach
 
 def test_every_figure_names_its_source():
     for walker in reach.walkers().values():
-        told = {"speed_mm_s", "stairs_ms_per_m", "kerb_ms", "crossing_ms", "slope", "max_grade_permille"}
-        for key in told:
-            value = getattr(walker, key)
+        sourced_fields = {"speed_mm_s", "stairs_ms_per_m", "kerb_ms", "crossing_ms", "slope", "max_grade_permille"}
+        for field in sourced_fields:
+            value = getattr(walker, field)
             if value not in (None, 0):
-                assert walker.source.get(key), (walker.code, key)
+                assert walker.source.get(field), (walker.code, field)
 
 
 def test_the_order_of_the_bodies():
-    w = reach.walkers()
-    assert w["old"].speed_mm_s < w["wheelchair"].speed_mm_s < w["pram"].speed_mm_s < w["adult"].speed_mm_s
-    assert w["wheelchair"].stairs_ms_per_m is None
-    assert w["wheelchair"].kerb_ms is None
+    walkers = reach.walkers()
+    assert (
+        walkers["old"].speed_mm_s
+        < walkers["wheelchair"].speed_mm_s
+        < walkers["pram"].speed_mm_s
+        < walkers["adult"].speed_mm_s
+    )
+    assert walkers["wheelchair"].stairs_ms_per_m is None
+    assert walkers["wheelchair"].kerb_ms is None
 
 
 @pytest.mark.parametrize(

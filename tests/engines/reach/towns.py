@@ -27,27 +27,32 @@ def town(seed, size=6, *, hills=True, walls=True):
         for number in range(size * size)
     ]
     ways = []
-    kinds = [0, 0, 8, 8, 9, 11, 4, 16, 12] if walls else [0, 8]
+    way_flags = [0, 0, 8, 8, 9, 11, 4, 16, 12] if walls else [0, 8]
     for y in range(size):
         for x in range(size):
-            for to in (y * size + x + 1 if x + 1 < size else None, (y + 1) * size + x if y + 1 < size else None):
-                if to is None or rng.random() < 0.2:
+            for end in (y * size + x + 1 if x + 1 < size else None, (y + 1) * size + x if y + 1 < size else None):
+                if end is None or rng.random() < 0.2:
                     continue
+
                 line = [y * size + x]
                 for _ in range(int(rng.integers(0, 3))):
                     number = len(points)
-                    a = points[line[0]]
-                    b = points[to]
+                    start_point = points[line[0]]
+                    end_point = points[end]
                     share = rng.random()
                     points.append(
                         {
                             "id": number,
-                            "lon7": int(a["lon7"] + share * (b["lon7"] - a["lon7"])) + int(rng.integers(-400, 400)),
-                            "lat7": int(a["lat7"] + share * (b["lat7"] - a["lat7"])) + int(rng.integers(-400, 400)),
+                            "lon7": int(start_point["lon7"] + share * (end_point["lon7"] - start_point["lon7"]))
+                            + int(rng.integers(-400, 400)),
+                            "lat7": int(start_point["lat7"] + share * (end_point["lat7"] - start_point["lat7"]))
+                            + int(rng.integers(-400, 400)),
                         }
                     )
                     line.append(number)
-                ways.append({"points": [*line, to], "flags": int(rng.choice(kinds)), "name": f"{y}路"})
+
+                ways.append({"points": [*line, end], "flags": int(rng.choice(way_flags)), "name": f"{y}路"})
+
     return reach.build(reach.from_tables(points, ways))
 
 
@@ -56,6 +61,7 @@ def scatter(net, seed, count, spread=500):
     rng = np.random.default_rng(seed)
     segment = rng.integers(0, len(net.seg_a), count)
     share = rng.random(count)
+
     raw = net.raw
     a = net.seg_a[segment]
     b = net.seg_b[segment]
@@ -73,10 +79,12 @@ def oracle(cost, doors, points):
         if goal:
             arc(graph, goal["a"], ("goal", number), goal["part"][0] + goal["offset"])
             arc(graph, goal["b"], ("goal", number), goal["whole"][1] - goal["part"][1] + goal["offset"])
-    for d in range(len(doors)):
-        door = _foot(cost, doors, d)
+
+    for door_index in range(len(doors)):
+        door = _foot(cost, doors, door_index)
         if not door:
             continue
+
         graph.add_node("door")
         arc(graph, "door", door["a"], door["part"][1] + door["offset"])
         arc(graph, "door", door["b"], door["whole"][0] - door["part"][0] + door["offset"])
@@ -85,17 +93,19 @@ def oracle(cost, doors, points):
                 ahead = goal["along"] >= door["along"]
                 run = goal["part"][0] - door["part"][0] if ahead else door["part"][1] - goal["part"][1]
                 arc(graph, "door", ("goal", number), run + door["offset"] + goal["offset"])
-        found = nx.single_source_dijkstra_path_length(graph, "door", weight="ms")
-        table[d] = [found.get(("goal", number), np.inf) for number in range(len(points))]
+
+        ms_by_node = nx.single_source_dijkstra_path_length(graph, "door", weight="ms")
+        table[door_index] = [ms_by_node.get(("goal", number), np.inf) for number in range(len(points))]
         graph.remove_node("door")
+
     return table
 
 
 def arc(graph, a, b, ms):
-    """An arc, unless it is blocked or touches a shut point; of several the fastest."""
+    """Add an arc unless it is blocked or touches a shut point; of parallel arcs keep the fastest."""
     if ms < BLOCKED // 1000 and not {a, b} & graph.graph["shut"]:
-        known = graph.get_edge_data(a, b)
-        graph.add_edge(a, b, ms=min(ms, known["ms"]) if known else ms)
+        existing_arc = graph.get_edge_data(a, b)
+        graph.add_edge(a, b, ms=min(ms, existing_arc["ms"]) if existing_arc else ms)
 
 
 def _segments(cost):
@@ -112,6 +122,7 @@ def _segments(cost):
 def _foot(cost, snapped, number):
     if snapped.edge[number] < 0:
         return None
+
     net = cost.net
     segment = int(snapped.segment[number])
     along = int(snapped.along_mm[number])
@@ -130,5 +141,5 @@ def _foot(cost, snapped, number):
 
 
 def capped(table, limit_s):
-    """The oracle's times as the engine writes them."""
+    """Replace times beyond the limit by `UNREACHED`, as the engine does."""
     return np.where(table <= limit_s * 1000, table, UNREACHED)

@@ -31,16 +31,20 @@ def test_every_plan_one_exchange_away_within_the_margin(name, seed):
     cost, people = walks(seed, n=12, m=7)
     solve, score = CASES[name]
     plan = solve(cost, people)
-    inner = getattr(plan, "siting", plan)
-    best = score(cost, people, list(inner.sites))
+    site_plan = getattr(plan, "siting", plan)
+    best = score(cost, people, list(site_plan.sites))
     if name == "cover":
-        most = best + (people.sum() - best) * 300 // 1000
+        worst_allowed = best + (people.sum() - best) * 300 // 1000
     else:
-        most = best * {"centre": 1.3, "equity": 1.1, "capacity": 1.2}[name]
-    near = [choice for choice in every_choice(7, 3) if len({*choice} & {*inner.sites}) == 2]
-    wanted = {tuple(choice) for choice in near if score(cost, people, choice) <= most}
-    found = {other.sites for other in inner.alternatives}
-    assert found <= wanted if name == "equity" else found == wanted
-    assert len(wanted - found) <= 1  # the margin of the equivalent is rounded
+        worst_allowed = best * {"centre": 1.3, "equity": 1.1, "capacity": 1.2}[name]
+
+    one_exchange_away = [choice for choice in every_choice(7, 3) if len({*choice} & {*site_plan.sites}) == 2]
+    expected_sites = {tuple(choice) for choice in one_exchange_away if score(cost, people, choice) <= worst_allowed}
+    offered_sites = {alternative.sites for alternative in site_plan.alternatives}
+
+    assert offered_sites <= expected_sites if name == "equity" else offered_sites == expected_sites
+    assert len(expected_sites - offered_sites) <= 1  # the margin of the equivalent is rounded
     if name != "equity":
-        assert [other.value for other in inner.alternatives] == sorted(score(cost, people, list(s)) for s in found)
+        assert [alternative.value for alternative in site_plan.alternatives] == sorted(
+            score(cost, people, list(sites)) for sites in offered_sites
+        )

@@ -11,12 +11,14 @@ from tests.engines.siting.sample_problems import every_choice, walks
 
 
 def transport(cost, demand, capacity, choice):
-    n = len(demand)
-    k = len(choice)
-    rows = np.kron(np.eye(n), np.ones((1, k)))
-    full = np.kron(np.ones((1, n)), np.eye(k))
-    answer = linprog(cost[:, choice].ravel(), A_eq=rows, b_eq=demand, A_ub=full, b_ub=capacity[choice])
-    return round(answer.fun) if answer.status == 0 else 10**12
+    door_count = len(demand)
+    site_count = len(choice)
+    demand_rows = np.kron(np.eye(door_count), np.ones((1, site_count)))
+    capacity_rows = np.kron(np.ones((1, door_count)), np.eye(site_count))
+    solution = linprog(
+        cost[:, choice].ravel(), A_eq=demand_rows, b_eq=demand, A_ub=capacity_rows, b_ub=capacity[choice]
+    )
+    return round(solution.fun) if solution.status == 0 else 10**12
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -24,28 +26,33 @@ def test_no_other_sites_and_no_other_sharing_cost_less(seed):
     cost, people = walks(seed, n=8, m=6)
     rng = np.random.default_rng(seed)
     capacity = rng.integers(people.sum() // 4, people.sum() // 2, 6)
-    asked = {"p": 4, "fixed": [1]}
-    plan = siting.capacitated(cost, people, capacity, **asked)
-    best = min(transport(cost, people, capacity, c) for c in every_choice(6, 4, [1]))
+    constraints = {"p": 4, "fixed": [1]}
+    plan = siting.capacitated(cost, people, capacity, **constraints)
+    best = min(transport(cost, people, capacity, choice) for choice in every_choice(6, 4, [1]))
+
     assert plan.value == best
     assert plan.lower_bound <= plan.solver_bound <= plan.value
-    assert siting.verify_capacitated(cost, people, capacity, plan, **asked)
-    assert not siting.verify_capacitated(cost, people, capacity, replace(plan, lower_bound=plan.value + 1), **asked)
-    moved = plan.flow.copy()
-    moved[0] = np.roll(moved[0], 1)
-    if (moved != plan.flow).any():
-        assert not siting.verify_capacitated(cost, people, capacity, replace(plan, flow=moved), **asked)
+    assert siting.verify_capacitated(cost, people, capacity, plan, **constraints)
+    assert not siting.verify_capacitated(
+        cost, people, capacity, replace(plan, lower_bound=plan.value + 1), **constraints
+    )
+
+    forged_flow = plan.flow.copy()
+    forged_flow[0] = np.roll(forged_flow[0], 1)
+    if (forged_flow != plan.flow).any():
+        assert not siting.verify_capacitated(cost, people, capacity, replace(plan, flow=forged_flow), **constraints)
 
 
 def test_opening_costs_decide_how_many():
     cost, people = walks(3, n=10, m=5)
     capacity = np.full(5, int(people.sum()))
-    few = siting.capacitated(cost, people, capacity, opening=[10**6] * 5)
-    many = siting.capacitated(cost, people, capacity, opening=[0] * 5)
-    assert len(few.sites) == 1
-    assert many.value == int(people @ cost.min(axis=1))
-    assert many.proven
-    assert siting.verify_capacitated(cost, people, capacity, few, opening=[10**6] * 5)
+    costly_plan = siting.capacitated(cost, people, capacity, opening=[10**6] * 5)
+    free_plan = siting.capacitated(cost, people, capacity, opening=[0] * 5)
+
+    assert len(costly_plan.sites) == 1
+    assert free_plan.value == int(people @ cost.min(axis=1))
+    assert free_plan.proven
+    assert siting.verify_capacitated(cost, people, capacity, costly_plan, opening=[10**6] * 5)
 
 
 def test_too_little_room_is_said_with_figures():
@@ -65,20 +72,27 @@ def test_the_classic_warehouses():
         capacity = np.full(4, 70)
         opening = np.array([900, 4000, 500, 7000])
         plan = siting.capacitated(cost, people, capacity, opening=opening)
-        choices = [c for p in range(1, 5) for c in every_choice(4, p)]
-        assert plan.value == min(transport(cost, people, capacity, c) + int(opening[c].sum()) for c in choices)
+        choices = [choice for p in range(1, 5) for choice in every_choice(4, p)]
+        assert plan.value == min(
+            transport(cost, people, capacity, choice) + int(opening[choice].sum()) for choice in choices
+        )
         return
+
     words = iter((Path(folder) / "siting" / "cap71.txt").read_text().split())
-    m = int(next(words))
-    n = int(next(words))
-    sites = np.array([[float(next(words)), float(next(words))] for _ in range(m)])
+    site_count = int(next(words))
+    customer_count = int(next(words))
+    sites = np.array([[float(next(words)), float(next(words))] for _ in range(site_count)])
     demand = []
     cost = []
-    for _ in range(n):
+    for _ in range(customer_count):
         demand.append(int(next(words)))
-        cost.append([float(next(words)) for _ in range(m)])
+        cost.append([float(next(words)) for _ in range(site_count)])
+
     people = np.array(demand)
     # Costs are given for the whole demand: per head they are fractions, taken to a millionth.
-    unit = np.rint(np.array(cost) / people[:, None] * 1e6).astype(np.int64)
-    plan = siting.capacitated(unit, people, sites[:, 0].astype(int), opening=np.rint(sites[:, 1] * 1e6).astype(int))
+    cost_per_head = np.rint(np.array(cost) / people[:, None] * 1e6).astype(np.int64)
+    plan = siting.capacitated(
+        cost_per_head, people, sites[:, 0].astype(int), opening=np.rint(sites[:, 1] * 1e6).astype(int)
+    )
+
     assert plan.value / 1e6 == pytest.approx(932615.75, abs=0.1)

@@ -10,8 +10,8 @@ from tests.engines.siting.sample_problems import least, street_matrix, walks
 
 
 def ede(cost, people, kappa, choice):
-    time = cost[:, choice].min(axis=1)
-    return np.log((people * np.exp(kappa * time)).sum() / people.sum()) / kappa
+    times = cost[:, choice].min(axis=1)
+    return np.log((people * np.exp(kappa * times)).sum() / people.sum()) / kappa
 
 
 @pytest.mark.parametrize("seed", range(15))
@@ -19,7 +19,9 @@ def test_the_plan_has_the_least_equivalent_of_all(seed):
     cost, people = walks(seed)
     kappa = [0.001, 0.004, 0.02][seed % 3]
     plan = siting.equity(cost, 3, kappa=kappa, weight=people)
+
     assert plan.siting.proven
+
     best = least(lambda choice: ede(cost, people, kappa, choice), 9, 3)
     assert ede(cost, people, kappa, list(plan.siting.sites)) == pytest.approx(best, rel=1e-6)
     assert plan.ede_s == pytest.approx(best, abs=1)
@@ -32,6 +34,7 @@ def test_the_plan_has_the_least_equivalent_of_all(seed):
 def test_more_aversion_looks_after_the_worst_off():
     cost = np.array([[0, 500]] * 9 + [[1500, 600]])
     mild, strong = (siting.equity(cost, 1, kappa=kappa) for kappa in (0.0001, 0.02))
+
     assert (mild.siting.sites, strong.siting.sites) == ((0,), (1,))
     assert strong.worst_s < mild.worst_s
 
@@ -40,6 +43,7 @@ def test_somebody_nearly_out_of_reach_does_not_break_the_arithmetic():
     cost, people = walks(3)
     cost[0] = 10**7
     plan = siting.equity(cost, 2, kappa=0.01, weight=people)
+
     assert siting.verify_equity(cost, 2, plan, weight=people)
     assert plan.worst_s == 10**7
 
@@ -55,10 +59,14 @@ def test_impossible_aversion_and_nobody():
 def test_prices_that_steps_never_reach_are_found_by_the_relaxation(monkeypatch):
     cost = street_matrix(0, 80)
     plan = siting.equity(cost, 27)
+
     assert plan.siting.proven
     assert plan.siting.nodes <= 5
     assert siting.verify_equity(cost, 27, plan)
+
     monkeypatch.setattr(relaxation, "MAX_PAIRS", 0)
-    steps = siting.equity(cost, 27)
-    assert steps.siting.value == plan.siting.value
-    assert steps.siting.nodes > (100 if load_siting_c_library() else 5)  # the NumPy ascent takes other steps
+    plan_without_relaxation = siting.equity(cost, 27)
+    assert plan_without_relaxation.siting.value == plan.siting.value
+    assert plan_without_relaxation.siting.nodes > (
+        100 if load_siting_c_library() else 5
+    )  # the NumPy ascent takes other steps

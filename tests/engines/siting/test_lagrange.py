@@ -21,31 +21,39 @@ from tests.engines.siting.sample_problems import every_choice, walks
 def test_no_prices_ever_promise_too_much(seed, kernel):
     cost, people = walks(seed, n=10, m=7)
     task = build_median_problem(cost, 3, people)
-    value = {tuple(choice): task.compute_total_cost(choice) for choice in every_choice(7, 3)}
-    best = min(value.values())
+    cost_by_choice = {tuple(choice): task.compute_total_cost(choice) for choice in every_choice(7, 3)}
+    best = min(cost_by_choice.values())
     rng = np.random.default_rng(seed)
     for status in (np.zeros(7, np.int8), np.array([IN, OUT, 0, 0, 0, 0, 0], np.int8)):
         for price in (rng.integers(0, 50_000, 10), np.zeros(10, np.int64)):
             bound = compute_lagrangian_bound(price, compute_lagrangian_site_gains(task.cost, price, 16), status, 3)
-            allowed = [v for c, v in value.items() if status[0] != IN or (0 in c and 1 not in c)]
-            assert bound <= min(allowed) * 16
-    found = run_subgradient_ascent(
+            allowed_costs = [
+                total_cost
+                for choice, total_cost in cost_by_choice.items()
+                if status[0] != IN or (0 in choice and 1 not in choice)
+            ]
+            assert bound <= min(allowed_costs) * 16
+
+    ascent = run_subgradient_ascent(
         task, np.zeros(7, np.int8), np.zeros(10, np.int64), ROOT_SETTINGS, upper=best, scale=16, kernel=kernel
     )
-    assert found.bound == compute_lagrangian_bound(
-        found.price, compute_lagrangian_site_gains(task.cost, found.price, 16), np.zeros(7, np.int8), 3
+
+    assert ascent.bound == compute_lagrangian_bound(
+        ascent.price, compute_lagrangian_site_gains(task.cost, ascent.price, 16), np.zeros(7, np.int8), 3
     )
-    assert found.bound <= best * 16
-    fixed = fix_sites_by_reduced_cost(found.bound, found.earn, np.zeros(7, np.int8), 3, (best - 1) * 16 + 1)
-    cheaper = [choice for choice, v in value.items() if v < best]
-    assert not cheaper
+    assert ascent.bound <= best * 16
+
+    fixed = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, np.zeros(7, np.int8), 3, (best - 1) * 16 + 1)
+    cheaper_choices = [choice for choice, total_cost in cost_by_choice.items() if total_cost < best]
+    assert not cheaper_choices
+
     # With a target above the best, what is fixed away must really cost that much.
     target = best + 200
-    fixed = fix_sites_by_reduced_cost(found.bound, found.earn, np.zeros(7, np.int8), 3, target * 16)
-    for choice, v in value.items():
-        if v < target:
-            assert all(fixed[j] != OUT for j in choice)
-            assert all(j in choice for j in np.flatnonzero(fixed == IN))
+    fixed = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, np.zeros(7, np.int8), 3, target * 16)
+    for choice, total_cost in cost_by_choice.items():
+        if total_cost < target:
+            assert all(fixed[site] != OUT for site in choice)
+            assert all(site in choice for site in np.flatnonzero(fixed == IN))
     assert (fixed == FREE).sum() + (fixed == IN).sum() >= 3
 
 
@@ -56,14 +64,14 @@ def test_exchanges_are_exact(seed):
         task = build_median_problem(cost, p, people, fixed=[2])
         chosen = np.array([2, 4, 6][:p])
         profit = compute_swap_savings(task, chosen)
-        for place in range(p):
-            for j in range(9):
-                if j in chosen or chosen[place] == 2:
-                    assert profit[place, j] < -(10**15)
+        for position in range(p):
+            for site in range(9):
+                if site in chosen or chosen[position] == 2:
+                    assert profit[position, site] < -(10**15)
                     continue
-                other = chosen.copy()
-                other[place] = j
-                assert profit[place, j] == task.compute_total_cost(chosen) - task.compute_total_cost(other)
+                exchanged = chosen.copy()
+                exchanged[position] = site
+                assert profit[position, site] == task.compute_total_cost(chosen) - task.compute_total_cost(exchanged)
 
 
 @pytest.mark.parametrize("kernel", [True, False])

@@ -20,12 +20,13 @@ def test_the_plan_is_the_best_of_all_plans(seed, kernel):
     p = 1 + seed % 4
     fixed = [seed % 9] if seed % 3 == 1 else []
     forbidden = [(seed + 4) % 9, (seed + 5) % 9] if seed % 2 else []
-    asked = {"weight": people, "fixed": fixed, "forbidden": forbidden}
-    plan = siting.p_median(cost, p, kernel=kernel, **asked)
+    constraints = {"weight": people, "fixed": fixed, "forbidden": forbidden}
+    plan = siting.p_median(cost, p, kernel=kernel, **constraints)
     best = least(lambda choice: int(people @ cost[:, choice].min(axis=1)), 9, p, fixed, forbidden)
+
     assert plan.value == plan.lower_bound == best
     assert plan.proven
-    assert siting.verify(cost, p, plan, **asked)
+    assert siting.verify(cost, p, plan, **constraints)
     assert set(fixed) <= set(plan.sites)
     assert not set(forbidden) & set(plan.sites)
 
@@ -34,11 +35,11 @@ def test_the_plan_is_the_best_of_all_plans(seed, kernel):
 def test_larger_plans_agree_with_highs(n, p):
     cost = street_matrix(n + p, n)
     plan = siting.p_median(cost, p)
-    each = sparse.eye(n)
-    row = np.ones((1, n))
-    served_once = sparse.block_diag([sparse.kron(each, row), row])  # and p sites are open
-    only_if_open = sparse.hstack([sparse.eye(n * n), -sparse.kron(row.T, each)])
-    answer = milp(
+    identity = sparse.eye(n)
+    ones_row = np.ones((1, n))
+    served_once = sparse.block_diag([sparse.kron(identity, ones_row), ones_row])  # and p sites are open
+    only_if_open = sparse.hstack([sparse.eye(n * n), -sparse.kron(ones_row.T, identity)])
+    solution = milp(
         np.concatenate([cost.ravel(), np.zeros(n)]).astype(float),
         constraints=[
             LinearConstraint(served_once, np.append(np.ones(n), p), np.append(np.ones(n), p)),
@@ -48,85 +49,100 @@ def test_larger_plans_agree_with_highs(n, p):
         bounds=Bounds(0, 1),
         options={"mip_rel_gap": 0},
     )
-    assert plan.value == round(answer.fun)
+
+    assert plan.value == round(solution.fun)
     assert plan.proven
     assert siting.verify(cost, p, plan)
 
 
 def test_a_plan_that_had_to_be_split_into_cases_is_certified():
-    found = 0
+    split_plans = 0
     for seed in range(30):
         cost = street_matrix(seed, 80)
         plan = siting.p_median(cost, 4)
         if plan.certificate.cases > 1:
             assert plan.proven
             assert siting.verify(cost, 4, plan)
-            broken = replace(plan.certificate, branch=plan.certificate.branch[:-1], price=plan.certificate.price[:-1])
-            assert not siting.verify(cost, 4, replace(plan, certificate=broken))
+
+            truncated_certificate = replace(
+                plan.certificate, branch=plan.certificate.branch[:-1], price=plan.certificate.price[:-1]
+            )
+            assert not siting.verify(cost, 4, replace(plan, certificate=truncated_certificate))
+
             leaf = np.flatnonzero(plan.certificate.branch < 0)[0]
             price = plan.certificate.price.copy()
             price[leaf] = 0
             assert not siting.verify(cost, 4, replace(plan, certificate=replace(plan.certificate, price=price)))
-            found += 1
-    assert found >= 2
+
+            split_plans += 1
+
+    assert split_plans >= 2
 
 
 def test_lies_are_found_out():
     cost, people = walks(5)
     plan = siting.p_median(cost, 3, weight=people)
-    check = lambda plan: siting.verify(cost, 3, plan, weight=people)  # noqa: E731
-    assert check(plan)
-    worse = tuple(sorted({*range(9)} - {*plan.sites}))[:3]
-    value = build_median_problem(cost, 3, people).compute_total_cost(list(worse))
-    nearest = np.array(worse)[np.argmin(cost[:, worse], axis=1)]
+    verify_plan = lambda plan: siting.verify(cost, 3, plan, weight=people)  # noqa: E731
+
+    assert verify_plan(plan)
+
+    worse_sites = tuple(sorted({*range(9)} - {*plan.sites}))[:3]
+    value = build_median_problem(cost, 3, people).compute_total_cost(list(worse_sites))
+    nearest = np.array(worse_sites)[np.argmin(cost[:, worse_sites], axis=1)]
     assert value > plan.value
-    assert not check(replace(plan, sites=worse, assign=nearest, value=value, lower_bound=value))
-    assert not check(replace(plan, sites=worse))
-    assert not check(replace(plan, value=plan.value - 1))
-    assert not check(replace(plan, value=plan.value - 1, lower_bound=plan.value - 1))
-    assert not check(replace(plan, certificate=None))
-    assert not check(replace(plan, sites=plan.sites[:2]))
-    assert not check(replace(plan, assign=np.full(len(cost), worse[0])))
+    assert not verify_plan(replace(plan, sites=worse_sites, assign=nearest, value=value, lower_bound=value))
+    assert not verify_plan(replace(plan, sites=worse_sites))
+    assert not verify_plan(replace(plan, value=plan.value - 1))
+    assert not verify_plan(replace(plan, value=plan.value - 1, lower_bound=plan.value - 1))
+    assert not verify_plan(replace(plan, certificate=None))
+    assert not verify_plan(replace(plan, sites=plan.sites[:2]))
+    assert not verify_plan(replace(plan, assign=np.full(len(cost), worse_sites[0])))
     assert not siting.verify(cost, 3, plan, weight=people, forbidden=[plan.sites[0]])
-    assert not siting.verify(cost, 3, plan, weight=people, fixed=[worse[0]])
+    assert not siting.verify(cost, 3, plan, weight=people, fixed=[worse_sites[0]])
 
 
 def test_a_plan_without_time_to_prove_has_an_honest_gap():
     cost = street_matrix(7, 120)
-    full = siting.p_median(cost, 5)
+    proven_plan = siting.p_median(cost, 5)
     plan = siting.p_median(cost, 5, max_nodes=1, kernel=False)
-    assert plan.lower_bound <= full.value <= plan.value
+
+    assert plan.lower_bound <= proven_plan.value <= plan.value
     assert plan.proven == (plan.lower_bound == plan.value)
     assert siting.verify(cost, 5, plan)
-    assert not siting.verify(cost, 5, replace(plan, lower_bound=full.value + 1, proven=False))
+    assert not siting.verify(cost, 5, replace(plan, lower_bound=proven_plan.value + 1, proven=False))
 
 
 def test_alternatives_are_other_plans_within_the_margin():
     cost, people = walks(11, n=40, m=15)
     plan = siting.p_median(cost, 4, weight=people, within_permille=100)
+
     assert plan.alternatives
-    for other in plan.alternatives:
-        assert len(set(other.sites)) == 4
-        assert other.sites != plan.sites
-        assert other.value == build_median_problem(cost, 4, people).compute_total_cost(list(other.sites))
-        assert plan.value <= other.value <= plan.value * 1.1
-    assert [other.value for other in plan.alternatives] == sorted(other.value for other in plan.alternatives)
+    for alternative in plan.alternatives:
+        assert len(set(alternative.sites)) == 4
+        assert alternative.sites != plan.sites
+        assert alternative.value == build_median_problem(cost, 4, people).compute_total_cost(list(alternative.sites))
+        assert plan.value <= alternative.value <= plan.value * 1.1
+    assert [alternative.value for alternative in plan.alternatives] == sorted(
+        alternative.value for alternative in plan.alternatives
+    )
 
 
 def test_the_same_question_has_the_same_answer():
     cost = street_matrix(3, 100)
-    one = siting.p_median(cost, 6)
-    two = siting.p_median(cost, 6)
-    assert (one.sites, one.nodes) == (two.sites, two.nodes)
-    assert (one.certificate.price == two.certificate.price).all()
+    first_plan = siting.p_median(cost, 6)
+    second_plan = siting.p_median(cost, 6)
+
+    assert (first_plan.sites, first_plan.nodes) == (second_plan.sites, second_plan.nodes)
+    assert (first_plan.certificate.price == second_plan.certificate.price).all()
 
 
 def test_all_sites_one_site_and_nobody():
     cost, people = walks(2)
     assert siting.p_median(cost, 9, weight=people).value == int(people @ cost.min(axis=1))
     assert siting.p_median(cost, 1, weight=people).value == int((people @ cost).min())
-    nobody = siting.p_median(cost, 2, weight=people * 0)
-    assert (nobody.value, nobody.proven) == (0, True)
+
+    plan_for_nobody = siting.p_median(cost, 2, weight=people * 0)
+    assert (plan_for_nobody.value, plan_for_nobody.proven) == (0, True)
 
 
 @pytest.mark.parametrize(
@@ -147,9 +163,9 @@ def test_all_sites_one_site_and_nobody():
     ],
 )
 def test_questions_that_make_no_sense(change, kind, message):
-    asked = {"cost": walks(1)[0], "p": 2} | change
+    arguments = {"cost": walks(1)[0], "p": 2} | change
     with pytest.raises(kind, match=message):
-        siting.p_median(asked.pop("cost"), asked.pop("p"), **asked)
+        siting.p_median(arguments.pop("cost"), arguments.pop("p"), **arguments)
 
 
 def classic():
@@ -170,7 +186,9 @@ def test_classic_instances_are_solved_and_certified(file, best):
         p = 8
     else:
         cost, p = read_pmedian_file(file)
+
     plan = siting.p_median(cost, p)
+
     assert plan.proven
     assert best in {None, plan.value}
     assert siting.verify(cost, p, plan)

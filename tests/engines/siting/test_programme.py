@@ -23,12 +23,13 @@ WISHES = [
 
 
 def test_time_sharing_makes_one_room_do_for_two():
-    alone = [replace(room, share=room.code) for room in ROOMS]
-    shared, apart = (siting.programme({"centre": 250}, rooms, WISHES) for rooms in (ROOMS, alone))
-    assert shared.proven
-    assert shared.unmet < apart.unmet
-    assert siting.check_programme({"centre": 250}, ROOMS, WISHES, shared) == []
-    assert siting.check_programme({"centre": 250}, alone, WISHES, apart) == []
+    unshared_rooms = [replace(room, share=room.code) for room in ROOMS]
+    shared_plan, unshared_plan = (siting.programme({"centre": 250}, rooms, WISHES) for rooms in (ROOMS, unshared_rooms))
+
+    assert shared_plan.proven
+    assert shared_plan.unmet < unshared_plan.unmet
+    assert siting.check_programme({"centre": 250}, ROOMS, WISHES, shared_plan) == []
+    assert siting.check_programme({"centre": 250}, unshared_rooms, WISHES, unshared_plan) == []
 
 
 def test_no_division_of_a_small_centre_serves_more():
@@ -36,18 +37,20 @@ def test_no_division_of_a_small_centre_serves_more():
     wishes = [Wish("x", "a", "早", 5), Wish("y", "b", "早", 4), Wish("x", "a", "晚", 2)]
     plan = siting.programme({"c": 7}, rooms, wishes)
     best = 10**9
-    for a, b in itertools.product(range(8), repeat=2):
-        if a + b > 7:
+    for area_a, area_b in itertools.product(range(8), repeat=2):
+        if area_a + area_b > 7:
             continue
-        early = min(5, min(a, 6) if a >= 2 else 0)
-        late = min(2, min(a, 6) if a >= 2 else 0)
-        second = min(4, b // 2 if b >= 1 else 0)
-        best = min(best, 3 * (5 - early) + 3 * (2 - late) + 4 * (4 - second))
+        served_a_early = min(5, min(area_a, 6) if area_a >= 2 else 0)
+        served_a_late = min(2, min(area_a, 6) if area_a >= 2 else 0)
+        served_b = min(4, area_b // 2 if area_b >= 1 else 0)
+        best = min(best, 3 * (5 - served_a_early) + 3 * (2 - served_a_late) + 4 * (4 - served_b))
+
     assert (plan.unmet, plan.lower_bound, plan.proven) == (best, best, True)
 
 
 def test_no_room_is_larger_than_its_guests_need():
     plan = siting.programme({"centre": 5000}, ROOMS, WISHES)
+
     assert plan.unmet == 0
     assert (
         plan.offered["centre", "lib", "上午"] == 180
@@ -59,25 +62,28 @@ def test_people_only_go_where_they_can_walk():
     reach = {"老人": ["near"], "孩子": ["near", "far"], "村里": ["far"]}
     sites = {"near": 300, "far": 200}
     plan = siting.programme(sites, ROOMS, WISHES, reach=reach)
+
     assert siting.check_programme(sites, ROOMS, WISHES, plan, reach=reach) == []
     assert all(site in reach[WISHES[number].who] for number, site in plan.served)
-    one = siting.programme(sites, ROOMS, WISHES, reach=reach, p=1)
-    assert len(one.sites) == 1
-    assert one.unmet > plan.unmet
+
+    single_site_plan = siting.programme(sites, ROOMS, WISHES, reach=reach, p=1)
+    assert len(single_site_plan.sites) == 1
+    assert single_site_plan.unmet > plan.unmet
 
 
 def test_the_checker_finds_every_kind_of_lie():
     plan = siting.programme({"centre": 250}, ROOMS, WISHES)
-    check = lambda plan: siting.check_programme({"centre": 250}, ROOMS, WISHES, plan)  # noqa: E731
+    list_faults = lambda plan: siting.check_programme({"centre": 250}, ROOMS, WISHES, plan)  # noqa: E731
     key = next(iter(plan.offered))
     number, site = next(iter(plan.served))
-    assert any("算错" in word for word in check(replace(plan, unmet=plan.unmet - 1)))
-    assert any("不在允许" in word for word in check(replace(plan, offered={**plan.offered, key: 9999})))
-    assert any("比建的多" in word for word in check(replace(plan, area={})))
-    assert any("坐不下" in word for word in check(replace(plan, served={**plan.served, (number, site): 500})))
-    assert any("排的人" in word for word in check(replace(plan, served={**plan.served, (number, site): 500})))
-    assert any("场次" in word for word in check(replace(plan, offered={})))
-    assert any("没有启用" in word for word in check(replace(plan, sites=())))
+
+    assert any("算错" in fault for fault in list_faults(replace(plan, unmet=plan.unmet - 1)))
+    assert any("不在允许" in fault for fault in list_faults(replace(plan, offered={**plan.offered, key: 9999})))
+    assert any("比建的多" in fault for fault in list_faults(replace(plan, area={})))
+    assert any("坐不下" in fault for fault in list_faults(replace(plan, served={**plan.served, (number, site): 500})))
+    assert any("排的人" in fault for fault in list_faults(replace(plan, served={**plan.served, (number, site): 500})))
+    assert any("场次" in fault for fault in list_faults(replace(plan, offered={})))
+    assert any("没有启用" in fault for fault in list_faults(replace(plan, sites=())))
 
 
 @pytest.mark.parametrize(

@@ -10,9 +10,11 @@ def test_turned_off_numpy_proves_the_same(monkeypatch):
     cost, people = walks(6)
     monkeypatch.setenv("MULIN_KERNEL", "0")
     compiled.load_c_library.cache_clear()
+
     assert kernel.load_siting_c_library() is None
-    plain = siting.p_median(cost, 3, weight=people)
+
+    numpy_plan = siting.p_median(cost, 3, weight=people)
     monkeypatch.delenv("MULIN_KERNEL")
     compiled.load_c_library.cache_clear()
-    assert plain.proven
-    assert plain.value == siting.p_median(cost, 3, weight=people).value
+    assert numpy_plan.proven
+    assert numpy_plan.value == siting.p_median(cost, 3, weight=people).value

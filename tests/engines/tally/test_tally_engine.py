@@ -14,13 +14,17 @@ FULL = Turnout(41, 41, 41, 41)
 
 
 def voted(posts, rules=None, turnout=FULL, **facts):
-    """Decide from {post: (seats, {name: votes})}; returns the reasons, the result and the next ballot."""
+    """Decide a vote given as {post: (seats, {name: votes})}."""
     rules = rules or Rules()
     ballot = Ballot(tuple(Post(key, seats, tuple(votes)) for key, (seats, votes) in posts.items()))
-    lines = [Line(key, name, n, 0, 41 - n, 0) for key, (_seats, votes) in posts.items() for name, n in votes.items()]
+    lines = [
+        Line(key, name, yes_votes, 0, 41 - yes_votes, 0)
+        for key, (_seats, votes) in posts.items()
+        for name, yes_votes in votes.items()
+    ]
     result = tally.decide(ballot, rules, Sums(41, 0, dict.fromkeys(posts, 0), tuple(lines)), turnout, **facts)
-    again = tally.second_vote(ballot, rules, result, women=facts.get("women", ()))
-    return " ".join(f"{one.name}:{one.reason}" for one in result.outcomes), result, again
+    next_ballot = tally.second_vote(ballot, rules, result, women=facts.get("women", ()))
+    return " ".join(f"{outcome.name}:{outcome.reason}" for outcome in result.outcomes), result, next_ballot
 
 
 def test_meetings_count_with_the_same_share():
@@ -71,14 +75,24 @@ def test_sums_that_do_not_add_up_are_refused():
 
 
 def test_two_typists():
-    y = ("member", "Y")
-    z = ("member", "Z")
-    first = {1: Reading("o----", (y, z)), 2: Reading("o----"), 3: Reading(void=True), 5: Reading("-----")}
-    second = {1: Reading("o----", (z, y)), 2: Reading("o----", (z,)), 3: Reading("-----")}
-    table = tally.reconcile(TWO, first, second)
+    write_in_y = ("member", "Y")
+    write_in_z = ("member", "Z")
+    first_readings = {
+        1: Reading("o----", (write_in_y, write_in_z)),
+        2: Reading("o----"),
+        3: Reading(void=True),
+        5: Reading("-----"),
+    }
+    second_readings = {
+        1: Reading("o----", (write_in_z, write_in_y)),
+        2: Reading("o----", (write_in_z,)),
+        3: Reading("-----"),
+    }
+    table = tally.reconcile(TWO, first_readings, second_readings)
+
     assert (list(table.agreed), list(table.disputed), table.waiting, table.skipped) == ([1], [2, 3], (5,), (4,))
     assert table.disputed[2] == (tally.Difference("member", "Z", "-", "o"),)
-    assert tally.reconcile(TWO, first, second, {2: Reading("-o---")}).agreed[2].marks == "-o---"
+    assert tally.reconcile(TWO, first_readings, second_readings, {2: Reading("-o---")}).agreed[2].marks == "-o---"
 
 
 @pytest.mark.parametrize(
@@ -89,33 +103,35 @@ def test_two_typists():
     ],
 )  # fmt: skip
 def test_a_void_vote_elects_nobody_and_is_repeated(turnout, fault):
-    reasons, result, again = voted({"m": (1, {"A": 41, "B": 0})}, turnout=turnout)
-    assert (result.faults, reasons, again.vote) == ((fault,), "A:vote_void B:vote_void", 1)
+    reasons, result, next_ballot = voted({"m": (1, {"A": 41, "B": 0})}, turnout=turnout)
+    assert (result.faults, reasons, next_ballot.vote) == ((fault,), "A:vote_void B:vote_void", 1)
 
 
 @pytest.mark.parametrize(
     ("base", "needed"), [(Base.RETURNED, 21), (Base.ISSUED, 23), (Base.PRESENT, 24), (Base.DUE, 26)]
 )
 def test_the_majority_is_taken_of_its_base(base, needed):
-    reasons, result, _again = voted(
+    reasons, result, _next_ballot = voted(
         {"m": (2, {"A": needed, "B": needed - 1})}, Rules(base=base), Turnout(50, 46, 44, 41)
     )
     assert (reasons, result.needed) == ("A:elected B:too_few_votes", needed)
 
 
 def test_only_the_tied_stand_again():
-    reasons, _result, again = voted({"m": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
+    reasons, _result, next_ballot = voted({"m": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
     assert reasons == "A:elected B:tied C:tied D:outvoted"
-    assert again.posts == (Post("m", 1, ("B", "C"), ("A",)),)
+    assert next_ballot.posts == (Post("m", 1, ("B", "C"), ("A",)),)
 
 
 @pytest.mark.parametrize(("votes", "complete"), [(14, True), (13, False)])
 def test_a_third_is_enough_in_the_second_vote(votes, complete):
     rules = Rules(second_majority=Share(1, 3))
-    again = voted({"m": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules)[2]
-    assert again.posts[0].names == ("B", "C", "D")
-    sums = tally.count(again, rules, [Reading("o--")] * votes + [Reading("---")] * (41 - votes))
-    assert tally.decide(again, rules, sums, FULL).complete is complete
+    next_ballot = voted({"m": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules)[2]
+
+    assert next_ballot.posts[0].names == ("B", "C", "D")
+
+    sums = tally.count(next_ballot, rules, [Reading("o--")] * votes + [Reading("---")] * (41 - votes))
+    assert tally.decide(next_ballot, rules, sums, FULL).complete is complete
 
 
 @pytest.mark.parametrize(
@@ -128,8 +144,8 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
     ],
 )
 def test_the_womans_seat(hers, reasons, again):
-    found, _result, ballot = voted({"m": (2, {"A": 30, "B": 25, **hers})}, Rules(women=1), women="WX")
-    assert (found, ballot and ballot.posts[0].names) == (reasons, again)
+    actual_reasons, _result, ballot = voted({"m": (2, {"A": 30, "B": 25, **hers})}, Rules(women=1), women="WX")
+    assert (actual_reasons, ballot and ballot.posts[0].names) == (reasons, again)
 
 
 def test_a_woman_in_the_chair_frees_the_seat():
@@ -142,8 +158,8 @@ def test_of_relatives_the_higher_post_stays_then_more_votes():
 
 
 def test_level_relatives_are_tied_for_one_seat():
-    reasons, _result, again = voted({"m": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
-    assert (reasons, again.posts[0].seats) == ("A:tied_relatives B:tied_relatives C:elected", 1)
+    reasons, _result, next_ballot = voted({"m": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
+    assert (reasons, next_ballot.posts[0].seats) == ("A:tied_relatives B:tied_relatives C:elected", 1)
 
 
 def test_votes_are_carried_down_only_by_rule():
@@ -153,10 +169,11 @@ def test_votes_are_carried_down_only_by_rule():
 
 
 def test_a_member_who_wins_the_chair_later_leaves_her_seat():
-    again = voted({"c": (1, {"A": 20, "B": 20}), "m": (1, {"B": 30, "C": 5})})[2]
-    result = tally.decide(again, Rules(), tally.count(again, Rules(), [Reading("-o")] * 41), FULL)
+    next_ballot = voted({"c": (1, {"A": 20, "B": 20}), "m": (1, {"B": 30, "C": 5})})[2]
+    result = tally.decide(next_ballot, Rules(), tally.count(next_ballot, Rules(), [Reading("-o")] * 41), FULL)
+
     assert (result.seated, result.open_seats) == ({"c": ("B",), "m": ()}, {"c": 0, "m": 1})
-    assert [one.name for one in result.vacated] == ["B"]
+    assert [outcome.name for outcome in result.vacated] == ["B"]
 
 
 def test_random_votes_keep_the_invariants():
@@ -171,16 +188,21 @@ def test_random_votes_keep_the_invariants():
             for _ in range(9)
         ]
         sums = tally.count(ballot, rules, papers)
+
         assert sums == tally.total(ballot, [tally.count(ballot, rules, part) for part in (papers[4:], papers[:4])])
+
         result = tally.decide(ballot, rules, sums, Turnout(9, 9, 9, 9), **facts)
-        names = [one.name for one in result.elected]
+        names = [outcome.name for outcome in result.elected]
         assert len(set(names)) == len(names)
         assert not any(set(pair) <= set(names) for pair in facts["relatives"])
         assert all(0 <= result.tied_seats[key] <= result.open_seats[key] for key in "cm")
         assert not (result.complete and rules.women) or set(names) & set(facts["women"])
         assert (tally.second_vote(ballot, rules, result, women=facts["women"]) is None) == result.complete
+
         # The printed order never decides.
-        turned = tally.decide(ballot, rules, replace(sums, lines=sums.lines[::-1]), Turnout(9, 9, 9, 9), **facts)
-        assert {(one.post, one.name, one.reason) for one in turned.outcomes} == {
-            (one.post, one.name, one.reason) for one in result.outcomes
+        reversed_result = tally.decide(
+            ballot, rules, replace(sums, lines=sums.lines[::-1]), Turnout(9, 9, 9, 9), **facts
+        )
+        assert {(outcome.post, outcome.name, outcome.reason) for outcome in reversed_result.outcomes} == {
+            (outcome.post, outcome.name, outcome.reason) for outcome in result.outcomes
         }

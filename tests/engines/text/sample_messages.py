@@ -24,8 +24,8 @@ ENDINGS = ["请尽快给个说法。", "盼着有人来管。", "谢谢你们。
 def message(rng: random.Random, label: str) -> Example:
     place = rng.choice(PLACES)
     issue = rng.choice(ISSUES[label])
-    other = rng.choice(ISSUES[label])
-    detail = f"{rng.choice(OPENINGS)}{place}{issue},还有{other},{rng.choice(ENDINGS)}"
+    second_issue = rng.choice(ISSUES[label])
+    detail = f"{rng.choice(OPENINGS)}{place}{issue},还有{second_issue},{rng.choice(ENDINGS)}"
     return Example(label, f"{place}{issue}", detail)
 
 

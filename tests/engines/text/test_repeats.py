@@ -68,23 +68,23 @@ def test_a_long_letter_is_found_by_its_subject(index: RepeatIndex) -> None:
 
 
 def test_a_flood_of_unsorted_reports_changes_no_score(index: RepeatIndex) -> None:
-    before = index.search("楼道灯不亮", most=1)
+    matches_before = index.search("楼道灯不亮", most=1)
     for number in range(50):
         index.add(str(number), ["楼道灯不亮"], distinct=False)
 
-    assert [likeness for likeness in index.search("楼道灯不亮", most=1) if likeness.key == "lamp"] == before
+    assert [likeness for likeness in index.search("楼道灯不亮", most=1) if likeness.key == "lamp"] == matches_before
 
 
 def test_a_discarded_item_leaves_no_trace(index: RepeatIndex) -> None:
-    before = index.search("楼道灯不亮")
+    matches_before = index.search("楼道灯不亮")
     index.add("other", ["楼道灯不亮"])
     index.discard("other")
 
-    assert index.search("楼道灯不亮") == before
+    assert index.search("楼道灯不亮") == matches_before
 
 
 def test_sorting_the_terms_changes_no_score(index: RepeatIndex, monkeypatch: pytest.MonkeyPatch) -> None:
-    before = index.search("废品站的灯不亮")
+    matches_before = index.search("废品站的灯不亮")
     monkeypatch.setattr(repeats, "_MAX_UNSORTED_TERMS", 0)
 
-    assert index.search("废品站的灯不亮") == before != []
+    assert index.search("废品站的灯不亮") == matches_before != []

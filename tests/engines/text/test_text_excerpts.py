@@ -10,28 +10,31 @@ from mulin.engines.text.tokens import normal, query
 
 
 def test_every_marked_piece_is_a_word_and_every_word_is_marked() -> None:
-    dice = random.Random("showing")  # noqa: S311 - made-up texts
-    signs = "路灯坏ＡbＣ１2 　\n𠮷😀é①灯灯"
-    marked = 0
+    rng = random.Random("showing")  # noqa: S311 - made-up texts
+    alphabet = "路灯坏ＡbＣ１2 　\n𠮷😀é①灯灯"
+    span_count = 0
     for _ in range(300):
-        text = "".join(dice.choice(signs) for _ in range(dice.randint(1, 40)))
-        start = dice.randrange(len(text))
-        words = query(text[start : start + dice.randint(1, 4)]).words
-        found = find_match_spans(text, words)
-        assert all(any(word in normal(text[left:right]) for word in words) for left, right in found)
-        assert bool(found) == bool(words), (text, words)
-        assert all(one[1] < two[0] for one, two in pairwise(found))
-        marked += len(found)
-    assert marked > 300
+        text = "".join(rng.choice(alphabet) for _ in range(rng.randint(1, 40)))
+        start = rng.randrange(len(text))
+        words = query(text[start : start + rng.randint(1, 4)]).words
+        spans = find_match_spans(text, words)
+
+        assert all(any(word in normal(text[left:right]) for word in words) for left, right in spans)
+        assert bool(spans) == bool(words), (text, words)
+        assert all(one[1] < two[0] for one, two in pairwise(spans))
+        span_count += len(spans)
+
+    assert span_count > 300
 
 
 def test_a_long_text_is_cut_about_the_first_word() -> None:
     text = "前" * 500 + "灯" + "后" * 500
     pieces = build_search_excerpt(text, ("灯",))
-    shown = "".join(piece.text for piece in pieces)
-    assert shown[0] == shown[-1] == ELLIPSIS
-    assert "灯" in shown
-    assert len(shown) == EXCERPT_LENGTH + 2
+    excerpt = "".join(piece.text for piece in pieces)
+
+    assert excerpt[0] == excerpt[-1] == ELLIPSIS
+    assert "灯" in excerpt
+    assert len(excerpt) == EXCERPT_LENGTH + 2
     assert [piece.text for piece in pieces if piece.found] == ["灯"]
 
 

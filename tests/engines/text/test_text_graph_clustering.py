@@ -10,8 +10,8 @@ from mulin.engines.text.neighbours import build_neighbour_graph
 
 
 def worth(weights: np.ndarray, group: np.ndarray, gamma: float) -> float:
-    same = group[:, None] == group[None, :]
-    return float((np.where(same, weights, 0).sum() - gamma * (same.sum() - len(group))) / 2)
+    same_group = group[:, None] == group[None, :]
+    return float((np.where(same_group, weights, 0).sum() - gamma * (same_group.sum() - len(group))) / 2)
 
 
 def random_graph(seed: int, nodes: int) -> np.ndarray:
@@ -25,11 +25,13 @@ def random_graph(seed: int, nodes: int) -> np.ndarray:
 def test_no_merging_of_two_groups_is_better(seed: int, nodes: int, gamma: float) -> None:
     weights = random_graph(seed, nodes)
     group = cluster_graph_nodes(sp.csr_matrix(weights), gamma, nodes)
-    found = worth(weights, group, gamma)
-    assert found >= -1e-9
+    quality = worth(weights, group, gamma)
+
+    assert quality >= -1e-9
+
     for a in range(group.max() + 1):
         for b in range(a):
-            assert worth(weights, np.where(group == a, b, group), gamma) <= found + 1e-6
+            assert worth(weights, np.where(group == a, b, group), gamma) <= quality + 1e-6
 
 
 @given(st.integers(0, 10**6), st.integers(1, 6))
@@ -52,12 +54,14 @@ def test_neighbours_are_the_nearest_by_cosine() -> None:
     rng = np.random.default_rng(2)
     rows = np.abs(rng.normal(size=(40, 6)))
     rows /= np.linalg.norm(rows, axis=1, keepdims=True)
-    found = build_neighbour_graph(sp.csr_matrix(rows.astype(np.float32)), 3, 0.2).toarray()
+    graph = build_neighbour_graph(sp.csr_matrix(rows.astype(np.float32)), 3, 0.2).toarray()
     cosine = rows @ rows.T
     np.fill_diagonal(cosine, -1)
-    chosen = np.zeros_like(cosine, dtype=bool)
+    expected_edges = np.zeros_like(cosine, dtype=bool)
     for row, nearest in enumerate(np.argsort(-cosine, axis=1)[:, :3]):
-        chosen[row, nearest] = cosine[row, nearest] >= 0.2
-    chosen |= chosen.T
-    assert ((found > 0) == chosen).all()
-    assert np.allclose(found[chosen], cosine[chosen], atol=1e-5)
+        expected_edges[row, nearest] = cosine[row, nearest] >= 0.2
+
+    expected_edges |= expected_edges.T
+
+    assert ((graph > 0) == expected_edges).all()
+    assert np.allclose(graph[expected_edges], cosine[expected_edges], atol=1e-5)

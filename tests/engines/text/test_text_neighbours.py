@@ -11,10 +11,15 @@ from tests.engines.text.sample_messages import messages
 
 @pytest.mark.parametrize("count", [0, 1, 3])
 def test_very_few_messages(count: int) -> None:
-    said = messages(count, 5)
-    found = build_neighbour_graph(build_message_vectors([m.title for m in said], [m.detail for m in said]), 15, 0.1)
-    assert found.shape == (count, count)
-    assert not found.diagonal().any()
+    examples = messages(count, 5)
+    graph = build_neighbour_graph(
+        build_message_vectors([example.title for example in examples], [example.detail for example in examples]),
+        15,
+        0.1,
+    )
+
+    assert graph.shape == (count, count)
+    assert not graph.diagonal().any()
 
 
 def test_many_that_are_equally_near() -> None:
@@ -23,6 +28,7 @@ def test_many_that_are_equally_near() -> None:
     products = rows @ rows.T
     np.fill_diagonal(products, 0)
     nearest = np.argsort(-products, kind="stable")[:, :4]
-    wanted = np.zeros_like(products)
-    np.put_along_axis(wanted, nearest, np.take_along_axis(products, nearest, 1).clip(max=1), 1)
-    assert (build_neighbour_graph(sp.csr_matrix(rows), 4, 0.25).toarray() == np.maximum(wanted, wanted.T)).all()
+    expected = np.zeros_like(products)
+    np.put_along_axis(expected, nearest, np.take_along_axis(products, nearest, 1).clip(max=1), 1)
+
+    assert (build_neighbour_graph(sp.csr_matrix(rows), 4, 0.25).toarray() == np.maximum(expected, expected.T)).all()

@@ -20,9 +20,15 @@ TEXTS = st.lists(st.text(max_size=10).map(normalize_without_spaces), max_size=5)
 @given(TEXTS, st.sets(st.integers(1, 3), min_size=1))
 def test_grams_are_the_pieces_of_each_text(texts: list[str], sizes: set[int]) -> None:
     grams, rows = extract_ngrams(texts, sorted(sizes))
-    found = Counter((decode_ngram(gram), row) for gram, row in zip(grams.tolist(), rows.tolist(), strict=True))
-    truth = Counter((t[i : i + n], at) for at, t in enumerate(texts) for n in sizes for i in range(len(t) - n + 1))
-    assert found == truth
+    gram_counts = Counter((decode_ngram(gram), row) for gram, row in zip(grams.tolist(), rows.tolist(), strict=True))
+    expected_counts = Counter(
+        (text[start : start + size], row)
+        for row, text in enumerate(texts)
+        for size in sizes
+        for start in range(len(text) - size + 1)
+    )
+
+    assert gram_counts == expected_counts
 
 
 @given(TEXTS)
@@ -30,10 +36,12 @@ def test_matrix_holds_damped_counts_of_known_grams_only(texts: list[str]) -> Non
     vocabulary = Vocabulary.learn(texts[:2], (1, 2), least=1)
     names = [decode_ngram(gram) for gram in vocabulary.grams.tolist()]
     matrix = vocabulary.build_count_matrix(texts).toarray()
+
     assert matrix.shape == (len(texts), len(names))
+
     for row, text in zip(matrix, texts, strict=True):
-        times = np.array([sum(text.startswith(name, i) for i in range(len(text))) for name in names])
-        assert np.allclose(row, np.where(times > 0, 1 + np.log(np.maximum(times, 1)), 0))
+        occurrences = np.array([sum(text.startswith(name, i) for i in range(len(text))) for name in names])
+        assert np.allclose(row, np.where(occurrences > 0, 1 + np.log(np.maximum(occurrences, 1)), 0))
 
 
 def test_rare_grams_are_left_out() -> None:

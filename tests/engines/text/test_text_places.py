@@ -36,11 +36,11 @@ def test_names_are_found(text: str, found: list[Span]) -> None:
 
 @given(st.text(alphabet="桂花里小区东塘新村三栋３3号楼aA ﷺ", max_size=30))
 def test_spans_are_names_in_order_without_overlap(text: str) -> None:
-    at = 0
+    previous_end = 0
     for span in places(text, STREET):
-        assert at <= span.start < span.end <= len(text)
+        assert previous_end <= span.start < span.end <= len(text)
         assert places(text[span.start : span.end], STREET) == [Span(0, span.end - span.start, span.places)]
-        at = span.end
+        previous_end = span.end
 
 
 def test_an_empty_name_is_refused() -> None:

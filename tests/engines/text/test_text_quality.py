@@ -37,9 +37,10 @@ def test_top3_counts_the_first_three() -> None:
 
 @given(st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, max_size=30))
 def test_macro_f1_is_the_mean_of_the_classes(pairs: list[tuple[int, int]]) -> None:
-    truth, said = (np.array(side) for side in zip(*pairs, strict=True))
+    truth, predicted = (np.array(side) for side in zip(*pairs, strict=True))
     scores = []
-    for k in set(truth.tolist()) | set(said.tolist()):
-        hit = int(((truth == k) & (said == k)).sum())
-        scores.append(2 * hit / (int((truth == k).sum()) + int((said == k).sum())))
-    assert math.isclose(compute_macro_f1(truth, said, 4), sum(scores) / len(scores))
+    for label in set(truth.tolist()) | set(predicted.tolist()):
+        hits = int(((truth == label) & (predicted == label)).sum())
+        scores.append(2 * hits / (int((truth == label).sum()) + int((predicted == label).sum())))
+
+    assert math.isclose(compute_macro_f1(truth, predicted, 4), sum(scores) / len(scores))

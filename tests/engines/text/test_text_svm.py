@@ -18,23 +18,24 @@ def test_agrees_with_a_general_minimiser() -> None:
     rows, classes, costs = problem()
     weights = fit_linear_svm(rows, classes, 3, costs, tolerance=1e-5)
     dense = rows.toarray().astype(float)
-    for k in range(3):
-        signs = np.where(classes == k, 1.0, -1.0)
+    for label in range(3):
+        signs = np.where(classes == label, 1.0, -1.0)
 
         def loss(w: np.ndarray, signs: np.ndarray = signs) -> float:
             return float(w @ w / 2 + (costs * np.maximum(0, 1 - signs * (dense @ w)) ** 2).sum())
 
-        best = scipy.optimize.minimize(loss, np.zeros(8), method="BFGS", options={"gtol": 1e-8})
-        assert np.allclose(weights[:, k], best.x, atol=1e-3)
+        minimum = scipy.optimize.minimize(loss, np.zeros(8), method="BFGS", options={"gtol": 1e-8})
+        assert np.allclose(weights[:, label], minimum.x, atol=1e-3)
 
 
 def test_costs_count_like_copies() -> None:
     rows, classes, _ = problem()
-    twice = fit_linear_svm(
+    weights_for_copies = fit_linear_svm(
         sp.vstack([rows, rows], format="csr"), np.tile(classes, 2), 3, np.ones(120, np.float32), tolerance=1e-5
     )
-    dear = fit_linear_svm(rows, classes, 3, np.full(60, 2, np.float32), tolerance=1e-5)
-    assert np.allclose(twice, dear, atol=1e-3)
+    weights_for_double_cost = fit_linear_svm(rows, classes, 3, np.full(60, 2, np.float32), tolerance=1e-5)
+
+    assert np.allclose(weights_for_copies, weights_for_double_cost, atol=1e-3)
 
 
 def test_one_class_alone_is_learnt() -> None:

@@ -28,26 +28,30 @@ def found_by_tsquery(text: str, tsquery: str) -> bool:
     for part in tsquery.split(" & "):
         lexemes = re.findall(r"'([a-z]+)'", part)
         if part.endswith(":*"):
-            held = any(term.startswith(lexemes[0]) for term in terms)
+            is_match = any(term.startswith(lexemes[0]) for term in terms)
         else:
-            n = len(lexemes)
-            held = any(terms[i : i + n] == lexemes for i in range(len(terms) - n + 1))
-        if not held:
+            length = len(lexemes)
+            is_match = any(terms[i : i + length] == lexemes for i in range(len(terms) - length + 1))
+        if not is_match:
             return False
+
     return True
 
 
 @settings(deadline=None)
 @given(st.lists(FEW, min_size=1, max_size=6), FEW)
 def test_found_is_containing(texts: list[str], asked: str) -> None:
-    wanted = query(asked)
-    if not wanted:
+    parsed_query = query(asked)
+    if not parsed_query:
         return
-    truth = {i for i, text in enumerate(texts) if all(word in normal(text) for word in normal(asked).split())}
-    assert found_by_fts5(texts, asked) == truth
-    assert {i for i, text in enumerate(texts) if found_by_tsquery(text, wanted.tsquery)} == truth
-    assert {i for i, text in enumerate(texts) if wanted.matches(text)} == truth
-    assert {i for i, text in enumerate(texts) if found_by_tsquery(text, wanted.tsquery_any_length)} >= truth
+    expected_rows = {i for i, text in enumerate(texts) if all(word in normal(text) for word in normal(asked).split())}
+
+    assert found_by_fts5(texts, asked) == expected_rows
+    assert {i for i, text in enumerate(texts) if found_by_tsquery(text, parsed_query.tsquery)} == expected_rows
+    assert {i for i, text in enumerate(texts) if parsed_query.matches(text)} == expected_rows
+    assert {
+        i for i, text in enumerate(texts) if found_by_tsquery(text, parsed_query.tsquery_any_length)
+    } >= expected_rows
 
 
 @given(FEW, st.integers(0, 11), st.integers(1, 5))
@@ -59,10 +63,11 @@ def test_every_piece_of_a_text_finds_it(text: str, start: int, length: int) -> N
 
 @given(ANY)
 def test_normal_form_is_stable_and_storable(text: str) -> None:
-    once = normal(text)
-    assert normal(once) == once
-    once.encode("utf-8")
-    assert "\0" not in once
+    normalised = normal(text)
+    assert normal(normalised) == normalised
+
+    normalised.encode("utf-8")
+    assert "\0" not in normalised
 
 
 @given(ANY)
@@ -112,8 +117,8 @@ def test_an_empty_query_says_so(asked: str) -> None:
 
 def test_like_patterns_hold_every_special_character_literally() -> None:
     with sqlite3.connect(":memory:") as database:
-        for text, asked in [("50%的人", "50%"), ("a_b", "a_"), ("c\\d", "c\\")]:
-            like = query(asked).like[0]
-            held = database.execute("SELECT ? LIKE ? ESCAPE '\\', 'axbxc50的' LIKE ? ESCAPE '\\'", [text, like, like])
-            assert held.fetchone() == (1, 0)
+        for text, search_text in [("50%的人", "50%"), ("a_b", "a_"), ("c\\d", "c\\")]:
+            like = query(search_text).like[0]
+            cursor = database.execute("SELECT ? LIKE ? ESCAPE '\\', 'axbxc50的' LIKE ? ESCAPE '\\'", [text, like, like])
+            assert cursor.fetchone() == (1, 0)
     database.close()

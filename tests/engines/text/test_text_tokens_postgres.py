@@ -20,34 +20,35 @@ def table(postgres_url: str) -> Iterator[psycopg.Cursor]:
 
 
 def put(table: psycopg.Cursor, texts: list[str]) -> None:
-    rows = [(at, normal(text), index_terms(text)) for at, text in enumerate(texts)]
+    rows = [(text_id, normal(text), index_terms(text)) for text_id, text in enumerate(texts)]
     table.executemany("INSERT INTO said VALUES (%s, %s, to_tsvector('simple', %s))", rows)
 
 
 def found(table: psycopg.Cursor, asked: str) -> set[int]:
     table.execute("SELECT id FROM said WHERE terms @@ to_tsquery('simple', %s)", [query(asked).tsquery])
-    return {row for (row,) in table.fetchall()}
+    return {text_id for (text_id,) in table.fetchall()}
 
 
 def found_in_any_length(table: psycopg.Cursor, asked: str) -> set[int]:
-    wanted = query(asked)
+    parsed_query = query(asked)
     table.execute(
         "SELECT id FROM said WHERE terms @@ to_tsquery('simple', %s) AND plain LIKE ALL (%s)",
-        [wanted.tsquery_any_length, list(wanted.like)],
+        [parsed_query.tsquery_any_length, list(parsed_query.like)],
     )
-    return {row for (row,) in table.fetchall()}
+    return {text_id for (text_id,) in table.fetchall()}
 
 
 def test_found_is_containing(table: psycopg.Cursor) -> None:
     rng = random.Random(8)  # noqa: S311
     texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(14))) for _ in range(200)]
     put(table, texts)
-    asked = ["".join(rng.choices(ALPHABET, k=rng.randrange(1, 5))) for _ in range(150)]
-    for words in [*asked, "路", "𠮷", "😀", "灯 了"]:
+
+    search_texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(1, 5))) for _ in range(150)]
+    for words in [*search_texts, "路", "𠮷", "😀", "灯 了"]:
         if query(words):
-            truth = {at for at, text in enumerate(texts) if query(words).matches(text)}
-            assert found(table, words) == truth
-            assert found_in_any_length(table, words) == truth
+            expected_ids = {text_id for text_id, text in enumerate(texts) if query(words).matches(text)}
+            assert found(table, words) == expected_ids
+            assert found_in_any_length(table, words) == expected_ids
 
 
 def test_the_end_of_a_very_long_text_is_found(table: psycopg.Cursor) -> None:

@@ -17,6 +17,7 @@ def test_pieces_are_words_not_fragments() -> None:
     columns = np.unique(rows.indices).astype(np.int64)
     centre = np.asarray(rows.sum(axis=0)).ravel()[columns].astype(float)
     pieces = find_shared_phrases([normalize_without_spaces(title) for title in TITLES], columns, centre, 2)
+
     assert set(pieces) == {"海棠湾", "搅拌站"}
 
 
@@ -31,22 +32,25 @@ def test_sketches_have_length_one_or_none(texts: list[str]) -> None:
     rows = build_message_vectors(texts, texts)
     assert rows.shape == (len(texts), COLUMNS)
     assert (np.diff(rows.indptr) <= NGRAMS_PER_MESSAGE).all()
+
     lengths = np.sqrt(np.asarray(rows.multiply(rows).sum(axis=1)).ravel())
     assert np.all((np.abs(lengths - 1) < 1e-5) | (lengths == 0))
 
 
 def test_the_heaviest_grams_are_kept() -> None:
-    common = ["麻烦社区看一看这件事情" + str(i) for i in range(400)]
-    rows = build_message_vectors([*common, "麻烦社区看一看变压器"], [""] * 401)
-    lone = rows[400]
-    other = rows[399]
-    assert (lone @ other.T).nnz == 0
+    common_titles = ["麻烦社区看一看这件事情" + str(i) for i in range(400)]
+    rows = build_message_vectors([*common_titles, "麻烦社区看一看变压器"], [""] * 401)
+    distinct_row = rows[400]
+    common_row = rows[399]
+
+    assert (distinct_row @ common_row.T).nnz == 0
 
 
 @given(st.text(max_size=20), st.data())
 def test_evidence_stands_in_the_text(text: str, data: st.DataObject) -> None:
     text = normalize_without_spaces(text)
-    felt = np.array(data.draw(st.lists(st.floats(-1, 1), min_size=len(text), max_size=len(text))), float)
-    found = extract_influential_terms(text, felt, 3)
-    assert len(found) <= 3
-    assert all(term.words in text and term.weight > 0 for term in found)
+    influence = np.array(data.draw(st.lists(st.floats(-1, 1), min_size=len(text), max_size=len(text))), float)
+    terms = extract_influential_terms(text, influence, 3)
+
+    assert len(terms) <= 3
+    assert all(term.words in text and term.weight > 0 for term in terms)

@@ -16,20 +16,27 @@ TOFU = "\ufffd"
 def text_of(pdf: bytes) -> str:
     """All text in drawing order, without places to break; a glyph without Unicode is `TOFU`."""
     objects, pages = _parsed(pdf)
-    found = []
+    characters = []
     for page in pages:
         resources = objects[_reference(page, b"Resources")]
         fonts = {m[1]: int(m[2]) for m in re.finditer(rb"/(f\d+) (\d+) 0 R", resources)}
-        tables = {name: _table(_stream(objects[_reference(objects[n], b"ToUnicode")])) for name, n in fonts.items()}
+        tables = {
+            name: _table(_stream(objects[_reference(objects[offset], b"ToUnicode")])) for name, offset in fonts.items()
+        }
         table: dict[int, str] = {}
-        for font, _, shown in SHOWN.findall(_stream(objects[_reference(page, b"Contents")])):
+        for font, _, operand in SHOWN.findall(_stream(objects[_reference(page, b"Contents")])):
             if font:
                 table = tables[font]
-            for quoted, digits in STRING.findall(shown):
+            for quoted, digits in STRING.findall(operand):
                 codes = bytes.fromhex(digits.decode()) if digits else _unquoted(quoted[1:-1])
-                found += [table.get(int.from_bytes(codes[n : n + 2], "big"), TOFU) for n in range(0, len(codes), 2)]
-        found.append("\n")
-    return "".join(found).replace("\u200b", "")
+                characters += [
+                    table.get(int.from_bytes(codes[offset : offset + 2], "big"), TOFU)
+                    for offset in range(0, len(codes), 2)
+                ]
+
+        characters.append("\n")
+
+    return "".join(characters).replace("\u200b", "")
 
 
 def sizes_of(pdf: bytes) -> set[float]:
@@ -47,7 +54,7 @@ def colours_of(pdf: bytes) -> set[bytes]:
 
 
 def _parsed(pdf: bytes) -> tuple[dict[int, bytes], list[bytes]]:
-    objects = {int(m[1]): m[2] for m in re.finditer(rb"(?:^|\n)(\d+) 0 obj\n(.*?)endobj", pdf, re.DOTALL)}
+    objects = {int(match[1]): match[2] for match in re.finditer(rb"(?:^|\n)(\d+) 0 obj\n(.*?)endobj", pdf, re.DOTALL)}
     return objects, [body for body in objects.values() if body.startswith(b"<</Type/Page/")]
 
 
@@ -59,8 +66,8 @@ def _reference(body: bytes, key: bytes) -> int:
 
 def _stream(body: bytes) -> bytes:
     head, _, rest = body.partition(b"stream\n")
-    data = rest[: int(re.search(rb"/Length (\d+)", head)[1])]
-    return zlib.decompress(data) if b"FlateDecode" in head else data
+    stream = rest[: int(re.search(rb"/Length (\d+)", head)[1])]
+    return zlib.decompress(stream) if b"FlateDecode" in head else stream
 
 
 def _unquoted(text: bytes) -> bytes:

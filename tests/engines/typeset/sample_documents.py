@@ -1,4 +1,4 @@
-"""One plain piece of paper of every kind, all invented, and ways to change them."""
+"""An invented sample of each kind of document. Each builder is named after its kind and takes changed fields."""
 
 from datetime import date
 
@@ -44,7 +44,7 @@ SIXTY = "阿布都热依木·买买提艾力·库尔班江·吐尔逊·艾合买
 
 
 def slip(**changes):
-    plain = {
+    defaults = {
         "number": "GH-2026-000123-7",
         "secret": "7KQ4M2XP",
         "community": COMMUNITY,
@@ -56,11 +56,11 @@ def slip(**changes):
         "next_step": "社区先上门看一看，再定由谁来办。",
         "handed_to": "3幢2单元501 王桂芳",
     }
-    return Slip(**(plain | changes))
+    return Slip(**(defaults | changes))
 
 
 def large_print(**changes):
-    plain = {
+    defaults = {
         "title": "3幢2单元楼道夜里没有灯",
         "number": "GH-2026-000123-7",
         "community": COMMUNITY,
@@ -73,11 +73,11 @@ def large_print(**changes):
             Paragraph("物业公司，联系人老周。"),
         ],
     }
-    return LargePrint(**(plain | changes))
+    return LargePrint(**(defaults | changes))
 
 
 def notice(**changes):
-    plain = {
+    defaults = {
         "community": COMMUNITY,
         "title": "关于更换楼道灯的公告",
         "paragraphs": ["十二月一日起换灯，楼道会短时停电。"],
@@ -86,11 +86,11 @@ def notice(**changes):
         "link": "http://mulin.example/n/GH-2026-000211-4",
         "day_code": "K7QM-2XPD-9R4T",
     }
-    return Notice(**(plain | changes))
+    return Notice(**(defaults | changes))
 
 
 def card(**changes):
-    plain = {
+    defaults = {
         "name": "王桂芳",
         "community": COMMUNITY,
         "token": "mulin:7QK4M2XPD9R4T8WN",
@@ -98,11 +98,11 @@ def card(**changes):
         "phone": PHONE,
         "valid_to": "2028年12月",
     }
-    return Card(**(plain | changes))
+    return Card(**(defaults | changes))
 
 
 def letter(**changes):
-    plain = {
+    defaults = {
         "sender": COMMUNITY,
         "phone": PHONE,
         "recipient": ["王桂芳 女士", "桂花新村3幢2单元501室"],
@@ -113,23 +113,23 @@ def letter(**changes):
         "code_label": "六位密码",
         "code": "408 215",
     }
-    return Letter(**(plain | changes))
+    return Letter(**(defaults | changes))
 
 
 def list_sheet(**changes):
-    plain = {
+    defaults = {
         "title": "走访电话名单",
         "community": COMMUNITY,
         "phone": PHONE,
         "day": DAY,
         "columns": [Column("门牌", 2), Column("姓名", 2), Column("电话", 3)],
-        "rows": [[f"{n}幢101", f"邻居{n}", PHONE] for n in range(1, 6)],
+        "rows": [[f"{number}幢101", f"邻居{number}", PHONE] for number in range(1, 6)],
     }
-    return ListSheet(**(plain | changes))
+    return ListSheet(**(defaults | changes))
 
 
 def form(**changes):
-    plain = {
+    defaults = {
         "title": "说说心里话",
         "community": COMMUNITY,
         "phone": PHONE,
@@ -144,11 +144,11 @@ def form(**changes):
             Space("画个图", 30),
         ],
     }
-    return Form(**(plain | changes))
+    return Form(**(defaults | changes))
 
 
 def volume(**changes):
-    plain = {
+    defaults = {
         "title": "民情日记",
         "writer": "社工 张敏",
         "community": COMMUNITY,
@@ -160,11 +160,11 @@ def volume(**changes):
         "about": ["一条"],
         "found": "捡到请打电话。",
     }
-    return Volume(**(plain | changes))
+    return Volume(**(defaults | changes))
 
 
 def brief(**changes):
-    plain = {
+    defaults = {
         "kind": "建议",
         "number": "BG-2026-000002-7",
         "title": "老小区的楼道灯",
@@ -186,11 +186,11 @@ def brief(**changes):
         "day": DAY,
         "link": "http://mulin.example/briefs/BG-2026-000002-7/",
     }
-    return Brief(**(plain | changes))
+    return Brief(**(defaults | changes))
 
 
 def poster(**changes):
-    plain = {
+    defaults = {
         "community": COMMUNITY,
         "kind": "民生恳谈会",
         "title": "桂花新村的车怎么停",
@@ -216,11 +216,11 @@ def poster(**changes):
         "day_code": "K7QM-2XPD-9R4T",
         "number": "GH-2026-000123-7",
     }
-    return Poster(**(plain | changes))
+    return Poster(**(defaults | changes))
 
 
 def result(**changes):
-    plain = {
+    defaults = {
         "kind": "议事结果",
         "blocks": [
             Framed(
@@ -237,7 +237,7 @@ def result(**changes):
             ),
         ],
     }
-    return poster(**(plain | changes))
+    return poster(**(defaults | changes))
 
 
 def kept(**changes):
@@ -252,7 +252,7 @@ def kept(**changes):
 
 
 def record(**changes):
-    plain = {
+    defaults = {
         "community": COMMUNITY,
         "title": "桂花新村停车议事会会议纪要",
         "number": "GH-2026-000123-7",
@@ -267,7 +267,7 @@ def record(**changes):
         "day": DAY,
         "proof": "纪要的指纹 0123456789ab",
     }
-    return Record(**(plain | changes))
+    return Record(**(defaults | changes))
 
 
 def minutes():
@@ -334,7 +334,7 @@ def tally():
 
 
 def ballot(**changes):
-    plain = {
+    defaults = {
         "community": COMMUNITY,
         "title": "表决票",
         "meeting": "桂花新村停车议事会",
@@ -345,16 +345,16 @@ def ballot(**changes):
         "seal": "盖章",
         "phone": PHONE,
     }
-    return Ballot(**(plain | changes))
+    return Ballot(**(defaults | changes))
 
 
 def label(**changes):
-    plain = {"title": "老街往事", "owner": "桂花图书室", "code": "1010000011", "spine": "I247.5/12"}
-    return Label(**(plain | changes))
+    defaults = {"title": "老街往事", "owner": "桂花图书室", "code": "1010000011", "spine": "I247.5/12"}
+    return Label(**(defaults | changes))
 
 
 def small_form(**changes):
-    plain = {
+    defaults = {
         "title": "发言条",
         "serial": "7",
         "community": COMMUNITY,
@@ -370,7 +370,7 @@ def small_form(**changes):
         "rule": "每人两次，每次两分钟。没有说过的人先说。",
         "phone": PHONE,
     }
-    return SmallForm(**(plain | changes))
+    return SmallForm(**(defaults | changes))
 
 
 PLAIN = {

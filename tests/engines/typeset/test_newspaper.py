@@ -1,4 +1,4 @@
-"""A fitted and set issue: every piece whole in its place or named with a reason, every line where it was foreseen."""
+"""Newspaper layout: each story is placed whole or dropped with a reason, and lines land where they were planned."""
 
 import re
 from dataclasses import replace
@@ -47,23 +47,33 @@ def words_of(layout, key):
 def check(layout, stories):
     """No two pieces overlap, each is whole, and each that is missing has its reason."""
     for page in layout.pages:
-        taken = set()
+        taken_cells = set()
         for frame in page:
             box = frame.box
             cells = {
-                (c, r) for c in range(box.column, box.column + box.columns) for r in range(box.row, box.row + box.rows)
+                (cell_column, cell_row)
+                for cell_column in range(box.column, box.column + box.columns)
+                for cell_row in range(box.row, box.row + box.rows)
             }
-            assert not taken & cells
-            taken |= cells
-            assert all((column, row + n) in cells for column, row, run in frame.text for n in range(len(run.lines)))
-        assert all(column < 5 and row <= layout.grid.rows for column, row in taken)
-    out = {dropped.key: dropped.reason for dropped in layout.dropped}
-    standing = {frame.story.key for frame in frames_of(layout)}
-    assert standing | set(out) == {story.key for story in stories}
-    assert not standing & set(out)
-    assert all(out.values())
+            assert not taken_cells & cells
+            taken_cells |= cells
+            assert all(
+                (column, row + line_index) in cells
+                for column, row, run in frame.text
+                for line_index in range(len(run.lines))
+            )
+
+        assert all(column < 5 and row <= layout.grid.rows for column, row in taken_cells)
+
+    drop_reasons = {dropped.key: dropped.reason for dropped in layout.dropped}
+    placed_keys = {frame.story.key for frame in frames_of(layout)}
+
+    assert placed_keys | set(drop_reasons) == {story.key for story in stories}
+    assert not placed_keys & set(drop_reasons)
+    assert all(drop_reasons.values())
+
     for story in stories:
-        if story.key in standing:
+        if story.key in placed_keys:
             assert words_of(layout, story.key) == squeezed("".join(block.text for block in story.text))
 
 
@@ -74,31 +84,34 @@ def layout():
 
 def test_an_issue_is_whole_full_and_leads_with_what_counts_most(layout):
     check(layout, ISSUE)
-    out = {dropped.key for dropped in layout.dropped}
-    assert not out & {story.key for story in ISSUE if story.must}
+    dropped_keys = {dropped.key for dropped in layout.dropped}
+
+    assert not dropped_keys & {story.key for story in ISSUE if story.must}
     assert layout.white_percent < 3
     assert layout.pages[0][0].story.priority == 10
     assert layout.pages[0][0].box.columns >= 3
 
 
 def test_equal_input_gives_equal_frames_and_bytes(layout):
-    again = fit_stories_to_pages(ISSUE, 2, node_budget=2000, fillers=FILLERS)
-    assert again == layout
-    assert render_issue_pdf(PAPER, again).pdf == render_issue_pdf(PAPER, layout).pdf
+    second_layout = fit_stories_to_pages(ISSUE, 2, node_budget=2000, fillers=FILLERS)
+    assert second_layout == layout
+    assert render_issue_pdf(PAPER, second_layout).pdf == render_issue_pdf(PAPER, layout).pdf
 
 
 def test_a_pinned_piece_stands_on_its_page():
-    found = fit_stories_to_pages(ISSUE[:6], 2, pins={"p0": 2, "p5": 1}, node_budget=200)
-    assert "p0" in {frame.story.key for frame in found.pages[1]}
-    assert "p5" in {frame.story.key for frame in found.pages[0]}
+    pinned_layout = fit_stories_to_pages(ISSUE[:6], 2, pins={"p0": 2, "p5": 1}, node_budget=200)
+    assert "p0" in {frame.story.key for frame in pinned_layout.pages[1]}
+    assert "p5" in {frame.story.key for frame in pinned_layout.pages[0]}
 
 
 def test_the_file_is_tagged_and_tells_what_photos_show(layout):
     sheet = render_issue_pdf(PAPER, layout)
+
     assert (sheet.pages, sheet.missing) == (2, ())
     assert b"/Lang(zh-CN)" in sheet.pdf
     assert b"pdfuaid:part>1" in sheet.pdf
     assert b"/Alt" in sheet.pdf
+
     text = squeezed(text_of(sheet.pdf))
     assert TOFU not in text
     assert squeezed(PAPER.proof) in text
@@ -110,9 +123,9 @@ def test_every_line_stands_where_it_was_foreseen(layout):
 
 
 def assert_foreseen(layout):
-    found = measure_text_block_end_positions(PAPER, layout)
-    assert found
-    assert max(there - meant for meant, there in found) < layout.grid.pitch
+    end_positions = measure_text_block_end_positions(PAPER, layout)
+    assert end_positions
+    assert max(actual - planned for planned, actual in end_positions) < layout.grid.pitch
 
 
 @given(
@@ -127,7 +140,7 @@ def test_typst_breaks_no_line_that_was_broken_here(paragraphs):
 
 
 def test_a_loose_line_is_not_stretched_at_the_foot_of_a_column():
-    """It looks the same whether its paragraph ends there or goes on in the next one."""
+    """A loose line looks the same whether its paragraph ends there or continues in the next column."""
     layout = fit_stories_to_pages([replace(ISSUE[1], text=[Paragraph("有人常来看看")], photo=None)], 1, node_budget=1)
     (frame,) = layout.pages[0]
     column, row, run = frame.text[0]
@@ -147,43 +160,60 @@ def test_content_is_never_code():
 
 
 def test_rare_characters_are_shown_and_named():
-    rare = chr(0x2FFFD)
-    story = replace(ISSUE[1], title=rare * 3 + "路灯", text=[Paragraph("甲" + rare)], byline=rare * 60, photo=None)
-    found = fit_stories_to_pages([story], 1, node_budget=1)
-    assert found.missing == ("U+2FFFD",)
-    assert squeezed(text_of(render_issue_pdf(PAPER, found).pdf)).count("〔U+2FFFD〕") == 64
+    rare_character = chr(0x2FFFD)
+    story = replace(
+        ISSUE[1],
+        title=rare_character * 3 + "路灯",
+        text=[Paragraph("甲" + rare_character)],
+        byline=rare_character * 60,
+        photo=None,
+    )
+    layout = fit_stories_to_pages([story], 1, node_budget=1)
+
+    assert layout.missing == ("U+2FFFD",)
+    assert squeezed(text_of(render_issue_pdf(PAPER, layout).pdf)).count("〔U+2FFFD〕") == 64
 
 
 def test_a_long_piece_runs_on_where_it_has_to_and_is_refused_where_not():
-    long = [Paragraph("这件事从提出来到办成，一共用了二十六天。" * 15) for _ in range(30)]  # 9,000 characters
-    must = replace(ISSUE[0], text=long, must=True)
-    found = fit_stories_to_pages([must, *ISSUE[1:6]], 4, node_budget=200, fillers=FILLERS)
-    check(found, [must, *ISSUE[1:6]])
-    jumps = {run.lines for frame in frames_of(found) for *_, run in frame.text if run.kind == "jump"}
+    long_text = [Paragraph("这件事从提出来到办成，一共用了二十六天。" * 15) for _ in range(30)]  # 9,000 characters
+    required_story = replace(ISSUE[0], text=long_text, must=True)
+    layout = fit_stories_to_pages([required_story, *ISSUE[1:6]], 4, node_budget=200, fillers=FILLERS)
+    check(layout, [required_story, *ISSUE[1:6]])
+    jumps = {run.lines for frame in frames_of(layout) for *_, run in frame.text if run.kind == "jump"}
+
     assert ("（下转第2版）",) in jumps
-    assert [frame.head.deck for frame in found.pages[1] if frame.part] == [("（上接第1版）",)]
-    refused = fit_stories_to_pages([replace(must, must=False), *ISSUE[1:6]], 4, node_budget=200).dropped
-    assert [dropped.key for dropped in refused] == ["p0"]
-    assert "请删短" in refused[0].reason
-    assert [dropped.key for dropped in fit_stories_to_pages([must, ISSUE[1]], 2, node_budget=200).dropped] == ["p0"]
+    assert [frame.head.deck for frame in layout.pages[1] if frame.part] == [("（上接第1版）",)]
+
+    dropped_stories = fit_stories_to_pages(
+        [replace(required_story, must=False), *ISSUE[1:6]], 4, node_budget=200
+    ).dropped
+    assert [dropped.key for dropped in dropped_stories] == ["p0"]
+    assert "请删短" in dropped_stories[0].reason
+    assert [
+        dropped.key for dropped in fit_stories_to_pages([required_story, ISSUE[1]], 2, node_budget=200).dropped
+    ] == ["p0"]
 
 
 def test_too_many_pieces_leave_the_lightest_out():
     stories = generate_articles(20)
-    found = fit_stories_to_pages(stories, 2, node_budget=3000, fillers=FILLERS)
-    check(found, stories)
+    layout = fit_stories_to_pages(stories, 2, node_budget=3000, fillers=FILLERS)
+    check(layout, stories)
     weights = {story.key: story.priority for story in stories if not story.must}
-    out = [weights[dropped.key] for dropped in found.dropped if dropped.key in weights]
-    stay = [weight for key, weight in weights.items() if key not in {dropped.key for dropped in found.dropped}]
-    assert sum(out) / len(out) < sum(stay) / len(stay)
+    dropped_weights = [weights[dropped.key] for dropped in layout.dropped if dropped.key in weights]
+    placed_weights = [
+        weight for key, weight in weights.items() if key not in {dropped.key for dropped in layout.dropped}
+    ]
+
+    assert sum(dropped_weights) / len(dropped_weights) < sum(placed_weights) / len(placed_weights)
 
 
 def test_a_headline_of_sixty_characters_is_set_whole_and_named():
     title = "关于做好冬季取暖安全检查工作并请各楼栋居民互相提醒"
     title += "照看独居老人以及行动不便的邻居的第三次通知和办理情况的详细说明书"
-    found = fit_stories_to_pages([replace(ISSUE[1], title=title)], 1, node_budget=1)
-    assert "".join(frames_of(found)[0].head.lines) == title
-    assert any(title[:5] in remark for remark in found.remarks)
+    layout = fit_stories_to_pages([replace(ISSUE[1], title=title)], 1, node_budget=1)
+
+    assert "".join(frames_of(layout)[0].head.lines) == title
+    assert any(title[:5] in remark for remark in layout.remarks)
 
 
 def test_a_headline_ends_its_lines_where_its_writer_did():
@@ -194,18 +224,20 @@ def test_a_headline_ends_its_lines_where_its_writer_did():
 @pytest.mark.parametrize(("count", "choices", "pages"), [(3, (1, 2, 4, 8), 1), (8, (1, 2, 4, 8), 2), (5, (2,), 2)])
 def test_few_pieces_get_few_pages_and_larger_print(count, choices, pages):
     stories = generate_articles(count)
-    found = fit_to_fewest_pages(stories, choices, node_budget=300, fillers=FILLERS)
-    check(found, stories)
-    assert (len(found.pages), found.dropped) == (pages, ())
-    assert found.white_percent < 3
-    assert found.grid.times > 1
-    assert_foreseen(found)
+    layout = fit_to_fewest_pages(stories, choices, node_budget=300, fillers=FILLERS)
+    check(layout, stories)
+
+    assert (len(layout.pages), layout.dropped) == (pages, ())
+    assert layout.white_percent < 3
+    assert layout.grid.times > 1
+
+    assert_foreseen(layout)
 
 
 def test_headings_never_stand_at_the_foot_of_a_column(layout):
     for frame in frames_of(layout):
-        for (column, _, run), (after, _, _) in pairwise(frame.text):
-            assert run.kind != "head" or column == after
+        for (column, _, run), (next_column, _, _) in pairwise(frame.text):
+            assert run.kind != "head" or column == next_column
 
 
 @pytest.mark.parametrize("data", [b"", b"GIF89a", draw_street_photo(1)[:300], draw_street_photo(1)[:20_000]])
@@ -237,20 +269,23 @@ PROMISED = Table(
 
 
 def test_a_table_stands_whole_within_its_piece_and_a_code_behind_it():
-    told = replace(
+    story = replace(
         ISSUE[1], photo=None, table=PROMISED, must=True, link="https://mulin.example/t/7", number="GH-2026-000007-1"
     )
-    found = fit_stories_to_pages([ISSUE[0], told, *ISSUE[2:5]], 1, node_budget=200, fillers=FILLERS)
-    frame = next(frame for frame in frames_of(found) if frame.story.key == told.key)
+    layout = fit_stories_to_pages([ISSUE[0], story, *ISSUE[2:5]], 1, node_budget=200, fillers=FILLERS)
+    frame = next(frame for frame in frames_of(layout) if frame.story.key == story.key)
+
     assert frame.table
     assert frame.photo
-    assert sum(frame.table.heights) < frame.photo.rows * found.grid.pitch
-    beside = {(column, row + n) for column, row, run in frame.text for n in range(len(run.lines))}
+    assert sum(frame.table.heights) < frame.photo.rows * layout.grid.pitch
+
+    text_cells = {(column, row + line_index) for column, row, run in frame.text for line_index in range(len(run.lines))}
     rows = range(frame.photo.row, frame.photo.row + frame.photo.rows)
     columns = frame.photo.columns
-    assert not beside & {(frame.photo.column + c, row) for c in range(columns) for row in rows}
+    assert not text_cells & {(frame.photo.column + offset, row) for offset in range(columns) for row in rows}
     assert frame.text[-1][2].kind == "code"
-    text = squeezed(text_of(render_issue_pdf(PAPER, found).pdf))
+
+    text = squeezed(text_of(render_issue_pdf(PAPER, layout).pdf))
     assert text.count("在草地边立四副晒衣架") == 4
     assert "GH-2026-000007-1" in text
 
@@ -260,6 +295,7 @@ def test_a_table_that_cannot_be_read_is_refused():
         replace(ISSUE[0], table=PROMISED)
     with pytest.raises(BadSheet, match="颜色"):
         Table(PROMISED.columns, PROMISED.rows, ["good"])
-    narrow = Table([Column("事", 1), Column("怎样了", 1)], [["换一盏声控灯" * 40, "好"]])
-    left = fit_stories_to_pages([ISSUE[0], replace(ISSUE[1], photo=None, table=narrow)], 1, node_budget=1)
-    assert "表" in left.dropped[0].reason
+    narrow_table = Table([Column("事", 1), Column("怎样了", 1)], [["换一盏声控灯" * 40, "好"]])
+    layout = fit_stories_to_pages([ISSUE[0], replace(ISSUE[1], photo=None, table=narrow_table)], 1, node_budget=1)
+
+    assert "表" in layout.dropped[0].reason

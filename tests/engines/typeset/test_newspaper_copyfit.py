@@ -12,7 +12,9 @@ SIGNS = st.sampled_from(["", "", "", "，", "。”", "：“", "、", "！", "�
 TEXTS = st.lists(st.tuples(WORDS, SIGNS), min_size=1, max_size=60).map(lambda pairs: "".join(map("".join, pairs)))
 RUNS = st.lists(
     st.builds(
-        lambda kind, count, at: LineBlock(kind, tuple(f"{at}-{n}" for n in range(count if kind == "text" else 1))),
+        lambda kind, count, block_id: LineBlock(
+            kind, tuple(f"{block_id}-{line_number}" for line_number in range(count if kind == "text" else 1))
+        ),
         st.sampled_from(["text", "text", "head"]),
         st.integers(1, 12),
         st.integers(),
@@ -28,17 +30,17 @@ def all_lines(runs):
 
 @given(TEXTS, st.integers(12, 20))
 def test_lines_keep_every_character_and_the_rules_of_their_edges(text, measure):
-    broken = break_into_lines(text, measure)
-    assert "".join("".join(broken).split()) == "".join(text.split())
-    assert all(line[0] not in CLOSING for line in broken[1:])
-    assert all(line[-1] not in OPENING for line in broken[:-1])
+    lines = break_into_lines(text, measure)
+    assert "".join("".join(lines).split()) == "".join(text.split())
+    assert all(line[0] not in CLOSING for line in lines[1:])
+    assert all(line[-1] not in OPENING for line in lines[:-1])
 
 
 @given(TEXTS, st.integers(12, 20))
 def test_lines_are_never_longer_than_their_measure(text, measure):
     for line in break_into_lines(text, measure, indent=0):
-        least = sum(CharWidths()[char] - (HALF if char in MARKS else 0) for char in line)
-        assert least <= measure * EM
+        narrowest_width = sum(CharWidths()[char] - (HALF if char in MARKS else 0) for char in line)
+        assert narrowest_width <= measure * EM
 
 
 @given(RUNS, st.integers(0, 80))
@@ -51,30 +53,33 @@ def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, most):
 
 @given(RUNS, st.lists(st.integers(1, 30), min_size=1, max_size=5), st.integers(0, 3))
 def test_columns_hold_all_in_order_with_text_below_every_heading(runs, rooms, loose):
-    placed = flow_into_columns(runs, rooms, loose)
-    if placed is None:
+    placements = flow_into_columns(runs, rooms, loose)
+    if placements is None:
         return
-    assert all_lines(run for *_, run in placed) == all_lines(runs)
-    below = 0
-    for column, row, run in placed:
-        assert row >= (below if column == last_column(placed, run) else 0)
+
+    assert all_lines(run for *_, run in placements) == all_lines(runs)
+
+    next_free_row = 0
+    for column, row, run in placements:
+        assert row >= (next_free_row if column == last_column(placements, run) else 0)
         assert row + len(run.lines) + 2 * (run.kind == "head") <= rooms[column]
-        below = row + len(run.lines)
+        next_free_row = row + len(run.lines)
 
 
 def last_column(placed, run):
-    at = next(index for index, (*_, other) in enumerate(placed) if other is run)
-    return placed[at - 1][0] if at else -1
+    position = next(index for index, (*_, other_run) in enumerate(placed) if other_run is run)
+    return placed[position - 1][0] if position else -1
 
 
 def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
-    seams = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
-    seam, broken = break_headline_into_lines("敲门三声响", 3000, 2, seams, CharWidths())
-    assert (seam < INSIDE_WORD_COST, broken) == (True, ("敲门", "三声响"))
+    break_costs = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
+    break_cost, lines = break_headline_into_lines("敲门三声响", 3000, 2, break_costs, CharWidths())
+
+    assert (break_cost < INSIDE_WORD_COST, lines) == (True, ("敲门", "三声响"))
     assert HeadlineBreakCosts([]).compute_break_cost("家里现在最需要什么", 3) == INSIDE_WORD_COST
-    assert break_headline_into_lines("敲门三\n声响", 3000, 2, seams, CharWidths()) == (0, ("敲门三", "声响"))
-    assert break_headline_into_lines("一二三四五", 2000, 2, seams, CharWidths()) is None
-    assert break_headline_into_lines("来了18位", 4499, 1, seams, CharWidths()) is None, (
+    assert break_headline_into_lines("敲门三\n声响", 3000, 2, break_costs, CharWidths()) == (0, ("敲门三", "声响"))
+    assert break_headline_into_lines("一二三四五", 2000, 2, break_costs, CharWidths()) is None
+    assert break_headline_into_lines("来了18位", 4499, 1, break_costs, CharWidths()) is None, (
         "a quarter of an em stands on each side of the digits"
     )
-    assert break_headline_into_lines("来了18位", 4500, 1, seams, CharWidths()) == (0, ("来了18位",))
+    assert break_headline_into_lines("来了18位", 4500, 1, break_costs, CharWidths()) == (0, ("来了18位",))

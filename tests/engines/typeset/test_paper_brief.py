@@ -27,6 +27,7 @@ def test_the_order_is_title_asked_figures_evidence():
         "晚上不敢",
         "3次",
     ]
+
     assert [text.index(part) for part in order] == sorted(text.index(part) for part in order)
 
 
@@ -37,11 +38,12 @@ def test_bars_are_shares_of_the_longest():
 
 
 def test_every_row_of_a_long_one_is_printed():
-    rows = [[f"GH-2026-{n:06d}-7", f"第{n}件", "桂花新村社区", f"{n} 次"] for n in range(120)]
+    rows = [[f"GH-2026-{number:06d}-7", f"第{number}件", "桂花新村社区", f"{number} 次"] for number in range(120)]
     printed = sheet("brief", sample_documents.brief(sections=[Section("根据", "matters", rows)]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert printed.pages > 2
-    assert all(f"第{n}件" in text for n in range(120))
+    assert all(f"第{number}件" in text for number in range(120))
 
 
 @pytest.mark.parametrize(

@@ -15,26 +15,27 @@ def test_without_chinese_faces_the_message_names_the_package(tmp_path):
 
 
 def test_a_folder_of_faces_is_enough():
-    machine = FontBook.of_machine()
+    machine_book = FontBook.of_machine()
     folder = next(
-        Path(face.path).parent for face in machine.handle.fonts() if face.path and face.family in SERIF + SANS
+        Path(face.path).parent for face in machine_book.handle.fonts() if face.path and face.family in SERIF + SANS
     )
     book = FontBook([folder], system=False)
+
     assert sheet("letter", sample_documents.letter(), book=book).pages == 1
     assert book.covers("睦邻").all()
 
 
 def test_covers_answers_for_every_character():
-    has = FontBook.of_machine().covers("睦7" + chr(0xE000) + chr(0xD800) + chr(0x10FFFF))
-    assert has.tolist() == [True, True, False, False, False]
+    coverage = FontBook.of_machine().covers("睦7" + chr(0xE000) + chr(0xD800) + chr(0x10FFFF))
+    assert coverage.tolist() == [True, True, False, False, False]
 
 
 def test_a_glyph_that_one_weight_lacks_does_not_count(monkeypatch):
     """A sheet may set any text in bold, where a glyph of the regular face alone would be tofu."""
-    read = fonts._read_font_glyph_coverage
+    read_coverage = fonts._read_font_glyph_coverage
 
     def without_mu_in_bold(path, index):
-        glyphs = read(path, index)
+        glyphs = read_coverage(path, index)
         if "Bold" in path or "DejaVu" in path:
             glyphs[ord("睦")] = False
         return glyphs

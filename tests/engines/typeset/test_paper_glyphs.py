@@ -1,4 +1,4 @@
-"""Text made ready: kept to the letter, drawable, breakable."""
+"""Sanitised text keeps its characters, can be drawn and can be broken into lines."""
 
 import pytest
 
@@ -12,17 +12,18 @@ def book():
 
 
 def test_ordinary_text_is_left_alone(book):
-    ink = TextSanitizer(book, room=24)
+    sanitizer = TextSanitizer(book, room=24)
     text = '王桂芳说：“3幢2单元没有灯。” #1 $5 \\ "x" 𠮷'
-    assert ink.make_printable(text) == text
-    assert ink.missing == ()
+
+    assert sanitizer.make_printable(text) == text
+    assert sanitizer.missing == ()
 
 
 def test_long_runs_can_break_anywhere_and_short_ones_nowhere(book):
-    ink = TextSanitizer(book, room=8)
-    assert ink.make_printable("12345678") == "12345678"
-    assert ink.make_printable("123456789") == "\u200b".join("123456789")
-    assert ink.make_printable("前123456789后") == "前" + "\u200b".join("123456789") + "后"
+    sanitizer = TextSanitizer(book, room=8)
+    assert sanitizer.make_printable("12345678") == "12345678"
+    assert sanitizer.make_printable("123456789") == "\u200b".join("123456789")
+    assert sanitizer.make_printable("前123456789后") == "前" + "\u200b".join("123456789") + "后"
 
 
 def test_a_hyphen_before_a_letter_is_a_place_to_break(book):
@@ -32,18 +33,18 @@ def test_a_hyphen_before_a_letter_is_a_place_to_break(book):
 
 @pytest.mark.parametrize("char", ["\u202e", "\u2066", "\ufeff", "\u200e", "\u00ad"])
 def test_controls_without_ink_are_left_out(book, char):
-    ink = TextSanitizer(book, room=24)
-    assert ink.make_printable(f"甲{char}乙") == "甲乙"
-    assert ink.missing == ()
+    sanitizer = TextSanitizer(book, room=24)
+    assert sanitizer.make_printable(f"甲{char}乙") == "甲乙"
+    assert sanitizer.missing == ()
 
 
 @pytest.mark.parametrize(
     "char", [chr(0), chr(0x1B), chr(0x85 + 1), chr(0xD800), chr(0xE000), chr(0xFFFF), chr(0x20000)]
 )
 def test_what_cannot_be_drawn_is_shown_and_named(book, char):
-    ink = TextSanitizer(book, room=24)
-    assert ink.make_printable(f"甲{char}乙") == f"甲〔U+{ord(char):04X}〕乙"
-    assert ink.missing == (describe_character(char),)
+    sanitizer = TextSanitizer(book, room=24)
+    assert sanitizer.make_printable(f"甲{char}乙") == f"甲〔U+{ord(char):04X}〕乙"
+    assert sanitizer.missing == (describe_character(char),)
 
 
 @pytest.mark.parametrize("end", ["\r\n", "\n", "\r", "\v", "\f", "\x85", "\u2028", "\u2029"])
@@ -52,6 +53,6 @@ def test_line_ends_are_one_kind(book, end):
 
 
 def test_an_english_word_that_fits_is_not_cut(book: FontBook) -> None:
-    ink = TextSanitizer(book, room=6)
-    assert ink.make_printable("Yes, in private") == "Yes, in private"
-    assert ["\u200b" in ink.make_printable(run) for run in ("WWWWWWW", "mmmmmmm", "o" * 10)] == [True] * 3
+    sanitizer = TextSanitizer(book, room=6)
+    assert sanitizer.make_printable("Yes, in private") == "Yes, in private"
+    assert ["\u200b" in sanitizer.make_printable(run) for run in ("WWWWWWW", "mmmmmmm", "o" * 10)] == [True] * 3

@@ -33,14 +33,16 @@ VOTED = Table([Column("表决"), Column("人数")], [["赞成", "14"], ["反对"
 
 
 def in_order(text, *parts):
-    places = [text.index(part) for part in parts]
-    return places == sorted(places)
+    positions = [text.index(part) for part in parts]
+    return positions == sorted(positions)
 
 
 @pytest.mark.parametrize(("paper", "size"), [("A4", (210, 297)), ("A3", (297, 420))])
 def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
     printed = sheet("poster", sample_documents.poster(paper=paper))
+
     assert (printed.pages, printed.missing, size_mm(printed.pdf)) == (1, (), size)
+
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert in_order(
         text, "民生恳谈会", "车怎么停", "晚上7:00", "二楼会议室", "郑某", "1消防通道", "2晚上外来", "每人两次"
@@ -52,12 +54,13 @@ def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
 
 def test_when_and_where_are_the_largest_words_below_the_title():
     facts = [("时间", "七点")]
-    large, plain = (
+    large_sizes, plain_sizes = (
         sorted(sizes_of(sheet("poster", sample_documents.poster(blocks=[Facts(facts, large=on)], title="车")).pdf))
         for on in (True, False)
     )
-    assert pytest.approx(large[-2]) == 21 * 1.3
-    assert 21 * 1.3 not in [pytest.approx(size) for size in plain]
+
+    assert pytest.approx(large_sizes[-2]) == 21 * 1.3
+    assert 21 * 1.3 not in [pytest.approx(size) for size in plain_sizes]
 
 
 def test_a_poster_is_set_as_large_as_its_page_allows_and_a_long_one_runs_on():
@@ -69,8 +72,10 @@ def test_a_poster_is_set_as_large_as_its_page_allows_and_a_long_one_runs_on():
         }
         for n in (20, 260)
     ]
+
     assert max(sizes[0]) == 21
     assert max(sizes[1]) < 19
+
     printed = sheet("poster", sample_documents.poster(blocks=[Paragraph("车位不够。" * 900)]))
     text = text_of(printed.pdf)
     assert printed.pages > 1
@@ -84,8 +89,9 @@ def test_whom_to_turn_to_stays_on_one_page_under_the_mark_of_a_community_too(sen
     look = Look(main="#704000", tint="#f4ead9", gold="#f0c674", mark=mark, reversed=mark)
     hours = ["000-0000-0102", "周一到周五 8:30-17:00"]
     people = [Face("桂明月", "社工", hours), Face("纪文竹", "网格员", hours), Face("贺敏", "您的帮扶人", hours[:1])]
-    said = Paragraph("来帮忙的人。" * sentences)
-    blocks = [Faces(people), Facts([("社区值班", "000-0000-0102")], large=True), said]
+    paragraph = Paragraph("来帮忙的人。" * sentences)
+    blocks = [Faces(people), Facts([("社区值班", "000-0000-0102")], large=True), paragraph]
+
     assert sheet("poster", sample_documents.poster(title="有事找谁", blocks=blocks), look=look).pages == 1
 
 
@@ -100,6 +106,7 @@ def test_people_to_turn_to_stand_with_a_face_or_the_first_character_of_their_nam
     people = [Face("林小桂", "社工", ["000-0001", "周一到周五"], photo.getvalue()), Face("王桂芳", "楼组长")]
     printed = sheet("poster", sample_documents.poster(blocks=[Faces(people)]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert in_order(text, "林小桂社工", "000-0001", "周一到周五", "王王桂芳楼组长")
     assert b"/Subtype /Image" in printed.pdf or b"/Subtype/Image" in printed.pdf
 
@@ -112,6 +119,7 @@ def test_what_was_promised_stands_beside_what_was_done():
 def test_minutes_have_the_form_of_minutes():
     printed = sheet("record", sample_documents.minutes())
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert printed.pages == 1
     assert in_order(
         text,
@@ -139,6 +147,7 @@ def test_minutes_have_the_form_of_minutes():
 def test_a_long_record_has_its_name_and_its_fingerprint_on_every_page():
     printed = sheet("record", sample_documents.record(blocks=[Paragraph("有人说车位不够。" * 600)]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert printed.pages > 2
     assert text.count("0123456789ab") == printed.pages
     assert text.count("会议纪要GH-2026-000123-7") == printed.pages
@@ -153,6 +162,7 @@ def test_a_row_to_write_in_is_as_high_as_asked():
         )
         for mm in (0, 60)
     )
+
     assert (low.pages, high.pages) == (1, 3)
 
 
@@ -164,38 +174,43 @@ def test_a_row_to_write_in_grows_round_a_long_text():
 def test_eight_ballots_to_a_page_each_like_the_other():
     printed = sheet("ballot", [sample_documents.ballot()] * 21)
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert (printed.pages, size_mm(printed.pdf)) == (3, (210, 297))
     assert text.count("划出四十个车位") == text.count("赞成反对弃权") == text.count("表决票") == 21
+
     with pytest.raises(TypeError):
         sample_documents.ballot(serial="7")
 
 
 @pytest.mark.parametrize("motion", ["车" * 240, sample_documents.ENGLISH * 3, "W" * 240])
 def test_the_longest_motion_stays_on_its_ballot(motion):
-    long = sample_documents.ballot(
+    long_ballot = sample_documents.ballot(
         motion=motion, community=sample_documents.ENGLISH, meeting=sample_documents.ENGLISH, options=["同意这样划"] * 6
     )
-    printed = sheet("ballot", [long] * 8)
+    printed = sheet("ballot", [long_ballot] * 8)
+
     assert printed.pages == 1
-    assert read("ballot", long).count(re.sub(r"\s", "", motion)) == 1
+    assert read("ballot", long_ballot).count(re.sub(r"\s", "", motion)) == 1
 
 
 def test_four_slips_to_speak_to_a_page_each_with_its_number():
-    printed = sheet("small_form", [sample_documents.small_form(serial=str(n)) for n in range(1, 6)])
+    printed = sheet("small_form", [sample_documents.small_form(serial=str(serial)) for serial in range(1, 6)])
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert printed.pages == 2
-    assert all(f"发言条{n}" in text for n in range(1, 6))
+    assert all(f"发言条{serial}" in text for serial in range(1, 6))
     assert text.count("我要赞成反对提问") == 5
 
 
 @pytest.mark.parametrize("lines", [1, 9])
 def test_a_full_slip_stays_on_its_quarter(lines):
-    full = sample_documents.small_form(
+    full_form = sample_documents.small_form(
         fields=[Blank("想说的话", lines)],
         rule=sample_documents.ENGLISH + "每人两次。" * 6,
         community=sample_documents.ENGLISH,
     )
-    assert sheet("small_form", [full] * 4).pages == 1
+
+    assert sheet("small_form", [full_form] * 4).pages == 1
 
 
 @pytest.mark.parametrize("blocks", [[], ["文字"], [Heading("")], [Space("画", 30)]])
@@ -252,11 +267,12 @@ def test_what_would_not_fit_is_refused(refused):
     ],
 )
 def test_the_words_of_the_foot_come_in_english(name, piece, english, chinese):
-    drawn = read(name, piece(english=True))
-    plain = read(name, piece())
-    assert english in drawn
-    assert chinese not in drawn
-    assert chinese in plain
+    english_text = read(name, piece(english=True))
+    chinese_text = read(name, piece())
+
+    assert english in english_text
+    assert chinese not in english_text
+    assert chinese in chinese_text
 
 
 def test_a_vote_is_printed_whole_wherever_it_stands():

@@ -14,11 +14,12 @@ from tests.engines.typeset.pdf_text import text_of
 def test_every_dark_module_is_drawn_and_no_light_one():
     text = "http://mulin.example/t/GH-2026-000123-7"
     drawing = draw_qr_code(text)
-    drawn = set()
+    dark_modules = set()
     for x, y, width in re.findall(r"M(\d+) (\d+)h(\d+)v1h-\d+z", drawing.svg):
-        drawn |= {(int(x) + n, int(y)) for n in range(int(width))}
+        dark_modules |= {(int(x) + offset, int(y)) for offset in range(int(width))}
     matrix = segno.make(text, error="m", micro=False).matrix
-    assert drawn == {(x, y) for y, row in enumerate(matrix) for x, dark in enumerate(row) if dark}
+
+    assert dark_modules == {(x, y) for y, row in enumerate(matrix) for x, dark in enumerate(row) if dark}
     assert drawing.modules == len(matrix)
 
 

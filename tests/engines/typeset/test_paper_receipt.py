@@ -26,27 +26,36 @@ LONGEST["next_step"] = LONGEST["next_step"][:80]
 @pytest.mark.parametrize("paper", ["roll", "A5"])
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_the_secret_is_below_the_fold_and_covered_when_folded(paper, changes):
-    found = {mark["name"]: mark["y"] for mark in marks("slip", slip(paper=paper, **changes))}
-    assert found["number"] < found["public-end"] <= found["band"] < found["fold"] < found["secret"]
-    flap = found["secret"] - found["fold"]
-    assert found["fold"] - found["band"] > flap
+    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", slip(paper=paper, **changes))}
+    assert (
+        mark_heights["number"]
+        < mark_heights["public-end"]
+        <= mark_heights["band"]
+        < mark_heights["fold"]
+        < mark_heights["secret"]
+    )
+
+    flap = mark_heights["secret"] - mark_heights["fold"]
+    assert mark_heights["fold"] - mark_heights["band"] > flap
 
 
 @pytest.mark.parametrize("paper", ["roll", "A5"])
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_folded_up_the_paper_below_the_fold_covers_only_the_band(paper, changes):
-    printed = slip(paper=paper, **changes)
-    found = {mark["name"]: mark["y"] for mark in marks("slip", printed)}
-    fold = found["fold"] + 9.5 / 2  # the dotted line runs through the middle of its line of text
-    height = float(sheet("slip", printed).pdf.split(b"/MediaBox[0 0 ")[1].split(b"]")[0].split()[1])
-    assert height - fold <= fold - found["band"]
+    receipt = slip(paper=paper, **changes)
+    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+    fold = mark_heights["fold"] + 9.5 / 2  # the dotted line runs through the middle of its line of text
+    height = float(sheet("slip", receipt).pdf.split(b"/MediaBox[0 0 ")[1].split(b"]")[0].split()[1])
+
+    assert height - fold <= fold - mark_heights["band"]
 
 
 def test_the_door_stands_outside_the_fold():
-    printed = slip(door="3幢201")
-    found = {mark["name"]: mark["y"] for mark in marks("slip", printed)}
-    assert found["door"] < found["public-end"]
-    assert "送到：3幢201" in text_of(sheet("slip", printed).pdf).replace(" ", "")
+    receipt = slip(door="3幢201")
+    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+
+    assert mark_heights["door"] < mark_heights["public-end"]
+    assert "送到：3幢201" in text_of(sheet("slip", receipt).pdf).replace(" ", "")
 
 
 def test_the_secret_stands_in_two_groups_and_nowhere_else():
@@ -64,15 +73,18 @@ def test_the_secret_is_not_in_the_link_or_the_title():
 
 @pytest.mark.parametrize(("paper", "pages"), [("roll", 5), ("A5", 3)])
 def test_a_stack_is_one_print_run(paper, pages):
-    run = [slip(paper=paper, number=f"GH-2026-{n:06d}-7") for n in range(5)]
-    printed = sheet("slip", run)
+    receipts = [slip(paper=paper, number=f"GH-2026-{serial:06d}-7") for serial in range(5)]
+    printed = sheet("slip", receipts)
+
     assert printed.pages == pages
+
     text = text_of(printed.pdf)
-    assert all(text.count(f"GH-2026-{n:06d}-7") >= 1 for n in range(5))
+    assert all(text.count(f"GH-2026-{serial:06d}-7") >= 1 for serial in range(5))
 
 
 def test_the_promise_is_in_plain_words():
     text = text_of(sheet("slip", slip()).pdf)
+
     assert "最迟" in text
     assert "12月3日" in text
     assert "星期四" in text
@@ -133,10 +145,18 @@ def test_the_refusal_names_the_field():
 @pytest.mark.parametrize("paper", ["roll", "A5"])
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_english_is_added_to_a_slip_and_moves_nothing_over_the_fold(paper, changes):
-    printed = slip(paper=paper, english=True, **changes)
-    drawn = text_of(sheet("slip", printed).pdf)
-    assert "3Dec2026" in drawn.replace(" ", "")
-    assert "查询码（请保密）" in drawn
+    receipt = slip(paper=paper, english=True, **changes)
+    text = text_of(sheet("slip", receipt).pdf)
+
+    assert "3Dec2026" in text.replace(" ", "")
+    assert "查询码（请保密）" in text
     assert "keep private" not in text_of(sheet("slip", slip(paper=paper, **changes)).pdf)
-    found = {mark["name"]: mark["y"] for mark in marks("slip", printed)}
-    assert found["number"] < found["public-end"] <= found["band"] < found["fold"] < found["secret"]
+
+    mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
+    assert (
+        mark_heights["number"]
+        < mark_heights["public-end"]
+        <= mark_heights["band"]
+        < mark_heights["fold"]
+        < mark_heights["secret"]
+    )

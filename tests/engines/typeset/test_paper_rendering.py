@@ -40,11 +40,13 @@ def squeezed(text):
 @pytest.mark.parametrize("name", sample_documents.PLAIN)
 def test_plain_piece_is_tagged_in_chinese_on_as_few_pages_as_can_be(name):
     printed = sheet(name, sample_documents.PLAIN[name]())
+
     assert printed.pdf.startswith(b"%PDF-")
     assert (printed.pages, printed.missing) == (sample_documents.PAGES.get(name, 1), ())
     assert b"/Lang(zh-CN)" in printed.pdf
     assert b"/MarkInfo<</Marked true" in printed.pdf
     assert b"pdfuaid:part>1" in printed.pdf
+
     text = squeezed(text_of(printed.pdf))
     assert squeezed(sample_documents.PHONE) in text or name == "label"  # a sticker on a book has no room for it
     assert TOFU not in text
@@ -52,30 +54,31 @@ def test_plain_piece_is_tagged_in_chinese_on_as_few_pages_as_can_be(name):
 
 @pytest.mark.parametrize("name", sample_documents.PLAIN)
 def test_equal_input_gives_equal_bytes_without_a_date(name):
-    first = sheet(name, sample_documents.PLAIN[name]())
+    first_print = sheet(name, sample_documents.PLAIN[name]())
     sheet("notice", sample_documents.notice(title="别的"))
-    assert sheet(name, sample_documents.PLAIN[name]()).pdf == first.pdf
-    assert b"CreationDate" not in first.pdf
-    assert b"xmp:CreateDate" not in first.pdf
+
+    assert sheet(name, sample_documents.PLAIN[name]()).pdf == first_print.pdf
+    assert b"CreationDate" not in first_print.pdf
+    assert b"xmp:CreateDate" not in first_print.pdf
 
 
 def test_a_large_run_leaves_nothing_behind_that_shows():
-    run = [sample_documents.slip(number=f"GH-2026-{n:06d}-7") for n in range(10)]
-    assert sheet("slip", run) == sheet("slip", run)
+    receipts = [sample_documents.slip(number=f"GH-2026-{serial:06d}-7") for serial in range(10)]
+    assert sheet("slip", receipts) == sheet("slip", receipts)
 
 
 def test_printing_at_the_same_time_gives_the_same_paper():
-    alone = {name: sheet(name, piece()).pdf for name, piece in sample_documents.PLAIN.items()}
+    sequential_pdfs = {name: sheet(name, piece()).pdf for name, piece in sample_documents.PLAIN.items()}
     with ThreadPoolExecutor(4) as pool:
-        together = {name: pool.submit(sheet, name, piece()) for name, piece in sample_documents.PLAIN.items()}
-    assert {name: printed.result().pdf for name, printed in together.items()} == alone
+        futures = {name: pool.submit(sheet, name, piece()) for name, piece in sample_documents.PLAIN.items()}
+    assert {name: future.result().pdf for name, future in futures.items()} == sequential_pdfs
 
 
 @pytest.mark.parametrize("name", WITH_TEXT)
 def test_hostile_text_is_printed_letter_by_letter(name):
     room = 60 if name in {"slip", "card", "small_form"} else 200
-    wanted = squeezed(HOSTILE)[: room // 2]
-    assert wanted in squeezed(text_of(sheet(name, WITH_TEXT[name](HOSTILE)).pdf))
+    expected_text = squeezed(HOSTILE)[: room // 2]
+    assert expected_text in squeezed(text_of(sheet(name, WITH_TEXT[name](HOSTILE)).pdf))
 
 
 @pytest.mark.parametrize("name", WITH_TEXT)
@@ -101,8 +104,9 @@ def test_ten_thousand_letters_without_a_space_stay_on_the_paper():
 
 
 def test_missing_characters_are_named_once_and_shown_as_codes():
-    odd = "张" + chr(0x20000) + chr(0) + chr(0xD800) + chr(0xE000) + chr(0x20000) + "三"
-    printed = sheet("letter", sample_documents.letter(recipient=[odd]))
+    odd_name = "张" + chr(0x20000) + chr(0) + chr(0xD800) + chr(0xE000) + chr(0x20000) + "三"
+    printed = sheet("letter", sample_documents.letter(recipient=[odd_name]))
+
     assert printed.missing == ("U+20000", "U+0000", "U+D800", "U+E000")
     assert "张〔U+20000〕〔U+0000〕〔U+D800〕〔U+E000〕〔U+20000〕三" in text_of(printed.pdf)
 
@@ -116,10 +120,11 @@ def test_a_copied_number_loses_its_direction_marks_only():
 def test_a_run_of_pieces_is_one_file_and_numbers_pages_afresh():
     printed = sheet("letter", [sample_documents.letter(paragraphs=["很长。" * 900]), sample_documents.letter()])
     text = squeezed(text_of(printed.pdf))
-    folios = [(int(n), int(m)) for n, m in re.findall(r"第(\d+)页，共(\d+)页", text)]
-    first = printed.pages - 1
-    assert first > 1
-    assert folios == [(n, first) for n in range(1, first + 1)] + [(1, 1)]
+    folios = [(int(page), int(page_count)) for page, page_count in re.findall(r"第(\d+)页，共(\d+)页", text)]
+    first_letter_pages = printed.pages - 1
+
+    assert first_letter_pages > 1
+    assert folios == [(page, first_letter_pages) for page in range(1, first_letter_pages + 1)] + [(1, 1)]
 
 
 @pytest.mark.parametrize(
@@ -141,9 +146,9 @@ def test_what_does_not_fit_the_name_is_refused(name, data):
 
 @pytest.mark.parametrize("name", sample_documents.PLAIN)
 def test_pictures_show_the_same_pages(name):
-    drawn = pictures(name, sample_documents.PLAIN[name](), ppi=20)
-    assert len(drawn) == sheet(name, sample_documents.PLAIN[name]()).pages
-    assert all(png.startswith(b"\x89PNG") for png in drawn)
+    pngs = pictures(name, sample_documents.PLAIN[name](), ppi=20)
+    assert len(pngs) == sheet(name, sample_documents.PLAIN[name]()).pages
+    assert all(png.startswith(b"\x89PNG") for png in pngs)
 
 
 def test_marks_are_empty_where_a_template_sets_none():

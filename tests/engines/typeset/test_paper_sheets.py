@@ -34,9 +34,10 @@ def read(name, piece):
 
 
 def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
-    long = sample_documents.notice(paragraphs=["十二月一日起换灯。" * 200])
-    printed = sheet("notice", long)
+    long_notice = sample_documents.notice(paragraphs=["十二月一日起换灯。" * 200])
+    printed = sheet("notice", long_notice)
     text = text_of(printed.pdf)
+
     assert printed.pages > 1
     assert text.count("K7QM-2XPD-9R4T") == printed.pages
     assert text.count("1234") == printed.pages
@@ -45,11 +46,12 @@ def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
 
 def test_notice_comes_on_two_papers_and_keeps_its_title_lines():
     assert size_mm(sheet("notice", sample_documents.notice()).pdf) == (210, 297)
-    large = sheet(
+
+    a3_sheet = sheet(
         "notice", sample_documents.notice(paper="A3", title="换灯\n请大家来", community=sample_documents.ENGLISH)
     )
-    assert size_mm(large.pdf) == (297, 420)
-    assert large.pages == 1
+    assert size_mm(a3_sheet.pdf) == (297, 420)
+    assert a3_sheet.pages == 1
 
 
 def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
@@ -58,6 +60,7 @@ def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
         printed = sheet("notice", sample_documents.notice(paragraphs=["灯要换。" * times * 6]))
         assert printed.pages == 1
         sizes.append(set(sizes_of(printed.pdf)))
+
     assert 32 in sizes[0] - sizes[1]
     assert 13 <= min(sizes[1] - sizes[0]) <= 20
 
@@ -65,6 +68,7 @@ def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
 def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
     words = ["楼道里没有灯。" * 60]
     usual, large = (sheet("letter", sample_documents.letter(paragraphs=words, large=large)) for large in (False, True))
+
     assert 20 in sizes_of(large.pdf)
     assert max(set(sizes_of(usual.pdf)) - {30}) < 20
     assert large.pages > 1
@@ -73,8 +77,9 @@ def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
 def test_large_print_never_sets_the_words_under_twenty_points():
     blocks = [Heading("您说的事"), Paragraph("楼道里没有灯。" * 30), Steps([Step("修", "明天", "now")])]
     pdf = sheet("large_print", sample_documents.large_print(blocks=blocks)).pdf
-    small = {size for size in sizes_of(pdf) if size < 20}
-    assert small <= {10, 11, 12, 13, 14, 15}  # the foot: whose paper it is, the page, the words beside the number
+    small_sizes = {size for size in sizes_of(pdf) if size < 20}
+
+    assert small_sizes <= {10, 11, 12, 13, 14, 15}  # the foot: whose paper it is, the page, the words beside the number
     assert {size for size in sizes_of(pdf) if size >= 20}
 
 
@@ -108,11 +113,12 @@ def test_large_print_refuses(changes):
 
 
 def test_cards_are_ten_to_a_page():
-    cards = [sample_documents.card(name=f"邻居{n}") for n in range(11)]
+    cards = [sample_documents.card(name=f"邻居{number}") for number in range(11)]
     printed = sheet("card", cards)
+
     assert printed.pages == 2
     assert size_mm(printed.pdf) == (210, 297)
-    assert all(f"邻居{n}" in re.sub(r"\s", "", text_of(printed.pdf)) for n in range(11))
+    assert all(f"邻居{number}" in re.sub(r"\s", "", text_of(printed.pdf)) for number in range(11))
 
 
 def test_card_never_carries_a_pin_or_its_token_in_words():
@@ -127,8 +133,11 @@ def test_card_says_what_kind_it_is():
 
 
 def test_card_holds_a_name_of_sixty_and_refuses_more():
-    long = sample_documents.SIXTY[:60]
-    assert re.sub(r"\s", "", long) in read("card", sample_documents.card(name=long, community=sample_documents.ENGLISH))
+    long_name = sample_documents.SIXTY[:60]
+    assert re.sub(r"\s", "", long_name) in read(
+        "card", sample_documents.card(name=long_name, community=sample_documents.ENGLISH)
+    )
+
     with pytest.raises(BadSheet):
         sample_documents.card(name="王" * 61)
 
@@ -158,9 +167,10 @@ def test_letter_refuses(changes):
 
 
 def test_list_repeats_its_head_and_numbers_its_rows():
-    rows = [[f"{n}幢", "王桂芳", sample_documents.PHONE] for n in range(1, 101)]
+    rows = [[f"{number}幢", "王桂芳", sample_documents.PHONE] for number in range(1, 101)]
     printed = sheet("list", sample_documents.list_sheet(rows=rows, total=["合计", "100户", ""]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
+
     assert printed.pages > 2
     assert text.count("序号门牌姓名电话") == printed.pages
     assert "100100幢王桂芳" in text
@@ -175,9 +185,13 @@ def test_list_lying_with_blank_rows_to_sign():
 
 
 def test_list_carries_a_code_to_scan_where_it_has_an_address():
-    plain = {"link": "http://mulin.example/m/7", "scan": "扫卡签到"}
-    assert "扫卡签到" in read("list", sample_documents.list_sheet(**plain))
-    assert sheet("list", sample_documents.list_sheet(**plain)).pdf != sheet("list", sample_documents.list_sheet()).pdf
+    link_fields = {"link": "http://mulin.example/m/7", "scan": "扫卡签到"}
+    assert "扫卡签到" in read("list", sample_documents.list_sheet(**link_fields))
+    assert (
+        sheet("list", sample_documents.list_sheet(**link_fields)).pdf
+        != sheet("list", sample_documents.list_sheet()).pdf
+    )
+
     with pytest.raises(BadSheet):
         sample_documents.list_sheet(link="不是网址")
 
@@ -213,6 +227,7 @@ def test_list_refuses(changes):
 
 def test_form_numbers_its_fields_and_says_where_it_goes():
     text = read("form", sample_documents.form())
+
     assert "1您说的事" in text
     assert "4画个图" in text
     assert "可多选" in text
@@ -238,7 +253,7 @@ def test_form_refuses(fields):
 
 
 def test_form_runs_over_pages_with_its_foot_on_each():
-    printed = sheet("form", sample_documents.form(fields=[Blank(f"第{n}问", 3) for n in range(20)]))
+    printed = sheet("form", sample_documents.form(fields=[Blank(f"第{number}问", 3) for number in range(20)]))
     assert printed.pages > 2
     assert text_of(printed.pdf).count("填好后") == printed.pages
 
@@ -254,12 +269,13 @@ def test_form_runs_over_pages_with_its_foot_on_each():
     ],
 )
 def test_whoever_reads_english_finds_no_chinese_round_the_text(name, piece, english, chinese):
-    drawn = read(name, piece(english=True))
-    plain = read(name, piece())
-    assert english in drawn
-    assert chinese not in drawn
-    assert chinese in plain
-    assert english not in plain
+    english_text = read(name, piece(english=True))
+    chinese_text = read(name, piece())
+
+    assert english in english_text
+    assert chinese not in english_text
+    assert chinese in chinese_text
+    assert english not in chinese_text
 
 
 @pytest.mark.once
@@ -271,6 +287,7 @@ def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_w
         blocks += [Heading(f"第{vote}次投票"), Paragraph("有选举权的" * 12), table, Paragraph("这次投票有效" * 16)]
     blocks += [Paragraph("退出的：周审"), Signing(["监票人", "主持人"])]
     text = read("poster", sample_documents.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True))
+
     assert text.count("选举结果公告") == text.count("（续）") + 1
     assert re.search(f"{kept}.*监票人", text.rpartition("（续）")[2])
 

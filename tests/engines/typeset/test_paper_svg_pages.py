@@ -9,11 +9,12 @@ SVG = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 60 30"><path d="M10 
 
 def test_each_drawing_gets_a_page_of_its_size_and_is_tagged():
     pieces = [Drawn(svg=SVG, wide_mm=wide, high_mm=30, title="门牌") for wide in (60, 120)]
-    made = sheet("drawn", pieces)
-    assert (made.pages, made.missing) == (2, ())
-    assert b"/Lang(zh-CN)" in made.pdf
-    assert b"pdfuaid:part>1" in made.pdf
-    assert sheet("drawn", pieces).pdf == made.pdf
+    printed = sheet("drawn", pieces)
+
+    assert (printed.pages, printed.missing) == (2, ())
+    assert b"/Lang(zh-CN)" in printed.pdf
+    assert b"pdfuaid:part>1" in printed.pdf
+    assert sheet("drawn", pieces).pdf == printed.pdf
 
 
 @pytest.mark.parametrize(

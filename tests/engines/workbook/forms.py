@@ -32,6 +32,7 @@ def _find_merges(rows: list[list[str]]) -> list[tuple[int, int, int, int]]:
                 bottom += 1
             if text not in {"<", "^"} and (bottom, right) != (top, left):
                 merges.append((top, left, bottom, right))
+
     return merges
 
 
@@ -47,6 +48,7 @@ def draw_sheet(sheet: Any, lines: tuple[str, ...] | list[str]) -> None:
                 cell.alignment = Alignment("center", "center")
             if line.startswith("!"):
                 cell.font = Font(color="FFFF0000", size=11)
+
     for top, left, bottom, right in _find_merges(rows):
         sheet.merge_cells(None, top + 1, left + 1, bottom + 1, right + 1)
 
@@ -55,6 +57,7 @@ def draw(*lines: str, then: Callable[[Any], object] = lambda _sheet: None) -> by
     book = openpyxl.Workbook()
     draw_sheet(book.active, lines)
     then(book.active)
+
     book.save(out := io.BytesIO())
     return out.getvalue()
 
@@ -67,16 +70,19 @@ def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document:
     for line in lines:
         if not line.startswith("#"):
             paragraph = document.add_paragraph()
-            for sign in line:
-                paragraph.add_run(sign)
+            for character in line:
+                paragraph.add_run(character)
         elif table is None:
             table = document.add_table(len(rows), len(rows[0]), "Table Grid")
+
     for top, left, bottom, right in _find_merges(rows):
         table.cell(top, left).merge(table.cell(bottom, right))
+
     for number, row in enumerate(rows):
         for column, text in enumerate(row):
-            for sign in "" if text in {"<", "^"} else text:
-                table.cell(number, column).paragraphs[0].add_run(sign)
+            for character in "" if text in {"<", "^"} else text:
+                table.cell(number, column).paragraphs[0].add_run(character)
+
     then(document)
     document.save(out := io.BytesIO())
     return out.getvalue()
@@ -109,5 +115,5 @@ def show(data: bytes, first: int = 1, name: str = "") -> list[str]:
 def show_document(data: bytes) -> list[str]:
     document = docx.Document(io.BytesIO(data))
     rows = [dict.fromkeys(cell._tc for cell in row.cells) for table in document.tables for row in table.rows]
-    texts = ["|".join("".join(one.text for one in cell.p_lst) for cell in row) for row in rows]
-    return [*(one.text for one in document.paragraphs), *texts]
+    texts = ["|".join("".join(paragraph.text for paragraph in cell.p_lst) for cell in row) for row in rows]
+    return [*(paragraph.text for paragraph in document.paragraphs), *texts]

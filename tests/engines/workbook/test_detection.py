@@ -104,6 +104,7 @@ SHAPES = {
 def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
     lines, expected = SHAPES[shape]
     layout = read_layout(draw(*lines))
+
     assert (layout.head_rows, name_columns(layout), layout.free_rows) == expected
     assert (layout.kind, layout.rows, layout.doubts) == ("blank", (), ())
 
@@ -126,15 +127,15 @@ def test_an_example_is_told_from_somebody(rows: list[str], examples: tuple, entr
 
 
 def test_answers_override_what_was_found() -> None:
-    data = draw("甲方|乙方", "#序号|姓名|性别", "#1|张三|男", "#||")
-    assert [row.values[2] for row in read_layout(data, example_rows=[]).rows] == ["张三"]
-    assert name_columns(read_layout(data, head_rows=(1, 1))) == "甲方 乙方"
+    form_file = draw("甲方|乙方", "#序号|姓名|性别", "#1|张三|男", "#||")
+    assert [row.values[2] for row in read_layout(form_file, example_rows=[]).rows] == ["张三"]
+    assert name_columns(read_layout(form_file, head_rows=(1, 1))) == "甲方 乙方"
 
 
 def test_heads_that_nothing_confirms_are_a_doubt_until_the_caller_knows_them() -> None:
-    data = draw("称呼|门户|来由", "阿婆|东头|送米")
-    assert read_layout(data).doubts == ("heads",)
-    assert read_layout(data, knows={"称呼", "门户"}.__contains__).doubts == ()
+    form_file = draw("称呼|门户|来由", "阿婆|东头|送米")
+    assert read_layout(form_file).doubts == ("heads",)
+    assert read_layout(form_file, knows={"称呼", "门户"}.__contains__).doubts == ()
 
 
 def test_their_rows_come_with_their_gaps_and_merged_households() -> None:
@@ -149,6 +150,7 @@ def test_their_rows_come_with_their_gaps_and_merged_households() -> None:
             "#||",
         )
     )
+
     assert (layout.kind, layout.free_rows) == ("rows", (7,))
     assert [(row.number, row.values, row.open) for row in layout.rows] == [
         (3, {1: "周德明", 2: "周德明", 3: "13800000004"}, ()),
@@ -176,14 +178,14 @@ def test_labels_in_pairs_with_their_cells_are_no_heads() -> None:
 
 
 def test_a_locked_line_is_not_offered() -> None:
-    data = draw("填报单位：", "#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable())
-    assert [blank.reserved for blank in read_layout(data).blanks] == [True]
+    form_file = draw("填报单位：", "#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable())
+    assert [blank.reserved for blank in read_layout(form_file).blanks] == [True]
 
 
 def test_a_second_list_below_is_a_doubt_and_can_be_chosen() -> None:
-    data = draw("新增人员", "#序号|姓名|电话", "#||", "", "停发人员", "#序号|姓名|停发时间", "#||")
-    assert (read_layout(data).free_rows, read_layout(data).doubts) == ((3,), ("second-table",))
-    assert read_layout(data, head_rows=(6, 6)).free_rows == (7,)
+    form_file = draw("新增人员", "#序号|姓名|电话", "#||", "", "停发人员", "#序号|姓名|停发时间", "#||")
+    assert (read_layout(form_file).free_rows, read_layout(form_file).doubts) == ((3,), ("second-table",))
+    assert read_layout(form_file, head_rows=(6, 6)).free_rows == (7,)
 
 
 def test_the_table_is_found_behind_a_sheet_of_instructions_and_uses_its_codes() -> None:
@@ -198,9 +200,10 @@ def test_the_table_is_found_behind_a_sheet_of_instructions_and_uses_its_codes() 
 
 
 def test_two_sheets_with_tables_are_a_doubt() -> None:
-    data = draw("姓名|电话", then=lambda sheet: draw_sheet(sheet.parent.create_sheet("停发"), ["姓名|停发时间"]))
-    assert (read_layout(data).sheet, read_layout(data).doubts) == ("Sheet", ("sheet",))
-    assert (name_columns(read_layout(data, sheet="停发")), read_layout(data, sheet="停发").doubts) == (
+    form_file = draw("姓名|电话", then=lambda sheet: draw_sheet(sheet.parent.create_sheet("停发"), ["姓名|停发时间"]))
+
+    assert (read_layout(form_file).sheet, read_layout(form_file).doubts) == ("Sheet", ("sheet",))
+    assert (name_columns(read_layout(form_file, sheet="停发")), read_layout(form_file, sheet="停发").doubts) == (
         "姓名 停发时间",
         (),
     )
@@ -245,6 +248,7 @@ def test_a_count_table_with_a_row_for_each_community() -> None:
             "#2|桂花新村|李明|—||",
         )
     )
+
     assert (layout.kind, layout.head_rows, layout.label_columns) == ("counts", (1, 4), (2,))
     assert name_columns(layout) == "序号 村(社区) 网格员姓名 总人口 其中/人数男 其中/人数女"
     assert [(row.heads, row.open) for row in layout.rows] == [(("河埠头",), (4, 5, 6)), (("桂花新村",), (5, 6))]
@@ -264,6 +268,7 @@ def test_a_count_table_whose_figures_run_downwards() -> None:
             "#^|人数|202|人||",
         )
     )
+
     assert [(row.heads, row.unit, row.open) for row in layout.rows] == [
         (("人口", "常住人口"), "人", (5, 6)),
         (("人口", "常住人口", "女性"), "人", (5, 6)),
@@ -334,10 +339,10 @@ def test_another_kind_of_file_is_refused_by_its_name(data: bytes, reason: str) -
 
 
 def test_a_notice_has_nothing_to_fill() -> None:
-    for data in (
+    for form_file in (
         draw(),
         draw("通知", "请各社区于月底前报送。"),
         draw_document("通知", "现通知如下：", "请于月底前报送。"),
     ):
         with pytest.raises(BadWorkbookError, match="no-table"):
-            read_form(data)
+            read_form(form_file)

@@ -33,14 +33,16 @@ def fill(data: bytes, values: dict[str, Any]) -> Filled:
 
 
 def list_blanks(data: bytes) -> str:
-    return " ".join("/".join(one.heads) + "!" * one.reserved + "'" * one.line for one in read_document(data).blanks)
+    return " ".join(
+        "/".join(blank.heads) + "!" * blank.reserved + "'" * blank.line for blank in read_document(data).blanks
+    )
 
 
 @pytest.mark.parametrize("make", [draw_document, draw])
 def test_blanks_are_named_by_their_labels(make: Any) -> None:
-    data = make(*APPLICATION)
-    assert read_document(data).title == "高龄津贴申请审批表"
-    assert list_blanks(data) == (
+    form_file = make(*APPLICATION)
+    assert read_document(form_file).title == "高龄津贴申请审批表"
+    assert list_blanks(form_file) == (
         "街道 社区 编号 姓名 性别 出生日期 民族 有关情况 代办人/姓名 代办人/联系电话 社区意见! 申请人签字!"
     )
 
@@ -50,6 +52,7 @@ VALUES = {"社区": "桂花", "姓名": "=沈桂英", "出生日期": date(1935,
 
 def test_a_word_form_gets_its_values_and_nothing_else_changes() -> None:
     filled = fill(draw_document(*APPLICATION), {**VALUES, "申请人签字": "沈桂英"})
+
     assert show_document(filled.files[0]) == [
         "高龄津贴申请审批表",
         "________街道桂花社区        编号：",
@@ -60,13 +63,14 @@ def test_a_word_form_gets_its_values_and_nothing_else_changes() -> None:
         "代办人|姓名||联系电话|",
         "社区意见|（盖章）    年  月  日",
     ]
-    assert [(one.reason, one.wanted) for one in filled.problems] == [("locked", "沈桂英")]
+    assert [(problem.reason, problem.wanted) for problem in filled.problems] == [("locked", "沈桂英")]
 
 
 def test_the_same_form_as_a_sheet() -> None:
-    data = draw(*APPLICATION)
-    assert read_document(data).extension == "xlsx"
-    assert show(fill(data, VALUES).files[0], 2)[:4] == [
+    form_file = draw(*APPLICATION)
+
+    assert read_document(form_file).extension == "xlsx"
+    assert show(fill(form_file, VALUES).files[0], 2)[:4] == [
         "________街道桂花社区        编号：",
         "姓  名|=沈桂英|性  别||照片",
         "出生日期|    1935年3月8日|民族",
@@ -97,10 +101,11 @@ def test_other_peoples_blanks_are_not_taken_for_her_own(make: Any, lines: list[s
 
 
 def test_boxes_behind_their_words_and_a_cell_for_each_digit() -> None:
-    data = draw_document("#性别|男□  女□" + "|<" * 17, "#身份证号" + "|" * 18)
-    filled = fill(data, {"性别": "女", "身份证号": "990101193503080124"})
+    form_file = draw_document("#性别|男□  女□" + "|<" * 17, "#身份证号" + "|" * 18)
+    filled = fill(form_file, {"性别": "女", "身份证号": "990101193503080124"})
+
     assert show_document(filled.files[0]) == ["性别|男□  女☑", "身份证号|" + "|".join("990101193503080124")]
-    assert [one.reason for one in fill(data, {"性别": "不详", "身份证号": "9" * 19}).problems] == [
+    assert [problem.reason for problem in fill(form_file, {"性别": "不详", "身份证号": "9" * 19}).problems] == [
         "not-a-choice",
         "too-long",
     ]
@@ -108,10 +113,10 @@ def test_boxes_behind_their_words_and_a_cell_for_each_digit() -> None:
 
 def test_underlined_spaces_symbols_and_content_controls() -> None:
     def add(document: Any) -> None:
-        line = '<w:r><w:rPr><w:u w:val="single"/></w:rPr><w:t xml:space="preserve">     </w:t></w:r>'
+        underlined_run = '<w:r><w:rPr><w:u w:val="single"/></w:rPr><w:t xml:space="preserve">     </w:t></w:r>'
         prompt = "<w:sdtPr><w:showingPlcHdr/></w:sdtPr><w:sdtContent><w:r><w:t>单击输入</w:t></w:r></w:sdtContent>"
         for content in (
-            f"<w:r><w:t>姓名：</w:t></w:r>{line}",
+            f"<w:r><w:t>姓名：</w:t></w:r>{underlined_run}",
             '<w:r><w:t>类别：</w:t><w:sym w:font="Wingdings 2" w:char="00A3"/><w:t>独居</w:t></w:r>',
             f"<w:r><w:t>住址：</w:t></w:r><w:sdt>{prompt}</w:sdt>",
             "<w:r><w:t>情况：</w:t></w:r>",

@@ -43,10 +43,10 @@ def unpack(data: bytes) -> str:
 
 
 def test_a_list_grows_and_keeps_texts_as_texts() -> None:
-    data = draw(*ALLOWANCE)
-    blanks = {blank.heading: blank.key for blank in read_layout(data).blanks}
+    form_file = draw(*ALLOWANCE)
+    blanks = {blank.heading: blank.key for blank in read_layout(form_file).blanks}
     filled = fill(
-        data,
+        form_file,
         [
             {2: "=沈桂英", 3: "990101193503080124", 4: date(1935, 3, 8), 5: 91},
             {2: "周德明", 3: 990101194010120516, 4: date(1940, 10, 12), 5: 85},
@@ -55,6 +55,7 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
         ],
         blanks={blanks["填报单位"]: "桂花社区", blanks["填报日期"]: date(2026, 7, 1)},
     )
+
     assert [line.replace("_x005F", "") for line in show(filled.files[0], 2)] == [
         "填报单位（盖章）：桂花社区        填报日期：    2026年7月1日",
         "序号|姓名|身份证号码|出生年月|年龄|月标准",
@@ -65,6 +66,7 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
         "合计|||||500",
         "出生年月写成1940.03的样子。",
     ]
+
     sheet = open_sheet(filled.files[0], results=False)
     assert {sheet[name].data_type for name in ("B4", "B6", "C5", "D5", "D6")} == {"s"}
     assert (sheet["F7"].value, sheet["F8"].value) == ('=IF(E7="","",IF(E7>=90,200,100))', "=SUM(F4:F7)")
@@ -72,8 +74,11 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
 
 
 def test_the_example_gives_way_and_no_row_stays_red() -> None:
-    data = draw("#序号|姓名|独居（打√）|金额", "!例|张某某|√|100", "#1|||=LEN(B3)", "#2|||=LEN(B4)", "#3|||=LEN(B5)")
-    filled = fill(data, [{2: "沈桂英", 3: True}, {2: "陆阿", 3: False}]).files[0]
+    form_file = draw(
+        "#序号|姓名|独居（打√）|金额", "!例|张某某|√|100", "#1|||=LEN(B3)", "#2|||=LEN(B4)", "#3|||=LEN(B5)"
+    )
+    filled = fill(form_file, [{2: "沈桂英", 3: True}, {2: "陆阿", 3: False}]).files[0]
+
     assert show(filled, 2) == ["1|沈桂英|√|3", "2|陆阿||2", "3|||0", "4|||0"]
     assert "FF0000" not in str([cell.font.color.rgb for cell in open_sheet(filled)[2]])
     assert "张某某" not in unpack(filled)
@@ -88,17 +93,19 @@ def test_an_example_that_is_the_only_row_is_the_model_but_not_red() -> None:
 @pytest.mark.parametrize(("end", "covered"), [(1000, "B2:B1000"), (3, "B2:B6")])
 def test_a_template_without_lines_goes_on_and_its_drop_down_covers_every_row(end: int, covered: str) -> None:
     rule = DataValidation("list", formula1='"1-是,0-否"', sqref=f"B2:B{end}")
-    data = draw("#姓名|是否独居", then=lambda sheet: sheet.add_data_validation(rule))
-    filled = fill(data, [{1: name, 2: name == "沈桂英"} for name in NAMES]).files[0]
+    form_file = draw("#姓名|是否独居", then=lambda sheet: sheet.add_data_validation(rule))
+    filled = fill(form_file, [{1: name, 2: name == "沈桂英"} for name in NAMES]).files[0]
+
     assert show(filled, 2) == ["沈桂英|1-是", "陆阿根|0-否", "周德明|0-否", "吴月娥|0-否", "蒋宝林|0-否"]
+
     sheet = open_sheet(filled)
     assert str(sheet.data_validations.dataValidation[0].sqref) == covered
     assert not sheet["A6"].has_style  # the heads were not its model
 
 
 def test_an_excel_table_grows() -> None:
-    data = draw("姓名|电话", "|", then=lambda sheet: sheet.add_table(Table(displayName="people", ref="A1:B2")))
-    assert open_sheet(fill(data, name_rows(3, 1)).files[0]).tables["people"].ref == "A1:B4"
+    form_file = draw("姓名|电话", "|", then=lambda sheet: sheet.add_table(Table(displayName="people", ref="A1:B2")))
+    assert open_sheet(fill(form_file, name_rows(3, 1)).files[0]).tables["people"].ref == "A1:B4"
 
 
 def protect(sheet: Any) -> None:
@@ -108,34 +115,36 @@ def protect(sheet: Any) -> None:
 
 
 def test_a_protected_form_is_copied_when_its_rows_run_out() -> None:
-    data = draw("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", "填表人：", then=protect)
-    filled = fill(data, [*name_rows(4), {2: "蒋宝林", 3: 7}])
-    assert [show(one, 2) for one in filled.files] == [
+    form_file = draw("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", "填表人：", then=protect)
+    filled = fill(form_file, [*name_rows(4), {2: "蒋宝林", 3: 7}])
+
+    assert [show(file, 2) for file in filled.files] == [
         ["1|沈桂英|3", "2|陆阿根|3", "填表人："],
         ["1|周德明|3", "2|吴月娥|3", "填表人："],
         ["1|蒋宝林|3", "2||0", "填表人："],
     ]
-    assert all(open_sheet(one).protection.sheet for one in filled.files)
-    assert [(one.reason, one.cell, one.index) for one in filled.problems] == [("locked", "C2", 4)]
+    assert all(open_sheet(file).protection.sheet for file in filled.files)
+    assert [(problem.reason, problem.cell, problem.index) for problem in filled.problems] == [("locked", "C2", 4)]
 
 
 def test_further_copies_do_not_repeat_the_rows_that_the_form_came_with() -> None:
     filled = fill(draw("#序号|姓名", "#1|钱福生", "#2|孙阿娣", then=protect), name_rows(1))
-    assert [show(one, 2) for one in filled.files] == [["1|钱福生", "2|孙阿娣"], ["1|沈桂英", "2"]]
+    assert [show(file, 2) for file in filled.files] == [["1|钱福生", "2|孙阿娣"], ["1|沈桂英", "2"]]
 
 
 def test_a_form_that_is_locked_all_over_takes_nobody_and_says_so() -> None:
     filled = fill(draw("#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable()), name_rows(2))
-    assert [(one.reason, one.index) for one in filled.problems] == [("locked", 0), ("locked", 1)]
+    assert [(problem.reason, problem.index) for problem in filled.problems] == [("locked", 0), ("locked", 1)]
     assert len(filled.files) == 1
 
 
 def test_their_rows_keep_what_they_say_and_new_ones_follow() -> None:
-    data = draw("#序号|姓名|电话|人数", "#7|陆 阿根|13900000000|", "#8|沈桂英||", "#合计|||")
+    form_file = draw("#序号|姓名|电话|人数", "#7|陆 阿根|13900000000|", "#8|沈桂英||", "#合计|||")
     cells = {(2, 2): "陆阿根", (2, 3): "13800000002", (3, 3): "13800000001", (4, 4): 3}
-    filled = fill(data, [{2: "周德明"}], cells=cells)
+    filled = fill(form_file, [{2: "周德明"}], cells=cells)
+
     assert show(filled.files[0], 2) == ["7|陆 阿根|13900000000", "8|沈桂英|13800000001", "9|周德明", "合计|||3"]
-    assert [(one.reason, one.cell, one.wanted, one.found) for one in filled.problems] == [
+    assert [(problem.reason, problem.cell, problem.wanted, problem.found) for problem in filled.problems] == [
         ("differs", "C2", "13800000002", "13900000000")
     ]
 
@@ -154,17 +163,19 @@ def test_an_emptied_form_names_nobody_or_is_not_given() -> None:
         sheet["C3"].comment = Comment("孙阿娣住院了", "王芳")
         sheet.protection.enable()
 
-    data = draw(*LAST_MONTH, then=annotate)
-    emptied = empty_form(data, read_layout(data))
+    form_file = draw(*LAST_MONTH, then=annotate)
+    emptied = empty_form(form_file, read_layout(form_file))
+
     assert emptied is not None
     assert (read_layout(emptied).kind, re.findall("钱福生|孙阿娣|赵阿三", unpack(emptied))) == ("blank", [])
-    data = draw(*LAST_MONTH, then=lambda sheet: draw_sheet(sheet.parent.create_sheet("上月"), LAST_MONTH))
-    assert empty_form(data, read_layout(data)) is None
+
+    form_file = draw(*LAST_MONTH, then=lambda sheet: draw_sheet(sheet.parent.create_sheet("上月"), LAST_MONTH))
+    assert empty_form(form_file, read_layout(form_file)) is None
 
 
 def test_counts_are_summed_and_unknown_stays_empty() -> None:
-    data = draw("#社区|总人口|低保", "#合计|=SUM(B3:B4)|=SUMIF(C3:C4,1)", "#河埠头|9|9", "#青石桥|9|")
-    filled = fill(data, cells={(3, 2): 1, (3, 3): 0, (4, 2): None}, replace=True)
+    form_file = draw("#社区|总人口|低保", "#合计|=SUM(B3:B4)|=SUMIF(C3:C4,1)", "#河埠头|9|9", "#青石桥|9|")
+    filled = fill(form_file, cells={(3, 2): 1, (3, 3): 0, (4, 2): None}, replace=True)
     assert (show(filled.files[0], 2), filled.uncomputed) == (["合计|1", "河埠头|1|0", "青石桥"], ["Sheet!C2"])
 
 
@@ -179,10 +190,11 @@ def test_a_list_in_two_halves_runs_down_the_left_first() -> None:
 
 
 def test_printed_words_and_boxes_are_in_new_rows_too() -> None:
-    data = draw("#街道|姓名|独居|性别（1男 2女）", "#百果街道||□是 □否|", "#百果街道||□是 □否|")
+    form_file = draw("#街道|姓名|独居|性别（1男 2女）", "#百果街道||□是 □否|", "#百果街道||□是 □否|")
     filled = fill(
-        data, [{2: "沈桂英", 3: True, 4: "女"}, {2: "陆阿根"}, {1: "百果街道", 2: "周德明", 3: "否", 4: "男"}]
+        form_file, [{2: "沈桂英", 3: True, 4: "女"}, {2: "陆阿根"}, {1: "百果街道", 2: "周德明", 3: "否", 4: "男"}]
     )
+
     assert show(filled.files[0], 2) == [
         "百果街道|沈桂英|☑是 □否|2",
         "百果街道|陆阿根|□是 □否",
@@ -195,13 +207,13 @@ def test_nobody_is_written_into_a_hidden_row_or_under_a_merge() -> None:
     def hide(sheet: Any) -> None:
         sheet.row_dimensions[4].hidden = True
 
-    filled = fill(draw("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide), [{1: one, 2: one} for one in NAMES[:3]])
+    filled = fill(draw("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide), [{1: name, 2: name} for name in NAMES[:3]])
     assert show(filled.files[0], 2) == ["沈桂英|沈桂英", "陆阿根|陆阿根", "", "周德明|周德明"]
 
 
 def test_rows_that_cannot_be_copied_give_further_files() -> None:
     filled = fill(draw("#姓名|电话", "#|", "#^|^", "填表人："), name_rows(2, 1))
-    assert [show(one, 2) for one in filled.files] == [["沈桂英", "", "填表人："], ["陆阿根", "", "填表人："]]
+    assert [show(file, 2) for file in filled.files] == [["沈桂英", "", "填表人："], ["陆阿根", "", "填表人："]]
 
 
 def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
@@ -210,12 +222,14 @@ def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
         sheet.column_dimensions["B"].width = 20.5
         sheet.add_data_validation(DataValidation("list", formula1='"是,否"', sqref="D2"))
 
-    data = draw("#工单编号|办理情况（50字以内）|办结时间|是否解决", "#|||", then=fix_heights)
-    filled = fill(data, [{2: "修" * 51, 4: "不详"}, {2: "修" * 50, 3: date(2026, 6, 30)}])
-    assert [(one.reason, one.cell, one.index) for one in filled.problems] == [
+    form_file = draw("#工单编号|办理情况（50字以内）|办结时间|是否解决", "#|||", then=fix_heights)
+    filled = fill(form_file, [{2: "修" * 51, 4: "不详"}, {2: "修" * 50, 3: date(2026, 6, 30)}])
+
+    assert [(problem.reason, problem.cell, problem.index) for problem in filled.problems] == [
         ("too-long", "B2", 0),
         ("not-a-choice", "D2", 0),
     ]
+
     sheet = open_sheet(filled.files[0])
     assert (sheet["B2"].value, sheet["B3"].value, sheet["B3"].alignment.wrap_text) == (None, "修" * 50, True)
     assert (sheet.row_dimensions[2].height, sheet.row_dimensions[3].height) == (20, 79)
@@ -229,6 +243,7 @@ def test_a_sheet_whose_elements_have_a_prefix_is_filled() -> None:
             if name.endswith("sheet1.xml"):
                 text = re.sub(r"<(/?)(?=\w)", r"<\1x:", text).replace("xmlns=", "xmlns:x=")
             copy.writestr(name, text)
+
     assert show(fill(out.getvalue(), name_rows(3)).files[0], 6)[0] == "3|周德明"
 
 
@@ -253,6 +268,6 @@ def test_a_merge_that_would_hide_somebody_is_noticed(monkeypatch) -> None:
     ("value", "held"), [(-99_999_999_999, -99_999_999_999), (-(10**11), "-100000000000"), (10**11, "100000000000")]
 )
 def test_a_long_number_in_a_labelled_cell_is_a_text_whatever_its_sign(value: int, held: object) -> None:
-    data = draw("收支情况表|<|<|<", "#填报单位||本年结余|", "#负责人||联系电话|")
-    (blank,) = (one for one in read_layout(data).blanks if one.heading == "本年结余")
-    assert open_sheet(fill(data, blanks={blank.key: value}).files[0])["D2"].value == held
+    form_file = draw("收支情况表|<|<|<", "#填报单位||本年结余|", "#负责人||联系电话|")
+    (blank,) = (candidate for candidate in read_layout(form_file).blanks if candidate.heading == "本年结余")
+    assert open_sheet(fill(form_file, blanks={blank.key: value}).files[0])["D2"].value == held

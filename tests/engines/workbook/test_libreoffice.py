@@ -23,13 +23,17 @@ def convert(folder: Path, files: dict[str, bytes], target: str) -> list[list[str
     program = shutil.which("soffice")
     if program is None:
         pytest.skip("needs libreoffice-calc and libreoffice-writer")
-    for name, data in files.items():
-        (folder / name).write_bytes(data)
+
+    for name, content in files.items():
+        (folder / name).write_bytes(content)
+
     profile = f"-env:UserInstallation={(folder / 'profile').as_uri()}"
     command = [program, profile, "--headless", "--convert-to", target, *files]
     subprocess.run(command, cwd=folder, check=True, capture_output=True, timeout=240)
-    made = [(folder / name).with_suffix(f".{target[:3]}") for name in files]
-    return [[line.rstrip(",") for line in one.read_text(encoding="utf-8-sig").splitlines()] for one in made]
+    converted_files = [(folder / name).with_suffix(f".{target[:3]}") for name in files]
+    return [
+        [line.rstrip(",") for line in path.read_text(encoding="utf-8-sig").splitlines()] for path in converted_files
+    ]
 
 
 def decorate(sheet: Any) -> None:
@@ -48,16 +52,21 @@ def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
         "copy.xlsx": test_filling.fill(protected, test_filling.name_rows(3)).files[1],
         "open.xlsx": test_filling.fill(template, [{1: name, 2: date(2026, 6, 3)} for name in "甲乙丙"]).files[0],
     }
-    grown, copy, continued = convert(tmp_path, sheets, CSV)
-    assert grown[3:7] == [
+    grown_list, second_copy, continued_list = convert(tmp_path, sheets, CSV)
+
+    assert grown_list[3:7] == [
         "1,=1+1,990101194010120516,1940.10,91,200",
         "2,=1+1,990101194010120516,1940.10,85,100",
         "3,=1+1,990101194010120516,1940.10,93,200",
         "合计2,,,,,500",
     ]
-    assert (copy[1:], continued[1:]) == (["1,周德明,3", "2,,0"], ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"])
+    assert (second_copy[1:], continued_list[1:]) == (
+        ["1,周德明,3", "2,,0"],
+        ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"],
+    )
+
     document = test_documents.fill(draw_document(*test_documents.APPLICATION), test_documents.VALUES).files[0]
     (lines,) = convert(tmp_path, {"form.docx": document}, "txt:Text (encoded):UTF8")
     assert {"=沈桂英", "1935年3月8日", "☑独居   ☑低保   □残疾"} <= {
-        one.strip() for line in lines for one in line.split("\t")
+        cell.strip() for line in lines for cell in line.split("\t")
     }

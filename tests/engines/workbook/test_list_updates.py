@@ -59,19 +59,19 @@ def test_what_a_households_rows_share_stays_when_its_first_row_goes():
 
 
 def test_a_word_table_closes_up_with_its_merged_cells():
-    data = draw_document(*HOUSEHOLDS)
-    filled = remove(data, 3, 4, rows=[{2: "陆阿根"}])
+    form_file = draw_document(*HOUSEHOLDS)
+    filled = remove(form_file, 3, 4, rows=[{2: "陆阿根"}])
 
     assert show_document(filled)[2:5] == ["1|周建华|300", "2|沈桂英|100", "3|陆阿根|"]
 
 
 def test_the_title_and_single_cells_are_written_over():
-    data = draw("2026 年 9 月 名册", *HOUSEHOLDS[1:])
-    layout = read_layout(data)
+    form_file = draw("2026 年 9 月 名册", *HOUSEHOLDS[1:])
+    layout = read_layout(form_file)
     update = ListUpdate(changed={(6, 3): 200}, title=layout.title.replace("9", "10"))
 
-    shown = show(fill_sheet(data, layout, update=update).files[0])
-    assert (shown[0], shown[5]) == ("2026 年 10 月 名册", "4|沈桂英|200")
+    lines = show(fill_sheet(form_file, layout, update=update).files[0])
+    assert (lines[0], lines[5]) == ("2026 年 10 月 名册", "4|沈桂英|200")
 
 
 def test_no_row_is_taken_out_of_a_protected_sheet():

@@ -42,6 +42,7 @@ def build(prepare: Callable[[Any], object] = lambda _sheet: None, **cells: objec
     for name, value in cells.items():
         book.active[name] = value
     prepare(book.active)
+
     book.save(out := io.BytesIO())
     return out.getvalue()
 
@@ -53,8 +54,11 @@ def read_parts(data: bytes) -> dict[str, bytes]:
 
 def patch(data: bytes, part: str, old: str, new: str) -> bytes:
     parts = read_parts(data)
+
     assert old.encode() in parts.get(part, b"")
+
     parts[part] = parts.get(part, b"").replace(old.encode(), new.encode()) if old else new.encode()
+
     with zipfile.ZipFile(out := io.BytesIO(), "w") as file:
         for name, content in parts.items():
             file.writestr(name, content)
@@ -72,6 +76,7 @@ def lay_out_form(sheet: Any) -> None:
             sheet[f"{column}{row}"].border = RULED
         sheet[f"D{row}"] = f'=IF(C{row}="","",IF(C{row}>=90,200,100))'
         sheet.merge_cells(f"F{row}:G{row}")
+
     sheet.row_dimensions[4].height = 30
     sheet["A4"] = 2
     sheet["A5"] = "合计"
@@ -79,15 +84,19 @@ def lay_out_form(sheet: Any) -> None:
     sheet["A6"] = "填表人："
     sheet["A6"].comment = Comment("请签名", "民政")
     sheet.merge_cells("A6:G6")
+
     sheet.add_data_validation(DataValidation("list", formula1='"男,女"', sqref="B3:B4"))
     sheet.add_data_validation(DataValidation("list", formula1="户籍", sqref="F4"))
     sheet.conditional_formatting.add("C3:C4", FormulaRule(["C3>$D$5"], font=Font(bold=True)))
+
     sheet.print_area = "A1:G6"
     sheet.print_title_rows = "2:2"
     sheet.auto_filter.ref = "A2:G4"
     sheet.row_breaks.append(Break(5))
+
     Picture.new("RGB", (4, 4)).save(seal := io.BytesIO(), "PNG")
     sheet.add_image(Image(seal), "G6")
+
     codes = sheet.parent.create_sheet("字典")
     codes.sheet_state = "hidden"
     codes["A1"] = "汉族"
@@ -115,6 +124,7 @@ def filled(form: bytes) -> bytes:
 @pytest.mark.filterwarnings("ignore:Data Validation extension")
 def test_new_rows_are_empty_copies_and_the_total_covers_them(filled: bytes) -> None:
     sheet = reopen(filled)
+
     assert [cell.value for cell in sheet["A"][3:]] == [2, None, None, "合计", "填表人："]
     assert [sheet["D6"].value, sheet["D7"].value] == ['=IF(C6="","",IF(C6>=90,200,100))', "=SUM(D3:D6)"]
     assert (sheet["B6"].border.left.style, sheet.row_dimensions[6].height) == ("thin", 30)
@@ -125,11 +135,15 @@ def test_new_rows_are_empty_copies_and_the_total_covers_them(filled: bytes) -> N
 @pytest.mark.filterwarnings("ignore:Data Validation extension")
 def test_everything_around_the_rows_follows(filled: bytes) -> None:
     sheet = reopen(filled)
+
     assert sorted(map(str, sheet.merged_cells)) == ["A8:G8", "F3:G3", "F4:G4", "F5:G5", "F6:G6"]
     assert [str(rule.sqref) for rule in sheet.data_validations.dataValidation] == ["B3:B6", "F4:F6"]
-    assert [(str(one.sqref), one.rules[0].formula) for one in sheet.conditional_formatting] == [("C3:C6", ["C3>$D$7"])]
+    assert [(str(formatting.sqref), formatting.rules[0].formula) for formatting in sheet.conditional_formatting] == [
+        ("C3:C6", ["C3>$D$7"])
+    ]
     assert (sheet.print_area, sheet.print_title_rows, sheet.auto_filter.ref) == ("'名册'!$A$1:$G$8", "$2:$2", "A2:G6")
-    assert ([one.id for one in sheet.row_breaks.brk], sheet["A8"].comment.text) == ([7], "请签名")
+    assert ([page_break.id for page_break in sheet.row_breaks.brk], sheet["A8"].comment.text) == ([7], "请签名")
+
     parts = read_parts(filled)
     assert b"<xm:sqref>E3:E6</xm:sqref>" in parts[SHEET]
     assert b"<row>7</row>" in parts["xl/drawings/drawing1.xml"]
@@ -137,20 +151,24 @@ def test_everything_around_the_rows_follows(filled: bytes) -> None:
 
 
 def test_parts_that_are_not_about_cells_stay_byte_for_byte(form: bytes, filled: bytes) -> None:
-    before = read_parts(form)
-    after = read_parts(filled)
-    assert list(after) == list(before)
+    parts_before = read_parts(form)
+    parts_after = read_parts(filled)
+
+    assert list(parts_after) == list(parts_before)
     assert all(
-        after[name] == before[name] for name in ("xl/media/image1.png", "xl/theme/theme1.xml", "docProps/app.xml")
+        parts_after[name] == parts_before[name]
+        for name in ("xl/media/image1.png", "xl/theme/theme1.xml", "docProps/app.xml")
     )
 
 
 def test_the_layout_and_drop_downs_are_read(form: bytes) -> None:
     book = Workbook(form)
     sheet = book.sheets[0]
-    assert [(one.name, one.hidden) for one in book.sheets] == [("名册", False), ("字典", True)]
+
+    assert [(worksheet.name, worksheet.hidden) for worksheet in book.sheets] == [("名册", False), ("字典", True)]
     assert (str(sheet.extent), str(sheet.find_merge(6, 3)), sheet.find_merge(5, 3)) == ("A1:G6", "A6:G6", None)
     assert [sheet.read_cell(row, 1).ruled for row in (2, 3, 4, 5)] == [False, True, True, False]
+
     choices = [book.list_choices(sheet, 4, column) for column in (1, 2, 5, 6)]
     assert choices == [[], ["男", "女"], ["汉族", "畲族"], ["本地", "2"]]
 
@@ -165,9 +183,10 @@ def test_a_table_grows() -> None:
 def test_a_text_stays_that_text(text: str) -> None:
     book = Workbook(build())
     book.sheets[0].write(2, 2, text)
-    data = book.save().data
-    assert Workbook(data).sheets[0].read_cell(2, 2)[:2] == (text, "")
-    assert reopen(data)["B2"].data_type == "s"
+    saved = book.save().data
+
+    assert Workbook(saved).sheets[0].read_cell(2, 2)[:2] == (text, "")
+    assert reopen(saved)["B2"].data_type == "s"
 
 
 @pytest.mark.parametrize("epoch", [None, MAC_EPOCH])
@@ -181,9 +200,10 @@ def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> 
     moment = datetime.fromisoformat("2026-06-30 17:30")
     for column, value in ((3, date(2026, 6, 30)), (1, date(2026, 6, 30)), (2, moment), (4, Decimal("12.50"))):
         book.sheets[0].write(1, column, value)
-    data = book.save().data
-    assert [cell.value for cell in reopen(data)[1]] == [moment.replace(hour=0, minute=0), moment, "2026-06-30", 12.5]
-    assert [Workbook(data).sheets[0].read_cell(1, column).value for column in (1, 2)] == [date(2026, 6, 30), moment]
+
+    saved = book.save().data
+    assert [cell.value for cell in reopen(saved)[1]] == [moment.replace(hour=0, minute=0), moment, "2026-06-30", 12.5]
+    assert [Workbook(saved).sheets[0].read_cell(1, column).value for column in (1, 2)] == [date(2026, 6, 30), moment]
 
 
 def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row() -> None:
@@ -193,7 +213,9 @@ def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row(
 
     book = Workbook(build(prepare, A1="例：张三", A5="尾"))
     sheet = book.sheets[0]
+
     assert sheet.read_cell(1, 1).red
+
     sheet.copy_format(5, 1)
     sheet.write(3, 2, "0571")
     assert not sheet.read_cell(1, 1).red
@@ -204,9 +226,9 @@ def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row(
     ("row", "column", "value", "reason"), [(3, 4, 1, "formula"), (3, 7, 1, "merged"), (3, 1, "长" * 32_768, "too-long")]
 )
 def test_a_cell_that_cannot_take_the_value_refuses(form: bytes, row: int, column: int, value: Any, reason: str) -> None:
-    with pytest.raises(CellRefusedError) as refused:
+    with pytest.raises(CellRefusedError) as refusal:
         Workbook(form).sheets[0].write(row, column, value)
-    assert refused.value.reason == reason
+    assert refusal.value.reason == reason
 
 
 def test_a_protected_sheet_takes_values_only_in_unlocked_cells() -> None:
@@ -216,26 +238,33 @@ def test_a_protected_sheet_takes_values_only_in_unlocked_cells() -> None:
 
     book = Workbook(build(protect, A1=1))
     book.sheets[0].write(1, 2, "陆阿根")
+
     with pytest.raises(CellRefusedError, match="A1: locked"):
         book.sheets[0].write(1, 1, 2)
     with pytest.raises(CellRefusedError, match="locked"):
         book.insert_rows(book.sheets[0], after=1, count=1)
+
     sheet = reopen(book.save().data)
     assert (sheet.protection.sheet, sheet["B1"].value) == (True, "陆阿根")
 
 
 def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
-    data = patch(
+    form_file = patch(
         build(A1=1, A2=2, B1="=A1*2", B2="=X"), SHEET, "<f>A1*2</f>", '<f t="shared" ref="B1:B2" si="0">A1*2</f>'
     )
-    data = patch(data, SHEET, "<f>X</f>", '<f t="shared" si="0"/>')
+    form_file = patch(form_file, SHEET, "<f>X</f>", '<f t="shared" si="0"/>')
     chain = '<Relationship Id="c" Target="calcChain.xml" Type="http://example.org/calcChain"/></Relationships>'
-    data = patch(
-        patch(data, "xl/calcChain.xml", "", "<calcChain/>"), "xl/_rels/workbook.xml.rels", "</Relationships>", chain
+    form_file = patch(
+        patch(form_file, "xl/calcChain.xml", "", "<calcChain/>"),
+        "xl/_rels/workbook.xml.rels",
+        "</Relationships>",
+        chain,
     )
-    book = Workbook(data)
+
+    book = Workbook(form_file)
     book.insert_rows(book.sheets[0], after=1, count=1)
     saved = book.save().data
+
     assert [cell.value for cell in reopen(saved)["B"]] == ["=A1*2", "=A2*2", "=A3*2"]
     assert not any(b"calcChain" in name.encode() + part for name, part in read_parts(saved).items())
 
@@ -304,6 +333,6 @@ def test_a_formula_is_copied_across_columns() -> None:
     ],
 )
 def test_a_file_that_cannot_be_filled_is_refused_with_its_reason(make: Callable[[], bytes], reason: str) -> None:
-    with pytest.raises(BadWorkbookError) as refused:
+    with pytest.raises(BadWorkbookError) as refusal:
         Workbook(make())
-    assert refused.value.reason == reason
+    assert refusal.value.reason == reason

@@ -34,7 +34,7 @@ NOW = timezone.now()
 @pytest.fixture(autouse=True)
 def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     tmp_path.chmod(0o700)
-    settings.SILENCED_SYSTEM_CHECKS = ["async.E001"]  # tests of pages in a browser need that leave
+    settings.SILENCED_SYSTEM_CHECKS = ["async.E001"]  # browser tests need this check silenced
     settings.PRODUCTION = True
     settings.MULIN_MODE = "production"
     settings.HOME = tmp_path
@@ -42,14 +42,16 @@ def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Mon
     settings.SECRET_KEY_FALLBACKS = []
     settings.ALLOWED_HOSTS = ["mulin.example.cn"]
     settings.HTTPS = True
+
     now = timezone.now()
-    kept = status.BackupSummary("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
-    monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: kept)
+    backup = status.BackupSummary("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
+    monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: backup)
     monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: status.DrillResult("x", now, 1, (), ()))
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.delenv("MULIN_MODE")
     for name in ("MULIN_TEST_AHEAD", "MULIN_TEST_NOW"):  # the clock of the tests is no setting
         monkeypatch.delenv(name, raising=False)
+
     monkeypatch.setattr(capacity, "check_machine_capacity", list)  # whatever machine runs the tests
     monkeypatch.setenv("MULIN_WORKERS", "1")
     monkeypatch.setattr(migrating, "list_owned_tables", list)
@@ -57,7 +59,7 @@ def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Mon
 
 
 def codes() -> dict[str, int]:
-    return {one.code: one.level for one in command.run_deployment_checks(NOW)}
+    return {finding.code: finding.level for finding in command.run_deployment_checks(NOW)}
 
 
 @pytest.mark.django_db
@@ -94,17 +96,20 @@ def test_settings_that_are_unsafe(settings: Any, change: Callable[[Any], None], 
 
 
 def test_a_mistyped_variable_is_named_with_what_was_meant() -> None:
-    (one,) = environment.check_unknown_variables({"MULIN_HOST": "x", "MULIN_HOSTS": "y", "HOME": "z"})
-    assert one.code == "unknown"
-    assert "MULIN_HOSTS" in one.zh
-    assert "MULIN_HOSTS" in one.en
+    (finding,) = environment.check_unknown_variables({"MULIN_HOST": "x", "MULIN_HOSTS": "y", "HOME": "z"})
+    assert finding.code == "unknown"
+    assert "MULIN_HOSTS" in finding.zh
+    assert "MULIN_HOSTS" in finding.en
 
 
 def test_every_variable_the_code_reads_is_known() -> None:
-    read = re.compile(r"""(?:environ(?:\.\w+)?[\[(]|getenv\()\s*["'](MULIN_\w+)""")
-    found = {name for path in SOURCE.rglob("*.py") for name in read.findall(path.read_text(encoding="utf-8"))}
-    assert "MULIN_BACKUP_DIR" in found
-    assert found - environment.KNOWN_VARIABLES == set()
+    variable_pattern = re.compile(r"""(?:environ(?:\.\w+)?[\[(]|getenv\()\s*["'](MULIN_\w+)""")
+    variables = {
+        name for path in SOURCE.rglob("*.py") for name in variable_pattern.findall(path.read_text(encoding="utf-8"))
+    }
+
+    assert "MULIN_BACKUP_DIR" in variables
+    assert variables - environment.KNOWN_VARIABLES == set()
 
 
 def fail(*_: object) -> None:
@@ -115,6 +120,7 @@ def fail(*_: object) -> None:
 def test_a_database_that_does_not_answer_or_is_behind(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(database, "count_pending_migrations", lambda: 2)
     assert codes() == {"migrations": UNSAFE}
+
     monkeypatch.setattr(database, "count_pending_migrations", fail)
     assert codes() == {"database": UNSAFE}
 
@@ -127,11 +133,13 @@ def test_the_demo_in_production() -> None:
 
 @pytest.mark.django_db
 def test_locks_that_are_gone() -> None:
-    on = "" if connection.vendor == "sqlite" else " ON records_entry"
-    connection.cursor().execute(f"DROP TRIGGER records_entry_no_update{on}")
-    (one,) = command.run_deployment_checks(NOW)
-    assert (one.code, one.level) == ("locks", UNSAFE)
-    assert "records_entry_no_update" in one.en
+    on_table = "" if connection.vendor == "sqlite" else " ON records_entry"
+    connection.cursor().execute(f"DROP TRIGGER records_entry_no_update{on_table}")
+    (finding,) = command.run_deployment_checks(NOW)
+
+    assert (finding.code, finding.level) == ("locks", UNSAFE)
+    assert "records_entry_no_update" in finding.en
+
     appendonly.install_append_only_triggers()
     assert codes() == {}
 
@@ -139,45 +147,51 @@ def test_locks_that_are_gone() -> None:
 @pytest.mark.django_db
 def test_a_role_that_owns_the_tables(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.undo()
-    ours = connection.vendor == "postgresql"
-    assert [one.code for one in database._check_table_ownership()] == (["owner"] if ours else [])
+    is_postgresql = connection.vendor == "postgresql"
+
+    assert [finding.code for finding in database._check_table_ownership()] == (["owner"] if is_postgresql else [])
+
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(migrating, "list_owned_tables", lambda: ["voice_voice"])
-    assert [one.code for one in database._check_table_ownership()] == ["owner"]
+    assert [finding.code for finding in database._check_table_ownership()] == ["owner"]
 
 
 @pytest.mark.django_db
 def test_a_clock_behind_the_last_entry() -> None:
     place = world.build().gh
     intake.record_voice(by=SYSTEM, now=NOW + timedelta(minutes=6), words="话", channel="counter", place=place)
+
     assert codes() == {"clock": UNSAFE}
-    assert {one.code for one in command.run_deployment_checks(NOW + timedelta(minutes=2))} == set()
+    assert {finding.code for finding in command.run_deployment_checks(NOW + timedelta(minutes=2))} == set()
 
 
 def test_a_folder_that_others_may_look_into(tmp_path: Path) -> None:
     assert list(machine.check_data_folder_permissions(tmp_path)) == []
     tmp_path.chmod(0o750)
-    assert [one.code for one in machine.check_data_folder_permissions(tmp_path)] == ["home"]
+    assert [finding.code for finding in machine.check_data_folder_permissions(tmp_path)] == ["home"]
 
 
 def test_a_disk_that_is_full_soon() -> None:
-    levels = [[one.level for one in machine.check_disk_space(mb * 2**20)] for mb in (3000, 1000, 100)]
+    levels = [[finding.level for finding in machine.check_disk_space(mb * 2**20)] for mb in (3000, 1000, 100)]
     assert levels == [[], [WARNING], [UNSAFE]]
 
 
 def test_backups_that_are_off_old_or_beside_the_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     def found() -> list[str]:
-        return [one.code for one in machine.check_backups(NOW)]
+        return [finding.code for finding in machine.check_backups(NOW)]
 
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     assert found() == ["backup-place"]
+
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: None)
-    bad = dataclasses.replace(status.find_latest_restore_drill(None) or pytest.fail("no drill"), wrong=("x",))
-    monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: bad)
+    failed_drill = dataclasses.replace(status.find_latest_restore_drill(None) or pytest.fail("no drill"), wrong=("x",))
+    monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: failed_drill)
     assert found() == ["backup-old", "drill"]
+
     monkeypatch.setenv("MULIN_BACKUP", "off")
     assert found() == ["backup"]
+
     monkeypatch.delenv("MULIN_BACKUP")
     monkeypatch.setenv("MULIN_BACKUP_KEEP", "often")
     assert found() == ["backup"]
@@ -190,9 +204,11 @@ def test_check_and_backup_find_the_newest_tools_outside_the_path(
         (tmp_path / version / "bin").mkdir(parents=True)
         for name in ("pg_dump", "pg_restore"):
             (tmp_path / version / "bin" / name).touch()
+
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(shutil, "which", lambda _name, **_options: None)
+
     assert (snapshot.locate_postgres_tool("pg_dump"), list(machine._check_postgres_tools())) == (
         str(tmp_path / "16/bin/pg_dump"),
         [],
@@ -203,13 +219,13 @@ def test_tools_and_typefaces(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) ->
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(shutil, "which", lambda _name, **_options: None)
-    assert [one.code for one in machine._check_postgres_tools()] == ["pg-tools"]
+    assert [finding.code for finding in machine._check_postgres_tools()] == ["pg-tools"]
 
     def none() -> None:
         raise machine.NoFont
 
     monkeypatch.setattr(machine, "FontBook", none)
-    assert [one.code for one in machine._check_chinese_fonts()] == ["fonts"]
+    assert [finding.code for finding in machine._check_chinese_fonts()] == ["fonts"]
 
 
 @pytest.mark.django_db
@@ -218,13 +234,15 @@ def test_the_status_is_the_worst_level(
 ) -> None:
     assert main(["check"]) == 0
     assert "all is well" in capsys.readouterr().out
+
     settings.HTTPS = False
     assert main(["check"]) == WARNING
+
     settings.SECRET_KEY = "short"
     assert main(["check"]) == UNSAFE
-    told = capsys.readouterr().out
-    assert "太短" in told
-    assert "is short" in told
+    output = capsys.readouterr().out
+    assert "太短" in output
+    assert "is short" in output
 
     def unset() -> None:
         raise ImproperlyConfigured("MULIN_SECRET_KEY is missing")
@@ -240,9 +258,11 @@ def test_each_finding_says_it_twice_and_what_to_do() -> None:
 
 
 def test_little_memory_and_a_clock_left_to_itself() -> None:
-    assert [one.code for one in capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")] == ["memory"]
+    assert [finding.code for finding in capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")] == [
+        "memory"
+    ]
     assert not list(capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:  2000000 kB\n"))
-    assert [one.code for one in capacity.check_clock_sync("NTP=yes\nNTPSynchronized=no\n")] == ["clock-sync"]
+    assert [finding.code for finding in capacity.check_clock_sync("NTP=yes\nNTPSynchronized=no\n")] == ["clock-sync"]
     assert not list(capacity.check_clock_sync("NTP=no\nNTPSynchronized=yes\n"))
 
 

@@ -61,7 +61,9 @@ class Browser:
         name, value = next(iter(typed.items()), ("csrfmiddlewaretoken", ""))
         has_field = ".//*[@name=$name][not(self::button) or @value=$value]"
         forms = self.page.tree.xpath(f"//main//form[@method='post'][{has_field}]", name=name, value=str(value))
+
         assert forms, self.page.text
+
         return self.open(forms[0].get("action") or self.page.url, dict(forms[0].form_values()) | typed)
 
     def read_token(self) -> dict[str, object]:

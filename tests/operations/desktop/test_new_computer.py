@@ -54,13 +54,13 @@ def test_printed_recovery_keys_stay_valid() -> None:
 
 
 def test_without_the_key_staff_can_sign_in_and_a_key_found_later_is_added(computer):
-    wrong = computer.run("restore", str(computer.stick), "--recovery-key", "AAAA-" * 6)
-    assert (wrong.returncode, computer.home.exists()) == (2, False)
-    assert "恢复密钥不正确" in wrong.stderr
+    wrong_key_run = computer.run("restore", str(computer.stick), "--recovery-key", "AAAA-" * 6)
+    assert (wrong_key_run.returncode, computer.home.exists()) == (2, False)
+    assert "恢复密钥不正确" in wrong_key_run.stderr
 
-    restored = computer.run("restore", str(computer.stick))
-    assert restored.returncode == 0, restored.stderr
-    assert "回执查询码、邻里卡" in restored.stdout
+    restore_run = computer.run("restore", str(computer.stick))
+    assert restore_run.returncode == 0, restore_run.stderr
+    assert "回执查询码、邻里卡" in restore_run.stdout
     assert read_settings(computer)["MULIN_HOME"] == str(computer.home)
     assert count_second_factors(computer.home) == 0
 
@@ -77,10 +77,10 @@ def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
     with operating_system.lock_file(computer.home / empty_home.RUNNING_LOCK):
         assert "正在运行" in computer.run(*command).stderr
 
-    restored = computer.run(*command)
+    restore_run = computer.run(*command)
 
-    assert restored.returncode == 0, restored.stderr
-    assert "!" not in restored.stdout
+    assert restore_run.returncode == 0, restore_run.stderr
+    assert "!" not in restore_run.stdout
     assert empty_home.read_site_name(computer.home) == "百果街道"
     assert empty_home.read_site_name(next(computer.home.glob("replaced-*"))) == "稻香社区"
     assert read_settings(computer)["MULIN_SECRET_KEY"] == SECRET

@@ -30,7 +30,7 @@ ARCHIVES = Path(__file__).parents[2] / "promises/installations"
 
 @dataclass
 class Papers:
-    """What lies in her drawer and in a resident's pocket."""
+    """What the secretary and a resident keep on paper."""
 
     codes: list[str]
     recovery_key: str = ""
@@ -68,7 +68,9 @@ def make_report(site: str, **typed: object) -> Browser:
     resident = Browser()
     resident.open(site)
     resident.open("/say/")
+
     assert "/said/" in resident.submit(**typed).url, resident.page.text
+
     return resident
 
 
@@ -95,7 +97,9 @@ def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None
 def restore_backup(browser: Browser, link: str, computer: Computer, papers: Papers) -> None:
     browser.open(link)
     browser.open("/restore/")
+
     assert "恢复密钥不正确" in browser.submit(key="AAAA-" * 6, folder=computer.stick_as_typed).text
+
     browser.submit(key=papers.recovery_key.lower().replace("-", " "))
     browser.wait()
 
@@ -103,6 +107,7 @@ def restore_backup(browser: Browser, link: str, computer: Computer, papers: Pape
 def assert_everything_is_back(browser: Browser, papers: Papers) -> None:
     assert "第 2 个" in browser.submit(username="zhoumin", password=PASSWORD).text
     browser.submit(code=papers.codes[1])
+
     record = next(link for link in browser.open("/desk/people/").tree.xpath("//main//a/@href") if len(link) == 50)
     browser.open(record)
     assert IDENTITY_NUMBER in browser.open(f"{record}number/show/", browser.read_token()).text
@@ -126,7 +131,9 @@ def walk_through_loss_and_restore(computer: Computer) -> None:
         papers = set_up_community(browser, link)
         make_first_report(browser, papers)
         with ThreadPoolExecutor(WRITERS) as pool:
-            list(pool.map(lambda n: make_report(browser.page.url, words=f"{n} 幢的门坏了"), range(WRITERS)))
+            list(
+                pool.map(lambda building: make_report(browser.page.url, words=f"{building} 幢的门坏了"), range(WRITERS))
+            )
         secure_backups(browser, computer, papers)
 
     computer.lose_everything()
@@ -161,14 +168,14 @@ def test_a_newer_zip_backs_up_and_then_migrates(windows: Computer) -> None:
     values = {"MULIN_MODE": "production", "MULIN_HOSTS": "http://127.0.0.1:8000", "MULIN_HTTPS": "0"}
     values |= {"MULIN_HOME": f"Z:{windows.home}", "MULIN_SECRET_KEY": settings_file.DEMO_SECRET_KEY}
     settings_file.update_settings_file(windows.settings, values)
-    before = count_rows(windows, "django_migrations")
+    migrations_before = count_rows(windows, "django_migrations")
 
     with windows.double_click() as address:
         assert "工作人员登录" in Browser().open(address).text
 
     manifest = min(windows.home.glob("backups/sets/*/manifest.json"))
-    assert f'"django_migrations":{before},' in manifest.read_text("utf-8")
-    assert count_rows(windows, "django_migrations") > before
+    assert f'"django_migrations":{migrations_before},' in manifest.read_text("utf-8")
+    assert count_rows(windows, "django_migrations") > migrations_before
 
 
 @pytest.mark.windows

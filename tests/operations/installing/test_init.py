@@ -65,19 +65,24 @@ def test_settings_keep_other_lines_and_odd_values(tmp_path: Path) -> None:
 def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: Client) -> None:
     now = timezone.now()
     create_admin.get_or_create_street("百果街道", "BG", now)
-    for dead in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
-        client.get("/in/first/", {"t": dead})
+    for invalid_token in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
+        client.get("/in/first/", {"t": invalid_token})
         assert client.post("/in/first/", HERS).status_code == 422
+
     token = create_first_admin_link(now=now)
-    other = Client()
+    other_browser = Client()
+
     assert token not in str(list(Once.objects.values()))
-    for browser in (other, client):
+
+    for browser in (other_browser, client):
         browser.get("/in/first/", {"t": token}, follow=True)
     assert client.post("/in/first/", HERS | {"password": "123", "again": "123"}).status_code == 422
+
     assert client.post("/in/first/", HERS)["Location"] == "/in/second/"
     assert client.post("/in/second/", {"code": code(SecondFactor.objects.get())})["Location"] == "/desk/setup/"
     assert client.get("/desk/setup/").status_code == 200
-    assert other.post("/in/first/", HERS | {"username": "other"}).status_code == 422
+
+    assert other_browser.post("/in/first/", HERS | {"username": "other"}).status_code == 422
     assert [login.username for login in Login.objects.all()] == ["zhoumin"]
     assert create_first_admin_link(now=now) == ""
 
@@ -89,9 +94,9 @@ class Browser:
         self.opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor())
 
     def open(self, request: str | urllib.request.Request) -> Browser:
-        with self.opener.open(request, timeout=PATIENCE) as answer:
-            self.url = answer.url
-            self.page = lxml.html.fromstring(answer.read().decode())
+        with self.opener.open(request, timeout=PATIENCE) as response:
+            self.url = response.url
+            self.page = lxml.html.fromstring(response.read().decode())
         return self
 
     def press(self, **typed: object) -> Browser:
@@ -103,8 +108,12 @@ class Browser:
 @pytest.mark.full
 @pytest.mark.once
 def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
-    ours = ("MULIN_", "DJANGO_", "XDG_", "DATABASE_URL")
-    env = {key: text for key, text in os.environ.items() if key.startswith("MULIN_TEST") or not key.startswith(ours)}
+    own_prefixes = ("MULIN_", "DJANGO_", "XDG_", "DATABASE_URL")
+    env = {
+        key: text
+        for key, text in os.environ.items()
+        if key.startswith("MULIN_TEST") or not key.startswith(own_prefixes)
+    }
     env |= {"XDG_CONFIG_HOME": str(tmp_path / "config"), "XDG_DATA_HOME": str(tmp_path / "data")}
     port = free_port()
     file = tmp_path / "config/mulin/mulin.env"
@@ -114,15 +123,18 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         return subprocess.check_output(command, env=env, cwd=tmp_path, stdin=subprocess.DEVNULL, text=True)
 
     assert "百果街道（BG）" in init("--street", "百果街道", "--address", f"127.0.0.1:{port}")
-    written = file.read_text(encoding="utf-8")
+
+    settings_text = file.read_text(encoding="utf-8")
     [link] = re.findall(r"http://\S+\?t=\S+", init("--service"))
-    assert (file.read_text(encoding="utf-8"), file.stat().st_mode & 0o777) == (written, 0o600)
+    assert (file.read_text(encoding="utf-8"), file.stat().st_mode & 0o777) == (settings_text, 0o600)
     assert f"EnvironmentFile={file}\n" in (tmp_path / "data/mulin/deploy/mulin.service").read_text(encoding="utf-8")
+
     file.rename(tmp_path / "aside")
     with pytest.raises(subprocess.CalledProcessError, match="status 2"):  # the data is there, its key is not
         init("--street", "百果街道")
     assert not file.exists()
     (tmp_path / "aside").rename(file)
+
     with started(env, port, tmp_path / "log") as server:
         server.answers()
         admin = Browser()
@@ -130,6 +142,7 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         admin.open(link).press(**HERS)
         secret = base64.b32decode(admin.page.xpath("string(//p[@class='number']/b)").replace(" ", ""))
         assert admin.press(code=f"{totp(secret):06d}").url == f"{site}/desk/setup/"
+
         admin.open(f"{site}/desk/setup/communities/").press(lines="桂花社区").press()
         admin.open(f"{site}/desk/setup/office/?then=imports:people").press()
         sheet = io.BytesIO("姓名,社区\n赵春兰,桂花社区\n".encode())
@@ -137,6 +150,7 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         [without_doors] = admin.press(file=sheet).page.xpath("//input[@type='radio'][@value='none']/@name")
         admin.press(do="check", **{without_doors: "none"}).press(do="store")
         assert "赵春兰" in admin.open(f"{site}/desk/people/").page.text_content()
+
         resident = Browser().open(f"{site}/say/")
         community = resident.page.xpath("//*[@name='community']/descendant-or-self::*/@value[. != '']")[0]
         assert "/said/GH-" in resident.press(community=community, kind="complaint", words="楼道灯不亮").url

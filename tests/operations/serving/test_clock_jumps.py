@@ -22,44 +22,50 @@ MONTH = timedelta(days=30)
 def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
     settle()
     now = timezone.now()
-    watch = ClockJumpDetector()
-    sealed = []
-    for ahead in (timedelta(0), MONTH, timedelta(0)):
-        time_machine.move_to(now + ahead, tick=False)
-        worker._run_periodic_tasks_if_clock_trusted(watch)
-        sealed.append((Day.objects.count(), watch.jumped))
-    assert sealed == [(3, False), (3, True), (3, False)]
+    detector = ClockJumpDetector()
+    observations = []
+    for offset in (timedelta(0), MONTH, timedelta(0)):
+        time_machine.move_to(now + offset, tick=False)
+        worker._run_periodic_tasks_if_clock_trusted(detector)
+        observations.append((Day.objects.count(), detector.jumped))
+
+    assert observations == [(3, False), (3, True), (3, False)]
 
 
 def test_a_jump_that_lasts_a_day_is_believed() -> None:
     now = timezone.now()
-    watch = ClockJumpDetector()
-    assert watch.is_clock_trusted(now, uptime=0)
-    later = [
-        watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 24, 25, 26)
+    detector = ClockJumpDetector()
+
+    assert detector.is_clock_trusted(now, uptime=0)
+
+    trusted = [
+        detector.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours)
+        for hours in (1, 24, 25, 26)
     ]
-    assert later == [False, False, True, True]
+    assert trusted == [False, False, True, True]
 
 
 @pytest.mark.parametrize(("error", "trusted"), [(timedelta(0), True), (MONTH, False)])
 def test_a_weekend_of_sleep_is_no_jump_and_hides_none(error: timedelta, trusted: bool) -> None:  # noqa: FBT001
     friday = timezone.now()
     weekend = timedelta(hours=65)
-    watch = ClockJumpDetector()
-    watch.is_clock_trusted(friday, uptime=0)
+    detector = ClockJumpDetector()
+    detector.is_clock_trusted(friday, uptime=0)
 
-    assert watch.is_clock_trusted(friday + weekend + error, uptime=weekend.total_seconds()) is trusted
+    assert detector.is_clock_trusted(friday + weekend + error, uptime=weekend.total_seconds()) is trusted
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
-    written = settle().photo.thread.opened_at
-    watch = ClockJumpDetector()
-    assert watch.is_clock_trusted(written - 100 * MONTH, uptime=0)
-    assert watch.is_clock_trusted(written + timedelta(hours=12), uptime=60)
+    last_entry_at = settle().photo.thread.opened_at
+    detector = ClockJumpDetector()
+
+    assert detector.is_clock_trusted(last_entry_at - 100 * MONTH, uptime=0)
+    assert detector.is_clock_trusted(last_entry_at + timedelta(hours=12), uptime=60)
 
 
 def test_a_night_done_under_the_wrong_clock_is_done_again_on_its_day() -> None:
     noon = start_of_day(to_local_date(timezone.now())) + timedelta(hours=12)
     for now in (noon + MONTH, noon, noon + MONTH, noon + MONTH):
         nightly.queue_due_nightly_jobs(now)
+
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 3

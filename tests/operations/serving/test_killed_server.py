@@ -1,4 +1,4 @@
-"""The whole thing as it runs for real, killed with -9 while posts arrive: what was acknowledged is there."""
+"""The real server is killed with -9 while posts arrive; every acknowledged post is stored."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ NUMBER = re.compile(r"/said/([A-Z]{2}-\d{4}-\d{6}-\d)/")
 
 
 class FromOneAddress(urllib.request.HTTPHandler):
-    """Comes from an address of its own, because from one address only so many may speak in a day."""
+    """Connects from its own loopback address, because each address may post only so often a day."""
 
     def __init__(self, address: str) -> None:
         super().__init__()
@@ -40,7 +40,7 @@ class FromOneAddress(urllib.request.HTTPHandler):
 
 
 class Speaker(threading.Thread):
-    """Somebody who says one thing after another on the public page and remembers the numbers she was given."""
+    """A resident who posts one voice after another on the public page and keeps the numbers received."""
 
     def __init__(self, server: Server, net: int) -> None:
         super().__init__(daemon=True)
@@ -59,18 +59,21 @@ class Speaker(threading.Thread):
 
     def say(self) -> str:
         self.visits += 1
-        door = FromOneAddress(f"127.{self.net}.{self.visits // 250}.{self.visits % 250 + 1}")
-        browser = urllib.request.build_opener(door, urllib.request.HTTPCookieProcessor())
+        handler = FromOneAddress(f"127.{self.net}.{self.visits // 250}.{self.visits % 250 + 1}")
+        browser = urllib.request.build_opener(handler, urllib.request.HTTPCookieProcessor())
         address = f"http://127.0.0.1:{self.server.port}/say/?asked={ASKED}"
         page = browser.open(address, timeout=20).read().decode()
         fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', page))
         community = re.search(r'<option value="(\d+)">桂花', page)
+
         assert community, page
+
         fields |= {"community": community[1], "words": CANARY, "kind": "complaint"}
-        answer = browser.open(address, urllib.parse.urlencode(fields).encode(), timeout=20)
-        found = NUMBER.search(answer.url)
-        assert found, answer.read().decode()
-        return found[1]
+        response = browser.open(address, urllib.parse.urlencode(fields).encode(), timeout=20)
+        number_match = NUMBER.search(response.url)
+        assert number_match, response.read().decode()
+
+        return number_match[1]
 
 
 def kill(times: int, home: Path) -> None:
@@ -81,37 +84,46 @@ def kill(times: int, home: Path) -> None:
         speakers = [Speaker(server, net) for net in (1, 2)]
         for speaker in speakers:
             speaker.start()
+
         parts = ("web process", "web process", "worker", "web process", "web process", "web")
         for index in range(times):
-            heard = sum(len(speaker.numbers) for speaker in speakers)
+            count_before = sum(len(speaker.numbers) for speaker in speakers)
             for _ in range(600):
-                if sum(len(speaker.numbers) for speaker in speakers) > heard:
+                if sum(len(speaker.numbers) for speaker in speakers) > count_before:
                     break
                 time.sleep(0.02)
             time.sleep(0.013 * (index % 7))
-            killed = server.part(parts[index % len(parts)])
-            os.kill(killed, signal.SIGKILL)
+            killed_pid = server.part(parts[index % len(parts)])
+            os.kill(killed_pid, signal.SIGKILL)
+
         # a web process answers for a moment after its master is dead, so an answer alone does not show the restart
-        while killed in children(server.process.pid):
+        while killed_pid in children(server.process.pid):
             time.sleep(0.02)
+
         server.part("web process")
         server.answers()
         for speaker in speakers:
             speaker.stop.set()
             speaker.join(60)
+
         numbers = [number for speaker in speakers for number in speaker.numbers]
         server.process.terminate()
+
         assert server.process.wait(60) == 0, "every part ended by itself"
+
     connection.close()
+
     assert len(numbers) >= times
     assert set(numbers) <= set(Voice.objects.values_list("thread__number", flat=True))
     assert list(checks.run_integrity_checks()) == []
+
     job.refresh_from_db()
     assert (job.state, job.failure) == (State.FAILED, "unknown kind"), "the worker of this server took it"
-    said = server.log.read_text(encoding="utf-8")
-    assert CANARY not in said
-    assert ASKED not in said
-    assert '"route": "voice:say"' in said
+
+    log_text = server.log.read_text(encoding="utf-8")
+    assert CANARY not in log_text
+    assert ASKED not in log_text
+    assert '"route": "voice:say"' in log_text
 
 
 @pytest.mark.django_db(transaction=True)

@@ -43,27 +43,27 @@ class Street:
 
     def say(self) -> int:
         visit = Visit(self.port, source=f"127.0.1.{next(self.turns)}")
-        answer = visit.send("/say/", {"community": self.community, "words": "灯不亮" * 500, "kind": "complaint"})
-        if answer.location.startswith("/said/"):
-            self.heard.add(answer.location.split("/")[2])
-        return answer.status
+        response = visit.send("/say/", {"community": self.community, "words": "灯不亮" * 500, "kind": "complaint"})
+        if response.location.startswith("/said/"):
+            self.heard.add(response.location.split("/")[2])
+        return response.status
 
     def restores_everything(self, home: Home) -> None:
         home.succeeds("backup")
         name = f"restored_{next(self.turns)}"
         with ExitStack() as stack:
             url = home.url and stack.enter_context(empty_database(home.url, name))
-            new = replace(self.home, folder=home.folder.with_name(name), url=url)
-            new.succeeds("restore", str(home.folder / "backups"))  # which verifies too
+            restored_home = replace(self.home, folder=home.folder.with_name(name), url=url)
+            restored_home.succeeds("restore", str(home.folder / "backups"))  # which verifies too
             assert self.heard
-            assert self.heard <= set(new.ask(NUMBERS).split())
+            assert self.heard <= set(restored_home.ask(NUMBERS).split())
 
 
 def until_it_waits(server: Server) -> None:
-    until = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + PATIENCE
     while "Mulin waits" not in server.log.read_text(encoding="utf-8"):
         assert server.process.poll() is None
-        assert time.monotonic() < until
+        assert time.monotonic() < deadline
         time.sleep(0.1)
 
 
@@ -73,11 +73,11 @@ def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_
         street = Street(tmp_path, url)
         folder = Path(parse_qs(urlsplit(url).query)["host"][0])
         server = stack.enter_context(started(street.home.env(), street.port, tmp_path / "log"))
-        people = postgres.Neighbours(street.port, street.community, pause=0.4, outages=True)
-        stack.callback(people.end)
+        neighbours = postgres.Neighbours(street.port, street.community, pause=0.4, outages=True)
+        stack.callback(neighbours.end)
         for turn in range(200):
             victim = VICTIMS[turn % len(VICTIMS)]
-            people.wait_for_another()
+            neighbours.wait_for_another()
             time.sleep(0.007 * (turn % 11))
             if victim == "connection":
                 postgres.kill_one_connection(url)
@@ -91,10 +91,14 @@ def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_
                 postgres.start(folder)
             else:
                 os.kill(server.part(victim), signal.SIGKILL)
+
             postgres.back(url)
-        people.wait_for_another()
-        assert all(map(postgres.clear, people.end()))
-        street.heard = people.heard()
+
+        neighbours.wait_for_another()
+
+        assert all(map(postgres.clear, neighbours.end()))
+
+        street.heard = neighbours.heard()
         record_property("acknowledged", len(street.heard))
         street.restores_everything(street.home)
 
@@ -114,8 +118,8 @@ def little_room(server: Server) -> Iterator[None]:
 @pytest.mark.once
 def test_a_disk_that_fills_and_a_clock_thirty_days_ahead_and_back(tmp_path: Path) -> None:
     street = Street(tmp_path)
-    ahead = {**PRODUCTION, "MULIN_TEST_AHEAD": str(float(os.environ["MULIN_TEST_AHEAD"]) + MONTH)}
-    for home in (street.home, replace(street.home, extra=ahead), street.home):
+    ahead_environment = {**PRODUCTION, "MULIN_TEST_AHEAD": str(float(os.environ["MULIN_TEST_AHEAD"]) + MONTH)}
+    for home in (street.home, replace(street.home, extra=ahead_environment), street.home):
         with started(home.env(), street.port, tmp_path / "log") as server:
             server.answers()
             assert street.say() == 302

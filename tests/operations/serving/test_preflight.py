@@ -42,19 +42,21 @@ def test_no_server_that_nobody_could_reach(settings: object) -> None:
 
 
 def test_no_demo() -> None:
-    built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
-    Once.objects.create(key=build.BUILT_KEY, result=built.text, at=timezone.now())
+    demo_info = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    Once.objects.create(key=build.BUILT_KEY, result=demo_info.text, at=timezone.now())
     assert preflight.find_startup_obstacle() == preflight.DEMO
 
 
 def test_a_demo_is_known_however_old_it_grows() -> None:
     long_ago = timezone.now() - timedelta(days=400)
-    built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    demo_info = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
     for key in (build.BUILT_KEY, build_story_form_token("a-story"), "form-of-a-year-ago"):
-        Once.objects.create(key=key, result=built.text, at=long_ago)
-    kept = retention.find_retention_category("records.once")
-    assert kept is not None
-    assert retention.delete_expired_batch(kept, now=timezone.now()) == 1
+        Once.objects.create(key=key, result=demo_info.text, at=long_ago)
+
+    category = retention.find_retention_category("records.once")
+
+    assert category is not None
+    assert retention.delete_expired_batch(category, now=timezone.now()) == 1
     assert set(Once.objects.values_list("key", flat=True)) == {build.BUILT_KEY, build_story_form_token("a-story")}
     assert preflight.find_startup_obstacle() == preflight.DEMO
 
@@ -74,10 +76,10 @@ def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def test_a_port_that_is_taken_is_seen() -> None:
-    with socket.socket() as other:
-        other.bind(("127.0.0.1", 0))
-        other.listen()
-        bind = f"127.0.0.1:{other.getsockname()[1]}"
+    with socket.socket() as listener:
+        listener.bind(("127.0.0.1", 0))
+        listener.listen()
+        bind = f"127.0.0.1:{listener.getsockname()[1]}"
         assert ports.is_port_in_use(bind)
     assert not ports.is_port_in_use(bind)
     assert not ports.is_port_in_use("unix:/run/mulin.sock")
@@ -104,13 +106,15 @@ def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
 
 
 def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatch, capsys) -> None:
-    late = [OperationalError("Connection refused"), OperationalError("the database system is starting up")]
-    monkeypatch.setattr(demo_marker, "find_demo_marker", Mock(side_effect=[*late, "", ""]))
+    startup_errors = [OperationalError("Connection refused"), OperationalError("the database system is starting up")]
+    monkeypatch.setattr(demo_marker, "find_demo_marker", Mock(side_effect=[*startup_errors, "", ""]))
     collect = Mock(side_effect=[OSError(errno.ENOSPC, "full"), None])
     monkeypatch.setattr("django.core.management.call_command", collect)
+
     startup.wait_until_ready(static=True)
-    said = capsys.readouterr().err
-    assert (pauses.call_count, said.count(command_errors.UNREACHABLE), said.count(command_errors.DISK_FULL)) == (
+    stderr = capsys.readouterr().err
+
+    assert (pauses.call_count, stderr.count(command_errors.UNREACHABLE), stderr.count(command_errors.DISK_FULL)) == (
         3,
         1,
         1,

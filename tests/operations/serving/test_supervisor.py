@@ -24,21 +24,28 @@ def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() ->
     pauses = []
     for _ in range(7):
         child.poll_or_start(now)
+
         assert child.process is not None
+
         child.process.wait(30)
         child.poll_or_start(now)
         assert child.process is None
+
         child.poll_or_start(now + child.pause - 0.01)
         assert child.process is None, "not before its pause is over"
+
         pauses.append(child.pause)
         now += child.pause
+
     assert pauses == [1, 2, 4, 8, 10, 10, 10]
 
 
 def test_a_child_that_was_well_for_long_starts_again_at_once() -> None:
     child = SupervisedProcess([sys.executable, "-c", ""], pause=30)
     child.poll_or_start(0)
+
     assert child.process is not None
+
     child.process.wait(30)
     child.poll_or_start(supervisor.HEALTHY_AFTER_SECONDS + 1)
     assert child.pause == 1
@@ -73,10 +80,10 @@ def test_a_killed_child_comes_back_and_sigterm_waits_for_both_to_end() -> None:
     command = [sys.executable, "-c", KEEPER, DRAINS, "30"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     try:
-        first, second = lines_of(keeper, 2)
-        os.kill(int(first), signal.SIGKILL)
-        (again,) = lines_of(keeper, 1)
-        assert again not in {first, second}
+        first_pid, second_pid = lines_of(keeper, 2)
+        os.kill(int(first_pid), signal.SIGKILL)
+        (restarted_pid,) = lines_of(keeper, 1)
+        assert restarted_pid not in {first_pid, second_pid}
         keeper.send_signal(signal.SIGTERM)
         assert lines_of(keeper, 1) == ["drained"]
         assert keeper.wait(30) == 0
@@ -87,13 +94,15 @@ def test_a_killed_child_comes_back_and_sigterm_waits_for_both_to_end() -> None:
 
 def test_a_child_that_died_just_before_sigterm_is_no_failure_to_end() -> None:
     slow_keeper = KEEPER.replace("supervisor.GRACE", "supervisor.POLL_SECONDS = 600\nsupervisor.GRACE")
+
     assert {"POLL_SECONDS", "GRACE"} <= vars(supervisor).keys()  # the program would set a misspelt name in silence
+
     command = [sys.executable, "-c", slow_keeper, DRAINS, "30"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     try:
-        first, _second = lines_of(keeper, 2)
-        os.kill(int(first), signal.SIGKILL)
-        while _lives(int(first)):
+        first_pid, _second_pid = lines_of(keeper, 2)
+        os.kill(int(first_pid), signal.SIGKILL)
+        while _lives(int(first_pid)):
             time.sleep(0.01)
         keeper.send_signal(signal.SIGTERM)
         _out, log = keeper.communicate(timeout=30)
@@ -115,10 +124,11 @@ time.sleep(600)
 def test_a_child_that_does_not_end_is_killed_and_that_is_told() -> None:
     command = [sys.executable, "-c", KEEPER, DEAF, "0.3"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
-    both = lines_of(keeper, 2)
+    pids = lines_of(keeper, 2)
     keeper.send_signal(signal.SIGTERM)
+
     assert keeper.wait(30) == 1
-    assert not [pid for pid in both if _lives(int(pid))]
+    assert not [pid for pid in pids if _lives(int(pid))]
 
 
 def test_a_child_ends_with_a_parent_that_was_killed() -> None:
@@ -136,13 +146,14 @@ def test_a_child_ends_with_a_parent_that_was_killed() -> None:
         "subprocess.Popen([sys.executable, '-c', sys.argv[1], str(os.getpid())])\ntime.sleep(600)"
     )
     process = subprocess.Popen([sys.executable, "-c", parent, follower], stdout=subprocess.PIPE, text=True)
-    (child,) = lines_of(process, 1)
+    (child_pid,) = lines_of(process, 1)
     process.kill()
     process.wait()
     for _ in range(300):
-        if not _lives(int(child)):
+        if not _lives(int(child_pid)):
             return
         time.sleep(0.05)
+
     pytest.fail("the child lives on alone")
 
 

@@ -1,4 +1,4 @@
-"""The worker: ends when told to, wherever it is; goes on after whatever else happens."""
+"""The worker stops on a signal wherever it is, and keeps running after errors."""
 
 from __future__ import annotations
 
@@ -19,18 +19,20 @@ from tests.core.jobs.counting_job import ask, count, counted, know, say
 
 
 def child(word: str) -> None:
-    """In a process of its own: a worker with one job that reckons for ever, within a step or outside of one."""
+    """Run, in its own process, a worker whose one job never ends, within a step or outside of one."""
     worker.STOP_GRACE_SECONDS = 0.2
     worker.run_minute_tick = lambda _now: None
 
     def for_ever(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
             count(0)
+
         if word == "within":
             with work.step(done=2, size=2, row=2):
                 count(1)
                 say("deep in work")
                 time.sleep(600)
+
         say("deep in work")
         time.sleep(600)
 
@@ -44,16 +46,18 @@ def child(word: str) -> None:
 def test_told_to_stop_in_the_middle_it_hands_the_job_back(tmp_path: Path, where: str) -> None:
     know()
     ask()
-    said: list[str] = []
+    output_lines: list[str] = []
     with nursery("operations.serving.test_worker", "child", tmp_path) as cradle:
         pid = 0
         for line in cradle.child(where):
-            said.append(line)
+            output_lines.append(line)
             if line.startswith("pid"):
                 pid = int(line.split()[1])
             elif line == "deep in work":
                 os.kill(pid, signal.SIGTERM)
-    assert said[-1] == "ended"
+
+    assert output_lines[-1] == "ended"
+
     job = Job.objects.get()
     assert (job.state, job.holder, job.done, job.failures) == (State.WAITING, "", 1, 0)
     assert counted() == [1], "the finished step is kept, the other left nothing"
@@ -62,15 +66,15 @@ def test_told_to_stop_in_the_middle_it_hands_the_job_back(tmp_path: Path, where:
 @pytest.mark.django_db
 def test_a_database_in_trouble_does_not_end_the_worker(monkeypatch: pytest.MonkeyPatch) -> None:
     stop = threading.Event()
-    seen: list[str] = []
+    calls: list[str] = []
 
     def tick(_now: object) -> None:
-        seen.append("tick")
+        calls.append("tick")
         raise OperationalError
 
     def run_one(_clock: object, _stopping: object) -> None:
-        seen.append("look")
-        if len(seen) > 3:
+        calls.append("look")
+        if len(calls) > 3:
             stop.set()
         raise OperationalError
 
@@ -78,5 +82,6 @@ def test_a_database_in_trouble_does_not_end_the_worker(monkeypatch: pytest.Monke
     monkeypatch.setattr(worker, "run_next_job", run_one)
     monkeypatch.setattr(worker, "ERROR_BACKOFF_SECONDS", 0)
     monkeypatch.setattr(worker.connections, "close_all", lambda: None)
+
     worker.run_worker_loop(stop)
-    assert seen == ["tick", "look", "look", "look"]
+    assert calls == ["tick", "look", "look", "look"]

@@ -71,14 +71,15 @@ def test_nothing_to_do_when_all_is_well() -> None:
     ],
 )
 def test_one_fact_one_alarm(change: dict[str, object], word: str, *, grave: bool) -> None:
-    (found,) = list_operator_alarms(replace(WELL, **change), NOW)
-    assert word in str(found.what)
-    assert found.grave is grave
-    assert str(found.todo)
+    (alarm,) = list_operator_alarms(replace(WELL, **change), NOW)
+    assert word in str(alarm.what)
+    assert alarm.grave is grave
+    assert str(alarm.todo)
 
 
 def test_the_grave_ones_come_first_and_speak_english_too() -> None:
-    found = list_operator_alarms(replace(WELL, failed_lately=1, backup=None), NOW)
-    assert [one.grave for one in found] == [True, False]
+    alarms = list_operator_alarms(replace(WELL, failed_lately=1, backup=None), NOW)
+    assert [alarm.grave for alarm in alarms] == [True, False]
+
     with translation.override("en"):
-        assert not any("一" <= sign <= "鿿" for one in found for sign in f"{one.what}{one.todo}")
+        assert not any("一" <= character <= "鿿" for alarm in alarms for character in f"{alarm.what}{alarm.todo}")

@@ -31,11 +31,14 @@ def _failed(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_it_waits_for_the_steward_until_a_night_goes_well() -> None:
     [task] = tasks.list_open_tasks(STEWARD, now=NIGHT)
+
     assert (task.due, task.url.partition("?")[2]) == (NIGHT.date(), "state=failed")
     assert tasks.list_open_tasks(Viewer(ref="login:2"), now=NIGHT) == []
-    later = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
+
+    next_job = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
     assert tasks.list_open_tasks(STEWARD, now=NIGHT) == [task]
-    Job.objects.filter(pk=later.pk).update(state=State.DONE)
+
+    Job.objects.filter(pk=next_job.pk).update(state=State.DONE)
     assert tasks.list_open_tasks(STEWARD, now=NIGHT) == []
 
 
@@ -56,11 +59,13 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     for hours in (1, 7, 8, 9, 31):
         for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
             sender.send_due_alerts(NIGHT + timedelta(hours=hours))
-        counts.append([one.send.call_count for one in gateways.values()])
+        counts.append([gateway.send.call_count for gateway in gateways.values()])
+
     assert counts == [[0, 0], [1, 1], [1, 2], [1, 2], [2, 3]]
-    sent = gateways["sms"].send.call_args.kwargs
-    assert sent["to"] == "00000000001"
-    assert "校验失败" in sent["text"]
+
+    message = gateways["sms"].send.call_args.kwargs
+    assert message["to"] == "00000000001"
+    assert "校验失败" in message["text"]
 
 
 def test_a_database_that_is_down_is_itself_the_news(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -28,17 +28,20 @@ def steward() -> Client:
 
 
 def body(steward: Client, query: str = "") -> str:
-    answer = steward.get(f"/desk/upkeep/{query}")
-    assert answer.status_code == 200
-    return answer.content.decode()
+    response = steward.get(f"/desk/upkeep/{query}")
+    assert response.status_code == 200
+    return response.content.decode()
 
 
 def test_the_night_asks_once_and_only_after_its_hour() -> None:
     nightly.queue_due_nightly_jobs(NIGHT - timedelta(hours=1))
+
     assert not Job.objects.filter(kind=nightly.VERIFY).exists()
+
     for minutes in (0, 1, 60):
         nightly.queue_due_nightly_jobs(NIGHT + timedelta(minutes=minutes))
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 1
+
     nightly.queue_due_nightly_jobs(NIGHT + timedelta(days=1))
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 2
 
@@ -46,9 +49,11 @@ def test_the_night_asks_once_and_only_after_its_hour() -> None:
 def test_a_rewritten_head_is_on_the_page_the_next_morning(steward: Client) -> None:
     jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
     job = run_next_job(timezone.now)
+
     assert job is not None
     assert job.state == State.DONE
     assert "未发现问题" in body(steward)
+
     Chain.objects.filter(name="register").update(head="0" * 64)
     jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
     run_next_job(timezone.now)
@@ -58,13 +63,17 @@ def test_a_rewritten_head_is_on_the_page_the_next_morning(steward: Client) -> No
 def test_a_failed_job_is_shown_and_tried_again(steward: Client) -> None:
     job = jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
     Job.objects.filter(pk=job.pk).update(state=State.FAILED, failure="OSError", ended_at=timezone.now())
-    shown = body(steward, "?state=failed")
-    assert str(job.uuid) in shown
-    answer = steward.post(f"/desk/upkeep/{job.uuid}/again/")
-    assert answer.status_code == 302
+    page = body(steward, "?state=failed")
+
+    assert str(job.uuid) in page
+
+    response = steward.post(f"/desk/upkeep/{job.uuid}/again/")
+    assert response.status_code == 302
+
     job.refresh_from_db()
     assert job.state == State.WAITING
     assert steward.post(f"/desk/upkeep/{job.uuid}/again/", follow=True).status_code == 200
+
     job.refresh_from_db()
     assert job.state == State.WAITING
 
