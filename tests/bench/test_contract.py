@@ -31,6 +31,7 @@ class Fake:
 
     def run(self, options: bench.Options) -> Iterator[bench.Figure]:
         assert options.quick
+
         yield from self.figures
         if self.missing:
             raise bench.Missing(self.missing)
@@ -42,9 +43,9 @@ NO_PEER = bench.Figure("batch.ratio_orm", 2.0, "s", 3, "pgbench", None, 1.0, not
 
 @pytest.fixture
 def fake(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
-    held = SimpleNamespace(bench=Fake(PLAIN, NO_PEER))
-    monkeypatch.setattr(bench, "load_benchmark", lambda _name: held.bench)
-    return held
+    loaded = SimpleNamespace(bench=Fake(PLAIN, NO_PEER))
+    monkeypatch.setattr(bench, "load_benchmark", lambda _name: loaded.bench)
+    return loaded
 
 
 def test_every_bench_has_a_title_and_its_names_are_promised() -> None:
@@ -55,14 +56,22 @@ def test_every_bench_has_a_title_and_its_names_are_promised() -> None:
 
 def test_measured_ends_with_0_and_says_what_the_run_cost(fake: SimpleNamespace, tmp_path: Path) -> None:
     file = tmp_path / "f.json"
+
     assert cli.main(["bench", "ledger", "--quick", "--json", str(file)]) == 0
-    found = json.loads(file.read_text(encoding="utf-8"))
-    assert (found["bench"], found["data"], found["quick"], found["problem"]) == ("ledger", "synthetic", True, "")
-    names = [figure["name"] for figure in found["figures"]]
+
+    run_report = json.loads(file.read_text(encoding="utf-8"))
+    assert (run_report["bench"], run_report["data"], run_report["quick"], run_report["problem"]) == (
+        "ledger",
+        "synthetic",
+        True,
+        "",
+    )
+
+    names = [figure["name"] for figure in run_report["figures"]]
     assert names == ["post.ratio_orm", "batch.ratio_orm", "run.cpu_s", "run.peak_mb"]
-    assert (found["figures"][0]["ratio"], found["figures"][0]["reached"]) == (0.25, True)
-    assert "crash.lost" in found["missing"]
-    assert "post.ratio_orm" not in found["missing"]
+    assert (run_report["figures"][0]["ratio"], run_report["figures"][0]["reached"]) == (0.25, True)
+    assert "crash.lost" in run_report["missing"]
+    assert "post.ratio_orm" not in run_report["missing"]
     assert fake.bench.figures == (PLAIN, NO_PEER)
 
 
@@ -75,7 +84,9 @@ def test_what_cannot_be_measured_ends_with_2(fake: SimpleNamespace, capsys: pyte
 def test_the_page_names_gaps_and_missing_peers(fake: SimpleNamespace, tmp_path: Path) -> None:
     fake.bench = Fake(PLAIN, NO_PEER, missing="no server")
     page = tmp_path / "performance.md"
+
     assert cli.main(["bench", "ledger", "--quick", "--markdown", str(page)]) == 2
+
     text = page.read_text(encoding="utf-8")
     assert "| `post.ratio_orm` | 0.5 | ORM: 2 | 0.25 | ≤ 1 ✓ |  |" in text
     assert "| `batch.ratio_orm` | 2 s | pgbench: not installed |  | ≤ 1 ✗ | a/b |" in text
@@ -85,11 +96,14 @@ def test_the_page_names_gaps_and_missing_peers(fake: SimpleNamespace, tmp_path: 
 
 def test_the_page_keeps_the_last_result_of_each_bench(fake: SimpleNamespace, tmp_path: Path) -> None:
     page = tmp_path / "performance.md"
+
     for name in ("ledger", "pages"):
         assert cli.main(["bench", name, "--quick", "--markdown", str(page)]) == 0
     assert cli.main(["bench", "pages", "--quick", "--database", "postgresql", "--markdown", str(page)]) == 0
+
     fake.bench = Fake(NO_PEER)
     assert cli.main(["bench", "ledger", "--quick", "--markdown", str(page)]) == 0
+
     text = page.read_text(encoding="utf-8")
     assert [line for line in text.splitlines() if line.startswith("## ")] == [
         "## ledger, sqlite", "## pages, postgresql", "## pages, sqlite",
@@ -114,5 +128,6 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     world.build()
     with pytest.raises(bench.Missing, match="DATABASE_URL"):
         town.set_up_django_in_folder(tmp_path, url)
+
     Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=json.dumps(["2026-03-02", 1, 1, 1]))
     town.set_up_django_in_folder(tmp_path, url)

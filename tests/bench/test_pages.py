@@ -32,14 +32,16 @@ def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch) -> None:
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
     list(thread_clones.clone_matters_to_target_count(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
-    found = list(pages.bench_all_pages(TINY, rounds=1, times=1))
+
+    figures = list(pages.bench_all_pages(TINY, rounds=1, times=1))
     assert (
         contract.list_missing_benchmark_measurements(
-            "pages", (figure.name for figure in found if figure.value is not None)
+            "pages", (figure.name for figure in figures if figure.value is not None)
         )
         == []
     )
-    targets = {figure.name: figure.target for figure in found if figure.name.endswith(".ratio_to_list")}
+
+    targets = {figure.name: figure.target for figure in figures if figure.name.endswith(".ratio_to_list")}
     assert {name for name, target in targets.items() if target == 10} == {
         "desk.ratio_to_list",
         "search.ratio_to_list",
@@ -50,21 +52,28 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     assert targets["residents_grid.ratio_to_list"] == targets["residents_grid_alone.ratio_to_list"] == 2
     assert (targets["matter_detail.ratio_to_list"], targets["intake_post.ratio_to_list"]) == (4, None)
     assert targets["round_table.ratio_to_list"] == targets["round_door.ratio_to_list"] == 4
-    few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
-    assert {name.partition(".")[0] for name in few} >= LISTS
+
+    query_counts_before = {figure.name: figure.value for figure in figures if figure.name.endswith(".queries")}
+    assert {name.partition(".")[0] for name in query_counts_before} >= LISTS
 
     list(thread_clones.clone_matters_to_target_count(2 * TINY.matters, others=10, seed=SEED + 1))
     assert Matter.objects.count() == 2 * TINY.matters
     assert Voice.objects.count() > 2 * TINY.matters
     assert list(checks.run_integrity_checks()) == []
-    more = {}
+
+    query_counts_after = {}
     with measuring.disable_page_caches():
         for route in routes.list_benchmarked_pages(routes.format_today()):
             route.ours()
             route.ours()
             with no_query_per_row():
-                more[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
-    for one in (*OPENED, *LAST, *NAMING):  # other matters are opened now, and so small a town ends before page 500
-        few.pop(f"{one}.queries")
-        more.pop(f"{one}.queries")
-    assert more == few
+                query_counts_after[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
+
+    for page_name in (
+        *OPENED,
+        *LAST,
+        *NAMING,
+    ):  # other matters are opened now, and so small a town ends before page 500
+        query_counts_before.pop(f"{page_name}.queries")
+        query_counts_after.pop(f"{page_name}.queries")
+    assert query_counts_after == query_counts_before

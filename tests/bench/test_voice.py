@@ -1,4 +1,4 @@
-"""The bench of the voices on a handful of them: whoever speaks in it is as whole as a neighbour, all is measured."""
+"""The voice bench on a handful of voices: its data passes the integrity checks, and every figure is measured."""
 
 from __future__ import annotations
 
@@ -13,13 +13,15 @@ from mulin.core.records import checks
 @pytest.mark.once
 @pytest.mark.usefixtures("requests_inside")
 def test_a_crowd_is_whole_and_everything_is_measured() -> None:
-    found = list(voice.bench_voices_at_growing_sizes((150, 400), Options(quick=True)))
+    figures = list(voice.bench_voices_at_growing_sizes((150, 400), Options(quick=True)))
+
     assert Voice.objects.count() > 400
     assert Matter.objects.count() > 30
     assert list(checks.run_integrity_checks()) == []
-    names = {figure.name for figure in found if figure.value is not None}
+
+    names = {figure.name for figure in figures if figure.value is not None}
     bases = {name.partition("@")[0] for name in names}
-    binding = {name.partition("@")[0] for name in contract.REQUIRED_FIGURES["voice"]}
-    assert bases >= binding
+    required_bases = {name.partition("@")[0] for name in contract.REQUIRED_FIGURES["voice"]}
+    assert bases >= required_bases
     for base in ("search.recall", "search.precision"):
-        assert {figure.value for figure in found if figure.name.startswith(base)} == {1.0}
+        assert {figure.value for figure in figures if figure.name.startswith(base)} == {1.0}

@@ -33,11 +33,11 @@ def get_secretary_viewer() -> Viewer:
 
 
 def open_matter(unit: Group | None = None) -> str:
-    how = {"by": get_secretary_viewer(), "now": timezone.now()}
-    receipt = intake.record_voice(words="路灯坏了", channel="counter", place=Place.objects.get(code="DX"), **how)
+    arguments = {"by": get_secretary_viewer(), "now": timezone.now()}
+    receipt = intake.record_voice(words="路灯坏了", channel="counter", place=Place.objects.get(code="DX"), **arguments)
     number = receipt.voice.thread.number
     matters.open_matter(
-        number=number, title="路灯", description="", category="shared", klass="ordinary", ask=unit, **how
+        number=number, title="路灯", description="", category="shared", klass="ordinary", ask=unit, **arguments
     )
     return number
 

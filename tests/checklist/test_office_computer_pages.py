@@ -48,9 +48,9 @@ def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(s
     ],
 )
 def test_a_place_that_is_of_no_use_is_refused(secretary, tmp_path, typed, cause):
-    other = tmp_path / "睦邻备份-DXA/sets/20260101T000000Z"
-    other.mkdir(parents=True)
-    (other / "manifest.json").write_text('{"first": "another", "heads": {}, "sequence": 1}')
+    foreign_backup = tmp_path / "睦邻备份-DXA/sets/20260101T000000Z"
+    foreign_backup.mkdir(parents=True)
+    (foreign_backup / "manifest.json").write_text('{"first": "another", "heads": {}, "sequence": 1}')
 
     page = press(secretary, secretary.get("/desk/setup/backup/place/"), folder=typed.format(tmp=tmp_path))
 
@@ -77,13 +77,13 @@ def test_another_computer_neither_sees_the_key_nor_chooses_a_folder(secretary, t
 
 
 def test_the_recovery_key_lets_a_locked_out_administrator_in_at_this_computer_only(secretary):
-    typed = {"username": "zhoumin", "key": read_recovery_key(secretary)}
+    fields = {"username": "zhoumin", "key": read_recovery_key(secretary)}
     browser = Client(headers={"host": "127.0.0.1:8000"})
-    assert "恢复密钥不正确" in browser.post("/in/recover/", typed | {"key": "AAAA" * 6}).text
-    browser.post("/in/recover/", typed, **ELSEWHERE)
+    assert "恢复密钥不正确" in browser.post("/in/recover/", fields | {"key": "AAAA" * 6}).text
+    browser.post("/in/recover/", fields, **ELSEWHERE)
     assert SecondFactor.objects.exists()
 
-    password = re.search(r"<b>((?:\w{4}-){3}\w{4})</b>", browser.post("/in/recover/", typed).text)[1]
+    password = re.search(r"<b>((?:\w{4}-){3}\w{4})</b>", browser.post("/in/recover/", fields).text)[1]
 
     assert Login.objects.get().check_password(password)
     assert not SecondFactor.objects.exists()
@@ -96,6 +96,7 @@ def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, sett
     monkeypatch.setenv("MULIN_HOSTS", "http://127.0.0.1:8000")
     monkeypatch.setattr(one_process, "stop_server_soon", lambda: restarts.append(True))
     monkeypatch.setattr(sharing, "list_network_hosts", lambda: ["192.168.1.20"])
+
     form = secretary.get("/desk/setup/network/")
     assert "传输内容不加密" in form.text
     assert press(secretary, form).status_code == 422

@@ -59,6 +59,7 @@ def suggest(path, category):
 def test_a_backup_from_before_the_residents_ticks_nothing(admin):
     press(admin, admin.get("/desk/setup/backup/"))
     Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now())
+
     assert list_ticks(admin) == []
     assert "导入名单后请重新备份" in admin.get("/desk/setup/").text
     assert 'href="/desk/practices/">功能开关</a></p>' in admin.get("/desk/setup/").text
@@ -66,18 +67,20 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
 
 def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks, settings, monkeypatch, tmp_path):
     assert (pending_sign_in.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
+
     save(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
     assert sorted(Place.objects.values_list("path", "kind")) == [
         ("BG/", "street"),
         ("BG/GH/", "community"),
         ("BG/HT/", "village"),
     ]
-    slips = save(admin, "staff", lines="王芳 书记 桂花社区")
-    assert list_ticks(admin) == ["communities"]
-    press(admin, slips)
 
-    upload = press(admin, admin.get("/desk/setup/office/?then=imports:people"))
-    assert upload.request["PATH_INFO"] == "/desk/import/people/"
+    slips_page = save(admin, "staff", lines="王芳 书记 桂花社区")
+    assert list_ticks(admin) == ["communities"]
+    press(admin, slips_page)
+
+    upload_page = press(admin, admin.get("/desk/setup/office/?then=imports:people"))
+    assert upload_page.request["PATH_INFO"] == "/desk/import/people/"
     rows = "姓名,社区,住址\n赵春兰,桂花社区,桂花园3幢2单元201室\n钱秋生,桂花社区,银河苑3幢101\n孙冬梅,荷塘村,六组1号\n"
     preview = admin.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())}, follow=True)
     assert "桂花社区 · 桂花园" in preview.text
@@ -87,25 +90,35 @@ def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks, se
     save(admin, "units", lines="安和物业 0571-88005678 桂花园")
     names = {"安和物业", "百果街道办事处", "桂花社区居委会", "荷塘村委会"}
     assert set(Group.objects.values_list("name", flat=True)) == names
+
     with django_capture_on_commit_callbacks(execute=True):
         save(admin, "routes")
     assert suggest("BG/GH/GHY/", "shared") == "安和物业"
     assert suggest("BG/GH/YHY/", "shared") == suggest("BG/GH/GHY/", "property") == "桂花社区居委会"
     assert suggest("BG/HT/", "school") == "百果街道办事处"
-    count = Route.objects.count()
+
+    route_count = Route.objects.count()
     save(admin, "routes")
-    assert Route.objects.count() == count
+    assert Route.objects.count() == route_count
+
     with django_capture_on_commit_callbacks(execute=True):
         save(admin, "routes", category_shared="committee")
     assert suggest("BG/GH/GHY/", "shared") == "桂花社区居委会"
 
     press(admin, admin.get("/desk/setup/phones/"), phone_BG="0571-88000000", phone_BG_HT="0571-88003333")
     assert Group.objects.get(name="荷塘村委会").phone == "0571-88003333"
+
     press(admin, admin.get("/desk/setup/backup/"))
     assert list_ticks(admin) == ["communities", "staff", "residents", "units", "routes", "phones"]
     assert Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now()) == 1
-    said = {"community": Place.objects.get(code="GH").pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
-    assert Client().post("/say/", said).status_code == 302
+
+    report_fields = {
+        "community": Place.objects.get(code="GH").pk,
+        "kind": "complaint",
+        "key": "a" * 32,
+        "words": "路灯不亮了",
+    }
+    assert Client().post("/say/", report_fields).status_code == 302
     assert len(list_ticks(admin)) == 8
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/setup/"
 
@@ -128,9 +141,9 @@ def test_she_can_put_the_checklist_away(admin):
 
 
 def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
-    answer = admin.post("/desk/setup/communities/", {"lines": "荷塘村\n桂花新村"})
-    assert answer.status_code == 422
-    assert "第 2 行“桂花新村”：无法判断“桂花新村”是社区还是村" in answer.text
+    response = admin.post("/desk/setup/communities/", {"lines": "荷塘村\n桂花新村"})
+    assert response.status_code == 422
+    assert "第 2 行“桂花新村”：无法判断“桂花新村”是社区还是村" in response.text
     assert Place.objects.count() == 1
 
 
@@ -159,10 +172,11 @@ def test_the_administrator_of_one_community_has_no_checklist(admin):
     save(admin, "communities", lines="荷塘村")
     save(admin, "staff", lines="王芳 管理员 荷塘村 wangfang")
     login = Login.objects.get(username="wangfang")
-    local = sign_in(Client(), login)
+    local_admin = sign_in(Client(), login)
+
     assert pending_sign_in.get_landing_url(login) == "/desk/"
     for step in ("", "communities/", "staff/", "units/", "routes/", "phones/", "backup/", "office/", "end/"):
-        assert local.get(f"/desk/setup/{step}").status_code == 404, step
+        assert local_admin.get(f"/desk/setup/{step}").status_code == 404, step
 
 
 def test_a_route_that_was_added_by_itself_is_kept(admin):
@@ -176,4 +190,5 @@ def test_a_route_that_was_added_by_itself_is_kept(admin):
         place=village, category="school", unit=water, starts_on=timezone.localdate(), source="村里定的", by=by, now=now
     )
     save(admin, "routes")
+
     assert list(Route.objects.filter(category="school").values_list("unit__name", "ends_on")) == [("自来水公司", None)]

@@ -27,8 +27,8 @@ from tests.world import photo
 
 def want(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
     day = to_local_date(town.now) + days * DAY
-    wish = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
-    return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
+    period = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
+    return reservations.reserve_item(item=copy.item, person=person, wish=period, by=own(person), now=town.now)
 
 
 def agree(town: Town, rows: list[Loan]) -> reservations.ApprovalResult:
@@ -48,16 +48,20 @@ def meet(town: Town, days: int, hour: int) -> None:
 def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> None:
     room = hall(town)
     meet(town, 10, 15)
-    choir = want(town, room, town.world.wang, 3, 14, 16, weeks=4)
-    assert [(one.state, "停车" in one.answer) for one in choir[:2]] == [("asked", False), ("missed", True)]
+    choir_loans = want(town, room, town.world.wang, 3, 14, 16, weeks=4)
+
+    assert [(loan.state, "停车" in loan.answer) for loan in choir_loans[:2]] == [("asked", False), ("missed", True)]
+
     meet(town, 17, 13)
-    done = agree(town, choir)
-    assert (len(done.given), len(done.taken)) == (2, 1)
-    assert [one.state for one in want(town, room, town.world.li, 3)] == ["missed"]
+    approval = agree(town, choir_loans)
+    assert (len(approval.given), len(approval.taken)) == (2, 1)
+    assert [loan.state for loan in want(town, room, town.world.li, 3)] == ["missed"]
     assert agree(town, want(town, room, town.world.li, 3, 16, 21)).given
+
     with pytest.raises(Refusal, match="居民借用"):
         meet(town, 3, 19)
     assert sound()
+
     Loan.objects.filter(state="missed").update(state="ready")
     assert not sound()
 
@@ -68,32 +72,37 @@ def test_who_had_it_less_this_year_gets_it_and_the_page_says_so(town: Town) -> N
     li = town.world.li
     town.lend(ladder, wang)
     town.back(ladder)
-    hers = want(town, ladder, wang, 2)
-    his = want(town.after(minutes=5), ladder, li, 2)
-    page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[hers[0].uuid]))
+    wang_loans = want(town, ladder, wang, 2)
+    li_loans = want(town.after(minutes=5), ladder, li, 2)
+    page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[wang_loans[0].uuid]))
+
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
-    assert agree(town, hers).behind == hers
-    assert agree(town, his).given == his
+    assert agree(town, wang_loans).behind == wang_loans
+    assert agree(town, li_loans).given == li_loans
     assert "今年借用较少者优先" in with_card(wang).get("/borrow/mine/").content.decode()
     assert "今年借用较少者优先" in Notification.objects.get(person=wang).text
 
 
 def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(town: Town) -> None:
     ladder = town.add("梯子", kind="tool", count=2)
-    asked = [want(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
-    assert all(agree(town, rows).given for rows in reversed(asked))
+    reservations_of_both = [want(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
+
+    assert all(agree(town, loans).given for loans in reversed(reservations_of_both))
     assert town.lend(ladder, town.keeper).loan.due_on == to_local_date(town.now) + 2 * DAY
 
 
 def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> None:
-    rows = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
-    agree(town, rows)
+    loans = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
+    agree(town, loans)
     request_expiry.expire_loan_requests(now=town.after(days=80).now)
+
     assert Notification.objects.filter(text__contains="如需继续使用").count() == 1
-    reservations.confirm_weekly_reservation(loan=rows[-1], by=own(town.world.wang), now=town.now)
+
+    reservations.confirm_weekly_reservation(loan=loans[-1], by=own(town.world.wang), now=town.now)
     for days in (15, 65):
         request_expiry.expire_loan_requests(now=town.after(days=days).now)
         assert not Loan.objects.filter(state="dropped").exists()
+
     ring_everybody(town.now)
     request_expiry.expire_loan_requests(now=town.after(days=15).now)
     assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
@@ -105,13 +114,15 @@ def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: To
     with pytest.raises(Refusal, match="年满 18 岁"):
         want(town, tricycle, child, 1)
     assert town.lend(tricycle, child, override=True).cannot_override
-    his = want(town, tricycle, town.keeper, 1)
-    hers = want(town, tricycle, town.world.wang, 1)
-    how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
+
+    keeper_loans = want(town, tricycle, town.keeper, 1)
+    wang_loans = want(town, tricycle, town.world.wang, 1)
+    as_keeper: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您本人的申请"):
-        reservations.approve_reservation(loan=his[0], **how)
+        reservations.approve_reservation(loan=keeper_loans[0], **as_keeper)
+
     with pytest.raises(Refusal, match="您也申请了同一天"):
-        reservations.decline_reservation(loan=hers[0], answer="不行", **how)
+        reservations.decline_reservation(loan=wang_loans[0], answer="不行", **as_keeper)
 
 
 def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
@@ -121,35 +132,44 @@ def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
     lending.record_return_condition(
         loan=loan, condition_note="线断了", photo=photo(), broken=True, **town.after(days=1).how
     )
+
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
     assert town.lend(drill, town.world.li).objections == ["该件损坏待修。"]
+
     path = reverse("sharing:photo", args=[loan.uuid])
-    assert [with_card(one).get(path).status_code for one in (town.keeper, town.world.li)] == [200, 404]
+    assert [with_card(person).get(path).status_code for person in (town.keeper, town.world.li)] == [200, 404]
     assert sound()
 
 
 def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -> None:
-    his = with_card(town.keeper)
-    said = {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
-    assert his.post("/hours/skills/", said).status_code == 422
-    assert his.post("/hours/skills/", said | {"agreed": "on", "words": "打１３８００００１２３４"}).status_code == 422
-    his.post("/hours/skills/", said | {"agreed": "on"})
+    keeper_client = with_card(town.keeper)
+    fields = {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
+
+    assert keeper_client.post("/hours/skills/", fields).status_code == 422
+    assert (
+        keeper_client.post("/hours/skills/", fields | {"agreed": "on", "words": "打１３８００００１２３４"}).status_code
+        == 422
+    )
+
+    keeper_client.post("/hours/skills/", fields | {"agreed": "on"})
     page = Client().get("/hours/skills/").content.decode()
     assert ("修收音机" in page, "周守书" in page) == (True, False)
+
     path = reverse("timebank:skill", args=[Skill.objects.get().uuid])
-    hers = with_card(town.world.wang)
+    wang_client = with_card(town.world.wang)
     for key in "bc":
-        hers.post(path, {"key": key})
+        wang_client.post(path, {"key": key})
     assert Help.objects.values_list("state", "helper", "served").get() == ("asked", town.keeper.pk, town.world.wang.pk)
-    assert [client.post(path, {"withdraw": "1"}).status_code for client in (hers, his)] == [404, 302]
+    assert [client.post(path, {"withdraw": "1"}).status_code for client in (wang_client, keeper_client)] == [404, 302]
 
 
 def test_a_worker_asks_for_her_own_residents_at_any_station(town: Town) -> None:
     path = reverse("sharing:item", args=[town.add("石臼", town.village, kind="tool").item.uuid])
     desk = signed_in("gh-worker", "worker", town.world.gh)
     day = to_local_date(town.now) + DAY
-    sent = [desk.post(path, {"reader": who, "first": day}) for who in ("王桂芳", card(town.keeper))]
-    assert [answer.status_code for answer in sent] == [302, 422]
+    responses = [desk.post(path, {"reader": reader, "first": day}) for reader in ("王桂芳", card(town.keeper))]
+
+    assert [response.status_code for response in responses] == [302, 422]
     assert Loan.objects.get().person == town.world.wang
 
 
@@ -163,6 +183,7 @@ def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> N
     wang = town.world.wang
     waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
     agree(town, want(town, ladder, wang, 0))
+
     for copy, words in ((book, "为您预留的图书目前不在"), (ladder, "“梯子”仍被他人借用，可能无法按时还回")):
         assert town.lend(copy, town.world.li, override=True).loan
         assert words in told(wang)
@@ -171,12 +192,15 @@ def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> N
 def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:
     ladder = town.add("梯子", town.village, kind="tool")
     wang = town.world.wang
-    (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
-    how = {"by": own(town.keeper), "now": town.now}
+    (wang_loan,), (keeper_loan,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
+    as_keeper = {"by": own(town.keeper), "now": town.now}
+
     with pytest.raises(Refusal, match="您也申请了同一天"):
-        waiting_list.cancel_loan_request(loan=hers, **how)
-    for loan in (his, hers):
-        waiting_list.cancel_loan_request(loan=loan, **how)
+        waiting_list.cancel_loan_request(loan=wang_loan, **as_keeper)
+
+    for loan in (keeper_loan, wang_loan):
+        waiting_list.cancel_loan_request(loan=loan, **as_keeper)
+
     assert "已取消" in told(wang)
     assert not Notification.objects.filter(person=town.keeper).exists()
 
@@ -186,9 +210,12 @@ def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> N
     wang = town.world.wang
     agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
+
     with pytest.raises(Refusal, match="届时已停用"):
         want(town, room, town.world.li, 2)
+
     request_expiry.expire_loan_requests(now=town.now)
+
     assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
     assert "届时已停用" in told(wang)
 
@@ -196,7 +223,8 @@ def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> N
 def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     agree(town, want(town, ladder, town.world.wang, 2))
-    sent = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
+    fields = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
     desk = signed_in("gh-worker", "worker", town.world.gh)
-    page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), sent, follow=True).text
+    page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), fields, follow=True).text
+
     assert ("后续仍有预约" in page, "王桂芳" in page) == (True, True)

@@ -20,18 +20,20 @@ def town(town: Town) -> Town:
 
 
 def standing(loan: Loan) -> tuple[str, str]:
-    row = stored(loan)
-    return row.state, str(row.due_on)
+    stored_loan = stored(loan)
+    return stored_loan.state, str(stored_loan.due_on)
 
 
 def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Town) -> None:
     book = town.add("老街")
-    first = town.ask(book, town.world.wang)
-    second = town.ask(book, town.world.li)
+    first_request = town.ask(book, town.world.wang)
+    second_request = town.ask(book, town.world.li)
     request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
-    assert [standing(first), standing(second)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
+
+    assert [standing(first_request), standing(second_request)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
+
     request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
-    assert [standing(first), standing(second)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
+    assert [standing(first_request), standing(second_request)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
     assert "3月22日前领取" in Notification.objects.get(person=town.world.li).text
 
 
@@ -41,7 +43,9 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
     loan = town.ask(book, town.world.wang)
     town.at("2027-04-01 10:00").ask(book, town.world.wang)
     request_expiry.expire_loan_requests(now=moment("2027-05-30 23:59"))
+
     assert standing(loan) == ("asked", "2027-05-30")
+
     request_expiry.expire_loan_requests(now=moment("2027-05-31 00:00"))
     assert (stored(loan).state, stored(loan).why, stored(loan).closed_at) == ("missed", "lapsed", moment("2027-05-31"))
 
@@ -50,6 +54,7 @@ def test_a_reader_whose_copy_went_to_another_waits_ninety_days_anew(town: Town) 
     book = town.add("老街")
     loan = town.ask(book, town.world.wang)
     town.at("2027-03-05 10:00").lend(book, town.world.li, override=True)
+
     assert (standing(loan), stored(loan).asked_at) == (("asked", "2027-06-03"), moment("2027-03-01 00:30"))
 
 
@@ -57,30 +62,43 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
     book = town.add("老街")
     loan = town.ask(book, town.world.wang)
     town.at("2027-03-09 10:00").lend(book, town.world.wang)
+
     assert standing(loan) == ("out", "2027-04-07")
+
     request_expiry.expire_loan_requests(now=moment("2027-06-01"))
     assert standing(loan) == ("out", "2027-04-07")
 
 
 def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> None:
-    here = town.add("老街")
-    there = town.add("老街", town.village)
-    town.lend(here, town.keeper)
-    town.lend(there, town.person("小雪"))
-    second = town.at("2027-03-02 10:01").ask(here, town.world.wang)
-    first = town.at("2027-03-02 10:00").ask(here, town.world.li)
-    elsewhere = town.at("2027-03-02 10:02").ask(there, town.person("小满"))
-    assert loans.compute_queue_positions([here.item_id]) == {first.pk: 1, second.pk: 2, elsewhere.pk: 1}
-    assert town.back(here).reserved_for == first
-    assert loans.compute_queue_positions([here.item_id]) == {second.pk: 1, elsewhere.pk: 1}
+    city_copy = town.add("老街")
+    village_copy = town.add("老街", town.village)
+    town.lend(city_copy, town.keeper)
+    town.lend(village_copy, town.person("小雪"))
+    second_request = town.at("2027-03-02 10:01").ask(city_copy, town.world.wang)
+    first_request = town.at("2027-03-02 10:00").ask(city_copy, town.world.li)
+    village_request = town.at("2027-03-02 10:02").ask(village_copy, town.person("小满"))
+
+    assert loans.compute_queue_positions([city_copy.item_id]) == {
+        first_request.pk: 1,
+        second_request.pk: 2,
+        village_request.pk: 1,
+    }
+    assert town.back(city_copy).reserved_for == first_request
+    assert loans.compute_queue_positions([city_copy.item_id]) == {second_request.pk: 1, village_request.pk: 1}
+
     town.add("老街", count=2)
-    assert [stored(loan).state for loan in (first, second, elsewhere)] == ["ready", "ready", "asked"]
+    assert [stored(loan).state for loan in (first_request, second_request, village_request)] == [
+        "ready",
+        "ready",
+        "asked",
+    ]
 
 
 def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town: Town) -> None:
     wang = town.world.wang
-    books = [town.add(f"书{n}") for n in range(7)]
+    books = [town.add(f"书{number}") for number in range(7)]
     town.lend(books[6], wang)
+
     assert [refusal_of(town.ask, book, wang) for book in books[:5]] == [""] * 5
     assert "已借 5 件，每次限借 5 件" in refusal_of(town.ask, books[5], wang)
     assert refusal_of(town.ask, books[0], wang) == ""
@@ -91,6 +109,7 @@ def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town
 def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
     book = town.add("老街")
     town.set_rule("2027-03-01", least_age=12)
+
     assert "年满 12 岁" in refusal_of(town.ask, book, town.person("小满", 2016))
     assert refusal_of(town.ask, book, town.person("小雪", 2015)) == ""
 
@@ -109,11 +128,13 @@ def undo_leaving(town: Town, person: Person, when: str) -> None:
 def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town) -> None:
     wang = town.world.wang
     ladder = town.add("梯子", kind="tool")
-    rows = [town.reserve(ladder, wang, on)[0] for on in ("2027-03-04", "2027-03-05")]
+    requests = [town.reserve(ladder, wang, reserved_day)[0] for reserved_day in ("2027-03-04", "2027-03-05")]
     mark_as_left(town, wang)
-    assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("dropped", "left")] * 2
+
+    assert [(stored(loan).state, stored(loan).why) for loan in requests] == [("dropped", "left")] * 2
+
     undo_leaving(town, wang, "2027-03-05 23:59")
-    assert [standing(loan) for loan in rows] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]
+    assert [standing(loan) for loan in requests] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]
 
 
 @pytest.mark.parametrize(("undone", "due"), [("2027-03-05 10:00", "2027-06-03"), ("2027-03-20 10:00", "2027-06-18")])
@@ -126,4 +147,5 @@ def test_a_reader_wrongly_marked_as_gone_waits_ninety_days_for_the_book_kept_for
     mark_as_left(town, wang)
     town.lend(book, town.world.li)
     undo_leaving(town, wang, undone)
+
     assert standing(loan) == ("asked", due)

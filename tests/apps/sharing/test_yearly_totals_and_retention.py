@@ -31,6 +31,7 @@ def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
     town.record(book, from_path=CITY, to_path=VILLAGE, closed_at=moment("2028-01-01"), state="missed")
     for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
         town.record(book, from_path=CITY, to_path=CITY, out_at=moment(when))
+
     assert yearly_totals.compute_annual_lending_totals(2027) == yearly_totals.AnnualLendingTotals(
         homes=[("桂花新村社区", [12, 23, 13, None]), ("银杏里社区", [None, 13, 23, 14])],
         kinds=[("图书", [23, None]), ("工具", [None, 13]), ("车辆", [None, None]), ("场地", [None, None])],
@@ -42,32 +43,36 @@ def test_the_figure_of_loans_counts_both_its_days_at_the_lending_place(town: Tow
     book = town.add("老街")
     for count, when in enumerate(("2027-02-28 23:59", "2027-03-01 00:00", "2027-03-31 23:59", "2027-04-01 00:00"), 4):
         town.record(book, count, from_path=CITY, to_path=VILLAGE, out_at=moment(when))
+
     town.record(book, 9, from_path=VILLAGE, to_path=CITY, out_at=moment("2027-03-15"))
     counts = [
         figures.find_quotable_figure("loans").ask(path, day("2027-03-01"), day("2027-03-31"))
         for path in ("BG/", CITY, VILLAGE)
     ]
+
     assert counts == [20, 11, None]
 
 
 def test_a_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
     book = town.add("老街")
-    kept = retention.find_retention_category("sharing.borrowers")
+    category = retention.find_retention_category("sharing.borrowers")
     loan = town.at("2027-02-01 10:00").lend(book, town.world.wang).loan
     town.at("2027-03-01 10:00").back(book)
+
     assert [
-        retention.delete_expired_batch(kept, now=moment(when)) for when in ("2027-03-31 10:00", "2027-03-31 10:01")
+        retention.delete_expired_batch(category, now=moment(when)) for when in ("2027-03-31 10:00", "2027-03-31 10:01")
     ] == [0, 1]
     assert (stored(loan).person, Turn.objects.count()) == (None, 0)
 
 
 def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_year(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
-    hers = {"person": town.world.wang, "closed_at": moment("2027-01-03")}
-    town.record(ladder, 2, starts_at=moment("2027-01-01 00:00"), **hers)
-    town.record(ladder, starts_at=moment("2026-12-31 23:59"), **hers)
-    town.record(ladder, starts_at=moment("2027-01-02"), state="missed", **hers)
-    town.record(ladder, starts_at=moment("2027-01-02"), group=town.world.committee, **hers)
+    loan_fields = {"person": town.world.wang, "closed_at": moment("2027-01-03")}
+    town.record(ladder, 2, starts_at=moment("2027-01-01 00:00"), **loan_fields)
+    town.record(ladder, starts_at=moment("2026-12-31 23:59"), **loan_fields)
+    town.record(ladder, starts_at=moment("2027-01-02"), state="missed", **loan_fields)
+    town.record(ladder, starts_at=moment("2027-01-02"), group=town.world.committee, **loan_fields)
+
     assert retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=JUNE) == 5
     assert list(Turn.objects.values_list("person", "year")) == [(town.world.wang.pk, 2027)] * 2
     assert Loan.objects.filter(person=None).count() == 5
@@ -75,9 +80,10 @@ def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_y
 
 def test_turns_go_a_day_after_their_year(town: Town) -> None:
     item = town.add("梯子", kind="tool").item
-    kept = retention.find_retention_category("sharing.turns")
+    category = retention.find_retention_category("sharing.turns")
     Turn.objects.bulk_create(Turn(item=item, person=town.world.wang, year=year) for year in (2027, 2028))
+
     assert [
-        retention.delete_expired_batch(kept, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")
+        retention.delete_expired_batch(category, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")
     ] == [0, 1]
     assert Turn.objects.get().year == 2028

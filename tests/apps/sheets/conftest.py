@@ -22,16 +22,18 @@ def world(db: None) -> World:
 @prebuilt
 def roll(world: World) -> Roll:
     Person.objects.all().delete()
-    made = build_roll(world)
+    sample_roll = build_roll(world)
     for door in Place.objects.filter(kind="door", name__regex="^[0-9]+$").select_related("parent"):
         Place.objects.filter(pk=door.pk).update(name=door.parent.name + door.name)  # as the import names doors
+
     for number, buildings in ((1, "12"), (2, "3")):
         grid = Grid.objects.create(
             community=world.gh, place_path=world.gh.path, name=f"第{number}网格", name_key=str(number)
         )
         for building in buildings:
-            GridPlace.objects.create(grid=grid, place=made.buildings[building])
-    return made
+            GridPlace.objects.create(grid=grid, place=sample_roll.buildings[building])
+
+    return sample_roll
 
 
 @pytest.fixture

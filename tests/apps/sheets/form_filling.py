@@ -1,4 +1,4 @@
-"""Forms of our own making, and somebody who fills them through the pages."""
+"""Builders and readers of sample forms, and a browser that fills them through the pages."""
 
 from __future__ import annotations
 
@@ -26,42 +26,50 @@ def build_sheet(
     lists: Mapping[str, str] | None = None,
     protected: bool = False,
 ) -> bytes:
-    """A title, ruled rows (a text is split at blanks, and _ is an empty cell), `free` empty ones, and a note."""
+    """Build a workbook of a title, ruled rows, `free` empty rows and a note.
+
+    A row given as text is split at blanks, and _ is an empty cell.
+    """
     book = openpyxl.Workbook()
     sheet = book.active
     table = [[None if one == "_" else one for one in row.split()] if isinstance(row, str) else row for row in rows]
     width = len(table[0])
-    last = len(table) + 1 + free
+    last_row = len(table) + 1 + free
+
     sheet["A1"] = title
-    for number in range(2, last + 1):
-        values = table[number - 2] if number - 2 < len(table) else ()
+    for row_number in range(2, last_row + 1):
+        values = table[row_number - 2] if row_number - 2 < len(table) else ()
         for column in range(width):
-            cell = sheet.cell(number, column + 1, values[column] if column < len(values) else None)
+            cell = sheet.cell(row_number, column + 1, values[column] if column < len(values) else None)
             cell.border = RULED
             cell.protection = Protection(locked=bool(values))
-    sheet.cell(last + 1, 1, note or "负责人：            填表人：")
-    for row in (1, last + 1):
+
+    sheet.cell(last_row + 1, 1, note or "负责人：            填表人：")
+    for row in (1, last_row + 1):
         sheet.merge_cells(start_row=row, end_row=row, start_column=1, end_column=width)
+
     for area in merges:
         sheet.merge_cells(area)
+
     for letter, choices in (lists or {}).items():
         rule = DataValidation(type="list", formula1=f'"{choices}"')
-        rule.add(f"{letter}3:{letter}{last}")
+        rule.add(f"{letter}3:{letter}{last_row}")
         sheet.add_data_validation(rule)
+
     sheet.protection.sheet = protected
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def read_rows(data: bytes, first: int = 3) -> list[str]:
     """The ruled rows from `first` on that hold anything, each as its cells between blanks; _ is an empty cell."""
     rows = openpyxl.load_workbook(io.BytesIO(data), data_only=True).worksheets[0].iter_rows(min_row=first)
-    ruled = [[cell.value for cell in row] for row in rows if row[0].border.left and row[0].border.left.style]
+    ruled_rows = [[cell.value for cell in row] for row in rows if row[0].border.left and row[0].border.left.style]
     return [
-        " ".join("_" if one is None else str(one) for one in row)
-        for row in ruled
-        if any(one is not None for one in row)
+        " ".join("_" if value is None else str(value) for value in row)
+        for row in ruled_rows
+        if any(value is not None for value in row)
     ]
 
 
@@ -92,14 +100,17 @@ class Desk:
         """Open an action's page and send its form as it stands, with the changes; a key may be a field's label."""
         address = f"{self.url}?do={action}{query}"
         response = self.client.get(address)
+
         assert response.status_code == 200
+
         form = lxml.html.fromstring(response.text).xpath("//main//form[@method='post']")[0]
-        sent: dict[str, Any] = {}
+        fields: dict[str, Any] = {}
         for name, value in form.form_values():
-            sent.setdefault(name, []).append(value)
+            fields.setdefault(name, []).append(value)
+
         labels = {label.text.strip(): label.get("for")[3:] for label in form.xpath(".//label[@for]") if label.text}
-        sent |= {labels.get(name, name): value for name, value in changes.items()}
-        return self.client.post(address, {name: value for name, value in sent.items() if value is not False})
+        fields |= {labels.get(name, name): value for name, value in changes.items()}
+        return self.client.post(address, {name: value for name, value in fields.items() if value is not False})
 
     def do(self, action: str, query: str = "", **changes: object) -> str:
         return self.follow(self.post(action, query, **changes))
@@ -108,13 +119,17 @@ class Desk:
         response = self.post(action, recipient="街道民政办", confirm="on")
         assert response.status_code == 200, read_text(response)
         assert "attachment" in response["Content-Disposition"]
+
         return bytes(response.content)
 
     def press(self, label: str, address: str = "") -> Any:
         """Press a button that posts without opening a form."""
         address = address or self.url
         page = lxml.html.fromstring(self.client.get(address).text)
-        (button,) = [one for one in page.xpath("//main//button") if one.text_content().startswith(label)]
+        (button,) = [
+            candidate for candidate in page.xpath("//main//button") if candidate.text_content().startswith(label)
+        ]
+
         form = page.get_element_by_id(button.get("form")) if button.get("form") else next(button.iterancestors("form"))
         return self.client.post(button.get("formaction") or address, dict(form.form_values()))
 
@@ -138,9 +153,9 @@ def build_document(*blocks: str | Sequence[str]) -> bytes:
             for cell, text in zip(row.cells, texts, strict=True):
                 cell.text = "" if text == "_" else text
 
-    out = io.BytesIO()
-    document.save(out)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    document.save(buffer)
+    return buffer.getvalue()
 
 
 def read_document_rows(data: bytes, table: int = 0) -> list[str]:
@@ -156,9 +171,9 @@ def type_into(data: bytes, **cells: object) -> bytes:
     for name, value in cells.items():
         book.worksheets[0][name] = value
 
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def build_workbook() -> bytes:
@@ -175,6 +190,6 @@ def build_workbook() -> bytes:
         sheet["A1"] = title
         sheet["A2"], sheet["B2"], sheet["C2"] = headings
 
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()

@@ -32,12 +32,13 @@ def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
 def test_a_fill(s: Scene) -> None:
     fill = s.do(uploads.start_form_fill, upload=UPLOAD, place=s.world.gh, by=s.worker)
     s.party("maker", s.worker)
-    given = read(s, fill, s.worker)
-    s.do(fills.update_form_fill, fill=fill, setup=given["opened"].setup, by=s.worker)
-    form = s.do(fills.remember_form_setup, **given)
-    s.do(fills.hand_over_filled_form, recipient="民政办", purpose="发津贴", **given)
+    arguments = read(s, fill, s.worker)
+
+    s.do(fills.update_form_fill, fill=fill, setup=arguments["opened"].setup, by=s.worker)
+    form = s.do(fills.remember_form_setup, **arguments)
+    s.do(fills.hand_over_filled_form, recipient="民政办", purpose="发津贴", **arguments)
     s.do(fills.delete_remembered_form, form=form, by=s.worker)
-    s.do(fills.keep_fill_for_round, plan=compute_form_fill_values(given["opened"]), until=s.today, **given)
+    s.do(fills.keep_fill_for_round, plan=compute_form_fill_values(arguments["opened"]), until=s.today, **arguments)
 
 
 @who_may(
@@ -55,7 +56,8 @@ def test_a_fill(s: Scene) -> None:
 def test_a_collection(s: Scene) -> None:
     draft = uploads.start_form_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
     s.party("sender", s.clerk)
-    sent = s.do(
+
+    collection = s.do(
         collections.send_form_to_communities,
         communities=[s.world.gh],
         due_on=s.today,
@@ -63,14 +65,20 @@ def test_a_collection(s: Scene) -> None:
         **read(s, draft, s.clerk),
     )
     s.dismiss("sender")
+
     fill = s.do(collections.start_filling_requested_form, answer=Answer.objects.get(), by=s.worker)
-    completed = uploads.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名", "1 甄大海"), "secret")
-    s.do(uploads.start_completed_form_fill, answer=Answer.objects.get(), upload=completed, by=s.worker)
+    completed_upload = uploads.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名", "1 甄大海"), "secret")
+    s.do(uploads.start_completed_form_fill, answer=Answer.objects.get(), upload=completed_upload, by=s.worker)
     s.party("maker", s.worker)
     s.do(submissions.submit_requested_form_to_office, **read(s, fill, s.worker))
+
     s.do(
-        submissions.merge_submitted_community_forms, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk
+        submissions.merge_submitted_community_forms,
+        collection=collection,
+        recipient="区民政局",
+        purpose="发津贴",
+        by=s.clerk,
     )
     s.do(submissions.return_submitted_form_to_community, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
-    s.do(collections.set_form_collection_deadline, collection=sent, due_on=s.today, by=s.clerk)
-    s.do(collections.close_form_collection, collection=sent, by=s.clerk)
+    s.do(collections.set_form_collection_deadline, collection=collection, due_on=s.today, by=s.clerk)
+    s.do(collections.close_form_collection, collection=collection, by=s.clerk)

@@ -29,6 +29,7 @@ AGED = build_sheet(
 
 def test_title_and_headings_fill_a_list(worker, roll):
     page = worker.upload(AGED, "补贴名册.xlsx")
+
     assert "年龄：80 岁及以上" in page
     assert "共 5 行，当前显示 3 行" in page
     assert "身份证号：1 行在档案中未登记 蒋宝林" in page
@@ -47,15 +48,18 @@ def test_title_and_headings_fill_a_list(worker, roll):
 
 def test_a_download_is_a_handing_over_for_each_person(worker, roll):
     worker.upload(AGED)
+
     assert Look.objects.filter(field="identity").count() == 3  # the three rows shown
     assert worker.post("download", recipient="").status_code == 422
     assert not Handover.objects.exists()
+
     worker.download()
     handover = Handover.objects.get()
     assert (handover.recipient, handover.purpose) == ("街道民政办", "2026年6月八十周岁以上老人补贴名册")
     assert json.loads(handover.columns) == ["老人姓名", "性别", "身份证号", "出生年月", "周岁"]
-    named = {one.person for one in handover.subjects.all()}
-    assert named == {roll[key] for key in ("shen91", "lu", "zhou", "wu", "jiang")}
+
+    handed_over_people = {subject.person for subject in handover.subjects.all()}
+    assert handed_over_people == {roll[key] for key in ("shen91", "lu", "zhou", "wu", "jiang")}
     assert Look.objects.filter(field="identity").values("subject").distinct().count() == 5
     assert {bytes(Fill.objects.get().file), bytes(RememberedForm.objects.get().blank)} == {AGED}
 
@@ -66,8 +70,10 @@ def test_next_month_is_two_presses_and_says_who_is_new_and_gone(worker, roll):
     Fill.objects.update(done_at=timezone.now() - timedelta(days=30))
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 7, 2))
     page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
+
     assert "表上的统计日期为 2026年6月30日，当前按 2026年7月31日 统计" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
+
     names = [row.split()[1] for row in read_rows(worker.press("下载填好的表").content)]
     assert names == ["沈桂英", "陆阿根", "顾秀珍", "吴月娥", "蒋宝林"]
     assert Handover.objects.filter(recipient="街道民政办").count() == 2
@@ -77,15 +83,18 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
     worker.upload(build_sheet("2026年6月独居老人名单", "姓名 几岁 慰问金"))
     worker.do("columns", **{"B 几岁": "fact:age", "C 慰问金：统一填写的内容": "300"})
     worker.do("who", day="2026-06-30")
+
     assert read_rows(worker.download()) == ["沈桂英 91 300", "沈桂英 68 300"]
-    other = Desk(signed_in("yx-worker", "worker", roll.hb))
-    assert "留空的栏目 慰问金" in other.upload(build_sheet("2026年7月独居老人名单", "慰问金 姓名 几岁", note=JUNE))
-    assert read_rows(other.download()) == ["_ 许文彬 65"]
+
+    other_desk = Desk(signed_in("yx-worker", "worker", roll.hb))
+    assert "留空的栏目 慰问金" in other_desk.upload(build_sheet("2026年7月独居老人名单", "慰问金 姓名 几岁", note=JUNE))
+    assert read_rows(other_desk.download()) == ["_ 许文彬 65"]
     assert RememberedForm.objects.count() == 1
-    page = other.upload(build_sheet("空巢老人名单", "姓名 几岁 慰问金"))
+
+    page = other_desk.upload(build_sheet("空巢老人名单", "姓名 几岁 慰问金"))
     assert "无法从标题判断填报对象" in page, "under another title, the columns alone are remembered"
     assert "B 几岁 年龄" in page
-    assert "C 几岁 年龄" in other.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
+    assert "C 几岁 年龄" in other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
 
 
 def test_ticks_examples_and_other_peoples_columns(worker):
@@ -96,6 +105,7 @@ def test_ticks_examples_and_other_peoples_columns(worker):
     )
     merges = ("A2:A3", "B2:B3", "C2:D2", "E2:E3", "F2:G2")
     worker.upload(build_sheet("独居老年人摸排表", *rows, merges=merges, note=JUNE))
+
     assert read_rows(worker.download(), 4) == ["1 沈桂英 √ √ 13800000001 _ _", "2 沈桂英 √ _ 13800000007 _ _"]
 
 
@@ -103,21 +113,26 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     lists = {"B": "1-男,2-女", "D": "01-户主,99-其他"}
     form = build_sheet("流动人口登记表", "*姓名 *性别 出生日期(YYYYMMDD) 与户主关系 *民族", lists=lists)
     page = worker.upload(form)
+
     assert "表中没有“配偶”选项" in page
     assert "民族：2 行在档案中未登记 必填" in page
     assert "女 → 2-女" in worker.read("?do=download")
     assert worker.post("download", recipient="派出所").status_code == 422
+
     worker.do("codes", **{"与户主关系：配偶": "99-其他"})
     expected = ["杨小兰 2-女 19900816 01-户主 _", "龙志强 1-男 19881201 99-其他 _"]
     assert read_rows(worker.download()) == expected
+
     worker.upload(form)
     assert read_rows(worker.press("下载填好的表").content) == expected
 
 
 def test_unknown_is_not_no_unless_she_says_so(worker):
     form = build_sheet("退役军人名册", "姓名 政治面貌 是否低保", lists={"B": "中共党员,群众", "C": "是,否"})
+
     assert "是否低保：2 行未登记，已留空" in worker.upload(form)
     assert read_rows(worker.download()) == ["陆阿根 中共党员 _", "龙志强 _ _"]
+
     worker.do("columns", **{"C 是否低保": "or-no:mark.dibao"})
     assert read_rows(worker.download()) == ["陆阿根 中共党员 否", "龙志强 _ 否"]
     assert "or-no" not in RememberedForm.objects.get().setup
@@ -128,6 +143,7 @@ def test_households_with_their_members(worker):
     worker.upload(
         build_sheet("低保家庭成员名册", "户序号 户主姓名 身份证号 家庭人口数 成员姓名 与户主关系 残疾等级", note=note)
     )
+
     assert read_rows(worker.download()) == [
         "1 沈桂英 990101193503080124 1 沈桂英 本人 /",
         "2 周德明 990101194010120516 3 周德明 本人 /",
@@ -140,11 +156,14 @@ def test_one_row_for_each_household(worker, roll):
     form = build_sheet(
         "困难家庭慰问名单", "序号 户主姓名 家庭人口 家庭类型 金额 领取人签字", lists={"D": "低保户,特困户"}
     )
+
     assert "请先选择人员" in worker.upload(form)
     assert worker.client.get(worker.url + "?do=download").status_code == 302
+
     worker.do("who", marks=["mark.dibao"])
     worker.do("columns", **{"E 金额：统一填写的内容": "500"})
     assert read_rows(worker.download()) == ["1 沈桂英 1 低保户 500 _", "2 周德明 3 低保户 500 _"]
+
     Person.objects.filter(pk=roll["zhou"].pk).update(relation="")
     assert "户主姓名：1 行在档案中未登记" in worker.read()
 
@@ -154,9 +173,12 @@ def test_a_saved_list_and_either_of_two_marks(worker):
     SavedView.objects.create(login=login, name="男老人", path="/desk/people/", query="sex=male&age=85..&sort=name")
     SavedView.objects.create(login=login, name="姓周的", path="/desk/people/", query="q=周")
     worker.upload(build_sheet("名单", "序号 姓名", note=JUNE))
+
     assert "姓周的" not in worker.read("?do=who"), "its search words cannot be applied"
+
     worker.do("who", saved="sex=male&age=85..")
     assert read_rows(worker.download()) == ["1 周德明", "2 蒋宝林"]
+
     worker.do("who", age_from="", sex="", marks=["mark.veteran", "mark.disabled"], any_mark="on")
     worker.do("who")
     assert read_rows(worker.download()) == ["1 陆阿根", "2 吴月娥", "3 龙志强"]
@@ -164,13 +186,17 @@ def test_a_saved_list_and_either_of_two_marks(worker):
 
 def test_a_list_for_the_wall_is_masked_each_time_unless_she_says_otherwise(worker):
     form = build_sheet("90岁以上老人公示名单", "姓名 身份证号 电话 出生日期 是否低保", note=JUNE)
+
     assert "是否低保：公示名单不填写此类信息" in worker.upload(form)
-    masked = ["沈桂英 990101********0124 138****0001 1935年 _", "蒋宝林 _ 138****0008 1932年 _"]
-    assert read_rows(worker.download()) == masked
+
+    masked_rows = ["沈桂英 990101********0124 138****0001 1935年 _", "蒋宝林 _ 138****0008 1932年 _"]
+    assert read_rows(worker.download()) == masked_rows
+
     worker.do("who", wall=False)
     assert read_rows(worker.download())[0].startswith("沈桂英 990101193503080124 13800000001")
+
     worker.upload(form)
-    assert read_rows(worker.download()) == masked
+    assert read_rows(worker.download()) == masked_rows
 
 
 def test_new_detail_is_masked_on_the_wall_by_default(worker):
@@ -187,6 +213,7 @@ def test_new_detail_is_masked_on_the_wall_by_default(worker):
 
 def test_a_protected_form_is_copied_when_its_rows_run_out(worker):
     assert "分为 2 份" in worker.upload(build_sheet("高龄老人名单", "姓名 性别", free=3, protected=True, note=JUNE))
+
     archive = zipfile.ZipFile(io.BytesIO(worker.download()))
     assert [read_rows(archive.read(name)) for name in archive.namelist()] == [
         ["沈桂英 女", "陆阿根 男", "周德明 男"],
@@ -196,7 +223,9 @@ def test_a_protected_form_is_copied_when_its_rows_run_out(worker):
 
 def test_the_head_row_can_be_corrected(worker):
     worker.upload(build_sheet("独居人员名单", "姓名 性别 年龄", "人名 男女 几岁", note=JUNE), head_row=2)
+
     assert "B 男女 性别" in worker.do("layout", first=3, last=3)
+
     worker.do("columns", **{"A 人名": "fact:name"})
     assert read_rows(worker.download(), 4) == ["沈桂英 女 _", "沈桂英 女 _"]
     assert worker.post("layout", first=9, last=3).status_code == 422
@@ -223,6 +252,7 @@ def test_typed_values_are_checked(worker):
         "C 备注：统一填写的内容": "990101193503080124",
     }
     page = read_text(worker.post("columns", **changes))
+
     assert "请在左侧选择“统一填写”" in page
     assert "此列只能填写：正式、预备" in page
     assert "身份证号不能统一填写" in page
@@ -254,14 +284,17 @@ def test_a_file_that_cannot_be_filled_is_refused_with_advice(worker, data, said)
 def test_queries_do_not_grow_with_the_rows(worker, roll, world):
     worker.upload(AGED)
 
-    with statements() as few:
+    with statements() as queries_before:
         worker.read()
+
     for _count in range(20):
-        born = {"birth_date": date(1930, 1, 1), "added_at": timezone.now()}
-        Person.objects.create(name="某", name_key="某", place=world.door, place_path=world.door.path, **born)
-    with statements() as many:
+        dates = {"birth_date": date(1930, 1, 1), "added_at": timezone.now()}
+        Person.objects.create(name="某", name_key="某", place=world.door, place_path=world.door.path, **dates)
+
+    with statements() as queries_after:
         assert "共 25 行" in worker.read()
-    assert len(many) <= len(few)
+
+    assert len(queries_after) <= len(queries_before)
 
 
 def test_columns_for_a_sex_or_an_age_band(worker):

@@ -40,20 +40,24 @@ def list_tasks(viewer) -> list[str]:
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
     assert "共 4 个社区，已报送 0 个" in send(office, ALONE)
     assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], [])
+
     start(worker, "BG/GH/")
     worker.do("columns", **{"D 经办人：统一填写的内容": "小王"})
     assert "已报送" in worker.do("submit")
+
     start(other, "BG/HB/")
     other.do("submit")
     assert list_tasks(world.worker) == []
     assert "共 4 个社区，已报送 2 个" in office.read()
     assert "以下社区尚未报送，未计入汇总表：青石桥社区、银杏里社区" in office.read("?do=join")
+
     Mark.objects.filter(person=roll["shen68"]).delete()
-    joined = ["1 桂花新村社区 沈桂英 小王", "2 桂花新村社区 沈桂英 小王", "3 河埠头社区 许文彬 _"]
-    assert read_rows(office.download("join")) == joined
+    joined_rows = ["1 桂花新村社区 沈桂英 小王", "2 桂花新村社区 沈桂英 小王", "3 河埠头社区 许文彬 _"]
+    assert read_rows(office.download("join")) == joined_rows
+
     handovers = Handover.objects.order_by("pk").values_list("recipient", "count")
     assert list(handovers) == [("百果街道", 2), ("百果街道", 1), ("街道民政办", 3)]
-    assert {bytes(one.file) for one in Fill.objects.filter(done_at__isnull=False)} == {b""}
+    assert {bytes(fill.file) for fill in Fill.objects.filter(done_at__isnull=False)} == {b""}
     assert worker.client.get(office.url).status_code == 404
 
 
@@ -75,6 +79,7 @@ def test_other_shapes_are_joined(office, worker, other, form, joined):
     for desk, path in ((other, "BG/HB/"), (worker, "BG/GH/")):
         start(desk, path)
         desk.do("submit")
+
     assert read_rows(office.download("join"), 4 if form is BY_COMMUNITY else 3) == joined
 
 
@@ -83,21 +88,27 @@ def test_a_report_goes_back_and_a_closed_collection_takes_none(office, worker, w
     start(worker, "BG/GH/")
     worker.do("submit")
     office.do("return", f"&row={Answer.objects.get(place=world.gh).uuid}", reason="少了经办人")
+
     assert list_tasks(world.worker) == ["sheets.answer"]
+
     start(worker, "BG/GH/")
     office.do("close")
     assert list_tasks(world.worker) == []
     assert "街道已结束收表" in read_text(worker.post("submit"))
+
     office.do("deadline", due_on=to_local_date(timezone.now()))
     assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], ["sheets.join"])
 
 
 def test_what_cannot_be_joined_is_not_handed_out(office, worker):
-    due = {"do": "send", "due_on": to_local_date(timezone.now()), "communities": ["BG/GH/"]}
+    fields = {"do": "send", "due_on": to_local_date(timezone.now()), "communities": ["BG/GH/"]}
     office.upload(build_sheet("独居老人名单", "姓名 性别", "沈桂英 _"))
-    assert "请上传空白表" in read_text(office.client.post(office.url, due))
+
+    assert "请上传空白表" in read_text(office.client.post(office.url, fields))
+
     office.upload(build_sheet("数据表", "指标 第一网格 第二网格", "户数 _ _", "党员 _ _", free=0))
-    assert "各社区的网格不同" in read_text(office.client.post(office.url, due))
+    assert "各社区的网格不同" in read_text(office.client.post(office.url, fields))
+
     worker.upload(ALONE)
-    assert worker.client.post(worker.url, due).status_code == 404
+    assert worker.client.post(worker.url, fields).status_code == 404
     assert not Collection.objects.exists()

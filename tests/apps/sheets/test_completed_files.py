@@ -36,8 +36,10 @@ def submit_completed(desk: Desk, path: str, data: bytes) -> None:
 @pytest.fixture
 def submitted(office, worker) -> None:
     send(office, DIBAO)
-    typed = type_into(DIBAO, C3="周德明", D3=820.5, E3="因病", C4="吴月娥", D4=date(2026, 1, 2), C5="外来客", D5=0)
-    submit_completed(worker, "BG/GH/", typed)
+    completed_file = type_into(
+        DIBAO, C3="周德明", D3=820.5, E3="因病", C4="吴月娥", D4=date(2026, 1, 2), C5="外来客", D5=0
+    )
+    submit_completed(worker, "BG/GH/", completed_file)
 
 
 def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, other):
@@ -57,10 +59,10 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
 
 
 def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, worker):
-    row = f"&row={Answer.objects.get(place_path='BG/GH/').uuid}"
-    assert len(read_rows(office.post("one", row).content)) == 3
+    row_query = f"&row={Answer.objects.get(place_path='BG/GH/').uuid}"
+    assert len(read_rows(office.post("one", row_query).content)) == 3
 
-    office.do("return", row, reason="困难原因没有填全")
+    office.do("return", row_query, reason="困难原因没有填全")
     assert {bytes(fill.submitted_rows) for fill in Fill.objects.all()} == {b""}
 
     submit_completed(worker, "BG/GH/", type_into(DIBAO, C3="吴月娥", D3=300, E3="因残"))
@@ -68,12 +70,13 @@ def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, wo
 
 
 def test_submitted_rows_are_encrypted_and_go_after_their_period(submitted, office):
-    stored = Fill.objects.exclude(submitted_rows=b"").get()
-    assert "因病".encode() not in bytes(stored.submitted_rows)
-    assert bytes(stored.file) == b""
+    fill = Fill.objects.exclude(submitted_rows=b"").get()
+    assert "因病".encode() not in bytes(fill.submitted_rows)
+    assert bytes(fill.file) == b""
 
     now = timezone.now()
     assert not retention._list_expired_submissions(now + timedelta(days=34), 30)
+
     retention._delete_submitted_rows(list(retention._list_expired_submissions(now + timedelta(days=37), 30)), now)
     assert "桂花新村社区报送的表格已过保存期限" in read_text(office.post("join", recipient="区民政局"))
 

@@ -45,7 +45,9 @@ def test_figures_run_downwards_by_grid(worker):
     form = build_sheet("网格数据表", "指标 单位 第一网格 第二网格 第三网格", *labels, free=0, note=JUNE)
     worker.upload(form)
     rows = [row.split(maxsplit=2)[2] for row in read_rows(worker.download())]
+
     assert rows == ["3 3 _", "6 4 _", "0 2 _", "1 0 _", "2 0 _", "4 0 _", "_ _ _"]
+
     worker.do("columns", **{"9 沿街商铺": "count:mark.alone=yes"})
     assert read_rows(worker.download())[-1] == "沿街商铺 家 1 1 _"
 
@@ -61,13 +63,15 @@ def test_a_count_links_to_its_people_and_to_those_who_could_not_be_counted(worke
     page = worker.upload(
         build_sheet("人口统计表", "年龄段 人数 其中：女", "80岁及以上 _ _", "80岁以下 _ _", free=0, note=JUNE)
     )
+
     assert "80岁及以上 · 人数 1 人无法判断" in page
     assert "档案中尚未登记此项" in page
     assert read_rows(worker.download()) == ["80岁及以上 4 _", "80岁以下 5 _"]
+
     link = re.search(r'href="([^"]*uncounted=1[^"]*)"', worker.client.get(worker.url).text)[1]
-    listed = worker.client.get(html.unescape(link)).text
-    assert "周德明" in listed
-    assert "吴月娥" not in listed
+    people_page = worker.client.get(html.unescape(link)).text
+    assert "周德明" in people_page
+    assert "吴月娥" not in people_page
 
 
 def test_marks_are_unknown_where_a_community_records_none(office, roll):
@@ -78,9 +82,11 @@ def test_marks_are_unknown_where_a_community_records_none(office, roll):
 
 def test_last_months_figures_are_compared_or_replaced(worker):
     form = build_sheet("统计表", "指标 人数", ["老年人", 6], ["党员", 1], "独居 _", free=0, note=JUNE)
+
     assert "第 3 行 人数 表中：6；档案：7 老年人 缺项" in worker.upload(form)
     assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]
+
     worker.do("who", replace_rows="on")
     assert read_rows(worker.download()) == ["老年人 7", "党员 1", "独居 2"]
 

@@ -1,4 +1,4 @@
-"""Forms in several parts, and labels whose small print changes the answer, filled through the pages."""
+"""Forms in several parts, and labels whose brackets change the answer, filled through the pages."""
 
 from __future__ import annotations
 
@@ -59,6 +59,7 @@ def test_two_lists_side_by_side_under_heads_of_their_own(worker):
 def test_lists_for_age_bands_need_no_numbers_and_pairs_stay_one_list(worker):
     heads = ("高龄老人名册", "#90岁以上|<|80-89岁|<", "#姓名|年龄|姓名|年龄")
     assert fill(worker, *heads, "#|||", first=4) == ["沈桂英|91|陆阿根|80", "蒋宝林|93|周德明|85", "||吴月娥|83"]
+
     heads = ("党员名册", "#本人|<|联系人|<", "#姓名|性别|姓名|性别")
     assert fill(worker, *heads, "#|||", first=4) == ["陆阿根|男"]
 
@@ -85,6 +86,7 @@ HALVES = ("老年人数", "#社区|人数|社区|人数", "#河埠头||桂花新
 
 def test_each_half_of_a_count_table_has_its_own_labels(office):
     assert fill(office, *HALVES) == ["河埠头|1|桂花新村|7", "青石桥||合计|8"]
+
     rows = ("#总户数||总人口|", "#党员||低保户数|", "#残疾人||楼栋数|")
     office.upload(draw("基本情况统计表", "#项目|数量|项目|数量", *rows, JUNE))
     assert show(office.download(), 3)[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]
@@ -112,6 +114,7 @@ def test_brackets_narrow_a_count_or_leave_it_empty(worker, label, expected):
 def test_a_count_table_whose_title_is_not_understood_asks(worker):
     table = ("#社区|人数|女", "#桂花新村||", JUNE)
     assert "无法从标题判断统计对象" in worker.upload(draw("空巢老人统计表", *table))
+
     worker.do("who", marks=["mark.alone"])
     assert show(worker.download(), 3)[0] == "桂花新村|2|2"
     assert fill(worker, "桂花新村社区人口统计表", *table[:2]) == ["桂花新村|10|5"]
@@ -123,6 +126,7 @@ def test_a_total_beside_the_titles_own_count_is_everybody(worker):
 
 def test_two_labels_under_one_head(worker):
     rows = ("#性别|男||", "#^|女||", "#居住情况|独居||")
+
     assert fill(worker, "老年人统计表", "#类别|<|60-79岁|80岁以上", *rows) == [
         "性别|男|0|3",
         "|女|2|2",
@@ -135,14 +139,20 @@ def test_another_sheet_lists_other_people(worker):
     book.remove(book.active)
     for name in ("80-89岁", "90岁以上"):
         draw_sheet(book.create_sheet(name), ["高龄津贴发放表", "#姓名|年龄", "#|", JUNE])
-    book.save(out := io.BytesIO())
+
+    book.save(buffer := io.BytesIO())
+
     for _month in range(2):
-        worker.upload(out.getvalue())
-        worker.upload(first := worker.download())
-        assert show(first, 3)[:-1] == ["陆阿根|80", "周德明|85", "吴月娥|83"]
+        worker.upload(buffer.getvalue())
+        worker.upload(first_download := worker.download())
+        assert show(first_download, 3)[:-1] == ["陆阿根|80", "周德明|85", "吴月娥|83"]
+
         worker.do("layout", sheet="90岁以上")
-        both = worker.download()
-        assert (show(both), show(both, 3, "90岁以上")[:-1]) == (show(first), ["沈桂英|91", "蒋宝林|93"])
+        second_download = worker.download()
+        assert (show(second_download), show(second_download, 3, "90岁以上")[:-1]) == (
+            show(first_download),
+            ["沈桂英|91", "蒋宝林|93"],
+        )
 
 
 def test_divided_columns(worker):
@@ -163,6 +173,7 @@ def test_a_wifes_disability_is_not_written_beside_the_head(worker):
 def test_printed_rows_without_names_are_refused_until_she_lets_them_go(worker):
     form = draw("党员名册", "#户号|姓名|与户主关系", "#1||户主", "#2||户主", JUNE)
     assert "已有内容，但没有姓名" in worker.upload(form)
+
     worker.do("who", replace_rows="on")
     assert show(worker.download(), 3)[0] == "|陆阿根|户主"
 
@@ -180,6 +191,7 @@ def test_lines_in_sentences(worker):
     worker.upload(draw_document(*lines), "证明.docx")
     worker.do("person", name="陆阿根")
     worker.do("who", day="2026-06-30")
+
     assert show_document(worker.download())[1:] == [
         "兹证明陆阿根，现居住于桂花新村1幢102。",
         "年龄：80  性别：☑男 □女",

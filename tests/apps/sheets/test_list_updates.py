@@ -45,12 +45,12 @@ def fill_in_june(world) -> bytes:
 
 
 def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
-    june = fill_in_june(world)
+    june_file = fill_in_june(world)
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 6, 20))
     Person.objects.filter(pk=roll["wu"].pk).update(birth_date=date(1942, 7, 1))
     roll["wu"].identity_number.delete()
 
-    page = worker.upload(june, "6月津贴.xlsx")
+    page = worker.upload(june_file, "6月津贴.xlsx")
     worker.do("rows", row_3=str(roll["shen91"].uuid))
     response = worker.press("下载填好的表")
 

@@ -1,4 +1,6 @@
-"""Sheets that come with rows: whom each row means, its gaps, its differences, and where the file waits."""
+"""Sheets that come with rows: matching each row to a person, filling gaps, showing differences, and storing the
+file.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +46,8 @@ def list_phones(desk: Desk) -> list[str]:
 
 def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
     page = worker.upload(CHECK)
-    for said in (
+
+    for message in (
         "第 5 行 钱福生 档案中无此人",
         "第 6 行 顾秀珍 表中号码或姓名含星号",
         "第 7 行 周德明 表中身份证号有误",
@@ -54,13 +57,14 @@ def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
         "第 11 行 许文彬 档案中无此人",
         "第 4 行 电话 表中：139****0000；档案：138****0002",
     ):
-        assert said in page
+        assert message in page
     assert list_phones(worker) == ["13800000007", "13900000000", *"_______"]
 
 
 def test_her_answers_settle_the_questions(worker, roll):
     worker.upload(CHECK)
     answers = {"row_6": roll["gu"].uuid, "row_8": roll["shen91"].uuid, "row_7": "nobody", "cell_5_4": "查无此人"}
+
     assert "第 7 行 周德明 档案中无此人" in worker.do("rows", **answers)
     assert list_phones(worker) == ["13800000007", "13900000000", "_", "13800000003", "_", "13800000001", *"___"]
     assert read_rows(worker.download())[2] == "钱福生 990101194909099911 _ 查无此人"
@@ -76,7 +80,9 @@ def test_a_door_tells_namesakes_apart(worker):
 def test_last_months_rows_are_compared_or_replaced(worker):
     rows = ("1 沈桂英 990101193503080124", "2 顾秀珍 990101194607010248")
     page = worker.upload(build_sheet("低保人员名单", "序号 姓名 身份证号", *rows))
+
     assert "符合条件但未列入 共 3 人 周德明 吴月娥 周建华 已列入但不符合条件 共 1 人 顾秀珍" in page
+
     worker.do("who", replace_rows="on")
     assert [row.split()[1] for row in read_rows(worker.download())] == ["沈桂英", "周德明", "吴月娥", "周建华"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) in ([], ["1 _ _", "2 _ _"])
@@ -84,39 +90,53 @@ def test_last_months_rows_are_compared_or_replaced(worker):
 
 def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worker, world):
     worker.upload(CHECK)
+
     assert Desk(signed_in("gh-colleague", "worker", world.gh)).client.get(worker.url).status_code == 404
+
     worker.download()
     assert not bytes(Fill.objects.get().file).startswith(b"PK")
     assert bytes(RememberedForm.objects.get().blank) == b""
-    elsewhere = Desk(signed_in("gh-worker", "worker", world.gh))
-    elsewhere.url = worker.url
-    assert "该文件已无法打开" in elsewhere.read()
-    assert elsewhere.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"}).status_code == 200
+
+    other_browser = Desk(signed_in("gh-worker", "worker", world.gh))
+    other_browser.url = worker.url
+    assert "该文件已无法打开" in other_browser.read()
+    assert (
+        other_browser.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"}).status_code == 200
+    )
     assert Handover.objects.count() == 1
-    (kept,) = [one for one in retention.list_data_categories() if one.name == "sheets.files"]
-    retention.delete_expired_batch(kept, now=timezone.now() + timedelta(days=2))
-    assert [(bytes(one.file), one.answers, one.rows) for one in Fill.objects.all()] == [(b"", "", 9)]
+
+    (category,) = [candidate for candidate in retention.list_data_categories() if candidate.name == "sheets.files"]
+    retention.delete_expired_batch(category, now=timezone.now() + timedelta(days=2))
+    assert [(bytes(fill.file), fill.answers, fill.rows) for fill in Fill.objects.all()] == [(b"", "", 9)]
 
 
 @pytest.mark.parametrize("cells", [("姓名", "钱福生"), ("编号", "990101194909099911")])
 def test_a_blank_form_with_people_on_a_hidden_sheet_is_not_kept(worker, tmp_path, cells):
     (tmp_path / "form.xlsx").write_bytes(build_sheet("党员名册", "序号 姓名"))
     book = openpyxl.load_workbook(tmp_path / "form.xlsx")
-    old = book.create_sheet("去年")
-    old["A1"], old["A2"], old.sheet_state = *cells, "hidden"
+    hidden_sheet = book.create_sheet("去年")
+    hidden_sheet["A1"], hidden_sheet["A2"], hidden_sheet.sheet_state = *cells, "hidden"
     book.save(tmp_path / "form.xlsx")
+
     worker.upload((tmp_path / "form.xlsx").read_bytes())
     worker.download()
+
     assert (Fill.objects.get().sealed, bytes(RememberedForm.objects.get().blank)) == (True, b"")
 
 
 def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker, world):
     worker.upload(build_sheet("核对表", "姓名 身份证号 是否低保 性别", "沈桂英 990101193503080124 _ _", "周德明 _ _ _"))
-    plain = replace(world.worker, grants=tuple(one for one in world.worker.grants if one.verb != SENSITIVE))
-    opened = open_stored_form_file(
-        Fill.objects.get(), plain, timezone.now(), worker.client.cookies[encryption.COOKIE].value
+    restricted_viewer = replace(
+        world.worker, grants=tuple(grant for grant in world.worker.grants if grant.verb != SENSITIVE)
     )
-    cells = [{key: one for key, one in line.cells.items() if one} for line in compute_form_fill_values(opened).lines]
+
+    open_form = open_stored_form_file(
+        Fill.objects.get(), restricted_viewer, timezone.now(), worker.client.cookies[encryption.COOKIE].value
+    )
+    cells = [
+        {key: value for key, value in line.cells.items() if value} for line in compute_form_fill_values(open_form).lines
+    ]
+
     assert cells == [{}, {"性别": "男"}]
 
 
@@ -131,6 +151,7 @@ def test_rows_of_another_source_are_matched_by_their_key(worker):
         SourceRow("A2", "/desk/", {"number": "008", "day": None, "fixed": None}),
     ]
     source = RowSource("repairs", "维修单", "voice.read", columns, "number", lambda _query: rows)
+
     with row_sources._SOURCES.override({"repairs": source}):
         heads = "维修单号 完工日期(YYYYMMDD) 是否修好"
         assert "完工日期：1 行在档案中未登记 A2" in worker.upload(build_sheet("维修回复表", heads))

@@ -44,10 +44,10 @@ def test_headings_of_other_people_get_nothing_of_hers(catalogue, heads, expected
     def find(heading: str) -> str:
         return getattr(facts.find_fact_by_heading(heading, catalogue), "key", "")
 
-    proposed = headings.propose_data_sources_for_fields(
+    sources = headings.propose_data_sources_for_fields(
         [build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find
     )
-    assert " ".join(one.removeprefix("fact:") or "-" for one in proposed.values()) == expected
+    assert " ".join(source.removeprefix("fact:") or "-" for source in sources.values()) == expected
 
 
 @pytest.mark.parametrize(
@@ -87,8 +87,8 @@ def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, head
     ],
 )
 def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, expected):
-    read = labels.parse_title_conditions(title, labels.build_condition_vocabulary(catalogue), ["百果街道"])
-    assert (None if read is None else " ".join(map(str, read))) == expected
+    conditions = labels.parse_title_conditions(title, labels.build_condition_vocabulary(catalogue), ["百果街道"])
+    assert (None if conditions is None else " ".join(map(str, conditions))) == expected
 
 
 @pytest.mark.parametrize(
@@ -108,8 +108,8 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
     ],
 )
 def test_labels_of_counts(catalogue, label, expected):
-    read = labels.parse_count_table_label(label, labels.build_condition_vocabulary(catalogue))
-    assert (read and (" ".join(map(str, read.conditions)), read.households)) == expected
+    parsed_label = labels.parse_count_table_label(label, labels.build_condition_vocabulary(catalogue))
+    assert (parsed_label and (" ".join(map(str, parsed_label.conditions)), parsed_label.households)) == expected
 
 
 @pytest.mark.parametrize(
@@ -129,8 +129,8 @@ def test_labels_of_counts(catalogue, label, expected):
     ],
 )
 def test_spellings(value, column, expected):
-    spelt = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
-    assert (spelt.value, spelt.asks) == expected
+    spelling = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
+    assert (spelling.value, spelling.asks) == expected
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""A file is checked for sense before it is handed out, and what is not understood is asked."""
+"""A filled file is checked for plausibility before download, and the worker is asked about what is not understood."""
 
 from __future__ import annotations
 
@@ -81,10 +81,10 @@ def test_a_name_of_another_sheet_does_not_hide_the_drop_down(worker):
     book.defined_names["性别"] = DefinedName("性别", attr_text="代码!$A$1:$B$1")
     book.create_sheet("说明").defined_names["性别"] = DefinedName("性别", attr_text="#REF!")
     book.worksheets[0].add_data_validation(DataValidation("list", formula1="性别", sqref="B3:B9"))
-    out = io.BytesIO()
-    book.save(out)
+    buffer = io.BytesIO()
+    book.save(buffer)
 
-    worker.upload(out.getvalue())
+    worker.upload(buffer.getvalue())
     assert read_rows(worker.download()) == ["沈桂英 2-女", "沈桂英 2-女"]
 
 

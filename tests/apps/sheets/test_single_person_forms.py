@@ -26,9 +26,10 @@ def build_document() -> bytes:
     for row, texts in zip(table.rows, ROWS, strict=True):
         for cell, text in zip(row.cells, texts, strict=True):
             cell.text = text
-    out = io.BytesIO()
-    document.save(out)
-    return out.getvalue()
+
+    buffer = io.BytesIO()
+    document.save(buffer)
+    return buffer.getvalue()
 
 
 def read_values(data: bytes) -> list[str]:
@@ -49,12 +50,16 @@ def test_a_remembered_form_is_filled_from_a_residents_record(worker, roll):
     worker.upload(build_document(), "沈桂英的申请表.docx")
     worker.do("person", name="陆阿根")
     worker.download()
+
     assert RememberedForm.objects.get().file_name == "助餐补贴申请表.docx"
+
     address = f"/desk/sheets/people/{roll['wu'].uuid}/"
     assert address in worker.client.get(f"/desk/people/{roll['wu'].uuid}/").text
+
     worker.follow(worker.press("填写此表", address))
     values = read_values(worker.press("下载填好的表").content)
     assert (values[0], values[6]) == ("吴月娥", "□独居 ☑低保 ☑残疾")
     assert worker.client.get(f"/desk/sheets/people/{roll['xu'].uuid}/").status_code == 404
-    again = f"/desk/sheets/forms/{RememberedForm.objects.get().uuid}/again/?person={roll['xu'].uuid}"
-    assert worker.client.post(again).status_code == 404
+
+    refill_url = f"/desk/sheets/forms/{RememberedForm.objects.get().uuid}/again/?person={roll['xu'].uuid}"
+    assert worker.client.post(refill_url).status_code == 404

@@ -27,36 +27,36 @@ def read_archive(data: bytes) -> dict[str, list[str]]:
 
 def test_a_list_in_a_word_table_grows_and_the_offices_telephone_stays_empty(worker):
     worker.upload(build_document("低保人员名单", ["序号 姓名 出生日期", "_ _ _", "_ _ _"], "联系电话：    "), "表.docx")
-    filled = worker.download()
+    filled_file = worker.download()
 
-    assert read_document_rows(filled)[1:] == [
+    assert read_document_rows(filled_file)[1:] == [
         "1 沈桂英 1935-03-08",
         "2 周德明 1940-10-12",
         "3 吴月娥 1943-01-20",
         "4 周建华 1970-05-05",
     ]
-    assert docx.Document(io.BytesIO(filled)).paragraphs[-1].text == "联系电话：    "
+    assert docx.Document(io.BytesIO(filled_file)).paragraphs[-1].text == "联系电话：    "
 
 
 def test_each_table_of_a_word_file_is_filled(worker):
     counts = ["项目 人数", "低保 _", "其中：女 _"]
     worker.upload(build_document("基本情况统计表", counts, "残疾人名单", ["序号 姓名", "_ _"], JUNE), "表.docx")
-    filled = worker.download()
+    filled_file = worker.download()
 
-    assert read_document_rows(filled)[1:] == ["低保 4", "其中：女 2"]
-    assert read_document_rows(filled, 1)[1:] == ["1 吴月娥"]
+    assert read_document_rows(filled_file)[1:] == ["低保 4", "其中：女 2"]
+    assert read_document_rows(filled_file, 1)[1:] == ["1 吴月娥"]
 
 
 def test_labels_with_a_blank_beside_each_are_counted(worker):
     rows = ["总人口 _ 低保人数 _", "其中：女 _ 低保 ___户", "老年人（失能） _ 独居人数 _"]
-    data = build_document("社区情况表", rows, JUNE)
+    document = build_document("社区情况表", rows, JUNE)
     expected = ["总人口 10 低保人数 4", "其中：女 2 低保 2户", "老年人（失能） _ 独居人数 2"]
 
-    page = worker.upload(data, "情况表.docx")
+    page = worker.upload(document, "情况表.docx")
 
     assert "无法识别以下栏目的统计对象，已留空：老年人(失能)" in page
     assert read_document_rows(worker.download()) == expected
-    assert "低保：是；性别：女" in worker.upload(data, "情况表.docx")
+    assert "低保：是；性别：女" in worker.upload(document, "情况表.docx")
 
 
 def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):

@@ -43,7 +43,7 @@ LONG = (
 
 
 def homes(each: int) -> None:
-    """Households behind doors of both communities."""
+    """Create `count` doors in each of the two communities, with a household behind every door."""
     for community in Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]):
         building = Place.objects.create(
             kind=Kind.BUILDING,
@@ -53,16 +53,17 @@ def homes(each: int) -> None:
             name_key="9幢",
             parent=community,
         )
+
         doors = [
             Place(
                 kind=Kind.DOOR,
-                code=f"{n}",
-                path=f"{building.path}{n}/",
-                name=f"9 幢 {n}",
-                name_key=f"9{n}",
+                code=f"{number}",
+                path=f"{building.path}{number}/",
+                name=f"9 幢 {number}",
+                name_key=f"9{number}",
                 parent=building,
             )
-            for n in range(1, each + 1)
+            for number in range(1, each + 1)
         ]
         Place.objects.bulk_create(doors)
         Household.objects.bulk_create([Household(door=door) for door in doors])
@@ -74,7 +75,7 @@ def made(world: World, **more: object) -> Survey:
 
 
 def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS, **more: object) -> Survey:
-    """The same for a place."""
+    """A survey of a place, in preparation."""
     today = to_local_date(NOON)
     plan = SurveyPlan(
         title="您需要什么",
@@ -85,18 +86,19 @@ def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS
         **more,
     )
     survey = lifecycle.create_survey(plan=plan, by=by, now=NOON)
-    for asked in questions:
-        lifecycle.add_survey_question(number=survey.thread.number, asked=asked, by=by)
+    for question in questions:
+        lifecycle.add_survey_question(number=survey.thread.number, asked=question, by=by)
+
     return survey
 
 
 def drawn(world: World, total: int, **more: object) -> Survey:
-    """The same, open, with a sample drawn on the second day."""
+    """An open survey of the street, with a sample drawn on the second day."""
     return asked_of(world.street, world.clerk, total, **more)
 
 
 def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
-    """The same for a place."""
+    """An open survey of a place, with a sample drawn on the second day."""
     survey = prepared(place, by, **more)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
@@ -107,34 +109,37 @@ def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
 
 def codes(survey: Survey) -> list[str]:
     """The codes of its invitations, in the order they were drawn."""
-    return [get_invitation_code(row) for row in Invitation.objects.filter(survey=survey).order_by("pk")]
+    return [get_invitation_code(invitation) for invitation in Invitation.objects.filter(survey=survey).order_by("pk")]
 
 
 def few(place: Place, by: Viewer) -> Survey:
-    """A second one, answered by twelve, closed and published."""
+    """A second survey, answered by twelve households, closed and published."""
     return lifecycle.publish_survey_results(number=closed(place, by).thread.number, by=by, now=later(days=4))
 
 
 def closed(place: Place, by: Viewer) -> Survey:
-    """The same before it is published."""
+    """A second survey, answered by twelve households and closed, but not yet published."""
     survey = prepared(place, by)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="又一句", total=12, fixed=False, by=by, now=NOON)
     sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
     lifecycle.open_survey(number=number, by=by, now=later(days=1))
+
     for code in codes(survey):
-        filled = FilledForm("60-74", {"q1": [1]})
+        filled_form = FilledForm("60-74", {"q1": [1]})
         answers.record_survey_answer(
-            number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2)
+            number=number, code=code, filled=filled_form, door="web", by=ANONYMOUS, now=later(days=2)
         )
+
     return lifecycle.close_survey(number=number, by=by, now=later(days=3))
 
 
 def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
-    """One that every drawn household and twelve passers-by answered, closed and published."""
+    """A survey that every drawn household and twelve passers-by answered, closed and published."""
     homes(total)
     survey = asked_of(place, by, total, open_door=True, **more)
     number = survey.thread.number
+
     ages = rules.list_age_groups(18, 120)
     figures = "\n".join(
         f"{code} {age} {people}" for code, people in (("GH", 300), ("YX", 500)) for age in [*ages, "户"]
@@ -142,8 +147,9 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     population.set_population_figures(
         within=place.path, rows=figures, starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
     )
+
     for turn, code in enumerate([*codes(survey), *[""] * 12]):
-        filled = FilledForm(
+        filled_form = FilledForm(
             age=ages[turn * turn % 4],
             values={
                 "q1": [turn % 5 // 2 + 1],
@@ -160,7 +166,8 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
         )
         door = "web" if code else "open"
         answers.record_survey_answer(
-            number=number, code=code, filled=filled, door=door, by=ANONYMOUS, now=later(days=2)
+            number=number, code=code, filled=filled_form, door=door, by=ANONYMOUS, now=later(days=2)
         )
+
     lifecycle.close_survey(number=number, by=by, now=later(days=3))
     return lifecycle.publish_survey_results(number=number, by=by, now=later(days=4))

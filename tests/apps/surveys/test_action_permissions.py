@@ -46,11 +46,13 @@ def test_a_survey(s: Scene) -> None:
     number = s.do(lifecycle.create_survey, plan=plan(s), by=s.secretary).thread.number
     do = partial(s.do, number=number, by=s.secretary)
     do(editing.update_survey_plan, plan=replace(plan(s), title="您最需要什么"))
+
     for label in ("还想对社区说些什么？", "哪里不方便？"):
         lifecycle.add_survey_question(number=number, asked=Question("", "text", label), by=s.secretary)
     do(lifecycle.add_survey_question, asked=Question("", "text", "多余的一题"))
     do(lifecycle.remove_survey_question, question="q3")
     do(editing.move_question_up, question="q2")
+
     do(sampling.announce_sampling_method, seed="秋天的柿子", total=2, fixed=False)
     do(sampling.draw_survey_sample)
     do(lifecycle.open_survey)
@@ -59,17 +61,19 @@ def test_a_survey(s: Scene) -> None:
 
     invitation, code = do(sampling.issue_walk_in_survey_code, place=s.world.gh, by=s.worker)
     s.do(sampling.record_visit_outcome, pk=invitation.pk, outcome="refused", by=s.worker)
-    filled = answers.FilledForm("60-74", {}, words={"q1": "想有个食堂"})
-    do(answers.record_survey_answer, code=code, filled=filled, door="counter", by=s.worker)
+    filled_form = answers.FilledForm("60-74", {}, words={"q1": "想有个食堂"})
+    do(answers.record_survey_answer, code=code, filled=filled_form, door="counter", by=s.worker)
     for _more in range(9):  # fewer than ten answers are never published
         code = sampling.issue_walk_in_survey_code(number=number, place=s.world.gh, by=s.worker)[1]
-        answers.record_survey_answer(number=number, code=code, filled=filled, door="web", **s.system)
-    carry_on = partial(
+        answers.record_survey_answer(number=number, code=code, filled=filled_form, door="web", **s.system)
+
+    convert_comment = partial(
         s.do, answers.convert_comment_to_voice, pk=SurveyWords.objects.earliest("pk").pk, speaker=ANONYMOUS
     )
-    carry_on(place=s.world.gh, by=s.worker)
+    convert_comment(place=s.world.gh, by=s.worker)
     SurveyWords.objects.update(voice="")
-    carry_on(place=s.world.yx, allowed="voice.record and voice.record elsewhere", by=s.clerk)
+    convert_comment(place=s.world.yx, allowed="voice.record and voice.record elsewhere", by=s.clerk)
+
     do(lifecycle.close_survey)
     do(lifecycle.reopen_survey)
     lifecycle.close_survey(number=number, by=s.secretary, now=s.now)

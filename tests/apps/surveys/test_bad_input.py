@@ -1,4 +1,4 @@
-"""Whatever is typed into a survey: a kind sentence, and nothing that was typed is lost."""
+"""Wrong input to a survey gets a helpful message, and nothing that was typed is lost."""
 
 from __future__ import annotations
 
@@ -78,14 +78,14 @@ def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -
     [("13", [1, 3]), ("1 2", [1, 2]), ("12.", [12]), ("12。", [12]), ("十二", [12]), (["12"], [12]), ("11", [11])],
 )
 def test_ticks_in_one_go_where_some_options_have_two_digits(typed: str | list[str], read: list[int]) -> None:
-    asked = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
-    assert parse_question_answer(asked, typed) == read
+    question = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
+    assert parse_question_answer(question, typed) == read
 
 
 def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
-    asked = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
+    question = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
     with pytest.raises(Refusal, match="无法判断“12”是 1 2 还是 12"):
-        parse_question_answer(asked, "12")
+        parse_question_answer(question, "12")
 
 
 @pytest.mark.parametrize("typed", ["1-3", "１－３", "1 - 3", "1—3", "1~3", "一到三", "5、1-3"])
@@ -113,20 +113,21 @@ def test_a_wrong_code_keeps_what_was_typed(survey: Survey) -> None:
     page = Client().post(
         f"/survey/{survey.thread.number}/answer/", {"code": "AAAA-AAAA", "age": "2", "q1": "1", "q7": "🙂 想晒太阳"}
     )
+
     assert page.status_code == 422
     assert "问卷码不正确" in page.content.decode()
     assert "🙂 想晒太阳" in page.content.decode()
 
 
 def test_a_code_of_another_survey_is_told_apart(world: World, survey: Survey) -> None:
-    other = surveys.prepared(world.street, world.clerk)
-    Survey.objects.filter(pk=other.pk).update(state="open")
-    other.thread.public = True
-    other.thread.save()
+    other_survey = surveys.prepared(world.street, world.clerk)
+    Survey.objects.filter(pk=other_survey.pk).update(state="open")
+    other_survey.thread.public = True
+    other_survey.thread.save()
     code = surveys.codes(survey)[0]
     with pytest.raises(Refusal, match="另一份问卷"):
         answers.record_survey_answer(
-            number=other.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
+            number=other_survey.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
         )
 
 
@@ -136,53 +137,61 @@ def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
         f"/survey/{survey.thread.number}/answer/",
         {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": "说得晚了"},
     )
+
     assert page.status_code == 422
     assert "本问卷已结束" in page.content.decode()
     assert "说得晚了" in page.content.decode()
 
 
 def test_the_same_form_pressed_twice_is_one_answer(survey: Survey) -> None:
-    sent = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "key": "pressed-twice"}
+    fields = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "key": "pressed-twice"}
     for _press in range(2):
-        assert Client().post(f"/survey/{survey.thread.number}/answer/", sent).status_code == 302
+        assert Client().post(f"/survey/{survey.thread.number}/answer/", fields).status_code == 302
+
     assert SurveyAnswer.objects.count() == 1
 
 
 def test_a_stack_is_typed_with_numbers_alone_and_resumes(world: World, survey: Survey) -> None:
     client = signed_in("office-1", "office", world.street)
     address = f"/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
-    first, second, *_rest = surveys.codes(survey)
-    typed = {"door": "paper", "age": "３", "q1": "1", "q2": "1、3", "q3": "五", "q4": "两顿", "q5": "2 1 3", "q6": "2"}
-    assert client.post(address, typed | {"code": first}).status_code == 302
-    assert client.post(address, typed | {"code": second, "q2": "1 2 3"}).status_code == 422
+    first_code, second_code, *_rest = surveys.codes(survey)
+    fields = {"door": "paper", "age": "３", "q1": "1", "q2": "1、3", "q3": "五", "q4": "两顿", "q5": "2 1 3", "q6": "2"}
+
+    assert client.post(address, fields | {"code": first_code}).status_code == 302
+    assert client.post(address, fields | {"code": second_code, "q2": "1 2 3"}).status_code == 422
+
     page = client.get(address).content.decode()
     assert "本批已录 1 份" in page
     assert SurveyAnswer.objects.get().values == '{"q1":[1],"q2":[1,3],"q3":[5],"q4":[2],"q5":[2,1,3],"q6":[2]}'
 
 
 def test_an_order_is_picked_place_by_place_on_a_phone(survey: Survey) -> None:
-    at = f"/survey/{survey.thread.number}/answer/"
-    page = Client().get(at).content.decode()
+    url = f"/survey/{survey.thread.number}/answer/"
+    page = Client().get(url).content.decode()
+
     assert "第 1 题选“吃饭”的请作答" in page, "on a screen options have no numbers"
-    given = {"code": surveys.codes(survey)[0], "age": "3", "q5_0": "3", "q5_1": "", "q5_2": "1"}
-    assert "序号重复" in Client().post(at, {**given, "q5_1": "3"}).content.decode()
-    assert Client().post(at, given).status_code == 302
+
+    fields = {"code": surveys.codes(survey)[0], "age": "3", "q5_0": "3", "q5_1": "", "q5_2": "1"}
+    assert "序号重复" in Client().post(url, {**fields, "q5_1": "3"}).content.decode()
+    assert Client().post(url, fields).status_code == 302
     assert SurveyAnswer.objects.get().values == '{"q5":[3,1]}'
 
 
 def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World, survey: Survey) -> None:
     code = surveys.codes(survey)[0]
-    page = f"/survey/{survey.thread.number}/answer/"
-    sent = {"code": code, "age": "3", "q1": "1"}
-    assert [Client().post(page, {**sent, "instead": wish}).status_code for wish in ("", "on")] == [302, 422]
-    at = f"/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
+    answer_url = f"/survey/{survey.thread.number}/answer/"
+    web_fields = {"code": code, "age": "3", "q1": "1"}
+
+    assert [Client().post(answer_url, {**web_fields, "instead": wish}).status_code for wish in ("", "on")] == [302, 422]
+
+    batch_url = f"/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
     client = signed_in("office-1", "office", world.street)
-    typed = {"door": "phone", "code": code, "age": "3", "q1": "2"}
-    refused = client.post(at, typed).content.decode()
-    assert "提交过答卷" in refused
-    assert 'name="instead"' in refused
-    assert 'name="instead"' not in client.get(at).content.decode()
-    assert client.post(at, {**typed, "instead": "on"}).status_code == 302
+    phone_fields = {"door": "phone", "code": code, "age": "3", "q1": "2"}
+    refusal_page = client.post(batch_url, phone_fields).content.decode()
+    assert "提交过答卷" in refusal_page
+    assert 'name="instead"' in refusal_page
+    assert 'name="instead"' not in client.get(batch_url).content.decode()
+    assert client.post(batch_url, {**phone_fields, "instead": "on"}).status_code == 302
     assert survey_queries.list_valid_answers(survey).get().values == '{"q1":[2]}'
 
 
@@ -192,35 +201,38 @@ def test_one_code_at_the_same_moment_counts_once() -> None:
     surveys.homes(6)
     survey = surveys.drawn(world, 6)
     code = surveys.codes(survey)[0]
-    said = []
+    outcomes = []
 
     def press() -> None:
         try:
             answers.record_survey_answer(
                 number=survey.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
             )
-            said.append("kept")
+            outcomes.append("kept")
         except Refusal:
-            said.append("refused")
+            outcomes.append("refused")
         finally:
             connection.close()
 
-    presses = [threading.Thread(target=press) for _ in range(4)]
-    for one in presses:
-        one.start()
-    for one in presses:
-        one.join()
-    assert sorted(said) == ["kept", "refused", "refused", "refused"]
+    threads = [threading.Thread(target=press) for _ in range(4)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
+    assert sorted(outcomes) == ["kept", "refused", "refused", "refused"]
     assert SurveyAnswer.objects.count() == 1
 
 
 def test_a_form_sent_again_does_not_clear_the_count_of_wrong_codes(survey: Survey) -> None:
-    page = f"/survey/{survey.thread.number}/answer/"
+    url = f"/survey/{survey.thread.number}/answer/"
     client = Client()
-    accepted = {"code": surveys.codes(survey)[0], "age": "3", "q1": "1", "key": "a" * 32}
-    wrong = {**accepted, "code": "AAAA-AAAA", "key": "b" * 32}
-    assert client.post(page, accepted).status_code == 302
+    accepted_fields = {"code": surveys.codes(survey)[0], "age": "3", "q1": "1", "key": "a" * 32}
+    wrong_fields = {**accepted_fields, "code": "AAAA-AAAA", "key": "b" * 32}
+
+    assert client.post(url, accepted_fields).status_code == 302
+
     for _ in range(19):
-        client.post(page, wrong)
-    assert client.post(page, accepted).status_code == 302
-    assert ["尝试次数过多" in client.post(page, wrong).text for _ in range(2)] == [False, True]
+        client.post(url, wrong_fields)
+    assert client.post(url, accepted_fields).status_code == 302
+    assert ["尝试次数过多" in client.post(url, wrong_fields).text for _ in range(2)] == [False, True]

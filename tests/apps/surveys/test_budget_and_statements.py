@@ -27,10 +27,12 @@ from tests.world import NOON, World, later
 BUDGET, AGREE = (replace(one, key=f"q{n}") for n, one in enumerate(LONG, 1))
 
 
-def give(survey: Survey, code: str, *, typed: bool, **sent: object) -> None:
-    data = {"code": code, "age": "1", "door": "paper", **sent}
+def give(survey: Survey, code: str, *, typed: bool, **fields: object) -> None:
+    data = {"code": code, "age": "1", "door": "paper", **fields}
     form = AnswerForm(data, survey=survey, questions=list_survey_questions(survey), typed=typed)
+
     assert form.is_valid(), form.errors
+
     answers.record_survey_answer(
         number=survey.thread.number,
         code=code,
@@ -47,14 +49,15 @@ def publish(survey: Survey, world: World) -> Survey:
 
 
 def test_a_budget_is_typed_in_square_metres() -> None:
-    sent = {
+    fields = {
         "kind": "budget",
         "label": "房间",
         "options": "阅览室 150㎡\r\n卫生站 80",
         "money": "200平方米",
         "rule": "shares",
     }
-    form = QuestionForm(sent, before=[])
+    form = QuestionForm(fields, before=[])
+
     assert form.is_valid()
     assert form.build_question().offered == ["阅览室（150 m²）", "卫生站（80 m²）"]
 
@@ -74,21 +77,27 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
     homes(20)
     survey = asked_of(world.street, world.clerk, 40, questions=LONG)
     address = f"/survey/{survey.thread.number}/"
-    assert all("按票数从多到少确定" in Client().get(address + more).text for more in ("", "answer/"))
+
+    assert all("按票数从多到少确定" in Client().get(address + suffix).text for suffix in ("", "answer/"))
+
     for turn, code in enumerate(codes(survey)[:40]):
         if turn < 25:
             give(survey, code, typed=False, q1=["1"], q2_1="1", q2_2="1")
         else:
             give(survey, code, typed=True, q1="23", q2="1 2")
+
     assert priorities.list_budget_results(survey.thread.number, ANONYMOUS) == []
+
     survey = publish(survey, world)
     page = Client().get(address).text
-    wall = "".join(text_of(Client().get(address + "results.pdf").content).split())
+    poster_text = "".join(text_of(Client().get(address + "results.pdf").content).split())
     assert "再多 11 票即可入选。如用结余办理，还差 3 元" in page
-    assert "再多11票" in wall
-    for shown in (page, wall):
-        text = shown.replace("“分歧较大”指", "")  # the note that explains the heading
+    assert "再多11票" in poster_text
+
+    for output in (page, poster_text):
+        text = output.replace("“分歧较大”指", "")  # the note that explains the heading
         assert text.index("普遍同意") < text.index("楼道不停车") < text.index("分歧较大") < text.index("停车该收费")
+
     assert "按年龄" not in page
     assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.build_results_csv_rows(survey)]
     assert [row.ticks for row in priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0].rows] == [
@@ -100,40 +109,43 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
 
 @pytest.mark.parametrize(("rule", "chosen"), [("ticks", ("1", "2")), ("shares", ("1", "3"))])
 def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[str, ...]) -> None:
-    asked = replace(BUDGET, costs=(400, 400, 300), rule=rule)
-    given = [results.CountedAnswer("", "", "", {"q1": [1, 2]}, weight=1)] * 18 + [
+    question = replace(BUDGET, costs=(400, 400, 300), rule=rule)
+    counted_answers = [results.CountedAnswer("", "", "", {"q1": [1, 2]}, weight=1)] * 18 + [
         results.CountedAnswer("", "", "", {"q1": [3]}, weight=9)
     ] * 12
+
     assert (
         budget_results.parse_budget_outcome(
-            asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"]
+            question, results.tabulate_question(question, counted_answers, {}, weighted=True)["budget"]
         ).chosen
         == chosen
     )
-    assert "budget" not in results.tabulate_question(asked, given, {}, weighted=False)
+    assert "budget" not in results.tabulate_question(question, counted_answers, {}, weighted=False)
 
 
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
-    asked = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
-    given = [results.CountedAnswer("", "", "", {"q1": row}) for row in [[1, 2]] * 18 + [[3, 4]] * 12]
+    question = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
+    counted_answers = [results.CountedAnswer("", "", "", {"q1": ticks}) for ticks in [[1, 2]] * 18 + [[3, 4]] * 12]
     outcome = budget_results.parse_budget_outcome(
-        asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"]
+        question, results.tabulate_question(question, counted_answers, {}, weighted=True)["budget"]
     )
+
     assert [
-        row.name for row in priorities.build_budget_result("", asked.options, outcome).rows if "足够办理" in row.why
+        row.name for row in priorities.build_budget_result("", question.options, outcome).rows if "足够办理" in row.why
     ] == ["丁"]
 
 
 @pytest.mark.parametrize("rule", ["ticks", "shares"])
 def test_a_few_ticks_count_and_cannot_be_worked_out(rule: str) -> None:
-    asked: Question = replace(BUDGET, rule=rule)
+    question: Question = replace(BUDGET, rule=rule)
     rows = [[1]] * 20 + [[1, 3]] * 14
     found = [
         results.tabulate_question(
-            asked, [results.CountedAnswer("", "", "", {"q1": row}) for row in rows + more], {}, weighted=True
+            question, [results.CountedAnswer("", "", "", {"q1": row}) for row in rows + more], {}, weighted=True
         )
         for more in ([[2]] * 3 + [[1]], [[2]] * 4)
     ]
+
     assert found[0] == found[1]
 
 
@@ -146,16 +158,20 @@ def test_at_a_talk_on_paper(world: World) -> None:
     survey = lifecycle.open_survey(number=number, by=world.clerk, now=NOON)
     office = signed_in("office-1", "office", world.street)
     sheets = office.post(f"/desk/survey/{number}/forms/", {"what": "counter", "place": "BG/GH/", "copies": "十二"})
+
     assert text_of(sheets.content).count("停车该收费") == 12
-    short = AnswerForm({"q1": "1"}, survey=survey, questions=list_survey_questions(survey), typed=True)
-    assert "共 2 条观点，已输入 1 位" in short.errors["q1"][0]
+
+    incomplete_form = AnswerForm({"q1": "1"}, survey=survey, questions=list_survey_questions(survey), typed=True)
+    assert "共 2 条观点，已输入 1 位" in incomplete_form.errors["q1"][0]
+
     for turn, code in enumerate(codes(survey)):
         give(survey, code, typed=True, q1="10" if turn else "21")
+
     publish(survey, world)
-    wall = text_of(Client().get(f"/survey/{number}/results.pdf").content)
-    assert wall.index("普遍同意") < wall.index("楼道不停车") < wall.index("作答人数过少")
-    assert "%" not in wall, "the one who disagreed is not given away"
-    assert "普查" not in wall, "nothing was weighted"
+    poster_text = text_of(Client().get(f"/survey/{number}/results.pdf").content)
+    assert poster_text.index("普遍同意") < poster_text.index("楼道不停车") < poster_text.index("作答人数过少")
+    assert "%" not in poster_text, "the one who disagreed is not given away"
+    assert "普查" not in poster_text, "nothing was weighted"
 
 
 def test_a_whole_community_is_asked_without_waiting_for_the_night(world: World) -> None:
@@ -163,4 +179,5 @@ def test_a_whole_community_is_asked_without_waiting_for_the_night(world: World) 
     survey = prepared(world.gh, world.clerk, LONG)
     signed_in("office-1", "office", world.street).post(f"/desk/survey/{survey.thread.number}/sample/", {"what": "all"})
     lifecycle.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
+
     assert survey.invitations.count() == Household.objects.filter(door__path__startswith=world.gh.path).count() >= 4

@@ -27,9 +27,9 @@ HANDS = 40
 
 
 def queries(address: str) -> int:
-    with CaptureQueriesContext(connection) as asked:
+    with CaptureQueriesContext(connection) as captured:
         assert Client().get(address).status_code == 200
-    return len(asked)
+    return len(captured)
 
 
 def press(number: str, code: str, filled: FilledForm, key: str) -> str:
@@ -47,48 +47,54 @@ def press(number: str, code: str, filled: FilledForm, key: str) -> str:
 
 def at_once(many: int) -> None:
     world = build()
-    twice = many // 10
+    duplicate_count = many // 10
     surveys.homes(many // 2)
     survey = surveys.drawn(world, many)
     number = survey.thread.number
     ages = rules.list_age_groups(18, 120)
     codes = surveys.codes(survey)
     assert len(set(codes)) == many
-    work = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]
-    sent = work + work[:twice]  # some are pressed by two people at once
-    random.Random(5).shuffle(sent)  # noqa: S311 - repeatable
-    said: list[list[str]] = [[] for _ in range(HANDS)]
-    start = threading.Barrier(HANDS)
+
+    distinct_answers = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]
+    submissions = distinct_answers + distinct_answers[:duplicate_count]  # some are pressed by two people at once
+    random.Random(5).shuffle(submissions)  # noqa: S311 - repeatable
+    outcomes_by_thread: list[list[str]] = [[] for _ in range(HANDS)]
+    barrier = threading.Barrier(HANDS)
 
     def hand(which: int) -> None:
-        start.wait()
-        for turn, (code, age, choice) in enumerate(sent[which::HANDS]):
-            said[which].append(press(number, code, FilledForm(age, {"q1": [choice]}), f"form {which} {turn}"))
+        barrier.wait()
+        for turn, (code, age, choice) in enumerate(submissions[which::HANDS]):
+            outcomes_by_thread[which].append(
+                press(number, code, FilledForm(age, {"q1": [choice]}), f"form {which} {turn}")
+            )
         connections.close_all()
 
-    hands = [threading.Thread(target=hand, args=(which,)) for which in range(HANDS)]
-    for one in hands:
+    threads = [threading.Thread(target=hand, args=(which,)) for which in range(HANDS)]
+    for one in threads:
         one.start()
-    for one in hands:
+    for one in threads:
         one.join()
 
-    assert Counter(one for each in said for one in each) == {"kept": many, "refused": twice}
+    assert Counter(one for each in outcomes_by_thread for one in each) == {"kept": many, "refused": duplicate_count}
     assert SurveyAnswer.objects.values("invitation").distinct().count() == SurveyAnswer.objects.count() == many
+
     assert {row["stratum"]: row["answered"] for row in survey_queries.count_outcomes_by_stratum(survey)} == dict(
         Counter(survey.invitations.values_list("stratum", flat=True))
     )
-    assert survey_queries.count_answers_by_age(survey) == Counter(age for _code, age, _choice in work)
-    kept = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
-    assert Counter(kept) == Counter(choice for _code, _age, choice in work)
+    assert survey_queries.count_answers_by_age(survey) == Counter(age for _code, age, _choice in distinct_answers)
+
+    stored_choices = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
+    assert Counter(stored_choices) == Counter(choice for _code, _age, choice in distinct_answers)
 
     lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
-    done = lifecycle.publish_survey_results(number=number, by=world.clerk, now=later(days=4))
-    first = done.published_results["questions"][0]
-    assert sum(row["count"] for row in first["rows"]) == many
-    other = surveys.few(world.street, world.clerk)
-    queries(f"/survey/{other.thread.number}/")  # what a process asks once
-    large = queries(f"/survey/{number}/")
-    assert queries(f"/survey/{other.thread.number}/") == large
+    published_survey = lifecycle.publish_survey_results(number=number, by=world.clerk, now=later(days=4))
+    first_question = published_survey.published_results["questions"][0]
+    assert sum(row["count"] for row in first_question["rows"]) == many
+
+    small_survey = surveys.few(world.street, world.clerk)
+    queries(f"/survey/{small_survey.thread.number}/")  # warm up: some queries run only once in a process
+    large_survey_queries = queries(f"/survey/{number}/")
+    assert queries(f"/survey/{small_survey.thread.number}/") == large_survey_queries
 
 
 @pytest.mark.django_db(transaction=True)

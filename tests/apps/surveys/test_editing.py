@@ -1,4 +1,4 @@
-"""What a survey's maker gets wrong can be put right at the desk: days and words, the order, a last day too early."""
+"""Correcting a survey at the desk: its days and wording, the order of its questions, and its deadline."""
 
 from __future__ import annotations
 
@@ -29,28 +29,34 @@ def office(world: World) -> Client:
 
 def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, office: Client) -> None:
     survey = surveys.made(world)
-    at = f"/desk/survey/{survey.thread.number}/"
+    url = f"/desk/survey/{survey.thread.number}/"
     today = to_local_date(timezone.now())
-    assert "请先修改日期" in office.post(f"{at}do/open/", follow=True).content.decode()
-    form = office.get(f"{at}change/").context["form"]
-    sent = {name: form[name].value() for name in form.fields} | {"named": "", "open_door": "", "title": " 您要什么"}
-    back = {**sent, "opens_on": today, "closes_on": today - timedelta(days=1)}
-    assert "不能早于" in office.post(f"{at}change/", back).content.decode()
-    assert office.post(f"{at}change/", {**sent, "opens_on": today, "closes_on": today}).status_code == 302
-    office.post(f"{at}do/open/")
+
+    assert "请先修改日期" in office.post(f"{url}do/open/", follow=True).content.decode()
+
+    form = office.get(f"{url}change/").context["form"]
+    fields = {name: form[name].value() for name in form.fields} | {"named": "", "open_door": "", "title": " 您要什么"}
+    reversed_days = {**fields, "opens_on": today, "closes_on": today - timedelta(days=1)}
+    assert "不能早于" in office.post(f"{url}change/", reversed_days).content.decode()
+    assert office.post(f"{url}change/", {**fields, "opens_on": today, "closes_on": today}).status_code == 302
+
+    office.post(f"{url}do/open/")
     survey = Survey.objects.select_related("thread").get()
     assert (survey.state, survey.title, survey.thread.title) == ("open", "您要什么", "您要什么")
 
 
 def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, office: Client) -> None:
     survey = surveys.made(world)
-    do = f"/desk/survey/{survey.thread.number}/do/earlier/"
-    assert office.post(do, {"question": "q1"}).status_code == 404
+    url = f"/desk/survey/{survey.thread.number}/do/earlier/"
+
+    assert office.post(url, {"question": "q1"}).status_code == 404
+
     for _ in range(4):
-        office.post(do, {"question": "q6"})
-    assert "不能移到其前面" in office.post(do, {"question": "q6"}, follow=True).content.decode()
+        office.post(url, {"question": "q6"})
+    assert "不能移到其前面" in office.post(url, {"question": "q6"}, follow=True).content.decode()
+
     survey.refresh_from_db()
-    assert [one.key for one in survey_queries.list_survey_questions(survey)] == [
+    assert [question.key for question in survey_queries.list_survey_questions(survey)] == [
         "q1",
         "q6",
         "q2",
@@ -64,23 +70,27 @@ def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, of
 def test_people_get_some_days_more_and_never_fewer(world: World, office: Client) -> None:
     surveys.homes(2)
     survey = surveys.drawn(world, 2)
-    at = f"/desk/survey/{survey.thread.number}/change/"
-    last = survey.closes_on
-    assert "须晚于原定的" in office.post(at, {"closes_on": last}).content.decode()
-    assert office.post(at, {"closes_on": last + timedelta(days=7)}).status_code == 302
+    url = f"/desk/survey/{survey.thread.number}/change/"
+    old_deadline = survey.closes_on
+
+    assert "须晚于原定的" in office.post(url, {"closes_on": old_deadline}).content.decode()
+    assert office.post(url, {"closes_on": old_deadline + timedelta(days=7)}).status_code == 302
+
     survey.refresh_from_db()
-    assert survey.closes_on == last + timedelta(days=7)
-    assert json.loads(Entry.objects.get(verb="survey_extended").payload)["was"] == str(last)
+    assert survey.closes_on == old_deadline + timedelta(days=7)
+    assert json.loads(Entry.objects.get(verb="survey_extended").payload)["was"] == str(old_deadline)
     assert "延长至" in Client().get("/register/").content.decode()
 
 
 def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client) -> None:
     surveys.homes(2)
     survey = surveys.drawn(world, 2)
-    at = f"/desk/survey/{survey.thread.number}/change/"
-    sent = {"question": "q1", "text0": "家里最须要什么？", "text1": "吃饭", "text2": "看病", "text3": "有人说话"}
-    assert "只能更正少量错别字" in office.post(at, {**sent, "text1": "带孩子和修东西"}).content.decode()
-    assert office.post(at, sent).status_code == 302
+    url = f"/desk/survey/{survey.thread.number}/change/"
+    fields = {"question": "q1", "text0": "家里最须要什么？", "text1": "吃饭", "text2": "看病", "text3": "有人说话"}
+
+    assert "只能更正少量错别字" in office.post(url, {**fields, "text1": "带孩子和修东西"}).content.decode()
+    assert office.post(url, fields).status_code == 302
+
     survey.refresh_from_db()
     assert survey_queries.list_survey_questions(survey)[0].label == "家里最须要什么？"
 
@@ -89,25 +99,31 @@ def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
     surveys.homes(4)
     survey = surveys.drawn(world, 4)
     number = survey.thread.number
-    (first, *_more) = surveys.codes(survey)
-    filled = FilledForm("60-74", {"q1": [1]})
-    answers.record_survey_answer(number=number, code=first, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
-    last = survey.invitations.last()
-    sampling.record_visit_outcome(pk=last.pk, outcome="refused", by=world.clerk, now=later(days=2))
-    assert [row.outcome for row in sampling_frame.list_sample_invitations(world.clerk, survey)] == [
+    (first_code, *_more) = surveys.codes(survey)
+    filled_form = FilledForm("60-74", {"q1": [1]})
+    answers.record_survey_answer(
+        number=number, code=first_code, filled=filled_form, door="web", by=ANONYMOUS, now=later(days=2)
+    )
+    last_invitation = survey.invitations.last()
+    sampling.record_visit_outcome(pk=last_invitation.pk, outcome="refused", by=world.clerk, now=later(days=2))
+
+    assert [invitation.outcome for invitation in sampling_frame.list_sample_invitations(world.clerk, survey)] == [
         "waiting",
         "waiting",
         "refused",
         "answered",
     ]
+
     lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
 
 
 def test_who_draws_on_the_day_of_the_announcement_is_told_to_come_back(world: World, office: Client) -> None:
     surveys.homes(4)
-    at = f"/desk/survey/{surveys.made(world).thread.number}/sample/"
-    assert "先公布" in office.post(at, {"what": "draw"}, follow=True).content.decode()
-    assert "已登记的" in office.get(at).content.decode()
-    office.post(at, {"what": "announce", "seed": "柿子", "total": 4})
-    assert "do=draw" not in office.get(at).content.decode(), "no button that can only refuse"
-    assert "明天即可抽样" in office.post(at, {"what": "draw"}, follow=True).content.decode()
+    url = f"/desk/survey/{surveys.made(world).thread.number}/sample/"
+
+    assert "先公布" in office.post(url, {"what": "draw"}, follow=True).content.decode()
+    assert "已登记的" in office.get(url).content.decode()
+
+    office.post(url, {"what": "announce", "seed": "柿子", "total": 4})
+    assert "do=draw" not in office.get(url).content.decode(), "no button that can only refuse"
+    assert "明天即可抽样" in office.post(url, {"what": "draw"}, follow=True).content.decode()

@@ -1,4 +1,4 @@
-"""The file of a survey attacked: whoever has it and the page, and can reckon, still cannot say what was hidden."""
+"""A survey's export: hidden counts cannot be derived from the file and the results page together."""
 
 from __future__ import annotations
 
@@ -31,18 +31,19 @@ GROUPS = {"age": lambda one: one.age, "place": lambda one: one.place}
 
 
 def answered(seed: int) -> list[CountedAnswer]:
-    """A few hundred equal answers, some of them rare."""
-    chance = random.Random(seed)  # noqa: S311 - repeatable
-    found = []
-    for _ in range(chance.randint(40, 260)):
-        first = chance.choices((1, 2, 3, 4), (50, 30, 6, 5))[0]
-        values = {"q1": [first], "q3": sorted(chance.sample((1, 2, 3), chance.choices((1, 2, 3), (6, 3, 1))[0]))}
-        if first in {1, 4}:
-            values["q2"] = [chance.choices((1, 2, 3), (8, 4, 1))[0]]
-        age = chance.choices(AGES, (30, 40, 12, 5))[0]
-        place = chance.choices(PLACES, (60, 25, 6))[0]
-        found.append(CountedAnswer(place, "all", age, values, weight=1_000_000))
-    return found
+    """A few hundred answers of equal weight, some of them rare."""
+    rng = random.Random(seed)  # noqa: S311 - repeatable
+    counted_answers = []
+    for _ in range(rng.randint(40, 260)):
+        first_choice = rng.choices((1, 2, 3, 4), (50, 30, 6, 5))[0]
+        values = {"q1": [first_choice], "q3": sorted(rng.sample((1, 2, 3), rng.choices((1, 2, 3), (6, 3, 1))[0]))}
+        if first_choice in {1, 4}:
+            values["q2"] = [rng.choices((1, 2, 3), (8, 4, 1))[0]]
+        age = rng.choices(AGES, (30, 40, 12, 5))[0]
+        place = rng.choices(PLACES, (60, 25, 6))[0]
+        counted_answers.append(CountedAnswer(place, "all", age, values, weight=1_000_000))
+
+    return counted_answers
 
 
 class Attack:
@@ -118,100 +119,115 @@ class Attack:
 
 @pytest.mark.parametrize("seed", range(24))
 def test_no_few_can_be_worked_out_by_subtraction(seed: int) -> None:
-    given = answered(seed)
-    attack = Attack(given, results.tabulate_all_questions(ASKED, given, GROUPS, weighted=True))
+    counted_answers = answered(seed)
+    attack = Attack(counted_answers, results.tabulate_all_questions(ASKED, counted_answers, GROUPS, weighted=True))
+
     assert np.array_equal(np.array(attack.left) @ np.array(attack.truth), attack.right), "what is said is true"
-    tried = 0
-    for which, count in attack.small():
-        least, most = attack.range_of(which)
+
+    checked_count = 0
+    for includes, count in attack.small():
+        least, most = attack.range_of(includes)
         assert least - 1e-6 <= count <= most + 1e-6
         assert most - least >= 1 - 1e-6, f"{count} can be worked out"
-        tried += 1
-    assert tried
+        checked_count += 1
+    assert checked_count
 
 
 @pytest.mark.parametrize("seed", range(24))
 def test_of_several_neither_the_few_who_chose_nor_the_few_who_did_not(seed: int) -> None:
-    given = answered(seed)
-    plain = results.tabulate_question(ASKED[2], given, GROUPS, weighted=True)
-    for by, table in plain["by"].items():
+    counted_answers = answered(seed)
+    tabulation = results.tabulate_question(ASKED[2], counted_answers, GROUPS, weighted=True)
+    for grouping, table in tabulation["by"].items():
         sizes = table["n"]
-        merged = results.merge_small_groups([GROUPS[by](one) for one in given])
+        merged_groups = results.merge_small_groups([GROUPS[grouping](answer) for answer in counted_answers])
         for label, line in zip(table["labels"], table["cells"], strict=True):
             number = ASKED[2].options.index(label) + 1
             counts = [
-                sum(number in one.values["q3"] and name == group for one, name in zip(given, merged, strict=True))
+                sum(
+                    number in answer.values["q3"] and name == group
+                    for answer, name in zip(counted_answers, merged_groups, strict=True)
+                )
                 for group in table["groups"]
             ]
-            hidden = [place for place, cell in enumerate(line) if cell < 0]
+            hidden_columns = [column for column, cell in enumerate(line) if cell < 0]
+
             assert all(
                 part == 0 or part >= MIN_CELL_SIZE
-                for place, count in enumerate(counts)
-                if place not in hidden
-                for part in (count, sizes[place] - count)
+                for column, count in enumerate(counts)
+                if column not in hidden_columns
+                for part in (count, sizes[column] - count)
             )
-            if hidden and len(hidden) < len(line):
-                yes = sum(counts[place] for place in hidden)
-                whole = sum(sizes[place] for place in hidden)
-                assert len(hidden) > 1
-                assert min(yes, whole - yes) >= MIN_CELL_SIZE
+
+            if hidden_columns and len(hidden_columns) < len(line):
+                hidden_choosers = sum(counts[column] for column in hidden_columns)
+                hidden_total = sum(sizes[column] for column in hidden_columns)
+                assert len(hidden_columns) > 1
+                assert min(hidden_choosers, hidden_total - hidden_choosers) >= MIN_CELL_SIZE
 
 
 def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
-    """Of 23 people in the two, 21 chose: who knows that knows that hardly anybody did not."""
+    """21 of the 23 people in the two groups chose the option, so their sum would show that hardly anybody did not."""
     sizes = {"18-34": 12, "35-59": 11, "60-74": 40}
-    chose = {"18-34": 11, "35-59": 10, "60-74": 20}
-    given = [
-        CountedAnswer("A/", "all", age, {"q3": [1] if n < chose[age] else [2]}, weight=1_000_000)
+    chooser_counts = {"18-34": 11, "35-59": 10, "60-74": 20}
+    counted_answers = [
+        CountedAnswer("A/", "all", age, {"q3": [1] if index < chooser_counts[age] else [2]}, weight=1_000_000)
         for age, size in sizes.items()
-        for n in range(size)
+        for index in range(size)
     ]
-    table = results.tabulate_question(ASKED[2], given, GROUPS, weighted=True)["by"]["age"]
+    table = results.tabulate_question(ASKED[2], counted_answers, GROUPS, weighted=True)["by"]["age"]
+
     assert table["cells"][table["labels"].index("菜场")] == [-1, -1, -1]
 
 
 def test_numbers_say_nobodys_extreme() -> None:
-    asked = Question("q1", "number", "?")
+    question = Question("q1", "number", "?")
     numbers = [2] * 14 + [3] * 16 + [5] * 4 + [6] * 9 + [57]
-    given = [CountedAnswer("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
-    plain = results.tabulate_question(asked, given, {}, weighted=True)
-    assert [(row["label"], row["count"]) for row in plain["rows"]] == [("2", 14), ("3", 16), ("≥5", 14)]
+    counted_answers = [CountedAnswer("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
+    tabulation = results.tabulate_question(question, counted_answers, {}, weighted=True)
+
+    assert [(row["label"], row["count"]) for row in tabulation["rows"]] == [("2", 14), ("3", 16), ("≥5", 14)]
     assert results.group_numbers_into_bands([1] * 3 + [4] * 9) == []
 
 
 def test_the_file_holds_what_the_page_holds(world: World) -> None:
-    done: Survey = surveys.finished(world.street, world.clerk, 60)
+    survey: Survey = surveys.finished(world.street, world.clerk, 60)
     client = signed_in("office-1", "office", world.street)
-    raw = client.get(f"/desk/survey/{done.thread.number}/answers.csv").content
-    assert raw.startswith(b"\xef\xbb\xbf")
-    head, *rows = csv.reader(io.StringIO(raw.decode("utf-8-sig")))
+    content = client.get(f"/desk/survey/{survey.thread.number}/answers.csv").content
+
+    assert content.startswith(b"\xef\xbb\xbf")
+
+    head, *rows = csv.reader(io.StringIO(content.decode("utf-8-sig")))
     assert tuple(head) == export.CSV_HEADERS
-    published = done.published_results
-    first = published["questions"][0]
-    whole = {row[5]: row for row in rows if row[:3] == ["sample", "q1", ""]}
-    assert {label: (row[6], row[7]) for label, row in whole.items()} == {
+
+    published = survey.published_results
+    first_question = published["questions"][0]
+    # Columns: 0 the set of answers, 1 the question, 2 the grouping, 5 the option, 6 its count, 7 its permille.
+    rows_by_label = {row[5]: row for row in rows if row[:3] == ["sample", "q1", ""]}
+    assert {label: (row[6], row[7]) for label, row in rows_by_label.items()} == {
         row["label"]: ("", "") if row["count"] < 0 else (str(row["count"]), str(row["permille"]))
-        for row in first["rows"]
+        for row in first_question["rows"]
     }
     assert all(int(row[6]) >= MIN_CELL_SIZE for row in rows if row[6] and row[0] == "sample" and int(row[6]))
-    hidden = sum(
+
+    hidden_count = sum(
         cell < 0
-        for one in published["questions"]
-        for t in one.get("by", {}).values()
-        for line in t["cells"]
+        for question in published["questions"]
+        for table in question.get("by", {}).values()
+        for line in table["cells"]
         for cell in line
     )
-    assert sum(row[2] != "" and row[7] == "" for row in rows) == hidden > 0
-    codebook = client.get(f"/desk/survey/{done.thread.number}/codebook.md").content.decode()
+    assert sum(row[2] != "" and row[7] == "" for row in rows) == hidden_count > 0
+
+    codebook = client.get(f"/desk/survey/{survey.thread.number}/codebook.md").content.decode()
     assert "1 = 吃饭" in codebook
     assert "统计单位为户" in codebook
     assert "q1 选“吃饭”时作答" in codebook
 
 
 def test_before_it_is_published_and_for_others_there_is_no_file(world: World) -> None:
-    done = surveys.finished(world.street, world.clerk, 60)
+    survey = surveys.finished(world.street, world.clerk, 60)
     for name in ("answers.csv", "codebook.md"):
-        address = f"/desk/survey/{done.thread.number}/{name}"
+        address = f"/desk/survey/{survey.thread.number}/{name}"
         assert signed_in("gh-worker", "worker", world.gh).get(address).status_code == 404
         Survey.objects.update(state="closed")
         assert signed_in("office-1", "office", world.street).get(address).status_code == 404

@@ -27,10 +27,11 @@ def test_forms_of_the_drawn_households(world: World, paper: str) -> None:
     surveys.homes(20)
     survey = surveys.drawn(world, 24)
     client = signed_in("gh-worker", "worker", world.gh)
-    printed = client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
-    assert printed.status_code == 200
-    assert printed.content.startswith(b"%PDF-")
-    assert printed.headers["Cache-Control"] == "no-store"
+    response = client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
+
+    assert response.status_code == 200
+    assert response.content.startswith(b"%PDF-")
+    assert response.headers["Cache-Control"] == "no-store"
 
 
 @pytest.mark.parametrize("paper", ["", "large"])
@@ -39,18 +40,21 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
 ) -> None:
     surveys.homes(3)
     survey = surveys.drawn(world, 6)
-    first = sampling_frame.list_sample_invitations(world.worker, survey)[0]
-    Invitation.objects.filter(pk=first.pk).update(outcome="answered")
-    printed: list[Any] = []
-    whole = typeset.sheet
-    monkeypatch.setattr(typeset, "sheet", lambda name, pieces: printed.extend(pieces) or whole(name, pieces))
+    first_invitation = sampling_frame.list_sample_invitations(world.worker, survey)[0]
+    Invitation.objects.filter(pk=first_invitation.pk).update(outcome="answered")
+    printed_forms: list[Any] = []
+    original_sheet = typeset.sheet
+    monkeypatch.setattr(
+        typeset, "sheet", lambda name, pieces: printed_forms.extend(pieces) or original_sheet(name, pieces)
+    )
     client = signed_in("gh-worker", "worker", world.gh)
     client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
-    waiting = sampling_frame.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
-    assert [(one.to, one.code) for one in printed] == [
-        (row.household.door.title, get_invitation_code(row)) for row in waiting
+    waiting_invitations = sampling_frame.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
+
+    assert [(form.to, form.code) for form in printed_forms] == [
+        (invitation.household.door.title, get_invitation_code(invitation)) for invitation in waiting_invitations
     ]
-    assert len(printed) == sampling_frame.list_sample_invitations(world.worker, survey).count() - 1, (
+    assert len(printed_forms) == sampling_frame.list_sample_invitations(world.worker, survey).count() - 1, (
         "who has answered gets no second form"
     )
 
@@ -60,6 +64,7 @@ def test_a_form_for_whoever_comes_to_the_counter_belongs_to_that_counters_commun
     survey = surveys.drawn(world, 24)
     client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/survey/{survey.thread.number}/forms/"
+
     assert client.post(address, {"what": "counter", "place": "BG/YX/"}).status_code == 404
     assert client.post(address, {"what": "counter", "place": "BG/GH/"}).content.startswith(b"%PDF-")
     assert Invitation.objects.filter(survey=survey).latest("pk").place_path == "BG/GH/"
@@ -69,17 +74,20 @@ def test_the_published_results_for_the_wall_are_bars_one_question_below_the_othe
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     pieces: list[Any] = []
-    whole = typeset.sheet
-    monkeypatch.setattr(typeset, "sheet", lambda name, piece: pieces.append(piece) or whole(name, piece))
+    original_sheet = typeset.sheet
+    monkeypatch.setattr(typeset, "sheet", lambda name, piece: pieces.append(piece) or original_sheet(name, piece))
     survey = surveys.finished(world.street, world.clerk, 20)
-    printed = signed_in("gh-worker", "worker", world.gh).get(f"/survey/{survey.thread.number}/results.pdf")
-    assert printed.content.startswith(b"%PDF-")
+    response = signed_in("gh-worker", "worker", world.gh).get(f"/survey/{survey.thread.number}/results.pdf")
+
+    assert response.content.startswith(b"%PDF-")
+
     [poster] = pieces
-    shown = results.list_question_results(survey)
-    headings = [f"{one.number}. {one.label}" for one in shown]
+    question_results = results.list_question_results(survey)
+    headings = [f"{question.number}. {question.label}" for question in question_results]
     assert [block.text for block in poster.blocks if isinstance(block, typeset.Heading)][:-1] == headings
+
     bars = [row for block in poster.blocks if isinstance(block, typeset.Bars) for row in block.rows]
-    assert bars == [(label, bar.value, bar.says) for one in shown for label, bar in one.bars]
+    assert bars == [(label, bar.value, bar.says) for question in question_results for label, bar in question.bars]
 
 
 def photographed_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
@@ -88,9 +96,11 @@ def photographed_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
     (folder / "main.typ").write_text(source, encoding="utf-8")
     (folder / "form.pdf").write_bytes(pdf)
     page = Image.open(io.BytesIO(typst.compile(str(folder / "main.typ"), format="png", ppi=150))).convert("RGB")
-    out = io.BytesIO()
-    page.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC).save(out, "JPEG", quality=80)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    page.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC).save(
+        buffer, "JPEG", quality=80
+    )
+    return buffer.getvalue()
 
 
 @pytest.mark.once
@@ -103,13 +113,15 @@ def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(
     survey = surveys.drawn(world, 4)
     number = survey.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
-    printed = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content
-    photo = photographed_page(printed, tmp_path, turned=turned)
-    first = sampling_frame.list_sample_invitations(world.worker, survey).first()
+    pdf = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content
+    photo = photographed_page(pdf, tmp_path, turned=turned)
+    first_invitation = sampling_frame.list_sample_invitations(world.worker, survey).first()
+
     assert qr_reading.read_qr_codes(photo) == [
-        f"http://testserver/survey/{number}/answer/#{get_invitation_code(first)}"
+        f"http://testserver/survey/{number}/answer/#{get_invitation_code(first_invitation)}"
     ]
+
     file = SimpleUploadedFile("x.jpg", photo)
-    found = client.post("/desk/paper/", {"code": "", "photo": file}).headers["Location"]
-    assert found.startswith(f"/desk/survey/{number}/stack/")
-    assert found.endswith(f"#{get_invitation_code(first)}")
+    location = client.post("/desk/paper/", {"code": "", "photo": file}).headers["Location"]
+    assert location.startswith(f"/desk/survey/{number}/stack/")
+    assert location.endswith(f"#{get_invitation_code(first_invitation)}")

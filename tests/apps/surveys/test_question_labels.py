@@ -19,32 +19,37 @@ from mulin.core.refusals import Refusal
 def scale(low: str, high: str) -> Question:
     form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
     assert form.is_valid()
-    asked = form.build_question()
-    require_valid_question(asked, [])
-    return parse_stored_question(json.loads(json.dumps(asked.to_stored_dict())))
+
+    question = form.build_question()
+    require_valid_question(question, [])
+    return parse_stored_question(json.loads(json.dumps(question.to_stored_dict())))
 
 
 @pytest.mark.parametrize("typed", [False, True])
 def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
-    asked = scale("太贵了", "很合适")
-    field = str(AnswerForm(survey=Survey(), questions=[asked], typed=typed)[asked.key].as_field_group())
+    question = scale("太贵了", "很合适")
+    field = str(AnswerForm(survey=Survey(), questions=[question], typed=typed)[question.key].as_field_group())
+
     assert field.index("1 太贵了") < field.index("5 很合适")
     assert "很不好" not in field
-    assert "太贵了" in str(TypoCorrectionForm(asked=asked))
+    assert "太贵了" in str(TypoCorrectionForm(asked=question))
 
 
 def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
     assert scale("", "").steps == ["1 很不好", "2", "3", "4", "5 很好"]
     assert "ends" not in scale("", "").to_stored_dict()
+
     for low, high in (("太贵了", ""), ("好", "好")):
         with pytest.raises(Refusal, match="请分别填写"):
             scale(low, high)
 
 
 def test_only_the_yearly_questions_are_translated() -> None:
-    stored = json.dumps([one.to_stored_dict() for one in yearly.QUESTIONS])
+    stored_questions = json.dumps([question.to_stored_dict() for question in yearly.QUESTIONS])
     with translation.override("en"):
         assert all(
-            text.isascii() for one in list_localized_questions(Survey(questions=stored, yearly=1)) for text in one.texts
+            text.isascii()
+            for question in list_localized_questions(Survey(questions=stored_questions, yearly=1))
+            for text in question.texts
         )
-        assert list_localized_questions(Survey(questions=stored)) == list(yearly.QUESTIONS)
+        assert list_localized_questions(Survey(questions=stored_questions)) == list(yearly.QUESTIONS)

@@ -1,4 +1,4 @@
-"""What a survey came to: published once, weighed, small cells hidden, handed out without names."""
+"""A survey's results: published once, weighted, with small cells hidden and without names."""
 
 from __future__ import annotations
 
@@ -37,11 +37,13 @@ def test_what_is_published_is_what_the_register_quotes(done: Survey) -> None:
 
 def test_those_who_came_by_themselves_stand_apart_and_have_no_interval(done: Survey) -> None:
     results = done.published_results
+
     assert (results["n"], results["apart"]) == (60, 12)
-    assert not [row for one in results["others"] for row in one["rows"] if "points" in row]
-    first = results["questions"][0]
-    assert sum(row["count"] for row in first["rows"]) == 60
-    assert all(row["low"] <= row["permille"] <= row["high"] for row in first["rows"])
+    assert not [row for question in results["others"] for row in question["rows"] if "points" in row]
+
+    first_question = results["questions"][0]
+    assert sum(row["count"] for row in first_question["rows"]) == 60
+    assert all(row["low"] <= row["permille"] <= row["high"] for row in first_question["rows"])
 
 
 def test_everybody_reads_the_results_and_nobody_the_words(done: Survey) -> None:
@@ -66,10 +68,13 @@ def test_a_band_of_numbers_reads_as_one_says_it(band: str, said: str) -> None:
 
 
 def test_doubt_is_said_in_plain_words() -> None:
-    sure = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
-    assert result_queries.describe_margin_of_error(sure) == "误差 ±6 个百分点"
-    assert result_queries.describe_margin_of_error(sure | {"permille": 20, "low": 8, "high": 51}) == "在 0% 到 6% 之间"
-    assert "仅供参考" in result_queries.describe_margin_of_error(sure | {"sure": False})
+    reliable_row = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
+    assert result_queries.describe_margin_of_error(reliable_row) == "误差 ±6 个百分点"
+    assert (
+        result_queries.describe_margin_of_error(reliable_row | {"permille": 20, "low": 8, "high": 51})
+        == "在 0% 到 6% 之间"
+    )
+    assert "仅供参考" in result_queries.describe_margin_of_error(reliable_row | {"sure": False})
     assert not result_queries.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
 
 
@@ -85,33 +90,39 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(don
     }
     done.results = json.dumps(results)
     cross = result_queries.list_question_results(done)[0].crosses[0]
+
     assert cross.heads == [("35 到 59 岁", 30)]
     assert cross.rows == [("吃饭", [(61, "35 到 59 岁")]), ("看病", [(39, "35 到 59 岁")])]
     assert cross.less
 
 
 def test_a_few_are_never_shown_in_a_question() -> None:
-    asked = Question("q1", "one", "?", options=("甲", "乙", "丙"))
-    given = [
+    question = Question("q1", "one", "?", options=("甲", "乙", "丙"))
+    counted_answers = [
         CountedAnswer("A/", "A", "18-34", {"q1": [1 if n < 40 else 2 if n < 52 else 3]}, 1_000_000) for n in range(55)
     ]
-    found = survey_results.tabulate_question(asked, given, {}, weighted=True)
-    assert [row["count"] for row in found["rows"]] == [40, -1, -1]
-    assert survey_results.tabulate_question(asked, given[:9], {}, weighted=True)["n"] == -1
+    tabulation = survey_results.tabulate_question(question, counted_answers, {}, weighted=True)
+
+    assert [row["count"] for row in tabulation["rows"]] == [40, -1, -1]
+    assert survey_results.tabulate_question(question, counted_answers[:9], {}, weighted=True)["n"] == -1
 
 
 def test_base_weights_follow_the_strata() -> None:
-    given = [CountedAnswer("A/", "big", "18-34", {})] * 2 + [CountedAnswer("A/", "small", "18-34", {})] * 2
+    counted_answers = [CountedAnswer("A/", "big", "18-34", {})] * 2 + [CountedAnswer("A/", "small", "18-34", {})] * 2
     weights, unseen = survey_results.compute_answer_weights(
-        given, survey_results.PopulationTotals({}, {"big": 300, "small": 100})
+        counted_answers, survey_results.PopulationTotals({}, {"big": 300, "small": 100})
     )
+
     assert weights.weights == (1_500_000, 1_500_000, 500_000, 500_000)
     assert unseen == [993_334, 993_334, 980_000, 980_000]
 
 
 def test_where_people_are_counted_an_answer_stands_for_those_she_was_picked_among() -> None:
-    given = [CountedAnswer("A/", "all", "18-34", {}, adults=adults) for adults in (1, 3)]
-    weights, unseen = survey_results.compute_answer_weights(given, survey_results.PopulationTotals({}, {"all": 4}))
+    counted_answers = [CountedAnswer("A/", "all", "18-34", {}, adults=adults) for adults in (1, 3)]
+    weights, unseen = survey_results.compute_answer_weights(
+        counted_answers, survey_results.PopulationTotals({}, {"all": 4})
+    )
+
     assert weights.weights == (500_000, 1_500_000)
     assert unseen == [500_000, 833_334]
 
@@ -123,22 +134,29 @@ def test_where_people_are_counted_an_answer_stands_for_those_she_was_picked_amon
 def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
     world: World, counting: str, said: str, ages: int
 ) -> None:
-    done = surveys.finished(world.street, world.clerk, 60, counting=counting)
-    assert len({figure.age for figure in list_population_figures(done) if figure.age}) == ages
-    assert {figure.counting for figure in list_population_figures(done)} == {counting}
-    given, _weights = weight_sample_answers(done)
-    by_place: Counter[str] = Counter()
-    for one in given:
-        by_place[one.place] += one.weight
-    known: Counter[str] = Counter()
-    for figure in list_population_figures(done):
-        known[figure.place_path] += figure.count
-    for place, count in known.items():
-        assert abs(by_place[place] / sum(by_place.values()) - count / sum(known.values())) < 1e-3
-    assert (max(one.adults for one in given) > 1) is (counting == "person")
-    page = Client().get(f"/survey/{done.thread.number}/").content.decode()
+    survey = surveys.finished(world.street, world.clerk, 60, counting=counting)
+
+    assert len({figure.age for figure in list_population_figures(survey) if figure.age}) == ages
+    assert {figure.counting for figure in list_population_figures(survey)} == {counting}
+
+    counted_answers, _weights = weight_sample_answers(survey)
+    weight_by_place: Counter[str] = Counter()
+    for answer in counted_answers:
+        weight_by_place[answer.place] += answer.weight
+
+    population_by_place: Counter[str] = Counter()
+    for figure in list_population_figures(survey):
+        population_by_place[figure.place_path] += figure.count
+    for place, count in population_by_place.items():
+        assert (
+            abs(weight_by_place[place] / sum(weight_by_place.values()) - count / sum(population_by_place.values()))
+            < 1e-3
+        )
+    assert (max(answer.adults for answer in counted_answers) > 1) is (counting == "person")
+
+    page = Client().get(f"/survey/{survey.thread.number}/").content.decode()
     assert said in page
-    assert f"名单共 {sum(done.frame_counts.values())} 户" in page
+    assert f"名单共 {sum(survey.frame_counts.values())} 户" in page
 
 
 def test_a_person_survey_asks_how_many_she_was_picked_among(world: World) -> None:
@@ -147,7 +165,9 @@ def test_a_person_survey_asks_how_many_she_was_picked_among(world: World) -> Non
     Survey.objects.filter(pk=survey.pk).update(closes_on="2099-01-01")
     address = f"/survey/{survey.thread.number}/answer/"
     code = surveys.codes(survey)[0]
+
     assert "下一个过生日的成员" in Client().get(address).content.decode()
+
     for typed in ("", "零", "21", "很多"):
         page = Client().post(address, {"code": code, "age": "2", "q1": "1", "adults": typed})
         assert page.status_code == 422

@@ -59,11 +59,11 @@ def plan_for_tomorrow(s: Scene, helper: Person | None = None, served: Person | N
 
 
 def confirmed_help(s: Scene, **people: Person) -> Help:
-    said = plan_for_tomorrow(s, **people)
-    row = helping.schedule_help_session(plan=said, place_path=s.world.gh.path, by=s.worker, now=s.now)
-    s.now = said.ends
-    helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=resident(said.helper), now=s.now)
-    return helping.confirm_help(row=row, by=resident(said.recipient), now=s.now)
+    plan = plan_for_tomorrow(s, **people)
+    help_session = helping.schedule_help_session(plan=plan, place_path=s.world.gh.path, by=s.worker, now=s.now)
+    s.now = plan.ends
+    helping.record_help_given(row=help_session, began=plan.starts, ended=plan.ends, by=resident(plan.helper), now=s.now)
+    return helping.confirm_help(row=help_session, by=resident(plan.recipient), now=s.now)
 
 
 def earn(s: Scene, **people: Person) -> Help:
@@ -92,22 +92,27 @@ def test_asking_and_helping(s: Scene) -> None:
     wang = s.world.wang
     li = s.world.li
     path = s.world.gh.path
+
     do(
         helping.cancel_help,
         row=do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False),
     )
-    said = plan_for_tomorrow(s)
-    row = do(helping.schedule_help_session, plan=said, place_path=path)
-    s.now = said.ends
-    do(helping.record_help_given, row=row, began=said.starts, ended=said.ends)  # so the arranger is its recorder too
-    do(helping.confirm_help, row=row, by=s.colleague)
-    do(objections.object_to_help, row=row, objection="no")
-    do(objections.answer_help_objection, row=row, counts=True, why="问过邻居", by=s.secretary)
+
+    plan = plan_for_tomorrow(s)
+    help_session = do(helping.schedule_help_session, plan=plan, place_path=path)
+    s.now = plan.ends
+    do(
+        helping.record_help_given, row=help_session, began=plan.starts, ended=plan.ends
+    )  # so the arranger is its recorder too
+    do(helping.confirm_help, row=help_session, by=s.colleague)
+    do(objections.object_to_help, row=help_session, objection="no")
+    do(objections.answer_help_objection, row=help_session, counts=True, why="问过邻居", by=s.secretary)
 
     do(skills.publish_skill, person=li, called="李师傅", service="visit", words="修家电", agreed=True)
     for _new_then_known in range(2):
         do(skills.request_skill, skill=Skill.objects.get(), person=wang, words="电扇坏了")
         do(skills.volunteer_for_service, person=li, service="errands", path=path)
+
     do(skills.withdraw_skill, skill=Skill.objects.get())
     do(rule_sets.adopt_time_bank_rule_pack, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
 
@@ -128,31 +133,36 @@ def test_deciding_on_claims(s: Scene) -> None:
     name_the_parties(s)
     s.party("approver", s.colleague)
     do = partial(s.do, by=s.colleague)
-    first = do(claims.approve_help, row=confirmed_help(s))
-    second = confirmed_help(s)
-    do(claims.approve_help_batch, uuids=[second.uuid], succeeded=lambda refused: not refused)
+
+    first_help = do(claims.approve_help, row=confirmed_help(s))
+    second_help = confirmed_help(s)
+    do(claims.approve_help_batch, uuids=[second_help.uuid], succeeded=lambda refused: not refused)
     s.wait(days=1)
-    do(certificates.issue_hours_certificate, person=s.world.li, year=first.ended.year)
+    do(certificates.issue_hours_certificate, person=s.world.li, year=first_help.ended.year)
     do(volunteer_system.mark_hours_reported, before=s.today, succeeded=bool)
+
     do(
         corrections.correct_help_times,
-        row=first,
-        began=first.began,
-        ended=first.ended - timedelta(minutes=30),
+        row=first_help,
+        began=first_help.began,
+        ended=first_help.ended - timedelta(minutes=30),
         by=s.secretary,
     )
-    s.party("right helper", right := s.person("赵义工"))
-    do(corrections.correct_help_people, row=first, helper=right, recipient=s.world.wang)
-    objected = objections.object_to_help(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
-    objected.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
-    objected.save()
-    shorter = {"began": objected.began, "ended": objected.ended - timedelta(minutes=30)}
-    do(corrections.correct_help_times, row=objected, **shorter, allowed=f"{NEITHER_SIDE} or recorder")
+
+    s.party("right helper", right_helper := s.person("赵义工"))
+    do(corrections.correct_help_people, row=first_help, helper=right_helper, recipient=s.world.wang)
+
+    objected_help = objections.object_to_help(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
+    objected_help.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
+    objected_help.save()
+    shorter_times = {"began": objected_help.began, "ended": objected_help.ended - timedelta(minutes=30)}
+    do(corrections.correct_help_times, row=objected_help, **shorter_times, allowed=f"{NEITHER_SIDE} or recorder")
+
     do(claims.reject_help, row=confirmed_help(s), reason="没有去")
 
-    row = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
-    assert row.state == Help.State.HELD
-    do(claims.review_help_on_hold, row=row, accept=True, by=s.secretary)
+    held_help = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
+    assert held_help.state == Help.State.HELD
+    do(claims.review_help_on_hold, row=held_help, accept=True, by=s.secretary)
 
 
 @who_may(
@@ -173,25 +183,28 @@ def test_a_card(s: Scene) -> None:
     name_the_parties(s)
     do = partial(s.do, by=s.worker)
     li = s.world.li
-    first = earn(s)
+    first_help = earn(s)
     card = Holder.objects.get(person=li)
+
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
     do(accounts.freeze_or_thaw_account, row=card, kind="thaw", allowed="hours.keep but not helper")
     do(accounts.replace_lost_card, row=card, lost=card.number)
     do(transfers.donate_minutes_to_public_pool, holder=card, minutes=10)
     do(transfers.reverse_ledger_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
+
     gift = {"person": li, "kind": "gift", "minutes": 10, "to": s.person("李小强"), "relation": "child"}
     do(applications.approve_card_application, row=do(applications.create_card_application, **gift), by=s.colleague)
-    asked = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
-    do(applications.decline_card_application, row=asked, why="还在用", by=s.colleague)
+    closing_application = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
+    do(applications.decline_card_application, row=closing_application, why="还在用", by=s.colleague)
 
     # Hours that were given away and then taken back leave a debt.
     corrections.correct_help_times(
-        row=first, began=first.began, ended=first.ended - timedelta(hours=1), by=s.secretary, now=s.now
+        row=first_help, began=first_help.began, ended=first_help.ended - timedelta(hours=1), by=s.secretary, now=s.now
     )
-    claims.reject_help(row=first, reason="没有去", by=s.colleague, now=s.now)
+    claims.reject_help(row=first_help, reason="没有去", by=s.colleague, now=s.now)
     earn(s)
     do(transfers.repay_time_bank_debt, holder=card)
+
     helping.cancel_help(row=do(redemptions.redeem_hours, holder=card, minutes=30), by=s.worker, now=s.now)
     do(account_closure.close_time_bank_card, row=card)
 
@@ -208,11 +221,12 @@ def test_clearing_between_communities(s: Scene) -> None:
     earn(s, helper=s.person("外村的义工", s.world.yx))
     s.party("keeper", s.worker)
     s.do(settlements.discard_settlement, row=s.do(settlements.create_settlement, by=s.clerk), by=s.clerk)
-    row = settlements.create_settlement(by=s.party("drawer", s.clerk), now=s.now)
-    other = s.party("other keeper", _viewer("yx-keeper", "worker", s.world.yx, None))
-    settlements.sign_settlement(row=row, path=s.world.yx.path, by=other, now=s.now)
-    s.do(settlements.sign_settlement, row=row, path=s.world.gh.path, by=s.worker)
-    s.do(settlements.post_settlement_to_ledger, row=row, by=_viewer("office-2", "office", s.world.street, None))
+
+    settlement = settlements.create_settlement(by=s.party("drawer", s.clerk), now=s.now)
+    other_keeper = s.party("other keeper", _viewer("yx-keeper", "worker", s.world.yx, None))
+    settlements.sign_settlement(row=settlement, path=s.world.yx.path, by=other_keeper, now=s.now)
+    s.do(settlements.sign_settlement, row=settlement, path=s.world.gh.path, by=s.worker)
+    s.do(settlements.post_settlement_to_ledger, row=settlement, by=_viewer("office-2", "office", s.world.street, None))
 
 
 @who_may({past_help.record_past_help: KEEPER})

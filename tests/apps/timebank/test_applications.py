@@ -1,4 +1,4 @@
-"""What happens to a card only when a second person has looked: the pool, relatives, heirs, mistakes, communities."""
+"""Changes to a card that need a second person: the pool, relatives, heirs, mistakes and settlements."""
 
 from __future__ import annotations
 
@@ -40,66 +40,86 @@ NOW = later(days=3)
 
 def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(world: World, card: Holder) -> None:  # noqa: F811
     transfers.donate_minutes_to_public_pool(holder=card, minutes=90, by=as_resident(world.li), now=NOW, key="gave")
-    ask = {"person": world.wang, "kind": "grant", "words": "腿摔了", "now": NOW}
-    row = applications.create_card_application(**ask, minutes=60, by=world.worker, key="once")
-    assert applications.create_card_application(**ask, minutes=60, by=world.worker, key="once") == row
-    for helper in (world.worker, as_resident(world.wang)):
+    arguments = {"person": world.wang, "kind": "grant", "words": "腿摔了", "now": NOW}
+    application = applications.create_card_application(**arguments, minutes=60, by=world.worker, key="once")
+
+    assert applications.create_card_application(**arguments, minutes=60, by=world.worker, key="once") == application
+
+    for viewer in (world.worker, as_resident(world.wang)):
         with pytest.raises((Refusal, Http404)):
-            applications.approve_card_application(row=row, by=helper, now=NOW)
+            applications.approve_card_application(row=application, by=viewer, now=NOW)
+
     for _ in range(2):
-        row = applications.approve_card_application(row=row, by=world.colleague, now=NOW)
-    hers = Holder.objects.get(person=world.wang).account
-    assert [balance(hers), balance(ledger_store.POOL)] == [60, 30]
-    more = applications.create_card_application(**ask, minutes=31, by=as_resident(world.wang))
+        application = applications.approve_card_application(row=application, by=world.colleague, now=NOW)
+
+    wang_account = Holder.objects.get(person=world.wang).account
+    assert [balance(wang_account), balance(ledger_store.POOL)] == [60, 30]
+
+    second_application = applications.create_card_application(**arguments, minutes=31, by=as_resident(world.wang))
     with pytest.raises(Refusal, match="仅剩 30 分钟"):
-        applications.approve_card_application(row=more, by=world.worker, now=NOW)
-    applications.decline_card_application(row=more, why="先用完上次的", by=world.worker, now=NOW)
+        applications.approve_card_application(row=second_application, by=world.worker, now=NOW)
+
+    applications.decline_card_application(row=second_application, why="先用完上次的", by=world.worker, now=NOW)
     assert totals.compute_public_pool_yearly_totals(2026) == totals.PoolYear(90, 0, 60, None)
-    shown = Client().get("/hours/?year=2026").content.decode()
-    assert "1\u00a0小时 30\u00a0分钟" in shown
-    assert "王桂芳" not in shown
+
+    page = Client().get("/hours/?year=2026").content.decode()
+    assert "1\u00a0小时 30\u00a0分钟" in page
+    assert "王桂芳" not in page
     assert not findings()
 
 
 def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world: World, card: Holder) -> None:  # noqa: F811
-    ask = {"person": world.li, "kind": "gift", "minutes": 40, "by": as_resident(world.li), "now": NOW}
+    arguments = {"person": world.li, "kind": "gift", "minutes": 40, "by": as_resident(world.li), "now": NOW}
     with pytest.raises(Refusal, match="请填写接收人"):
-        applications.create_card_application(**ask, to=world.wang, relation="friend")
+        applications.create_card_application(**arguments, to=world.wang, relation="friend")
+
     with pytest.raises(Refusal, match="不能转给自己"):
-        applications.create_card_application(**ask, to=world.li, relation="child")
-    row = applications.create_card_application(**ask, to=world.wang, relation="parent")
-    applications.approve_card_application(row=row, by=world.worker, now=NOW)
+        applications.create_card_application(**arguments, to=world.li, relation="child")
+
+    application = applications.create_card_application(**arguments, to=world.wang, relation="parent")
+    applications.approve_card_application(row=application, by=world.worker, now=NOW)
+
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [80, 40]
+
     for _ in range(applications.MOST_OPEN):
-        applications.create_card_application(**ask, to=world.wang, relation="parent")
+        applications.create_card_application(**arguments, to=world.wang, relation="parent")
+
     with pytest.raises(Refusal, match="多项申请正在审核"):
-        applications.create_card_application(**ask, to=world.wang, relation="parent")
+        applications.create_card_application(**arguments, to=world.wang, relation="parent")
 
 
 def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Holder) -> None:  # noqa: F811
-    said = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=1), from_card=True)
-    row = helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
-    over = row.planned_until
-    helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
-    row = claims.approve_help(row=row, by=world.colleague, now=over)
-    hers = Holder.objects.get(person=world.wang).account
-    assert [balance(card.account), balance(hers), balance(ledger_store.ISSUE)] == [60, 60, -120], (
+    plan = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=1), from_card=True)
+    help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
+    ended = help_session.planned_until
+    helping.record_help_given(
+        row=help_session, began=help_session.planned_from, ended=ended, by=world.worker, now=ended, signed=True
+    )
+    help_session = claims.approve_help(row=help_session, by=world.colleague, now=ended)
+    wang_account = Holder.objects.get(person=world.wang).account
+
+    assert [balance(card.account), balance(wang_account), balance(ledger_store.ISSUE)] == [60, 60, -120], (
         "nothing new came into being"
     )
     assert "接受邻居服务" in build_card_statement(card.account).lines[0].what
-    claims.correct_help_times(row=row, began=row.began, ended=over - timedelta(minutes=30), by=world.worker, now=over)
-    assert [balance(card.account), balance(hers)] == [120, 0]
+
+    claims.correct_help_times(
+        row=help_session, began=help_session.began, ended=ended - timedelta(minutes=30), by=world.worker, now=ended
+    )
+    assert [balance(card.account), balance(wang_account)] == [120, 0]
     assert not findings()
 
 
 def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder) -> None:  # noqa: F811
-    said = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=3), from_card=True)
-    row = helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
-    over = row.planned_until
-    helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
+    plan = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=3), from_card=True)
+    help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
+    ended = help_session.planned_until
+    helping.record_help_given(
+        row=help_session, began=help_session.planned_from, ended=ended, by=world.worker, now=ended, signed=True
+    )
     with pytest.raises(Refusal, match="最多可用 2 小时"):
-        claims.approve_help(row=row, by=world.colleague, now=over)
-    assert claims.approve_help(row=row, by=world.colleague, now=over, issue_new_hours=True).from_card is False
+        claims.approve_help(row=help_session, by=world.colleague, now=ended)
+    assert claims.approve_help(row=help_session, by=world.colleague, now=ended, issue_new_hours=True).from_card is False
     assert balance(card.account) == 120
 
 
@@ -110,23 +130,28 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
     assert (
         resolve_card_holder("李志强", world.worker) == resolve_card_holder(str(card.account), world.worker) == world.li
     )
+
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
-    ask = {"person": world.li, "kind": "close", "minutes": 0, "by": world.worker, "now": NOW}
-    row = applications.create_card_application(**ask, to=world.wang, relation="parent")
+    arguments = {"person": world.li, "kind": "close", "minutes": 0, "by": world.worker, "now": NOW}
+    application = applications.create_card_application(**arguments, to=world.wang, relation="parent")
     with pytest.raises(Refusal, match="其他同事"):
-        applications.approve_card_application(row=row, by=world.worker, now=NOW)
-    applications.approve_card_application(row=row, by=world.colleague, now=NOW)
+        applications.approve_card_application(row=application, by=world.worker, now=NOW)
+
+    applications.approve_card_application(row=application, by=world.colleague, now=NOW)
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
     assert Account.objects.get(pk=card.account).status == "closed"
+
     with pytest.raises(Refusal, match="已注销"):
         account_closure.close_time_bank_card(row=card, by=world.colleague, now=NOW)
+
     with pytest.raises(Http404):
-        applications.create_card_application(**{**ask, "by": as_resident(world.li)})
+        applications.create_card_application(**{**arguments, "by": as_resident(world.li)})
     assert not findings()
 
 
 def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
     monkeypatch.setattr(account_closure, "_compute_heir_remaining_minute_limit", lambda heir, now: 50)
+
     assert account_closure.close_time_bank_card(
         row=card, by=world.worker, now=NOW, heir=world.wang, relation="parent"
     ) == (
@@ -138,25 +163,33 @@ def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeyp
 
 
 def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_off(world: World, card: Holder) -> None:  # noqa: F811
-    row = applications.create_card_application(
+    application = applications.create_card_application(
         person=world.li, kind="gift", minutes=100, to=world.wang, relation="parent", by=world.worker, now=NOW
     )
-    applications.approve_card_application(row=row, by=world.colleague, now=NOW)
-    hers = Holder.objects.get(person=world.wang)
-    transfers.donate_minutes_to_public_pool(holder=hers, minutes=90, by=world.worker, now=NOW, key="used")
+    applications.approve_card_application(row=application, by=world.colleague, now=NOW)
+    wang_card = Holder.objects.get(person=world.wang)
+    transfers.donate_minutes_to_public_pool(holder=wang_card, minutes=90, by=world.worker, now=NOW, key="used")
     line = next(line for line in build_card_statement(card.account).lines if line.undo)
     with pytest.raises(Refusal, match="其他同事"):
         transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
+
     transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
+
     assert not any(line.undo for line in build_card_statement(card.account).lines)
-    assert [balance(card.account), build_card_statement(hers.account).owed] == [120, 90]
+    assert [balance(card.account), build_card_statement(wang_card.account).owed] == [120, 90]
+
     with pytest.raises(Refusal, match="尚欠 1 小时 30 分钟"):
-        account_closure.close_time_bank_card(row=hers, by=world.worker, now=NOW)
+        account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW)
+
     with pytest.raises(Refusal, match="没有欠时"):
-        transfers.repay_time_bank_debt(holder=hers, by=world.worker, now=NOW)
-    off = applications.create_card_application(person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW)
-    applications.approve_card_application(row=off, by=world.colleague, now=NOW)
-    assert account_closure.close_time_bank_card(row=hers, by=world.worker, now=NOW) == (0, 0)
+        transfers.repay_time_bank_debt(holder=wang_card, by=world.worker, now=NOW)
+
+    write_off = applications.create_card_application(
+        person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW
+    )
+    applications.approve_card_application(row=write_off, by=world.colleague, now=NOW)
+    assert account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW) == (0, 0)
+
     with pytest.raises(Http404):
         transfers.reverse_ledger_posting(
             holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW
@@ -167,29 +200,40 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
 def test_communities_settle_what_they_gave_each_other(world: World, card: Holder) -> None:  # noqa: F811
     with pytest.raises(Refusal, match="暂无待结算的时长"):
         settlements.create_settlement(by=world.clerk, now=NOW)
+
     Help.objects.update(home_path=world.yx.path)
-    lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
-    assert lines == {world.yx.path: 120, world.gh.path: -120}
+    open_minutes = {
+        community.path: community.open
+        for community in community_balances.compute_community_balances()
+        if community.open
+    }
+
+    assert open_minutes == {world.yx.path: 120, world.gh.path: -120}
+
     with pytest.raises(Http404):
         settlements.create_settlement(by=world.worker, now=NOW)
-    row = settlements.create_settlement(by=world.clerk, now=NOW)
+
+    settlement = settlements.create_settlement(by=world.clerk, now=NOW)
     with pytest.raises(Refusal, match="其他同事"):
-        settlements.post_settlement_to_ledger(row=row, by=world.clerk, now=NOW)
-    settlements.sign_settlement(row=row, path=world.gh.path, by=world.worker, now=NOW)
-    settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
-    street = replace(third(world), grants=world.clerk.grants)
+        settlements.post_settlement_to_ledger(row=settlement, by=world.clerk, now=NOW)
+
+    settlements.sign_settlement(row=settlement, path=world.gh.path, by=world.worker, now=NOW)
+    settlements.sign_settlement(row=settlement, path=world.yx.path, by=world.stranger, now=NOW)
+    second_clerk = replace(third(world), grants=world.clerk.grants)
     for _ in range(2):
-        settlements.post_settlement_to_ledger(row=row, by=street, now=NOW)
-    assert not any(one.open for one in community_balances.compute_community_balances())
+        settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
+    assert not any(community.open for community in community_balances.compute_community_balances())
     assert sorted(Account.objects.filter(kind="partner").values_list("posted", flat=True)) == [-120, 120]
+
     with pytest.raises(Refusal, match="不能作废"):
-        settlements.discard_settlement(row=row, by=street, now=NOW)
+        settlements.discard_settlement(row=settlement, by=second_clerk, now=NOW)
     assert Clearing.objects.count() == 1
     assert not findings()
 
 
 def test_rules_on_trial_say_when_they_end(world: World) -> None:  # noqa: F811
     assert find_rules_end_date() is None
+
     day = later(days=10).date()
     rule_sets.adopt_time_bank_rule_pack(
         pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
@@ -202,18 +246,22 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     world: World,  # noqa: F811
     card: Holder,  # noqa: F811
 ) -> None:
-    late = later(days=100)
-    assert compute_expired_minutes(card.account, late) == 0
-    row = RuleSet.objects.get()
-    RuleSet.objects.update(figures=canon.to_canonical_json(json.loads(row.figures) | {"expiry_days": 90}))
-    assert compute_expired_minutes(card.account, late) == 120
-    ask = {"person": world.li, "kind": "lapse", "by": world.worker, "now": late}
+    much_later = later(days=100)
+
+    assert compute_expired_minutes(card.account, much_later) == 0
+
+    rule_set = RuleSet.objects.get()
+    RuleSet.objects.update(figures=canon.to_canonical_json(json.loads(rule_set.figures) | {"expiry_days": 90}))
+    assert compute_expired_minutes(card.account, much_later) == 120
+
+    arguments = {"person": world.li, "kind": "lapse", "by": world.worker, "now": much_later}
     with pytest.raises(Refusal, match="少于申请时长"):
         applications.approve_card_application(
-            row=applications.create_card_application(**ask, minutes=121), by=world.colleague, now=late
+            row=applications.create_card_application(**arguments, minutes=121), by=world.colleague, now=much_later
         )
+
     applications.approve_card_application(
-        row=applications.create_card_application(**ask, minutes=120), by=world.colleague, now=late
+        row=applications.create_card_application(**arguments, minutes=120), by=world.colleague, now=much_later
     )
-    assert [balance(card.account), compute_expired_minutes(card.account, late)] == [0, 0]
+    assert [balance(card.account), compute_expired_minutes(card.account, much_later)] == [0, 0]
     assert not findings()

@@ -23,9 +23,11 @@ pytestmark = pytest.mark.django_db
 def plan(world: World, starts: str, minutes: int, helper: Person | None = None, **more: object) -> Help:
     helper = helper or world.li
     begins = moment(starts)
-    other = world.li if helper == world.wang else world.wang
-    said = HelpPlan("visit", helper, other, begins, begins + timedelta(minutes=minutes), from_card="row" in more)
-    return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON, **more)
+    recipient = world.li if helper == world.wang else world.wang
+    help_plan = HelpPlan(
+        "visit", helper, recipient, begins, begins + timedelta(minutes=minutes), from_card="row" in more
+    )
+    return helping.schedule_help_session(plan=help_plan, place_path=world.gh.path, by=world.worker, now=NOON, **more)
 
 
 def credit(world: World, row: Help, *, early: int = 0, late: int = 0) -> Help:
@@ -62,63 +64,75 @@ def test_help_is_planned_from_now_on_for_at_most_twelve_hours(world: World) -> N
     ],
 )
 def test_real_times_touch_the_plan_and_are_over(began: str, ended: str, refusal: str) -> None:
-    row = Help(planned_from=moment("2026-03-03 09:00"), planned_until=moment("2026-03-03 11:00"))
-    times = (moment(f"2026-03-03 {at}") for at in (began, ended, "20:00"))
-    assert refusal_of(helping.validate_help_times, row, *times) == refusal
+    help_session = Help(planned_from=moment("2026-03-03 09:00"), planned_until=moment("2026-03-03 11:00"))
+    times = (moment(f"2026-03-03 {clock_time}") for clock_time in (began, ended, "20:00"))
+    assert refusal_of(helping.validate_help_times, help_session, *times) == refusal
 
 
 def test_help_counts_on_the_day_somebody_left_and_not_after() -> None:
-    row = Help(helper=Person(name="李志强", left_on=day("2026-03-03")))
+    help_session = Help(helper=Person(name="李志强", left_on=day("2026-03-03")))
     now = moment("2026-03-04 01:00")
-    assert refusal_of(helping.validate_help_times, row, moment("2026-03-03 23:59"), now, now) == ""
-    assert "已不在此居住" in refusal_of(helping.validate_help_times, row, moment("2026-03-04 00:00"), now, now)
+
+    assert refusal_of(helping.validate_help_times, help_session, moment("2026-03-03 23:59"), now, now) == ""
+    assert "已不在此居住" in refusal_of(helping.validate_help_times, help_session, moment("2026-03-04 00:00"), now, now)
 
 
 def test_a_quarter_of_an_hour_before_and_after_the_plan_counts(world: World) -> None:
     assert credit(world, plan(world, "2026-03-03 09:00", 60), early=14, late=15).minutes == 89
     assert credit(world, plan(world, "2026-03-04 09:00", 60), early=16, late=16).minutes == 90
     assert credit(world, plan(world, "2026-03-05 09:00", 60), late=-20).minutes == 40
+
     card = build_card_statement(Holder.objects.get().account)
     assert [(line.minutes, line.balance) for line in card.lines] == [(40, 219), (90, 179), (89, 89)]
 
 
 def test_ten_requests_are_open_at_once_and_each_is_due_in_a_week(world: World) -> None:
-    asked = {"person": world.wang, "service": "visit", "words": "", "by": world.worker}
+    arguments = {"person": world.wang, "service": "visit", "words": "", "by": world.worker}
     refused = [
-        bool(refusal_of(helping.request_or_offer_help, is_offer=False, now=moment("2026-03-03 07:00"), **asked))
+        bool(refusal_of(helping.request_or_offer_help, is_offer=False, now=moment("2026-03-03 07:00"), **arguments))
         for _ in range(11)
     ]
+
     assert refused == [False] * 10 + [True]
-    assert refusal_of(helping.request_or_offer_help, is_offer=True, now=NOON, **asked) == ""
+    assert refusal_of(helping.request_or_offer_help, is_offer=True, now=NOON, **arguments) == ""
     assert due_days(world, "hours.asked", "2026-03-03 08:00") == ["2026-03-10"] * 10
 
 
 def test_an_appointment_is_asked_about_and_can_be_objected_to_once_it_is_over(world: World) -> None:
-    row = plan(world, "2026-03-03 09:00", 120)
+    help_session = plan(world, "2026-03-03 09:00", 120)
     times = ("2026-03-03 11:00", "2026-03-03 11:01")
+
     assert [due_days(world, "hours.record", now) for now in times] == [[], ["2026-03-17"]]
-    assert [objections.can_object_to_help(row, moment(now)) for now in times] == [False, True]
+    assert [objections.can_object_to_help(help_session, moment(now)) for now in times] == [False, True]
 
 
 def test_a_card_covers_its_balance_less_what_is_promised(world: World, card: Holder) -> None:
-    how = {"holder": card, "by": world.worker, "now": moment("2026-03-05")}
-    redeemed = [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (0, 121, 50, 71, 1)]
+    arguments = {"holder": card, "by": world.worker, "now": moment("2026-03-05")}
+    redeemed = [
+        not refusal_of(redemptions.redeem_hours, minutes=minutes, **arguments) for minutes in (0, 121, 50, 71, 1)
+    ]
+
     assert redeemed == [False, False, True, False, True]
-    assert "卡内须保留 51 分钟" in refusal_of(transfers.donate_minutes_to_public_pool, minutes=70, key="a", **how)
-    transfers.donate_minutes_to_public_pool(minutes=60, key="b", **how)
-    transfers.donate_minutes_to_public_pool(minutes=8, key="c", **how)
-    assert [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (2, 1)] == [False, True]
+    assert "卡内须保留 51 分钟" in refusal_of(transfers.donate_minutes_to_public_pool, minutes=70, key="a", **arguments)
+
+    transfers.donate_minutes_to_public_pool(minutes=60, key="b", **arguments)
+    transfers.donate_minutes_to_public_pool(minutes=8, key="c", **arguments)
+    assert [not refusal_of(redemptions.redeem_hours, minutes=minutes, **arguments) for minutes in (2, 1)] == [
+        False,
+        True,
+    ]
     assert (build_card_statement(card.account).balance, totals.get_public_pool_balance()) == (52, 68)
 
 
 def test_no_more_is_planned_or_paid_than_was_redeemed(world: World, card: Holder) -> None:
-    asked = redemptions.redeem_hours(holder=card, minutes=50, by=world.worker, now=moment("2026-03-05"))
-    assert "只兑换了 50 分钟" in refusal_of(plan, world, "2026-03-06 09:00", 51, world.wang, row=asked)
-    assert credit(world, plan(world, "2026-03-06 09:00", 50, world.wang, row=asked), late=10).minutes == 50
+    redemption = redemptions.redeem_hours(holder=card, minutes=50, by=world.worker, now=moment("2026-03-05"))
+    assert "只兑换了 50 分钟" in refusal_of(plan, world, "2026-03-06 09:00", 51, world.wang, row=redemption)
+    assert credit(world, plan(world, "2026-03-06 09:00", 50, world.wang, row=redemption), late=10).minutes == 50
 
 
 def test_what_is_held_lapses_after_thirty_days(world: World, card: Holder) -> None:
     assert credit(world, plan(world, "2026-03-05 09:00", 60, world.wang)).state == "held"
+
     assert [
         claims.reject_expired_help_on_hold(now=moment(now)) for now in ("2026-04-04 10:00", "2026-04-04 10:01")
     ] == [0, 1]
@@ -127,13 +141,15 @@ def test_what_is_held_lapses_after_thirty_days(world: World, card: Holder) -> No
 def test_help_belongs_to_the_year_in_which_it_began(world: World) -> None:
     for starts, minutes in (("2026-06-01 09:00", 10), ("2026-12-31 23:40", 20), ("2027-01-01 00:00", 40)):
         credit(world, plan(world, starts, minutes))
+
     proofs = [
         certificates.issue_hours_certificate(
             person=world.li, year=year, by=world.worker, now=moment("2027-02-01 07:00")
         )
         for year in (2026, 2027)
     ]
-    assert [(str(one.first_on), str(one.last_on), one.times, one.minutes) for one in proofs] == [
+
+    assert [(str(proof.first_on), str(proof.last_on), proof.times, proof.minutes) for proof in proofs] == [
         ("2026-01-01", "2026-12-31", 2, 30),
         ("2027-01-01", "2027-02-01", 1, 40),
     ]
@@ -145,6 +161,7 @@ def test_the_pool_is_summed_from_new_year_to_new_year(world: World, card: Holder
         transfers.donate_minutes_to_public_pool(
             holder=card, minutes=minutes, key=f"gift-{minutes}", by=world.worker, now=moment(now)
         )
+
     assert (totals.compute_public_pool_yearly_totals(2027), totals.get_public_pool_balance()) == (
         totals.PoolYear(6, 0, 0, None),
         15,
@@ -154,10 +171,12 @@ def test_the_pool_is_summed_from_new_year_to_new_year(world: World, card: Holder
 def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) -> None:
     for number in range(10):
         credit(world, plan(world, f"2026-03-{10 + number} 09:00", 65, person(world, f"邻居{number}")))
+
     hours = [
-        figures.find_quotable_figure("hours").ask("BG/GH/", day("2026-03-10"), day(last))
-        for last in ("2026-03-18", "2026-03-19")
+        figures.find_quotable_figure("hours").ask("BG/GH/", day("2026-03-10"), day(last_day))
+        for last_day in ("2026-03-18", "2026-03-19")
     ]
+
     assert hours == [None, 10]
     assert totals.compute_yearly_help_totals(2026) == (
         totals.HoursTotal(10, 650, 10),
@@ -169,8 +188,13 @@ def test_only_help_across_a_border_is_owed_between_communities(world: World, car
     visitor = person(world, "周守书", community="YX")
     for starts, minutes in (("2026-03-05 09:00", 30), ("2026-03-06 09:00", 45)):
         credit(world, plan(world, starts, minutes, visitor))
-    standing = {one.path: (one.gave, one.got, one.open) for one in community_balances.compute_community_balances()}
-    assert standing == {"BG/GH/": (0, 75, -75), "BG/YX/": (75, 0, 75)}
+
+    balances = {
+        community.path: (community.gave, community.got, community.open)
+        for community in community_balances.compute_community_balances()
+    }
+
+    assert balances == {"BG/GH/": (0, 75, -75), "BG/YX/": (75, 0, 75)}
 
 
 def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_before(world: World) -> None:
@@ -186,15 +210,17 @@ def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_b
     assert "生效日期须晚于该日" in choose("2026-03-03")
     assert "没有适用的规则" in choose("2026-07-02", "2026-07-02")
     assert choose("2026-06-30") == ""
+
     ends = RuleSet.objects.order_by("starts_on").values_list("ends_on", flat=True)
     assert list(map(str, ends)) == ["2026-03-02", "2026-06-29", "2026-06-30"]
 
 
 def test_the_words_of_a_request_go_184_days_after_it_was_decided(world: World) -> None:
-    decided = {"state": "refused", "service": "visit", "asked_at": NOON, "decided_at": moment("2026-03-02 12:00")}
-    Help.objects.create(served=world.wang, words="陪我说说话", **decided)
-    kept = retention.find_retention_category("timebank.words")
+    fields = {"state": "refused", "service": "visit", "asked_at": NOON, "decided_at": moment("2026-03-02 12:00")}
+    Help.objects.create(served=world.wang, words="陪我说说话", **fields)
+    category = retention.find_retention_category("timebank.words")
+
     assert [
-        retention.delete_expired_batch(kept, now=moment(now)) for now in ("2026-09-02 12:00", "2026-09-02 12:01")
+        retention.delete_expired_batch(category, now=moment(now)) for now in ("2026-09-02 12:00", "2026-09-02 12:01")
     ] == [0, 1]
     assert Help.objects.get().words == ""

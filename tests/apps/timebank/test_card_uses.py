@@ -1,4 +1,4 @@
-"""What can be done with saved time, who reads of it, and what stays when somebody is forgotten."""
+"""Using saved hours, reading about them, and what stays when a holder's data is erased."""
 
 from __future__ import annotations
 
@@ -51,12 +51,16 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
     by = as_resident(world.li)
     for _ in range(2):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=by, now=now, key=key)
+
     transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
+
     assert [balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
         "redeemed hours stay until she is helped"
     )
+
     with pytest.raises(Refusal, match="最多可用 1 小时 30 分钟"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=91, by=by, now=now, key="more")
+
     with pytest.raises(Http404):
         transfers.donate_minutes_to_public_pool(
             holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief"
@@ -68,11 +72,15 @@ def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, c
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="已冻结"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
+
     accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
     account_closure.close_time_bank_card(row=card, by=world.worker, now=later(days=4))
+
     assert (balance(card.account), balance(ledger_store.POOL)) == (0, 120)
+
     with pytest.raises(Refusal, match="已注销"):
         claims.approve_help(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
+
     with pytest.raises(Http404):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.stranger, now=later(days=4))
 
@@ -81,34 +89,52 @@ def test_nobody_opens_a_card_for_who_has_died(world: World) -> None:  # noqa: F8
     Person.objects.filter(pk=world.wang.pk).update(left_on=NOON.date())
     desk = signed_in("gh-worker", "worker", world.gh)
     address = reverse("timebank:account", args=[world.wang.uuid])
+
     assert "?do=open" not in desk.get(address).content.decode()
     assert desk.post(address, {"do": "open"}).status_code == 422
     assert not Holder.objects.filter(person=world.wang).exists()
 
 
 def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(world: World, card: Holder) -> None:  # noqa: F811
-    made = certificates.issue_hours_certificate(person=world.li, year=2026, by=as_resident(world.li), now=later(days=4))
-    assert certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4)) == made
-    assert (made.times, made.minutes) == (1, 120)
+    certificate = certificates.issue_hours_certificate(
+        person=world.li, year=2026, by=as_resident(world.li), now=later(days=4)
+    )
+
+    assert (
+        certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
+        == certificate
+    )
+    assert (certificate.times, certificate.minutes) == (1, 120)
+
     with pytest.raises(Refusal, match="暂无已入账的时长"):
         certificates.issue_hours_certificate(person=world.wang, year=2026, by=world.worker, now=later(days=4))
-    page = Client().get("/hours/proof/", {"number": made.number.lower().replace("-", " ")}).content.decode()
+
+    page = Client().get("/hours/proof/", {"number": certificate.number.lower().replace("-", " ")}).content.decode()
     assert "与当前账本一致" in page
     assert "李**" in page
     assert world.li.name not in page
-    row = Help.objects.get()
+
+    help_session = Help.objects.get()
     claims.approve_help(row=confirmed(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
-    assert "真实有效。开具后又有时长入账" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
-    claims.correct_help_times(
-        row=row, began=row.began, ended=row.began + timedelta(hours=1), by=world.worker, now=later(days=5)
+    assert (
+        "真实有效。开具后又有时长入账" in Client().get("/hours/proof/", {"number": certificate.number}).content.decode()
     )
-    assert "此后有更正" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
+
+    claims.correct_help_times(
+        row=help_session,
+        began=help_session.began,
+        ended=help_session.began + timedelta(hours=1),
+        by=world.worker,
+        now=later(days=5),
+    )
+    assert "此后有更正" in Client().get("/hours/proof/", {"number": certificate.number}).content.decode()
     assert Client().get("/hours/proof/", {"number": "MGSW-HEM3-20E7"}).status_code == 422
 
 
 def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
     assert totals.compute_yearly_help_totals(2026) == (None, [])
     assert "不足 10 位" in Client().get("/hours/?year=2026").content.decode()
+
     monkeypatch.setattr(totals, "MIN_PUBLIC_HELPERS", 1)
     assert totals.compute_yearly_help_totals(2026) == (
         totals.HoursTotal(1, 120, 1),
@@ -118,11 +144,13 @@ def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatc
 
 def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, card: Holder) -> None:  # noqa: F811
     certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
-    part = next(holding for holding in personal_data.list_personal_data_stores() if holding.name == "timebank")
-    assert next(str(card.account) in row.text for row in part.lines(world.li))
-    done = part.erase(world.li, world.worker, later(days=5))
-    assert (done.gone, done.kept[0][0]) == (3, 1)
-    assert not list(part.lines(world.li))
+    store = next(candidate for candidate in personal_data.list_personal_data_stores() if candidate.name == "timebank")
+
+    assert next(str(card.account) in row.text for row in store.lines(world.li))
+
+    erasure = store.erase(world.li, world.worker, later(days=5))
+    assert (erasure.gone, erasure.kept[0][0]) == (3, 1)
+    assert not list(store.lines(world.li))
     assert not Holder.objects.exists()
     assert not Proof.objects.exists()
     assert Help.objects.get().helper is None
@@ -133,36 +161,48 @@ def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, ca
 def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: World, card: Holder) -> None:  # noqa: F811
     anchoring.anchor_latest_ledger_hash()
     assert Chain.objects.get(name="hours").seq == Posting.objects.count()
-    day = record_daily_checksum(NOON.date(), now=later(days=3))
-    assert '"hours"' in day.heads
-    last = Posting.objects.order_by("number").last()
-    assert last is not None
-    assert find_last_sealed_ledger_hash() == AnchoredHead(day.date, last.number, last.hash[:16], day.code)
-    assert last.hash[:16] in Client().get(f"/hours/?row={last.number}").content.decode()
-    assert last.hash[:16] in "".join(
+    checksum = record_daily_checksum(NOON.date(), now=later(days=3))
+    assert '"hours"' in checksum.heads
+
+    last_posting = Posting.objects.order_by("number").last()
+    assert last_posting is not None
+    assert find_last_sealed_ledger_hash() == AnchoredHead(
+        checksum.date, last_posting.number, last_posting.hash[:16], checksum.code
+    )
+    assert last_posting.hash[:16] in Client().get(f"/hours/?row={last_posting.number}").content.decode()
+
+    assert last_posting.hash[:16] in "".join(
         text
         for piece in news.build_timebank_stories(NewsPeriod(world.street.path, NOON, later(days=9)))
         for text in piece.text
     )
-    change = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"
+
+    update_sql = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"
     with pytest.raises(DatabaseError), transaction.atomic():
-        connection.cursor().execute(change)
+        connection.cursor().execute(update_sql)
+
     from mulin.core.records import appendonly  # noqa: PLC0415
 
     appendonly.remove_append_only_triggers()
-    connection.cursor().execute(change)
+    connection.cursor().execute(update_sql)
     assert "内容被改动过" in "".join(findings())
+
     appendonly.install_append_only_triggers()
     assert not appendonly.list_missing_triggers()
 
 
 def test_what_was_held_and_forgotten_does_not_count(world: World, card: Holder) -> None:  # noqa: F811
     world.li, world.wang = world.wang, world.li
-    row = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+    help_session = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+
     assert claims.reject_expired_help_on_hold(now=later(days=20)) == 0
     assert claims.reject_expired_help_on_hold(now=later(days=35)) == 1
-    row.refresh_from_db()
-    assert (row.state, build_card_statement(Holder.objects.get(person=world.li).account).balance) == ("refused", 0)
+
+    help_session.refresh_from_db()
+    assert (help_session.state, build_card_statement(Holder.objects.get(person=world.li).account).balance) == (
+        "refused",
+        0,
+    )
     assert not findings()
 
 
@@ -173,16 +213,20 @@ def test_whom_the_worker_means(world: World, card: Holder) -> None:  # noqa: F81
         == resolve_person_or_card("李志强 3-202", world.worker)
         == world.li
     )
+
     for text in ("李志强 3-201", "没有的人", "100061", ""):
         with pytest.raises(Refusal, match="未找到"):
             resolve_person_or_card(text, world.worker)
+
     with pytest.raises(Refusal, match="未找到"):
         resolve_person_or_card(str(card.account), world.stranger)
 
 
 def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # noqa: F811
     now = timezone.now()
+
     assert "起步规则" in Client().get("/hours/").content.decode()
+
     rule_sets.adopt_time_bank_rule_pack(
         pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now
     )
@@ -194,6 +238,7 @@ def test_a_team_has_a_sum_and_nobody_in_it_a_figure(world: World, card: Holder) 
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     for person in (world.li, world.wang):
         groups.add_group_member(group=team, person=person, by=world.clerk, now=NOON)
+
     assert totals.compute_team_totals(2026, Group.objects.filter(pk=team.pk)) == [
         (team, 2, totals.HoursTotal(1, 120, 1))
     ]

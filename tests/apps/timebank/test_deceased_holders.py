@@ -1,4 +1,4 @@
-"""The card of somebody who has died: nobody uses it, nothing she earned is lost, and it is closed in the end."""
+"""The card of somebody who has died: nobody uses it, no earned hours are lost, and it is closed in the end."""
 
 from __future__ import annotations
 
@@ -37,10 +37,15 @@ class Town:
         self.ahead = planned(world, 1, 24 * 8)
         self.slip = planned(world, 1, 24 * 6)
         clock[0] = later(days=7)  # the desk hears of it two days later
-        left = self.desk.post(reverse("people:left", args=[world.li.uuid]), {"on": f"{DIED:%Y-%m-%d}", "based_on": ""})
-        assert left.status_code == 302
+        response = self.desk.post(
+            reverse("people:left", args=[world.li.uuid]), {"on": f"{DIED:%Y-%m-%d}", "based_on": ""}
+        )
+
+        assert response.status_code == 302
+
         world.li.refresh_from_db()
         assert self.phone.get(reverse("timebank:mine")).status_code == 302, "his neighbour card has ended with him"
+
         # The time bank does not rely on that: an older version left such logins open.
         Login.objects.filter(person=world.li).update(is_active=True)
         self.phone.force_login(Login.objects.get(person=world.li))
@@ -62,26 +67,29 @@ def town(world: World, monkeypatch: pytest.MonkeyPatch) -> Town:  # noqa: F811
 
 
 def _said(client: Client, address: str, data: dict[str, object]) -> str:
-    answer = client.post(address, {"key": "k", "hours": 1, "minutes": 0, **data})
-    assert answer.status_code == 422
-    return answer.content.decode()
+    response = client.post(address, {"key": "k", "hours": 1, "minutes": 0, **data})
+    assert response.status_code == 422
+    return response.content.decode()
 
 
 def test_nobody_uses_it_any_more(town: Town) -> None:
-    lines = Posting.objects.count()
+    posting_count = Posting.objects.count()
     wang = town.world.wang
-    for what in ("donate", "redeem", "gift", "grant"):
-        more = {"to": wang.name, "relation": "spouse"} if what == "gift" else {}
-        address = reverse("timebank:use_desk", args=[town.world.li.uuid, what])
-        assert "卡不能继续使用" in _said(town.desk, address, more), what
-        more = {"to": str(town.card.account), "relation": "spouse"} if what == "gift" else {}
-        assert "卡不能继续使用" in _said(town.phone, reverse("timebank:use", args=[what]), more), what
-    asked = {"side": "ask", "service": "visit"}
-    assert "已不在此居住" in _said(town.phone, reverse("timebank:mine"), asked)
+    for action in ("donate", "redeem", "gift", "grant"):
+        extra_fields = {"to": wang.name, "relation": "spouse"} if action == "gift" else {}
+        address = reverse("timebank:use_desk", args=[town.world.li.uuid, action])
+        assert "卡不能继续使用" in _said(town.desk, address, extra_fields), action
+        extra_fields = {"to": str(town.card.account), "relation": "spouse"} if action == "gift" else {}
+        assert "卡不能继续使用" in _said(town.phone, reverse("timebank:use", args=[action]), extra_fields), action
+
+    request_fields = {"side": "ask", "service": "visit"}
+
+    assert "已不在此居住" in _said(town.phone, reverse("timebank:mine"), request_fields)
+
     page = town.desk.get(reverse("timebank:account", args=[town.world.li.uuid])).content.decode()
     assert "代持卡人办理" not in page
     assert "卡不能继续使用" in town.phone.get(reverse("timebank:mine")).content.decode()
-    assert (Posting.objects.count(), Application.objects.count(), town.balance()) == (lines, 0, 120)
+    assert (Posting.objects.count(), Application.objects.count(), town.balance()) == (posting_count, 0, 120)
 
 
 def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
@@ -90,44 +98,54 @@ def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
         applications.create_card_application(
             person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker, now=DIED
         )
-    when = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
-    for pair in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
-        answer = town.desk.post(reverse("timebank:plan"), when | pair)
-        assert answer.status_code == 422
-        assert "已迁出或去世" in answer.content.decode()
-        assert pair["helper"] in answer.content.decode(), "what was typed stays"
+
+    fields = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
+    for people_fields in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
+        response = town.desk.post(reverse("timebank:plan"), fields | people_fields)
+        assert response.status_code == 422
+        assert "已迁出或去世" in response.content.decode()
+        assert people_fields["helper"] in response.content.decode(), "what was typed stays"
 
 
 def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
-    first = town.slip.planned_from
-    assert first
-    times = {"day": f"{first:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
+    planned_from = town.slip.planned_from
+
+    assert planned_from
+
+    times = {"day": f"{planned_from:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
     assert "已不在此居住，此后的服务不能登记" in _said(
         town.desk, reverse("timebank:help", args=[town.slip.uuid]), times
     )
-    states = [Help.objects.get(pk=row.pk).state for row in (town.late, town.slip, town.ahead)]
+
+    states = [Help.objects.get(pk=help_session.pk).state for help_session in (town.late, town.slip, town.ahead)]
     assert states == ["confirmed", "planned", "dropped"], "what was still ahead is dropped"
     assert town.balance() == 120
 
 
 def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     world = town.world  # noqa: F811
+
     assert "1 张卡的持卡人已迁出或去世" in town.desk.get(reverse("timebank:desk")).content.decode()
     assert world.li.name in town.desk.get(reverse("timebank:find"), {"view": "to_close"}).content.decode()
-    close = reverse("timebank:use_desk", args=[world.li.uuid, "close"])
-    assert town.desk.post(close, {"key": "c", "to": world.wang.name, "relation": "spouse"}).status_code == 302
-    asked = reverse("timebank:application", args=[Application.objects.get().uuid])
-    other = signed_in("gh-colleague", "worker", world.gh)
-    early = other.post(asked, {"do": "agree"})
-    assert early.status_code == 422
-    assert "还有 1 次服务待确认或审核" in early.content.decode()
+
+    close_url = reverse("timebank:use_desk", args=[world.li.uuid, "close"])
+    assert town.desk.post(close_url, {"key": "c", "to": world.wang.name, "relation": "spouse"}).status_code == 302
+
+    application_url = reverse("timebank:application", args=[Application.objects.get().uuid])
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    early_response = colleague.post(application_url, {"do": "agree"})
+    assert early_response.status_code == 422
+    assert "还有 1 次服务待确认或审核" in early_response.content.decode()
     assert town.balance() == 120
+
     claims.approve_help(row=town.late, by=third(world), now=DIED)
     assert town.balance() == 180
-    assert other.post(asked, {"do": "agree"}).status_code == 302
-    hers = Account.objects.get(pk=Holder.objects.get(person=world.wang).account)
-    assert (town.balance(), hers.posted, Account.objects.get(pk=ledger_store.POOL).posted) == (0, 180, 0)
+    assert colleague.post(application_url, {"do": "agree"}).status_code == 302
+
+    heir_account = Account.objects.get(pk=Holder.objects.get(person=world.wang).account)
+    assert (town.balance(), heir_account.posted, Account.objects.get(pk=ledger_store.POOL).posted) == (0, 180, 0)
     assert world.li.name not in town.desk.get(reverse("timebank:find"), {"view": "to_close"}).content.decode()
+
     page = town.desk.get(reverse("timebank:account", args=[world.li.uuid]))
     assert "已注销" in page.content.decode()
     assert "恢复使用" not in page.content.decode()
@@ -137,14 +155,17 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
 
 def test_what_is_read_of_it_can_still_be_read(town: Town) -> None:
     li = town.world.li
+
     for name in ("account", "account_pdf", "card_pdf"):
         assert town.desk.get(reverse(f"timebank:{name}", args=[li.uuid])).status_code == 200, name
     assert town.phone.get(reverse("timebank:mine_pdf")).status_code == 200
-    door = reverse("timebank:card_door", args=[town.card.account])
-    assert town.desk.get(door).url == reverse("timebank:account", args=[li.uuid])  # type: ignore[attr-defined]
-    assert Client().get(door, follow=True).status_code == 200
-    found = town.desk.get(reverse("timebank:find"), {"q": li.name})
-    assert found.url == reverse("timebank:account", args=[li.uuid])  # type: ignore[attr-defined]
+
+    card_url = reverse("timebank:card_door", args=[town.card.account])
+    assert town.desk.get(card_url).url == reverse("timebank:account", args=[li.uuid])  # type: ignore[attr-defined]
+    assert Client().get(card_url, follow=True).status_code == 200
+
+    search_response = town.desk.get(reverse("timebank:find"), {"q": li.name})
+    assert search_response.url == reverse("timebank:account", args=[li.uuid])  # type: ignore[attr-defined]
 
 
 def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
@@ -160,5 +181,7 @@ def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
             by=town.world.worker,
             now=DIED,
         )
+
     claims.approve_help(row=town.late, by=third(town.world), now=DIED)
+
     assert account_closure.close_time_bank_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)

@@ -26,18 +26,20 @@ def _days_later(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def next_step(client: Client, address: str) -> str:
-    found = read_filled_button(client.get(address).text)
-    return found[0] if found else ""
+    button = read_filled_button(client.get(address).text)
+    return button[0] if button else ""
 
 
 def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(world: World) -> None:
     address = reverse("timebank:help", args=[planned(world).uuid])
     worker, colleague = (signed_in(name, "worker", world.gh) for name in ("gh-worker", "gh-colleague"))
     times = worker.get(address, {"do": "next"}).context["form"].initial
+
     assert worker.post(address, {"do": "given", "signed": "yes", **times}).status_code == 302
     assert (next_step(worker, address), next_step(colleague, address)) == ("", "审核通过")
     assert worker.get(address, {"do": "next"}).url == address
     assert 'name="do" value="approve"' in colleague.get(address, {"do": "next"}).text
+
     colleague.post(f"{address}?do=next", {"do": "approve"})
     assert Help.objects.get().state == "credited"
 
@@ -54,9 +56,11 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
     worker.post(f"{address}donate/", {"key": "k", "hours": 1, "minutes": 0})
     line = worker.get(address).context["card"].lines[0]
     colleague = signed_in("office-1", "office", world.street)
+
     assert "捐给公益时间池" in colleague.get(address, {"do": "undo", "line": line.undo}).text
     assert colleague.post(address, {"undo": line.undo}).status_code == 302
     assert Account.objects.get(pk=card.account).posted == 120
+
     for _press in range(2):
         assert worker.post(address, {"lost": card.number}).status_code == 302
     assert [lost.number for lost in card.lost.all()] == [card.number]
@@ -66,6 +70,7 @@ def test_a_member_joins_and_leaves_a_team(world: World) -> None:
     team = groups.create_group(key="GH:team", kind="team", name="义工队", place=world.gh, by=SYSTEM, now=later())
     worker = signed_in("gh-worker", "secretary", world.gh)
     address = reverse("timebank:team", args=[team.uuid])
+
     assert worker.post(address, {"name": "王桂芳"}).status_code == 302
     assert len(worker.get(address).context["page"]) == 1
     assert worker.post(address, {"leave": world.wang.uuid}).status_code == 302
@@ -73,18 +78,21 @@ def test_a_member_joins_and_leaves_a_team(world: World) -> None:
 
 
 def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(world: World) -> None:
-    row = Clearing.objects.create(
+    settlement = Clearing.objects.create(
         lines=canon.to_canonical_json({"BG/GH/": 90, "BG/YX/": -90}), drawn_by="a", drawn_at=later()
     )
     for place in (world.gh, world.yx):
-        row.signatures.create(place=place)
-    address = reverse("timebank:clearing", args=[row.uuid])
+        settlement.signatures.create(place=place)
+
+    address = reverse("timebank:clearing", args=[settlement.uuid])
     office = signed_in("office-1", "office", world.street)
     city = signed_in("gh-worker", "worker", world.gh)
     village = signed_in("yx-worker", "worker", world.yx)
+
     assert (next_step(city, address), next_step(office, address)) == ("核对签字", "")
     assert city.post(address, {"do": "sign", "path": "BG/YX/"}).status_code == 422
     assert city.post(address, {"do": "discard"}).status_code == 404
+
     city.post(address, {"do": "sign", "path": "BG/GH/"})
-    village.post(reverse("timebank:clearings"), {"do": "sign", "row": row.uuid, "path": "BG/YX/"})
+    village.post(reverse("timebank:clearings"), {"do": "sign", "row": settlement.uuid, "path": "BG/YX/"})
     assert (next_step(city, address), next_step(office, address)) == ("", "结清")

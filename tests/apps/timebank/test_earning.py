@@ -1,4 +1,4 @@
-"""Hours come into being in one way only: planned beforehand, given, confirmed by a second, approved by a third."""
+"""Earning hours: help is planned, given, confirmed by a second person and approved by a third."""
 
 from __future__ import annotations
 
@@ -43,104 +43,149 @@ def third(world: World) -> Viewer:
 
 
 def planned(world: World, hours: int = 2, start: int = 24) -> Help:
-    said = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
-    return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    plan = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
+    return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
     """Given as it was planned, or so many minutes `early`."""
-    row = planned(world, hours, start)
-    assert row.planned_from
-    begun = row.planned_from - timedelta(minutes=early)
-    over = row.planned_until
-    helping.record_help_given(row=row, began=begun, ended=over, by=as_resident(world.li), now=over)
-    return helping.confirm_help(row=row, by=as_resident(world.wang), now=over)
+    help_session = planned(world, hours, start)
+
+    assert help_session.planned_from
+
+    began = help_session.planned_from - timedelta(minutes=early)
+    ended = help_session.planned_until
+    helping.record_help_given(row=help_session, began=began, ended=ended, by=as_resident(world.li), now=ended)
+    return helping.confirm_help(row=help_session, by=as_resident(world.wang), now=ended)
 
 
 def findings() -> list[str]:
-    every = [*checks._verify_ledger(), *checks._verify_each_day_has_rules(), *checks._verify_credited_help()]
-    return [step.what for step in every if not isinstance(step, int)]
+    steps = [*checks._verify_ledger(), *checks._verify_each_day_has_rules(), *checks._verify_credited_help()]
+    return [step.what for step in steps if not isinstance(step, int)]
 
 
 def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> None:
-    row = confirmed(world)
-    assert row.state == State.CONFIRMED
-    row = claims.approve_help(row=row, by=world.colleague, now=later(hours=30))
-    assert (row.state, row.minutes) == (State.CREDITED, 120)
+    help_session = confirmed(world)
+
+    assert help_session.state == State.CONFIRMED
+
+    help_session = claims.approve_help(row=help_session, by=world.colleague, now=later(hours=30))
+    assert (help_session.state, help_session.minutes) == (State.CREDITED, 120)
+
     card = build_card_statement(Holder.objects.get(person=world.li).account)
     assert (card.balance, [line.minutes for line in card.lines]) == (120, [120])
     assert "上门看望" in card.lines[0].what
-    again = claims.approve_help(row=row, by=world.worker, now=later(hours=31))
-    assert (again.approver, Account.objects.get(pk=ledger_store.ISSUE).posted) == (row.approver, -120)
+
+    approved_again = claims.approve_help(row=help_session, by=world.worker, now=later(hours=31))
+    assert (approved_again.approver, Account.objects.get(pk=ledger_store.ISSUE).posted) == (help_session.approver, -120)
     assert not findings()
 
 
 def test_a_pile_is_approved_at_once_and_each_is_judged_for_itself(world: World) -> None:
-    fine = confirmed(world)
-    same_hours = confirmed(world, 1, 26, early=30)
-    too_much = confirmed(world, 8, 48)
-    waits = planned(world, 1, 90)
-    own = planned(world, 1, 72)
-    over = later(days=4)
-    more = confirmed(world, 1, 57)
-    pile = [row.uuid for row in (fine, same_hours, too_much, more, waits, own)]
+    valid_help = confirmed(world)
+    overlapping_help = confirmed(world, 1, 26, early=30)
+    full_day_help = confirmed(world, 8, 48)
+    unrecorded_help = planned(world, 1, 90)
+    own_help = planned(world, 1, 72)
+    approval_time = later(days=4)
+    over_limit_help = confirmed(world, 1, 57)
+    batch = [
+        help_session.uuid
+        for help_session in (valid_help, overlapping_help, full_day_help, over_limit_help, unrecorded_help, own_help)
+    ]
     helping.record_help_given(
-        row=own, began=own.planned_from, ended=own.planned_until, by=world.colleague, now=over, signed=True
+        row=own_help,
+        began=own_help.planned_from,
+        ended=own_help.planned_until,
+        by=world.colleague,
+        now=approval_time,
+        signed=True,
     )
-    refused = {row.uuid: why for row, why in claims.approve_help_batch(uuids=pile, by=world.colleague, now=over)}
-    assert refused.keys() == {same_hours.uuid, more.uuid, own.uuid}
-    assert "其他同事" in refused[own.uuid]
-    assert "同一时段" in refused[same_hours.uuid]
-    assert "每天最多计 8 小时" in refused[more.uuid]
+    refusals = {
+        help_session.uuid: reason
+        for help_session, reason in claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)
+    }
+
+    assert refusals.keys() == {overlapping_help.uuid, over_limit_help.uuid, own_help.uuid}
+    assert "其他同事" in refusals[own_help.uuid]
+    assert "同一时段" in refusals[overlapping_help.uuid]
+    assert "每天最多计 8 小时" in refusals[over_limit_help.uuid]
     assert build_card_statement(Holder.objects.get(person=world.li).account).balance == 600
+
     states = dict(Help.objects.values_list("uuid", "state"))
-    assert [states[one] for one in pile] == ["credited", "confirmed", "credited", "confirmed", "planned", "confirmed"]
-    assert len(claims.approve_help_batch(uuids=pile, by=world.colleague, now=over)) == 3
+    assert [states[help_uuid] for help_uuid in batch] == [
+        "credited",
+        "confirmed",
+        "credited",
+        "confirmed",
+        "planned",
+        "confirmed",
+    ]
+    assert len(claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)) == 3
     assert not findings()
 
 
 def test_nobody_who_had_a_part_approves(world: World) -> None:
-    row = planned(world)
+    help_session = planned(world)
     helping.record_help_given(
-        row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=row.planned_until
+        row=help_session,
+        began=help_session.planned_from,
+        ended=help_session.planned_until,
+        by=world.worker,
+        now=help_session.planned_until,
     )
     with pytest.raises(Refusal, match="以外的人确认"):
-        helping.confirm_help(row=row, by=world.worker, now=row.planned_until)
-    row = helping.confirm_help(row=row, by=world.colleague, now=row.planned_until)
-    for somebody in (world.worker, world.colleague):
+        helping.confirm_help(row=help_session, by=world.worker, now=help_session.planned_until)
+
+    help_session = helping.confirm_help(row=help_session, by=world.colleague, now=help_session.planned_until)
+    for participant in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="其他同事"):
-            claims.approve_help(row=row, by=somebody, now=later(days=3))
+            claims.approve_help(row=help_session, by=participant, now=later(days=3))
+
     for outsider in (world.stranger, as_resident(world.li), as_resident(world.wang)):
         with pytest.raises(Http404):
-            claims.approve_help(row=row, by=outsider, now=later(days=3))
+            claims.approve_help(row=help_session, by=outsider, now=later(days=3))
+
     assert not Holder.objects.exists()
-    assert claims.approve_help(row=row, by=third(world), now=later(days=3)).state == State.CREDITED
+    assert claims.approve_help(row=help_session, by=third(world), now=later(days=3)).state == State.CREDITED
 
 
 def test_help_that_is_over_cannot_be_booked(world: World) -> None:
-    said = HelpPlan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
+    plan = HelpPlan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
     with pytest.raises(Refusal, match="已完成的服务请使用“补记时长”"):
-        helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="同一个人"):
         helping.schedule_help_session(
-            plan=replace(said, recipient=world.li), place_path=world.gh.path, by=world.worker, now=NOON
+            plan=replace(plan, recipient=world.li), place_path=world.gh.path, by=world.worker, now=NOON
         )
 
 
 def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
-    row = planned(world)
+    help_session = planned(world)
     with pytest.raises(Refusal, match="李志强在 3月3日 12:00 至 14:00 已有服务安排"):
         planned(world, 1, 25)
+
     planned(world, 1, 26)
-    assert row.planned_from
-    assert row.planned_until
-    half = timedelta(minutes=30)
-    said = HelpPlan("visit", world.li, world.wang, row.planned_from - half, row.planned_until - half)
-    again = helping.schedule_help_session(plan=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
-    assert again.planned_from == said.starts, "another time for the same help is no second one"
+
+    assert help_session.planned_from
+    assert help_session.planned_until
+
+    half_hour = timedelta(minutes=30)
+    plan = HelpPlan(
+        "visit", world.li, world.wang, help_session.planned_from - half_hour, help_session.planned_until - half_hour
+    )
+    rescheduled_help = helping.schedule_help_session(
+        plan=plan, place_path=world.gh.path, row=help_session, by=world.worker, now=NOON
+    )
+    assert rescheduled_help.planned_from == plan.starts, "another time for the same help is no second one"
+
     with pytest.raises(Refusal, match="已有服务安排"):
         helping.schedule_help_session(
-            plan=replace(said, ends=said.ends + 2 * half), place_path=world.gh.path, row=row, by=world.worker, now=NOON
+            plan=replace(plan, ends=plan.ends + 2 * half_hour),
+            place_path=world.gh.path,
+            row=help_session,
+            by=world.worker,
+            now=NOON,
         )
 
 
@@ -151,6 +196,7 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
     visits.plan_visit(pair=pair, starts_at=later(hours=24), minutes=60, service="company", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="已有服务安排"):
         planned(world)
+
     planned(world, 1, 30)
     with pytest.raises(Refusal, match="已有服务安排"):
         visits.plan_visit(
@@ -166,77 +212,91 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
     planned(world, start=24 * 5)
     with pytest.raises(Refusal, match="3月8日尚无适用的时长规则"):
         planned(world, start=24 * 6)
+
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
     monkeypatch.setattr(timezone, "now", lambda: NOON)
-    said = {"minutes": 30, "service": "company"}
+    fields = {"minutes": 30, "service": "company"}
     address = f"/desk/care/pairs/{pair.uuid}/"
     desk = signed_in("gh-worker", "worker", world.gh)
     for day, warned in ((5, False), (8, True)):  # somebody is visited all the same
-        page = desk.post(address, {**said, "starts_at": f"2026-03-{day:02}T18:00"}, follow=True).content.decode()
+        page = desk.post(address, {**fields, "starts_at": f"2026-03-{day:02}T18:00"}, follow=True).content.decode()
         assert "已预约走访。" in page
         assert ("3月8日尚无适用的时长规则" in page) == warned
 
 
 def test_what_she_asked_for_is_what_is_arranged(world: World) -> None:
-    asked = helping.request_or_offer_help(
+    help_request = helping.request_or_offer_help(
         person=world.wang, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
-    assert planned(world) == asked
-    assert planned(world, start=30) != asked
+    assert planned(world) == help_request
+    assert planned(world, start=30) != help_request
 
 
 def test_times_that_cannot_be_are_refused_when_they_are_typed(world: World) -> None:
-    row = planned(world)
-    seen = later(days=4)
-    agreed = row.planned_from
-    over = row.planned_until
-    assert agreed
-    assert over
-    wrong = (
-        (over, agreed, "结束时间不能早于开始时间"),
-        (agreed, agreed + timedelta(hours=25), "最多计 12 小时"),
-        (agreed + timedelta(days=1), over + timedelta(days=1), "与约定时间不符"),
-        (agreed - timedelta(days=1), over - timedelta(days=1), "与约定时间不符"),
+    help_session = planned(world)
+    now = later(days=4)
+    planned_from = help_session.planned_from
+    planned_until = help_session.planned_until
+
+    assert planned_from
+    assert planned_until
+
+    wrong_times = (
+        (planned_until, planned_from, "结束时间不能早于开始时间"),
+        (planned_from, planned_from + timedelta(hours=25), "最多计 12 小时"),
+        (planned_from + timedelta(days=1), planned_until + timedelta(days=1), "与约定时间不符"),
+        (planned_from - timedelta(days=1), planned_until - timedelta(days=1), "与约定时间不符"),
     )
-    for began, ended, why in wrong:
-        with pytest.raises(Refusal, match=why):
-            helping.record_help_given(row=row, began=began, ended=ended, by=world.worker, now=seen, signed=True)
-    row = helping.record_help_given(row=row, began=agreed, ended=over, by=world.worker, now=seen, signed=True)
-    for began, ended, why in wrong:
-        with pytest.raises(Refusal, match=why):
-            claims.correct_help_times(row=row, began=began, ended=ended, by=world.colleague, now=seen)
+    for began, ended, message in wrong_times:
+        with pytest.raises(Refusal, match=message):
+            helping.record_help_given(row=help_session, began=began, ended=ended, by=world.worker, now=now, signed=True)
+
+    help_session = helping.record_help_given(
+        row=help_session, began=planned_from, ended=planned_until, by=world.worker, now=now, signed=True
+    )
+    for began, ended, message in wrong_times:
+        with pytest.raises(Refusal, match=message):
+            claims.correct_help_times(row=help_session, began=began, ended=ended, by=world.colleague, now=now)
 
 
 def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: World) -> None:
-    given = events.HelpGiven(
+    help_given = events.HelpGiven(
         help=str(uuid.uuid4()), service="visit", place_path=world.wang.place_path, helper=str(world.li.uuid),
         served=str(world.wang.uuid), recorder=world.worker.ref, confirmer=world.colleague.ref, planned_at=NOON,
         planned_from=later(hours=1), planned_until=later(hours=2), began=later(hours=1), ended=later(hours=4),
     )  # fmt: skip
-    told = events.HelpConfirmed((given,), later(hours=5))
-    events.publish_event(told)
-    events.publish_event(told)
-    row = Help.objects.get()
+    event = events.HelpConfirmed((help_given,), later(hours=5))
+    events.publish_event(event)
+    events.publish_event(event)
+
+    help_session = Help.objects.get()
     with pytest.raises(Refusal, match="其他同事"):
-        claims.approve_help(row=row, by=world.worker, now=later(days=1))
-    row = claims.approve_help(row=row, by=third(world), now=later(days=1))
-    assert row.minutes == 75, "an hour was planned, a quarter more is grace"
+        claims.approve_help(row=help_session, by=world.worker, now=later(days=1))
+
+    help_session = claims.approve_help(row=help_session, by=third(world), now=later(days=1))
+
+    assert help_session.minutes == 75, "an hour was planned, a quarter more is grace"
 
 
 def test_a_slip_entered_twice_counts_once(world: World) -> None:
-    row = planned(world)
-    begun = row.planned_from
-    over = row.planned_until
-    for desk in (world.worker, world.colleague, world.worker):
-        row = helping.record_help_given(row=row, began=begun, ended=over, by=desk, now=over, signed=True)
-    assert (row.state, row.recorder) == (State.CONFIRMED, world.worker.ref.removeprefix("login:"))
+    help_session = planned(world)
+    began = help_session.planned_from
+    ended = help_session.planned_until
+    for viewer in (world.worker, world.colleague, world.worker):
+        help_session = helping.record_help_given(
+            row=help_session, began=began, ended=ended, by=viewer, now=ended, signed=True
+        )
+
+    assert (help_session.state, help_session.recorder) == (State.CONFIRMED, world.worker.ref.removeprefix("login:"))
+
     with pytest.raises(Refusal, match="时间不一致"):
         helping.record_help_given(
-            row=row, began=begun, ended=over - timedelta(hours=1), by=world.colleague, now=over, signed=True
+            row=help_session, began=began, ended=ended - timedelta(hours=1), by=world.colleague, now=ended, signed=True
         )
-    claims.approve_help(row=row, by=world.colleague, now=over)
+
+    claims.approve_help(row=help_session, by=world.colleague, now=ended)
     assert build_card_statement(Holder.objects.get().account).balance == 120
 
 
@@ -244,10 +304,12 @@ def test_the_ledger_says_in_words_why_not(world: World) -> None:
     claims.approve_help(row=confirmed(world, 8), by=world.colleague, now=later(days=2))
     with pytest.raises(Refusal, match="每天最多计 8 小时，当天已计 8 小时"):
         claims.approve_help(row=confirmed(world, 1, 33), by=world.colleague, now=later(days=2))
-    twice = confirmed(world, 2, 51, early=30)
+
+    overlapping_help = confirmed(world, 2, 51, early=30)
     claims.approve_help(row=confirmed(world, 2, 49), by=world.colleague, now=later(days=3))
     with pytest.raises(Refusal, match="同一时段"):
-        claims.approve_help(row=twice, by=world.colleague, now=later(days=3))
+        claims.approve_help(row=overlapping_help, by=world.colleague, now=later(days=3))
+
     with pytest.raises(Refusal, match="已超过 31 天"):
         claims.approve_help(row=confirmed(world, 1, 80), by=world.colleague, now=later(days=60))
     assert not findings()
@@ -256,44 +318,54 @@ def test_the_ledger_says_in_words_why_not(world: World) -> None:
 def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     world.li, world.wang = world.wang, world.li
-    row = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+    help_session = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
     account = Holder.objects.get(person=world.li).account
-    assert (row.state, row.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
+
+    assert (help_session.state, help_session.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
+
     for involved in (world.colleague, world.worker):
         with pytest.raises(Refusal, match="其他同事"):
-            claims.review_help_on_hold(row=row, accept=True, by=involved, now=later(days=5))
-    row = claims.review_help_on_hold(row=row, accept=True, by=third(world), now=later(days=5))
-    assert (row.state, build_card_statement(account).balance) == (State.CREDITED, 60)
+            claims.review_help_on_hold(row=help_session, accept=True, by=involved, now=later(days=5))
+
+    help_session = claims.review_help_on_hold(row=help_session, accept=True, by=third(world), now=later(days=5))
+    assert (help_session.state, build_card_statement(account).balance) == (State.CREDITED, 60)
     assert not findings()
 
 
 def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
-    row = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    help_session = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     account = Holder.objects.get().account
-    begun = row.began + timedelta(hours=1)
-    row = claims.correct_help_times(row=row, began=begun, ended=row.ended, by=world.worker, now=later(days=3))
-    assert (row.state, build_card_statement(account).balance) == (State.GIVEN, 0)
-    helping.confirm_help(row=row, by=as_resident(world.wang), now=later(days=3))
-    claims.approve_help(row=row, by=world.colleague, now=later(days=3))
+    began = help_session.began + timedelta(hours=1)
+    help_session = claims.correct_help_times(
+        row=help_session, began=began, ended=help_session.ended, by=world.worker, now=later(days=3)
+    )
+
+    assert (help_session.state, build_card_statement(account).balance) == (State.GIVEN, 0)
+
+    helping.confirm_help(row=help_session, by=as_resident(world.wang), now=later(days=3))
+    claims.approve_help(row=help_session, by=world.colleague, now=later(days=3))
     assert [line.minutes for line in build_card_statement(account).lines] == [60, -120, 120]
     assert not findings()
 
 
 def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
     day = later(days=10).date()
-    own = {"day_cap": 60, "expiry_days": 2 * 365}
+    own_figures = {"day_cap": 60, "expiry_days": 2 * 365}
     with pytest.raises(Refusal, match="依据的会议"):
         rule_sets.adopt_time_bank_rule_pack(
-            pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON
+            pack="nanjing", starts_on=day, own=own_figures, decided=" ", by=world.clerk, now=NOON
         )
-    row = rule_sets.adopt_time_bank_rule_pack(
-        pack="nanjing", starts_on=day, own=own, decided="街道议事会第三次会", by=world.clerk, now=NOON
+
+    rule_set = rule_sets.adopt_time_bank_rule_pack(
+        pack="nanjing", starts_on=day, own=own_figures, decided="街道议事会第三次会", by=world.clerk, now=NOON
     )
-    shown = summarise_rule_set(row)
-    assert (shown.title, shown.source) == ("本地自定规则", "街道议事会第三次会")
-    assert "每天最多计 1 小时" in shown.note
-    assert "存满 2 年" in shown.note
-    assert "1500 小时" in shown.note  # what was not typed is Nanjing's
+    summary = summarise_rule_set(rule_set)
+
+    assert (summary.title, summary.source) == ("本地自定规则", "街道议事会第三次会")
+    assert "每天最多计 1 小时" in summary.note
+    assert "存满 2 年" in summary.note
+    assert "1500 小时" in summary.note  # what was not typed is Nanjing's
+
     with pytest.raises(Refusal, match="每天最多计 1 小时"):
         claims.approve_help(row=confirmed(world, start=24 * 11), by=world.colleague, now=later(days=12))
 
@@ -307,27 +379,33 @@ def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: Wo
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=15), ends_on=day, by=world.clerk, now=NOON
         )
+
     with pytest.raises(Refusal, match=r"月\d+日 没有适用的规则"):
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON
         )
+
     with pytest.raises(Http404):
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON
         )
-    late = confirmed(world, 3, 24 * 11)
+
+    long_help = confirmed(world, 3, 24 * 11)
+
     assert claims.approve_help(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
+
     with pytest.raises(Refusal, match="每天最多计 2 小时"):
-        claims.approve_help(row=late, by=world.colleague, now=later(days=15))
+        claims.approve_help(row=long_help, by=world.colleague, now=later(days=15))
 
 
 def test_a_pile_says_what_went_to_review(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(timezone, "now", lambda: later(days=4))
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     world.li, world.wang = world.wang, world.li
-    pile = [str(confirmed(world, 1, start).uuid) for start in (60, 70)]
+    batch = [str(confirmed(world, 1, start).uuid) for start in (60, 70)]
     page = (
-        signed_in("gh-colleague", "worker", world.gh).post("/desk/hours/", {"row": pile}, follow=True).content.decode()
+        signed_in("gh-colleague", "worker", world.gh).post("/desk/hours/", {"row": batch}, follow=True).content.decode()
     )
+
     assert "2 条须由其他同事复核" in page
     assert "审核通过并入账" not in page

@@ -1,4 +1,4 @@
-"""From when to when somebody helped, as it is typed."""
+"""The start and end of help, as they are typed."""
 
 from __future__ import annotations
 
@@ -16,5 +16,6 @@ from mulin.apps.timebank.forms.helps import HelpTimesForm
 def test_a_night_ends_on_the_next_morning_and_a_slip_stays_one(starts: str, ends: str, hours: int) -> None:
     form = HelpTimesForm({"day": "2026-12-31", "starts": starts, "ends": ends})
     assert form.is_valid()
-    first, last = form.get_start_and_end()
-    assert last - first == timedelta(hours=hours)
+
+    began, ended = form.get_start_and_end()
+    assert ended - began == timedelta(hours=hours)

@@ -39,35 +39,40 @@ def apart(world: World) -> None:  # noqa: F811
 
 
 def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
-    first = earned(world)
-    again = person(world, "李大爷")
+    first_account = earned(world)
+    duplicate = person(world, "李大爷")
     li = world.li
-    world.li = again
-    second = earned(world, start=30)
-    before = {name: rows for name, rows in everything().items() if name not in LEDGER}
-    merge(world, li, again)
-    assert [balance(first), balance(second)] == [240, 0]
-    assert "另一张卡" in build_card_statement(first).lines[0].what
+    world.li = duplicate
+    second_account = earned(world, start=30)
+    rows_before = {name: rows for name, rows in everything().items() if name not in LEDGER}
+    merge(world, li, duplicate)
+
+    assert [balance(first_account), balance(second_account)] == [240, 0]
+    assert "另一张卡" in build_card_statement(first_account).lines[0].what
     assert not findings()
+
     apart(world)
-    assert [balance(first), balance(second)] == [120, 120]
-    assert {name: rows for name, rows in everything().items() if name not in LEDGER} == before
-    merge(world, li, again)
+    assert [balance(first_account), balance(second_account)] == [120, 120]
+    assert {name: rows for name, rows in everything().items() if name not in LEDGER} == rows_before
+
+    merge(world, li, duplicate)
     transfers.donate_minutes_to_public_pool(
         holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d"
     )
     apart(world)
-    assert [balance(first), balance(second)] == [0, 40]
+    assert [balance(first_account), balance(second_account)] == [0, 40]
     assert not findings()
 
 
 def test_a_card_of_the_second_record_alone_goes_over(world: World) -> None:  # noqa: F811
     account = earned(world)
-    again = person(world, "李大爷")
-    lines = Posting.objects.count()
-    merge(world, again, world.li)
-    assert Holder.objects.get(person=again).account == account
-    assert Posting.objects.count() == lines
+    duplicate = person(world, "李大爷")
+    posting_count = Posting.objects.count()
+    merge(world, duplicate, world.li)
+
+    assert Holder.objects.get(person=duplicate).account == account
+    assert Posting.objects.count() == posting_count
+
     apart(world)
     assert Holder.objects.get(person=world.li).account == account
 
@@ -85,6 +90,7 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
     earned(world, start=30)
     merge(world, li, world.li)
     proof = certificates.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
+
     assert (proof.times, proof.minutes) == (2, 240)
 
 
@@ -96,4 +102,5 @@ def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> 
     world.li = person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
+
     assert totals.compute_team_totals(2026, [team]) == [(team, 1, totals.HoursTotal(2, 240, 1))]

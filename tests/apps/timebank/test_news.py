@@ -1,4 +1,4 @@
-"""What the bank of hours tells in the newspaper: sums for everybody, names only of those who agreed to it."""
+"""The time bank in the newspaper: totals for everybody, names only of those who consented."""
 
 from __future__ import annotations
 
@@ -22,12 +22,16 @@ def told(street: str) -> str:
 @pytest.mark.django_db
 def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
     world = build()
+
     assert told(world.street.path) == ""
+
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     assert "共2小时" in told(world.street.path) or "新增2小时" in told(world.street.path)
     assert "李志强" not in told(world.street.path)
+
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
     assert "感谢李志强，" in told(world.street.path)
     assert "王桂芳" not in told(world.street.path)
+
     withdraw_consent(person=world.li, purpose=Purpose.NEWS, by=world.worker, now=later(hours=32))
     assert "李志强" not in told(world.street.path)

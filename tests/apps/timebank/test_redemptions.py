@@ -35,12 +35,12 @@ OVER = later(days=4, hours=1)
 @pytest.fixture
 def booked(world: World, card: Holder) -> Help:
     """李志强 redeems an hour, and 钱师傅 is to cut his hair."""
-    asked = applications.create_card_application(
+    application = applications.create_card_application(
         person=world.li, kind="redeem", minutes=60, service="hair", by=seen_by(world.li), now=NOW
     )
-    applications.approve_card_application(row=asked, by=world.worker, now=NOW)
-    said = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
-    return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    applications.approve_card_application(row=application, by=world.worker, now=NOW)
+    plan = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
+    return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
 
 
 def give(world: World, row: Help) -> Help:
@@ -52,10 +52,12 @@ def give(world: World, row: Help) -> Help:
 def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booked: Help) -> None:
     assert "钱师傅将于" in news(world.li)
     assert accounts.get_account_balance(card.account) == 120
+
     with pytest.raises(Refusal, match="最多可用 1 小时"):
         redemptions.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
+
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
-    assert [accounts.get_account_balance(row.account) for row in Holder.objects.all()] == [60, 60]
+    assert [accounts.get_account_balance(holder.account) for holder in Holder.objects.all()] == [60, 60]
     assert not findings()
 
 
@@ -65,8 +67,10 @@ def test_when_nobody_gives_it_the_hours_stay(world: World, card: Holder, booked:
         record_departure(person=booked.helper, by=world.worker, now=NOW)
     else:
         helping.cancel_help(row=booked, by=seen_by(booked.helper), now=NOW)
+
     assert "会另行安排" in news(world.li)
     assert tasks(world.worker, "hours.asked")
+
     helping.cancel_help(row=booked, by=world.worker, now=NOW)
     assert "未能安排" in news(world.li)
     assert redemptions.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
@@ -81,21 +85,26 @@ def test_an_objection_after_payment_gives_her_hours_back(
     for involved in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="其他同事"):
             objections.answer_help_objection(row=booked, counts=True, why="没有错", by=involved, now=OVER)
+
     objections.answer_help_objection(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
+
     assert accounts.get_account_balance(card.account) == 120
-    assert all("两边都问过了" in news(who) for who in (world.li, booked.helper))
+    assert all("两边都问过了" in news(party) for party in (world.li, booked.helper))
     assert tasks(world.colleague, "hours.approve" if counts else "hours.asked")
     assert not findings()
 
 
 def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: Holder, booked: Help) -> None:
-    page = reverse("timebank:own_help", args=[give(world, booked).uuid])
-    by_card(world.li).post(page, {"do": "object", "objection": "other", "words": "只待了半个钟头"})
-    shown = by_card(booked.helper).get(page).content.decode()
-    assert "服务情况与记录不符" in shown
-    assert "半个钟头" not in shown
+    url = reverse("timebank:own_help", args=[give(world, booked).uuid])
+    by_card(world.li).post(url, {"do": "object", "objection": "other", "words": "只待了半个钟头"})
+    helper_page = by_card(booked.helper).get(url).content.decode()
+
+    assert "服务情况与记录不符" in helper_page
+    assert "半个钟头" not in helper_page
+
     with pytest.raises(Refusal, match="已提出异议"):
         claims.approve_help(row=booked, by=world.colleague, now=OVER)
+
     corrections.correct_help_times(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
     helping.confirm_help(row=booked, by=seen_by(world.li), now=OVER)
     claims.approve_help(row=booked, by=world.colleague, now=OVER)
@@ -103,44 +112,57 @@ def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: 
 
 
 def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, card: Holder) -> None:
-    new, again = (accounts.replace_lost_card(row=card, lost=card.number, by=world.worker, now=NOW) for _ in range(2))
-    assert card.number != new.number == again.number
-    assert (find_person_id_by_card(str(card.number)), find_person_id_by_card(str(new.number))) == (None, world.li.pk)
-    assert accounts.get_account_balance(new.account) == 120
-    scanned = signed_in("gh-worker", "worker", world.gh).get(f"/hours/card/{card.number}/", follow=True)
-    assert "已挂失" in scanned.content.decode()
+    new_card, repeated_card = (
+        accounts.replace_lost_card(row=card, lost=card.number, by=world.worker, now=NOW) for _ in range(2)
+    )
+
+    assert card.number != new_card.number == repeated_card.number
+    assert (find_person_id_by_card(str(card.number)), find_person_id_by_card(str(new_card.number))) == (
+        None,
+        world.li.pk,
+    )
+    assert accounts.get_account_balance(new_card.account) == 120
+
+    response = signed_in("gh-worker", "worker", world.gh).get(f"/hours/card/{card.number}/", follow=True)
+    assert "已挂失" in response.content.decode()
 
 
 def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(world: World, booked: Help) -> None:
     record_departure(person=booked.helper, by=world.worker, now=NOW)
-    other = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+    other_plan = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
     helping.schedule_help_session(
-        plan=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
+        plan=other_plan, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
     )
-    said: list[str] = []
-    undo_departure(person=booked.helper, by=world.worker, now=NOW, report=said.append)
+    messages: list[str] = []
+    undo_departure(person=booked.helper, by=world.worker, now=NOW, report=messages.append)
+
     assert "“理发”已取消" in news(booked.helper)
-    assert said == ["本人原定提供的“理发”服务未恢复：已另作安排或时间已过。"]
+    assert messages == ["本人原定提供的“理发”服务未恢复：已另作安排或时间已过。"]
 
 
 def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, booked: Help) -> None:
-    agreed = Help.objects.filter(pk=booked.pk).values("state", "helper", "planned_at", "planned_from", "planned_until")
-    before = agreed.get()
+    appointment_query = Help.objects.filter(pk=booked.pk).values(
+        "state", "helper", "planned_at", "planned_from", "planned_until"
+    )
+    original_appointment = appointment_query.get()
     record_departure(person=booked.helper, by=world.worker, now=NOW)
     undo_departure(person=booked.helper, by=world.worker, now=NOW)
-    assert agreed.get() == before
+
+    assert appointment_query.get() == original_appointment
     assert "已取消" not in news(booked.helper)
     assert "会另行安排" not in news(world.li)
 
 
 def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder) -> None:
-    asked = redemptions.redeem_hours(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
+    redemption = redemptions.redeem_hours(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
     offer = helping.request_or_offer_help(
         person=world.wang, service="hair", words="", is_offer=True, by=world.worker, now=NOW
     )
-    said = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+    plan = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
+
     assert (
-        helping.schedule_help_session(plan=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
+        helping.schedule_help_session(plan=plan, row=offer, place_path=world.gh.path, by=world.worker, now=NOW)
+        == redemption
     )
     assert not tasks(world.worker, "hours.asked")
 
@@ -148,18 +170,21 @@ def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder)
 def test_changing_the_time_starts_from_the_agreed_one_and_leaves_the_people(world: World, booked: Help) -> None:
     desk = signed_in("gh-worker", "worker", world.gh)
     form = desk.get(reverse("timebank:plan"), {"for": booked.uuid}).context["form"]
+
     assert form.initial["day"] == OVER.date()
     assert [name for name, field in form.fields.items() if field.disabled] == ["helper", "served"]
 
 
 def test_the_question_who_is_meant_lets_a_retyped_name_through(world: World, booked: Help) -> None:
     desk = signed_in("office-1", "office", world.street)
-    page = reverse("timebank:help", args=[give(world, booked).uuid])
-    said = {"do": "people", "served": "李志强"}
+    url = reverse("timebank:help", args=[give(world, booked).uuid])
+    fields = {"do": "people", "served": "李志强"}
     for _namesake in range(2):
         person(world, "孙师傅")
-    assert "required" not in str(desk.post(page, said | {"helper": "孙师傅"}).context["form"]["helper_is"])
-    desk.post(page, said | {"helper": "王桂芳"})
+
+    assert "required" not in str(desk.post(url, fields | {"helper": "孙师傅"}).context["form"]["helper_is"])
+
+    desk.post(url, fields | {"helper": "王桂芳"})
     assert Help.objects.get(pk=booked.pk).helper == world.wang
 
 
@@ -173,16 +198,20 @@ def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holde
 
 
 def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder, booked: Help) -> None:
-    hers = {"by": seen_by(world.li), "now": NOW}
+    as_holder = {"by": seen_by(world.li), "now": NOW}
     gift = applications.create_card_application(
-        person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **hers
+        person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **as_holder
     )
     with pytest.raises(Refusal, match="须保留 1 小时"):
         applications.approve_card_application(row=gift, by=world.worker, now=NOW)
+
     with pytest.raises(Refusal, match="须保留 1 小时"):
-        transfers.donate_minutes_to_public_pool(holder=card, minutes=61, key="too-much", **hers)
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=61, key="too-much", **as_holder)
+
     for _twice in range(2):
-        transfers.donate_minutes_to_public_pool(holder=card, minutes=60, key="the-rest", **hers)
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=60, key="the-rest", **as_holder)
+
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
+
     assert accounts.get_account_balance(card.account) == 0
     assert not findings()

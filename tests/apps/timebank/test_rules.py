@@ -10,7 +10,7 @@ from mulin.apps.timebank.rules.refusal_text import format_minutes
 
 
 def test_an_account_number_ends_in_its_luhn_digit() -> None:
-    assert [compute_account_number(row) for row in (0, 1, 4, 5, 9, 90_000)] == [
+    assert [compute_account_number(serial) for serial in (0, 1, 4, 5, 9, 90_000)] == [
         100008,
         100016,
         100040,
@@ -27,12 +27,20 @@ def test_an_account_number_has_six_to_nine_digits() -> None:
 
 
 def test_minutes_are_spoken_as_hours_and_minutes() -> None:
-    said = {0: "0 分钟", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", -1: "−1 分钟", -150: "−2 小时 30 分钟"}
-    assert {minutes: format_minutes(minutes) for minutes in said} == said
+    expected_texts = {
+        0: "0 分钟",
+        59: "59 分钟",
+        60: "1 小时",
+        61: "1 小时 1 分钟",
+        -1: "−1 分钟",
+        -150: "−2 小时 30 分钟",
+    }
+    assert {minutes: format_minutes(minutes) for minutes in expected_texts} == expected_texts
 
 
 def test_the_figures_of_the_rule_packs() -> None:
     names = ("day_cap", "store_cap", "redeem_age", "grace")
+
     assert {code: tuple(map(pack.figures.get, names)) for code, pack in load_city_rule_packs().items()} == {
         "mulin": (480, None, None, 15),
         "beijing": (480, None, 60, 15),

@@ -1,4 +1,4 @@
-"""Nobody checks her own work in the time bank, whatever rights she holds."""
+"""Nobody checks their own work in the time bank, whatever their permissions."""
 
 from __future__ import annotations
 
@@ -20,48 +20,62 @@ NOW = later(days=3)
 
 
 def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world: World) -> None:
-    said = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    row = helping.schedule_help_session(
-        plan=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON
+    plan = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
+    help_session = helping.schedule_help_session(
+        plan=plan, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON
     )
-    helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=seen_by(world.li), now=NOW)
-    helping.confirm_help(row=row, by=seen_by(world.wang), now=NOW)
+    helping.record_help_given(row=help_session, began=plan.starts, ended=plan.ends, by=seen_by(world.li), now=NOW)
+    helping.confirm_help(row=help_session, by=seen_by(world.wang), now=NOW)
+
     for arranger in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="安排"):
-            claims.approve_help(row=row, by=arranger, now=NOW)
-        assert claims.approve_help_batch(uuids=[row.uuid], by=arranger, now=NOW)
-    assert claims.approve_help(row=row, by=world.clerk, now=NOW).state == "credited"
+            claims.approve_help(row=help_session, by=arranger, now=NOW)
+        assert claims.approve_help_batch(uuids=[help_session.uuid], by=arranger, now=NOW)
+
+    assert claims.approve_help(row=help_session, by=world.clerk, now=NOW).state == "credited"
 
 
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
-    both = replace(world.clerk, person=str(world.li.uuid))
+    keeper_and_holder = replace(world.clerk, person=str(world.li.uuid))
     transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
+
     with pytest.raises(Refusal, match="您本人"):
-        transfers.reverse_ledger_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
+        transfers.reverse_ledger_posting(
+            holder=card, number=Posting.objects.get(key="given").number, by=keeper_and_holder, now=NOW
+        )
+
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="您本人"):
-        accounts.freeze_or_thaw_account(row=card, kind="thaw", by=both, now=NOW)
+        accounts.freeze_or_thaw_account(row=card, kind="thaw", by=keeper_and_holder, now=NOW)
 
 
 @pytest.mark.usefixtures("card")
 def test_each_community_signs_its_own_line(world: World) -> None:
     Help.objects.update(home_path=world.yx.path)
-    row = settlements.create_settlement(by=world.clerk, now=NOW)
-    street = replace(third(world), grants=world.clerk.grants)
-    everywhere = world.worker.grants + world.stranger.grants + world.clerk.grants
-    signer = replace(world.worker, grants=everywhere)
-    drawer = replace(world.clerk, grants=everywhere)
-    settlements.sign_settlement(row=row, path=world.gh.path, by=signer, now=NOW)
-    assert [len(tasks(who, "hours.clearing")) for who in (world.worker, world.stranger, street)] == [0, 1, 1]
-    for who, refused in ((street, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):
-        with pytest.raises(refused):
-            settlements.sign_settlement(row=row, path=world.yx.path, by=who, now=NOW)
-    settlements.sign_settlement(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
+    settlement = settlements.create_settlement(by=world.clerk, now=NOW)
+    second_clerk = replace(third(world), grants=world.clerk.grants)
+    all_grants = world.worker.grants + world.stranger.grants + world.clerk.grants
+    signer = replace(world.worker, grants=all_grants)
+    drawer = replace(world.clerk, grants=all_grants)
+    settlements.sign_settlement(row=settlement, path=world.gh.path, by=signer, now=NOW)
+
+    assert [len(tasks(viewer, "hours.clearing")) for viewer in (world.worker, world.stranger, second_clerk)] == [
+        0,
+        1,
+        1,
+    ]
+
+    for viewer, error in ((second_clerk, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):
+        with pytest.raises(error):
+            settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer, now=NOW)
+
+    settlements.sign_settlement(row=settlement, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
     with pytest.raises(Refusal, match="银杏里社区尚未签字"):
-        settlements.post_settlement_to_ledger(row=row, by=street, now=NOW)
-    settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
-    for who in (signer, drawer):
+        settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
+
+    settlements.sign_settlement(row=settlement, path=world.yx.path, by=world.stranger, now=NOW)
+    for viewer in (signer, drawer):
         with pytest.raises(Refusal, match="其他同事"):
-            settlements.post_settlement_to_ledger(row=row, by=who, now=NOW)
-    assert settlements.post_settlement_to_ledger(row=row, by=street, now=NOW).agreed_at
+            settlements.post_settlement_to_ledger(row=settlement, by=viewer, now=NOW)
+    assert settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW).agreed_at
     assert not findings()

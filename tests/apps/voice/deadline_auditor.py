@@ -1,6 +1,5 @@
-"""An auditor of days: which promise is late, since when, and which day counts, from the register's entries alone.
-
-It shares no code with the rules, and knows one law: no unit puts its own day off.
+"""An independent check of deadlines, computed from the register's entries alone: which promise is late, and which
+due day counts. It shares no code with the rules, and asserts that no unit postpones its own deadline.
 """
 
 from __future__ import annotations
@@ -30,7 +29,7 @@ MOVES = {
 
 @dataclass
 class Owed:
-    """A promise: the day it was first for, the day that counts, and the one that is asked for."""
+    """A promise: its original due day, the day that counts now, and a later day that was asked for."""
 
     first: date
     day: date
@@ -40,89 +39,111 @@ class Owed:
 
 @dataclass
 class Days:
-    """What is owed of each matter in its present round; `follow` reads on and compares."""
+    """The promises of each matter in its current round; `follow` reads new entries and compares them with the
+    database.
+    """
 
-    seen: int = 0
+    seen: int = 0  # the sequence number of the last entry read
     owed: dict[str, dict[str, Owed]] = field(default_factory=dict)
     klass: dict[str, str] = field(default_factory=dict)
-    later: int = 0
+    later: int = 0  # how many postponements were agreed
 
     def follow(self, now: datetime) -> None:
-        """Read the entries since the last time and compare what they touched, and who is late altogether."""
-        touched = set()
-        for row in Entry.objects.filter(seq__gt=self.seen).order_by("seq").select_related("thread"):
-            self.seen = row.seq
-            number = row.thread.number
-            fact = json.loads(row.payload)
-            if row.verb == "opened":
-                self.klass[number] = fact["class"]
-            if row.verb == "reopened":
+        """Read the new entries, then check the matters they touched and the set of all late matters."""
+        touched_numbers = set()
+        for entry in Entry.objects.filter(seq__gt=self.seen).order_by("seq").select_related("thread"):
+            self.seen = entry.seq
+            number = entry.thread.number
+            payload = json.loads(entry.payload)
+            if entry.verb == "opened":
+                self.klass[number] = payload["class"]
+            if entry.verb == "reopened":
                 self.owed[number] = {}
-            if row.verb in MOVES:
-                self._read(row, number, fact)
-                touched.add(number)
-        for number in touched:
+            if entry.verb in MOVES:
+                self._read(entry, number, payload)
+                touched_numbers.add(number)
+
+        for number in touched_numbers:
             self._compare(number)
-        if touched:
+
+        if touched_numbers:
             self._late(now)
 
     def _read(self, row: Entry, number: str, fact: dict[str, object]) -> None:
-        mine = self.owed.setdefault(number, {})
-        on = row.at.astimezone(ZONE).date()
+        promises = self.owed.setdefault(number, {})
+        entry_day = row.at.astimezone(ZONE).date()
         if row.verb == "promised":
             day = date.fromisoformat(str(fact["due"]))
-            assert day <= on + timedelta(days=AHEAD[self.klass[number]]), "further ahead than the class allows"
-            mine[str(fact["id"])] = Owed(day, day)
+            assert day <= entry_day + timedelta(days=AHEAD[self.klass[number]]), "further ahead than the class allows"
+            promises[str(fact["id"])] = Owed(day, day)
+
         if row.verb in {"paused", "resumed"}:
-            for name, day in dict(fact.get("days", {})).items():  # type: ignore[call-overload]
-                mine[name].day = date.fromisoformat(day)
-                mine[name].asked = self._still(mine[name])
+            for promise_id, day in dict(fact.get("days", {})).items():  # type: ignore[call-overload]
+                promises[promise_id].day = date.fromisoformat(day)
+                promises[promise_id].asked = self._still(promises[promise_id])
+
         if row.verb in {"paused", "resumed", "promised"} or "id" not in fact:
             return
-        one = mine[str(fact["id"])]
-        day = date.fromisoformat(str(fact.get("due", one.day)))
+
+        promise = promises[str(fact["id"])]
+        day = date.fromisoformat(str(fact.get("due", promise.day)))
         if row.verb == "brought_forward":
-            assert day < one.day, "a unit put its own day off"
-            one.day = day
-            one.asked = None
+            assert day < promise.day, "a unit put its own day off"
+            promise.day = day
+            promise.asked = None
         elif row.verb == "date_proposed":
-            assert day > one.day
-            one.asked = day
+            assert day > promise.day
+            promise.asked = day
         elif row.verb == "date_agreed":
-            assert one.asked == day, "agreed to a day that nobody asked for"
+            assert promise.asked == day, "agreed to a day that nobody asked for"
             assert not row.on_behalf_of, "somebody agreed in the name of a unit"
-            one.day = day
-            one.asked = None
+            promise.day = day
+            promise.asked = None
             self.later = self.later + 1
         elif row.verb == "date_refused":
-            one.asked = None
+            promise.asked = None
         elif row.verb == "delivered":
-            one.kept = True
+            promise.kept = True
 
     @staticmethod
-    def _still(one: Owed) -> date | None:
-        return one.asked if one.asked and one.asked > one.day else None
+    def _still(promise: Owed) -> date | None:
+        return promise.asked if promise.asked and promise.asked > promise.day else None
 
     def open(self, number: str) -> Iterator[Owed]:
-        """What is not kept yet."""
-        return (one for one in self.owed.get(number, {}).values() if not one.kept)
+        """The matter's promises that are not kept yet."""
+        return (promise for promise in self.owed.get(number, {}).values() if not promise.kept)
 
     def _compare(self, number: str) -> None:
         matter = Matter.objects.get(thread__number=number)
-        stored = {
-            str(row.uuid): (row.first_on or row.due_on, row.due_on, row.wanted_on, row.delivered_at is not None)
-            for row in Commitment.objects.filter(matter=matter, round=matter.round)
+        stored_promises = {
+            str(commitment.uuid): (
+                commitment.first_on or commitment.due_on,
+                commitment.due_on,
+                commitment.wanted_on,
+                commitment.delivered_at is not None,
+            )
+            for commitment in Commitment.objects.filter(matter=matter, round=matter.round)
         }
-        assert stored == {name: (one.first, one.day, one.asked, one.kept) for name, one in self.owed[number].items()}
+
+        assert stored_promises == {
+            promise_id: (promise.first, promise.day, promise.asked, promise.kept)
+            for promise_id, promise in self.owed[number].items()
+        }
+
         if matter.phase == "promised":
-            nearest = min(one.day for one in self.open(number))
+            nearest_day = min(promise.day for promise in self.open(number))
             assert matter.due_at.astimezone(ZONE) == datetime.combine(
-                nearest + timedelta(days=1), datetime.min.time(), ZONE
+                nearest_day + timedelta(days=1), datetime.min.time(), ZONE
             )
 
     def _late(self, now: datetime) -> None:
         today = now.astimezone(ZONE).date()
-        running = Matter.objects.filter(phase="promised")
-        numbers = set(running.values_list("thread__number", flat=True))
-        late = set(running.filter(build_state_condition("late", now)).values_list("thread__number", flat=True))
-        assert late == {number for number in numbers if any(one.day < today for one in self.open(number))}
+        promised_matters = Matter.objects.filter(phase="promised")
+        numbers = set(promised_matters.values_list("thread__number", flat=True))
+        late_numbers = set(
+            promised_matters.filter(build_state_condition("late", now)).values_list("thread__number", flat=True)
+        )
+
+        assert late_numbers == {
+            number for number in numbers if any(promise.day < today for promise in self.open(number))
+        }

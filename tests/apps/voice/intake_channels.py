@@ -1,4 +1,4 @@
-"""Every door through which words reach the register, as a test goes in by it: one row each."""
+"""One class for each channel ("door") through which a voice reaches the register, for tests to submit words by."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ CALLS = re.compile(r"\bintake\.record_voice\(")
 
 @dataclass(frozen=True)
 class Answer:
-    """What a door said: whether it took the words, and its page or its sentence."""
+    """A door's reply: whether it accepted the words, and its page or message."""
 
     taken: bool
     said: str
@@ -49,11 +49,11 @@ class Door(ABC):
 
     module = ""
     channel = ""
-    longest = "20000"  # the bound as its sentence names it
+    longest = "20000"  # the maximum length, as the refusal names it
     asks_back = True  # a person can be asked again; a program or a file cannot
     has_name = True
-    gives_back = True  # what was refused stands in the answer; a program and a chat still have it
-    bound = ""  # what holds the number of its senders down, as "module.NAME"
+    gives_back = True  # the reply repeats refused words; a program and a chat still have them anyway
+    bound = ""  # the constant that limits its submissions, as "module.NAME"
     refused = "提交次数已达上限"
     lead = ""  # what Mulin writes before the words
 
@@ -64,25 +64,25 @@ class Door(ABC):
 
     @abstractmethod
     def prepare(self) -> None:
-        """Build what must stand before somebody comes in."""
+        """Create what this door needs before words can be submitted."""
 
     @abstractmethod
     def say(self, words: str, name: str = "") -> Answer:
-        """Go in with these words."""
+        """Submit these words."""
 
     def send(self, client: Client, address: str, fields: dict[str, str]) -> Answer:
-        """A form as a browser sends it, halves of signs included."""
+        """Post a form as a browser would, lone surrogates included."""
         body = "&".join(f"{name}={quote(text.encode('utf-8', 'surrogatepass'))}" for name, text in fields.items())
-        answer = client.post(address, body, content_type="application/x-www-form-urlencoded")
-        return self.read(answer)
+        response = client.post(address, body, content_type="application/x-www-form-urlencoded")
+        return self.read(response)
 
     def read(self, answer: HttpResponse) -> Answer:
-        """A page that was right leads on."""
+        """A form that was accepted redirects."""
         return Answer(answer.status_code == 302, answer.content.decode())
 
 
 class Line(Door):
-    """The line at the counter; how the words came is chosen on it."""
+    """The intake form at the counter, on which the worker chooses the channel."""
 
     module = "apps.voice.desk.intake"
     channel = Channel.COUNTER
@@ -149,8 +149,8 @@ class TypedForm(Line):
         [sheet] = paper_forms.create_coded_paper_forms(
             form=Sheet.Form.SAY, place=self.world.gh, copies=1, by=self.world.worker, now=timezone.now()
         )
-        sent = {**self.fields(), "words": words, "name": name, "words_public": "no"}
-        return self.send(self.client, f"/desk/paper/{sheet.code}/", sent)
+        fields = {**self.fields(), "words": words, "name": name, "words_public": "no"}
+        return self.send(self.client, f"/desk/paper/{sheet.code}/", fields)
 
 
 class HotlineTicket(Line):
@@ -173,14 +173,15 @@ class Diary(Line):
 
     def say(self, words: str, name: str = "") -> Answer:
         uuid = str(uuid4())
-        at = timezone.localtime().strftime("%Y-%m-%dT%H:%M")
-        sent = {"uuid": uuid, "text": words, "community": "BG/GH/", "heard_at": at}
-        written = self.send(self.client, "/desk/diary/", sent)
-        if not written.taken:
-            return written
+        heard_at = timezone.localtime().strftime("%Y-%m-%dT%H:%M")
+        fields = {"uuid": uuid, "text": words, "community": "BG/GH/", "heard_at": heard_at}
+        entry_answer = self.send(self.client, "/desk/diary/", fields)
+        if not entry_answer.taken:
+            return entry_answer
+
         entry = DiaryEntry.objects.get(uuid=uuid)
-        drawn = {"words": words, "kind": "complaint", "person": "", "key": uuid4().hex}
-        return self.send(self.client, f"/desk/diary/{entry.uuid}/draw/", drawn)
+        voice_fields = {"words": words, "kind": "complaint", "person": "", "key": uuid4().hex}
+        return self.send(self.client, f"/desk/diary/{entry.uuid}/draw/", voice_fields)
 
 
 class Inspection(Door):
@@ -197,9 +198,9 @@ class Inspection(Door):
 
     def say(self, words: str, name: str = "") -> Answer:
         Page(self.client, f"/desk/rounds/new/inspection/?id={self.world.wang.uuid}").submit()
-        stop = Stop.objects.latest("pk").uuid
-        sent = {"stop": stop.hex, f"{stop.hex}-exits": "有隐患", f"{stop.hex}-exits-note": words}
-        return self.send(self.client, f"/desk/rounds/doors/{stop}/", sent)
+        stop_uuid = Stop.objects.latest("pk").uuid
+        fields = {"stop": stop_uuid.hex, f"{stop_uuid.hex}-exits": "有隐患", f"{stop_uuid.hex}-exits-note": words}
+        return self.send(self.client, f"/desk/rounds/doors/{stop_uuid}/", fields)
 
 
 class Web(Door):
@@ -213,12 +214,12 @@ class Web(Door):
         self.client = Client()
 
     def say(self, words: str, name: str = "") -> Answer:
-        sent = {"community": str(self.world.gh.pk), "kind": "complaint", "key": uuid4().hex}
-        return self.send(self.client, "/say/", {**sent, "words": words, "name": name})
+        fields = {"community": str(self.world.gh.pk), "kind": "complaint", "key": uuid4().hex}
+        return self.send(self.client, "/say/", {**fields, "words": words, "name": name})
 
 
 class SignedIn(Web):
-    """A resident whom her card let in: the register knows her name."""
+    """A resident who is signed in by card, so the name is already known."""
 
     has_name = False
 
@@ -246,7 +247,7 @@ class UnitSays(Door):
 
 
 class FreeWords(Door):
-    """Free words of a survey's answer; with her consent they become a voice."""
+    """A comment in a survey's answer, which becomes a voice with its author's consent."""
 
     module = "apps.surveys.actions.answers"
     channel = Channel.SURVEY
@@ -266,22 +267,22 @@ class FreeWords(Door):
 
     def say(self, words: str, name: str = "") -> Answer:
         number = self.survey.thread.number
-        sent = {"code": self.codes.pop(), "age": "2", "q1": "1", "q7": words, "name": name, "key": uuid4().hex}
-        answered = self.send(Client(), f"/survey/{number}/answer/", sent)
-        if answered.taken:
-            row = SurveyWords.objects.latest("pk")
-            carried = {"words": str(row.pk), "agreed": "yes", "key": uuid4().hex}
-            return self.send(self.worker, f"/desk/survey/{number}/words/", carried)
-        return answered
+        fields = {"code": self.codes.pop(), "age": "2", "q1": "1", "q7": words, "name": name, "key": uuid4().hex}
+        survey_answer = self.send(Client(), f"/survey/{number}/answer/", fields)
+        if survey_answer.taken:
+            comment = SurveyWords.objects.latest("pk")
+            conversion_fields = {"words": str(comment.pk), "agreed": "yes", "key": uuid4().hex}
+            return self.send(self.worker, f"/desk/survey/{number}/words/", conversion_fields)
+        return survey_answer
 
 
 class FreeWordsAtHome(FreeWords):
-    """The same at home: she ticks that she wants an answer, and has her slip at once."""
+    """The same at home: the resident ticks that a reply is wanted, and gets a slip at once."""
 
     def say(self, words: str, name: str = "") -> Answer:
         number = self.survey.thread.number
-        sent = {"code": self.codes.pop(), "age": "2", "q1": "1", "q7": words, "name": name, "reply": "on"}
-        return self.send(Client(), f"/survey/{number}/answer/", {**sent, "key": uuid4().hex})
+        fields = {"code": self.codes.pop(), "age": "2", "q1": "1", "q7": words, "name": name, "reply": "on"}
+        return self.send(Client(), f"/survey/{number}/answer/", {**fields, "key": uuid4().hex})
 
 
 class FromFile(Door):
@@ -296,19 +297,20 @@ class FromFile(Door):
 
     def say(self, words: str, name: str = "") -> Answer:
         path = self.folder / "in.csv"
-        back = self.folder / "back.csv"
+        rejects_path = self.folder / "back.csv"
         self.lines += 1
         with path.open("w", encoding="utf-8", errors="ignore", newline="") as file:
             csv.writer(file).writerows([["编号", "用户", "内容"], [self.lines, name, words]])
+
         outcome = message_import.import_messages_file(
             path, place=self.world.gh, by=SYSTEM, now=timezone.now(), chosen={}, dry=False
         )
-        message_import.write_rejects_file(back, outcome)
-        return Answer(outcome.new == 1, back.read_text("utf-8-sig"))
+        message_import.write_rejects_file(rejects_path, outcome)
+        return Answer(outcome.new == 1, rejects_path.read_text("utf-8-sig"))
 
 
 class Program(Door):
-    """GeoReport v2. What is refused was never taken from the program: its words stay where they are."""
+    """GeoReport v2. Refused words are not repeated in the reply, since the sending program still has them."""
 
     module = "apps.voice.actions.open311_intake"
     channel = Channel.OPEN311
@@ -324,9 +326,9 @@ class Program(Door):
         self.posts = 0
 
     def say(self, words: str, name: str = "") -> Answer:
-        self.posts += 1  # the same post twice is one voice: this neighbour's program numbers them
-        sent = {"api_key": self.key, "service_code": "clean", "description": words, "device_id": str(self.posts)}
-        return self.send(Client(), "/open311/v2/requests.json", {**sent, "first_name": name, **INSIDE})
+        self.posts += 1  # identical posts would count as one voice, so each gets its own device id
+        fields = {"api_key": self.key, "service_code": "clean", "description": words, "device_id": str(self.posts)}
+        return self.send(Client(), "/open311/v2/requests.json", {**fields, "first_name": name, **INSIDE})
 
     def read(self, answer: HttpResponse) -> Answer:
         return Answer(answer.status_code == 201, answer.content.decode())
@@ -347,8 +349,8 @@ class OfficialAccount(Door):
     def say(self, words: str, name: str = "") -> Answer:
         WeChatMessage.objects.update(at=timezone.now() - timedelta(hours=1))
         with override_settings(MULIN_WECHAT="official", MULIN_GATEWAYS=fake_wechat.SETTINGS):
-            said = self.phone.write(words)
-        return Answer(said.startswith("已收到"), said)
+            reply = self.phone.write(words)
+        return Answer(reply.startswith("已收到"), reply)
 
 
 DOORS: tuple[type[Door], ...] = (
@@ -358,6 +360,6 @@ DOORS: tuple[type[Door], ...] = (
 
 
 def callers(source: Path) -> set[str]:
-    """The modules that write down a voice, but for the made-up ones of demo and bench."""
-    found = {path.relative_to(source) for path in source.rglob("*.py") if CALLS.search(path.read_text("utf-8"))}
-    return {".".join(path.with_suffix("").parts) for path in found if not {"demo", "bench"} & {*path.parts}}
+    """The modules that record a voice, except those of demo and bench."""
+    paths = {path.relative_to(source) for path in source.rglob("*.py") if CALLS.search(path.read_text("utf-8"))}
+    return {".".join(path.with_suffix("").parts) for path in paths if not {"demo", "bench"} & {*path.parts}}

@@ -9,12 +9,12 @@ from mulin.core.records.writing import EntryData
 
 
 def march(text: str) -> datetime:
-    """A day and hour on the wall in Shanghai, such as `02T12:00`."""
+    """A local day and time in Shanghai, such as `02T12:00`."""
     return datetime.fromisoformat(f"2026-03-{text}+08:00").astimezone(UTC)
 
 
 def step(state, verb: str, at: str = "03T12:00", **fact):
-    payload = {name: one.isoformat() if isinstance(one, datetime) else one for name, one in fact.items()}
+    payload = {name: value.isoformat() if isinstance(value, datetime) else value for name, value in fact.items()}
     return matter.apply_matter_entry(state, EntryData(verb, "system", "", march(at), payload))
 
 

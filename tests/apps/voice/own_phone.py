@@ -47,6 +47,7 @@ class Phone:
             form = self.page.get_element_by_id(button.get("form"))
         else:
             form = next(button.iterancestors("form"))
+
         values = dict(form.form_values()) | typed
         if button.get("name"):
             values[button.get("name")] = button.get("value")

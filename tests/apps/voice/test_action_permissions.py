@@ -79,8 +79,8 @@ UNCHECKED = {
 
 
 def record(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Receipt:
-    said = {"words": "楼道的灯坏了", "channel": "counter", "place": s.world.door}
-    return intake.record_voice(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **said)
+    fields = {"words": "楼道的灯坏了", "channel": "counter", "place": s.world.door}
+    return intake.record_voice(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **fields)
 
 
 def record_at(s: Scene, place: Place) -> str:
@@ -88,7 +88,9 @@ def record_at(s: Scene, place: Place) -> str:
 
 
 def hear(s: Scene, speaker: Person | None = None) -> str:
-    """The number of a new voice; the parties `speaker` and `slip` are now hers and whoever holds her slip."""
+    """Record a voice and return its number; the parties `speaker` and `slip` become its speaker and its slip's
+    holder.
+    """
     number = record(s, speaker).voice.thread.number
     s.party("speaker", speaker or s.world.wang)
     s.party("slip", Viewer(slips=frozenset({number})))
@@ -131,6 +133,7 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
 def test_a_voice(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     s.party("recorder", s.worker)
+
     number = hear(s)
     do(intake.add_voice_supplement, number=number, words="是三楼的灯")
     do(intake.set_voice_publication_consent, number=number, public=True)
@@ -140,24 +143,27 @@ def test_a_voice(s: Scene) -> None:
     do(speakers.promote_follower_to_evaluator, number=number)
     do(receipts.issue_receipts_for_printing, numbers=[number], succeeded=bool)
     do(intake.withdraw_voice, number=number)
+
     do(speaker_corrections.reassign_voice_speaker, number=hear(s), person=s.world.li)
     do(intake.answer_voice_directly, number=hear(s), text="明天就换")
     do(intake.refer_voice_elsewhere, number=hear(s), where="供电所")
     do(imported.close_imported_voice, voice=record(s).voice, state=Voice.State.ANSWERED, reply="换好了")
     do(location.transfer_voice_to_community, number=hear(s), community=s.world.yx, text="是银杏里的楼")
     do(voiding.void_mistaken_voice, number=hear(s))
-    call = do(
+
+    ticket_number = do(
         tickets.record_hotline_ticket, ticket=tickets.HotlineTicket("DH01"), words="井盖响", community=s.world.gh
     ).thread.number
-    do(tickets.correct_hotline_ticket, number=call, ticket=tickets.HotlineTicket("DH02"))
-    do(tickets.save_ticket_reply, number=call, text="已修好")
-    do(tickets.mark_ticket_replied, number=call)
+    do(tickets.correct_hotline_ticket, number=ticket_number, ticket=tickets.HotlineTicket("DH02"))
+    do(tickets.save_ticket_reply, number=ticket_number, text="已修好")
+    do(tickets.mark_ticket_replied, number=ticket_number)
 
-    wrong = hear(s)
-    Voice.objects.filter(thread__number=wrong).update(slip_printed_at=None)
-    do(voiding.replace_mistyped_voice, number=wrong, record=lambda: record(s))
+    mistyped_number = hear(s)
+    Voice.objects.filter(thread__number=mistyped_number).update(slip_printed_at=None)
+    do(voiding.replace_mistyped_voice, number=mistyped_number, record=lambda: record(s))
+
     (sheet,) = do(paper_forms.create_coded_paper_forms, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
-    do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: wrong)
+    do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: mistyped_number)
 
 
 @who_may(
@@ -212,21 +218,21 @@ def test_opening_and_joining(s: Scene) -> None:
     s.party("unit", s.world.unit)
     do(categories.recategorise_matter, number=number, category="other", reason="分错了")
 
-    second = hear(s, s.world.li)
-    do(linking.lock_voices_to_link_together, matter.thread.voice, together=[second])
-    do(linking.link_voice_to_matter, voice=second, matter=number)
-    do(linking.unlink_voice_from_matter, voice=second, matter=number, reason="不是一件事")
-    do(linking.link_own_voice_to_matter, voice=second, matter=number, by=s.party("speaker", s.world.li))
-    do(matter_merging.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
-    do(matter_merging.merge_matters, number=second, into=number, reason="还是一件事")
-    do(matter_merging.unmerge_matter, number=second, reason="并错了")
+    second_number = hear(s, s.world.li)
+    do(linking.lock_voices_to_link_together, matter.thread.voice, together=[second_number])
+    do(linking.link_voice_to_matter, voice=second_number, matter=number)
+    do(linking.unlink_voice_from_matter, voice=second_number, matter=number, reason="不是一件事")
+    do(linking.link_own_voice_to_matter, voice=second_number, matter=number, by=s.party("speaker", s.world.li))
+    do(matter_merging.split_matter, number=number, voices=[second_number], reason="两件事", **WORDING)
+    do(matter_merging.merge_matters, number=second_number, into=number, reason="还是一件事")
+    do(matter_merging.unmerge_matter, number=second_number, reason="并错了")
 
-    # Between two communities it takes the verb in both.
-    far = record_at(s, s.world.yx)
-    matters.open_matter(number=far, by=s.clerk, now=s.now, **WORDING)
-    both = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
-    do(matter_merging.merge_matters, number=far, into=number, **both)
-    do(linking.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **both)
+    # Between two communities, the permission is needed in both.
+    remote_number = record_at(s, s.world.yx)
+    matters.open_matter(number=remote_number, by=s.clerk, now=s.now, **WORDING)
+    cross_community = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
+    do(matter_merging.merge_matters, number=remote_number, into=number, **cross_community)
+    do(linking.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **cross_community)
 
 
 @who_may(
@@ -260,21 +266,25 @@ def test_answering(s: Scene) -> None:
     unit = s.world.unit
     day = s.today + timedelta(days=3)
     do = partial(s.do, number=number, by=unit)
+
     do(unit_actions.accept_matter, by=s.worker)
     do(unit_actions.undo_matter_acceptance)
     unit_actions.accept_matter(number=number, by=unit, now=s.now)
     do(unit_actions.undo_matter_acceptance, allowed="unit")  # what it accepted itself
+
     do(reminders.remind_responsible_unit, text="请快一点", due=day, by=s.clerk)
     do(reminders.supervise_matter, text="街道盯着", due=day, by=s.clerk)
     do(reminders.end_matter_supervision, text="不盯了", by=s.clerk)
     do(deadlines.pause_matter_clock, reason=next(iter(deadlines.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
     do(deadlines.resume_matter_clock, by=s.worker)
+
     s.do(
         matters.record_call_outcome,
         request=do(unit_actions.request_call_to_reporting_resident, text="几楼？"),
         outcome="三楼",
         by=s.worker,
     )
+
     do(unit_actions.set_next_milestone, text="先买灯", due=day)
     do(unit_actions.make_commitment, what="换灯", due=day)
     do(unit_actions.propose_commitment_date, due=day + timedelta(days=2), text="灯没到")
@@ -284,6 +294,7 @@ def test_answering(s: Scene) -> None:
     )
     s.party("proposer", replace(s.colleague, groups=frozenset()))
     do(matters.decide_extension_request, agreed=True, allowed="matter.open but not unit or proposer", by=s.worker)
+
     do(unit_actions.report_matter_progress, text="灯到了")
     do(
         unit_actions.deliver_commitment,
@@ -294,28 +305,33 @@ def test_answering(s: Scene) -> None:
     do(unit_actions.reply_to_evaluation, text="再坏请告诉我们")
 
     # A second unit with a promise of its own does not answer for that of the first.
-    shared = open_matter(s)
-    unit_actions.make_commitment(number=shared, what="换灯", due=day, by=unit, now=s.now)
+    shared_number = open_matter(s)
+    unit_actions.make_commitment(number=shared_number, what="换灯", due=day, by=unit, now=s.now)
     with write_to_register(**s.system) as writer:
-        held = lock_matter(writer, shared)
-        commitments.create_commitment(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
-        held.save_and_notify()
-    first = {"number": shared, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
-    do(unit_actions.propose_commitment_date, **first, due=day + timedelta(days=2), text="灯没到")
-    do(unit_actions.deliver_commitment, **first, text="换了", photos=[photos.Photo(photo())])
+        locked = lock_matter(writer, shared_number)
+        commitments.create_commitment(locked, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
+        locked.save_and_notify()
+    first_promise = {"number": shared_number, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
+    do(unit_actions.propose_commitment_date, **first_promise, due=day + timedelta(days=2), text="灯没到")
+    do(unit_actions.deliver_commitment, **first_promise, text="换了", photos=[photos.Photo(photo())])
 
     do(finishing.finish_matter, number=open_matter(s), text="换了", photos=[], without_photo=True)
     do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
-    do(unit_actions.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
-    do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
-    unit_actions.accept_matter(number=returned, by=unit, now=s.now)
-    matters.assign_matter_to_unit(number=(outside := open_matter(s)), unit=s.world.committee, by=s.clerk, now=s.now)
-    do(referrals.refer_matter_outside, number=outside, where="区城管局", due=day, by=s.worker)
-    do(unit_actions.propose_matter_handover, number=returned, unit=s.world.water, text="是水管")
+
+    do(unit_actions.decline_matter, number=(returned_number := open_matter(s)), reason="不是我们的灯")
+    do(matters.assign_matter_to_unit, number=returned_number, unit=s.world.property, allowed="matter.steer", by=s.clerk)
+    unit_actions.accept_matter(number=returned_number, by=unit, now=s.now)
+
+    matters.assign_matter_to_unit(
+        number=(referred_number := open_matter(s)), unit=s.world.committee, by=s.clerk, now=s.now
+    )
+    do(referrals.refer_matter_outside, number=referred_number, where="区城管局", due=day, by=s.worker)
+
+    do(unit_actions.propose_matter_handover, number=returned_number, unit=s.world.water, text="是水管")
     s.dismiss("other unit")
     do(
         unit_actions.accept_or_refuse_handover,
-        number=returned,
+        number=returned_number,
         agreed=True,
         text="",
         by=s.party("next unit", s.world.water_unit),
@@ -335,31 +351,34 @@ def test_answering(s: Scene) -> None:
     }
 )
 def test_judging(s: Scene) -> None:
-    other = hear(s, s.world.li)
+    other_number = hear(s, s.world.li)
     number = open_matter(s)
     callback = s.world.callback
-    linking.link_voice_to_matter(voice=other, matter=number, by=s.worker, now=s.now)
+    linking.link_voice_to_matter(voice=other_number, matter=number, by=s.worker, now=s.now)
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now
     )
+
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
-    s.party("unit's officer", person := s.person("物业经理"))
-    appoint_to_office(group=s.world.property, title="经理", person=person, starts_on=date(2024, 1, 1), **s.system)
+    s.party("unit's officer", officer := s.person("物业经理"))
+    appoint_to_office(group=s.world.property, title="经理", person=officer, starts_on=date(2024, 1, 1), **s.system)
+
     do = partial(s.do, by=callback)
     judge = partial(do, evaluations.record_evaluation, heard=True, solved=True, satisfied=5)
     outsider = {"allowed": "voice.record and people.read but not unit", "by": s.secretary}
-    do(speaker_corrections.reassign_voice_speaker, number=other, person=s.person("赵春兰"), **outsider)
-    do(speakers.promote_follower_to_evaluator, number=other, allowed="voice.record or voice.judge but not unit")
+    do(speaker_corrections.reassign_voice_speaker, number=other_number, person=s.person("赵春兰"), **outsider)
+    do(speakers.promote_follower_to_evaluator, number=other_number, allowed="voice.record or voice.judge but not unit")
     do(evaluations.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
     do(speaker_corrections.remove_misattributed_evaluation, number=number)
+
     speaker = s.party("speaker", s.world.wang)
     judge(voice=number, how="card", allowed="speaker or slip", by=speaker)
     do(second_thoughts.undo_own_evaluation, voice=number, by=speaker)
     judge(voice=number, how="card", satisfied=None, allowed="speaker or slip", by=speaker)
     do(second_thoughts.complete_own_evaluation, voice=number, satisfied=5, by=speaker)
-    do(intake.withdraw_voice, number=other, allowed="voice.record but not unit or recorder", by=s.secretary)
+    do(intake.withdraw_voice, number=other_number, allowed="voice.record but not unit or recorder", by=s.secretary)
     do(evaluations.reopen_closed_matter, voice=number, text="又坏了", by=s.secretary)
 
 
@@ -387,19 +406,21 @@ def test_petitions_and_local_rules(s: Scene) -> None:
     do(petitions.record_petition_letter_delivery, number=number, on=s.today, way=next(iter(petition.SERVICE_METHODS)))
     do(petitions.issue_petition_letter, number=number, verb=petition.ANSWERED, text="答复", authority="区政府")
 
-    dated = {"starts_on": s.today + timedelta(days=1), "source": "街道的办法"}
-    do(petitions.set_petition_time_limits, limits=petition.STATUTORY, **dated)
+    validity = {"starts_on": s.today + timedelta(days=1), "source": "街道的办法"}
+    do(petitions.set_petition_time_limits, limits=petition.STATUTORY, **validity)
     do(
         rules.add_response_class_version,
         code="ordinary",
         version=rules.ResponseClassValues("一般", "Ordinary", 0, 5, 0, 10, 1, 2, 3),
-        **dated,
+        **validity,
     )
-    do(rules.set_minimum_sample_size, least=5, **dated)
+    do(rules.set_minimum_sample_size, least=5, **validity)
+
     do(
         routes.end_assignment_route,
-        route=do(routes.add_assignment_route, place=s.world.gh, category="shared", unit=s.world.water, **dated),
+        route=do(routes.add_assignment_route, place=s.world.gh, category="shared", unit=s.world.water, **validity),
     )
+
     do(categories.create_or_reword_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
     do(categories.activate_classifier_version, version=1, by=s.steward)

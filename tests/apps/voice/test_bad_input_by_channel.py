@@ -1,4 +1,4 @@
-"""Bad input through every door: a clear sentence, what was typed is kept, nothing is lost, a flood is one heap."""
+"""Bad input through every channel: the refusal is clear, typed text is kept, and a flood is shown as one row."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ BOUND = 4
 
 @pytest.fixture(params=DOORS, ids=lambda kind: kind.__name__)
 def door(request: pytest.FixtureRequest, world: World, tmp_path: Path) -> Door:
-    made: Door = request.param(world, tmp_path)
-    return made
+    prepared_door: Door = request.param(world, tmp_path)
+    return prepared_door
 
 
 def test_every_channel_and_whatever_writes_a_voice_down_has_its_row() -> None:
@@ -36,6 +36,7 @@ def test_every_channel_and_whatever_writes_a_voice_down_has_its_row() -> None:
 
 def test_fifty_thousand_characters(door: Door) -> None:
     answer = door.say(LONG)
+
     assert not answer.taken
     assert door.longest in answer.said
     assert not door.gives_back or LONG in answer.said, "what was typed is kept, to the last sign"
@@ -49,25 +50,31 @@ def test_emoji_alone(door: Door) -> None:
 
 
 def test_a_telephone_number_where_the_name_belongs(door: Door) -> None:
-    """Who can be asked again is; of a program or a file the number is kept as what it is."""
+    """A person is asked again; from a program or a file, the number is stored as the phone number."""
     if not door.has_name:
         assert 'name="name"' not in door.say("").said, "nobody asks for it, so nobody can type it"
         return
+
     answer = door.say("楼道灯坏了", NUMBER)
+
     assert answer.taken is not door.asks_back
+
     if door.asks_back:
         assert "像是电话号码" in answer.said
         assert "楼道灯坏了" in answer.said
         assert f'value="{NUMBER}"' in answer.said
         return
+
     voice = Voice.objects.get()
     assert (voice.speaker_name, voice.speaker_phone) == ("", NUMBER)
 
 
 def test_signs_that_no_database_keeps(door: Door) -> None:
-    """They are dropped; the words around them, and the name beside them, come in."""
+    """The words around them, and the name, are still recorded."""
     answer = door.say(BROKEN, "王\x00阿姨" if door.has_name else "")
+
     assert answer.taken, answer.said
+
     voice = Voice.objects.select_related("words", "speaker").get()
     assert voice.words.text.replace("�", "") == door.lead + "楼道灯坏了"
     if door.has_name:
@@ -75,18 +82,25 @@ def test_signs_that_no_database_keeps(door: Door) -> None:
 
 
 def test_a_flood_is_held_by_its_sender_and_is_one_heap(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A thousand in a minute, at the size of a test; who writes down for others is never held."""
+    """A thousand in a minute, at the size of a test; staff who record for others are never limited."""
     if door.bound:
         monkeypatch.setattr(door.bound, BOUND)
-    many = 40 if isinstance(door, Stack) else MANY
-    answers = [door.say("楼下垃圾站太臭了") for _ in range(many)]
-    taken = BOUND if door.bound else many
-    assert [one.taken for one in answers] == [True] * taken + [False] * (many - taken)
-    assert all(door.refused in one.said for one in answers[taken:])
-    assert all("楼下垃圾站太臭了" in html.unescape(one.said) for one in answers[taken:] if "textarea" in one.said)
+
+    sent_count = 40 if isinstance(door, Stack) else MANY
+    answers = [door.say("楼下垃圾站太臭了") for _ in range(sent_count)]
+    accepted_count = BOUND if door.bound else sent_count
+
+    assert [answer.taken for answer in answers] == [True] * accepted_count + [False] * (sent_count - accepted_count)
+    assert all(door.refused in answer.said for answer in answers[accepted_count:])
+    assert all(
+        "楼下垃圾站太臭了" in html.unescape(answer.said)
+        for answer in answers[accepted_count:]
+        if "textarea" in answer.said
+    )
+
     assert list(
         voices.collapse_identical_voices(voices.list_unhandled_voices(door.world.worker)).values_list("same", flat=True)
-    ) == [taken]
+    ) == [accepted_count]
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -96,12 +110,15 @@ def test_whom_her_card_let_in_is_not_asked_who_she_is_and_sees_what_is_alike_at_
     opened(world, heard(world, "三楼的楼道灯不亮").voice.thread.number)
     door = SignedIn(world, tmp_path)
     page = door.client.get("/say/").content.decode()
+
     assert "王桂芳（3 幢 201），您好" in page
     assert 'name="community"' not in page
     assert "已有人反映过" in door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
+
     assert (
         "已有人反映过"
         not in Web(world, tmp_path).client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
     )
+
     assert door.say("楼道灯还是不亮").taken
     assert Voice.objects.latest("pk").place == world.door

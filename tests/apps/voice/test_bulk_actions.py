@@ -28,15 +28,15 @@ def worker(world: World) -> Client:
 
 
 def say(world: World, *words: str, **more: Any) -> list[str]:
-    said = {"by": world.worker, "now": timezone.now(), "channel": "counter", "place": world.door, **more}
-    return [intake.record_voice(words=one, **said).voice.thread.number for one in words]
+    fields = {"by": world.worker, "now": timezone.now(), "channel": "counter", "place": world.door, **more}
+    return [intake.record_voice(words=text, **fields).voice.thread.number for text in words]
 
 
 def opened(world: World, *titles: str) -> list[str]:
     numbers = say(world, *titles)
-    text = {"description": "坏了", "category": "shared", "klass": "ordinary"}
+    wording = {"description": "坏了", "category": "shared", "klass": "ordinary"}
     for number, title in zip(numbers, titles, strict=True):
-        matters.open_matter(number=number, title=title, by=world.worker, now=timezone.now(), **text)  # type: ignore[arg-type]
+        matters.open_matter(number=number, title=title, by=world.worker, now=timezone.now(), **wording)  # type: ignore[arg-type]
     return numbers
 
 
@@ -45,16 +45,23 @@ def waiting() -> list[str]:
 
 
 def test_a_ticked_heap_is_answered_whole_and_the_sentence_is_kept(world: World, worker: Client) -> None:
-    first, same, other, last = say(world, "停水了", "停水了", "没有水", "灯不亮")
-    shown = re.findall(r'name="n" value="([^"]+)"', worker.get(PILE, {"n": [first, other], "do": "answer"}).text)
-    assert shown == [first, same, other]
+    first, duplicate, other, last = say(world, "停水了", "停水了", "没有水", "灯不亮")
+    ticked_numbers = re.findall(
+        r'name="n" value="([^"]+)"', worker.get(PILE, {"n": [first, other], "do": "answer"}).text
+    )
+    assert ticked_numbers == [first, duplicate, other]
+
     stranger = signed_in("yx-worker", "worker", world.yx)
-    assert "请先勾选" in stranger.post(f"{PILE}?do=answer", {"n": shown, "text": "不管"}, follow=True).text
-    done = worker.post(f"{PILE}?do=answer&from=sort%3Ddue", {"n": shown, "text": "下午来水。", "keep": "on"})
-    assert (done["Location"], waiting()) == (f"{PILE}?sort=due_at", [last])
+    assert "请先勾选" in stranger.post(f"{PILE}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True).text
+
+    response = worker.post(
+        f"{PILE}?do=answer&from=sort%3Ddue", {"n": ticked_numbers, "text": "下午来水。", "keep": "on"}
+    )
+    assert (response["Location"], waiting()) == (f"{PILE}?sort=due_at", [last])
 
     assert 'value="下午来水。"' in worker.get(f"/desk/voice/{last}/?do=answer").text
     assert "下午来水" not in stranger.get("/desk/sentences/").text
+
     worker.post(f"/desk/voice/{last}/answer/", {"sentence": "下午来水。", "text": "灯也修。"})
     assert (
         build_speaker_page(Voice.objects.get(thread__number=last), now=timezone.now()).answer == "下午来水。\n灯也修。"
@@ -67,10 +74,13 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
     page = worker.get(PILE, {"n": [second, first], "do": "open"}, follow=True)
     form = page.context["form"]
     action = f"/desk/voice/{first}/open/?together={second}"
+
     assert page.redirect_chain == [(f"/desk/voice/{first}/?do=open&together={second}", 302)]
-    sent = {name: form[name].value() for name in ("category", "klass", "together")}
-    worker.post(action, {**sent, "title": "楼道照明维修", "ask": world.property.uuid})
+
+    fields = {name: form[name].value() for name in ("category", "klass", "together")}
+    worker.post(action, {**fields, "title": "楼道照明维修", "ask": world.property.uuid})
     assert worker.post(f"{PILE}?do=join", {"n": rest, "number": second, "reason": "同一件"}).status_code == 422
+
     worker.post(f"{PILE}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
     assert Matter.objects.values_list("voice_count", "category", "phase").get() == (4, "safety", "asked")
     assert list(checks.run_integrity_checks()) == []
@@ -78,33 +88,44 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
 
 def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, worker: Client) -> None:
     numbers = opened(world, "灯", "门", "窗")
-    ask = {"n": numbers, "unit": world.property.uuid}
-    worker.post(f"{MATTERS}?do=ask", {**ask, "n": numbers[-1:]})
+    fields = {"n": numbers, "unit": world.property.uuid}
+    worker.post(f"{MATTERS}?do=ask", {**fields, "n": numbers[-1:]})
     worker.post(f"/desk/matter/{numbers[-1]}/accept/")
-    refused = worker.post(f"{MATTERS}?do=ask", ask)
-    assert f"{numbers[-1]} 处理失败" in refused.text
+    refusal_response = worker.post(f"{MATTERS}?do=ask", fields)
+
+    assert f"{numbers[-1]} 处理失败" in refusal_response.text
     assert sorted(Matter.objects.values_list("phase", flat=True)) == ["accepted", "open", "open"]
+
     for _press in range(2):
         worker.post(f"{MATTERS}?do=answer", {"n": numbers, "text": "周一来看", "key": "a" * 32})
     assert Matter.objects.filter(thread__entries__verb="replied").count() == 3
+
     worker.post(f"{MATTERS}?do=join", {"n": numbers, "into": numbers[0], "reason": "一个楼道"})
     assert Matter.objects.exclude(phase="merged").get().voice_count == 3
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) -> None:
-    b, a, c = opened(world, "b", "a", "c")
-    for sort, order in (("title", [a, b, c]), ("-title", [c, b, a]), ("no", [c, a, b])):
+    matter_b, matter_a, matter_c = opened(world, "b", "a", "c")
+
+    for sort, order in (
+        ("title", [matter_a, matter_b, matter_c]),
+        ("-title", [matter_c, matter_b, matter_a]),
+        ("no", [matter_c, matter_a, matter_b]),
+    ):
         assert [row.key for row in worker.get(MATTERS, {"sort": sort}).context["table_rows"]] == order
-    y, x, z = say(world, "y", "x😀𠮷\n\t#[" + "很长" * 400, "z")
-    for sort, order in (("words", [x, y, z]), ("-number", [z, x, y])):
+
+    voice_y, voice_x, voice_z = say(world, "y", "x😀𠮷\n\t#[" + "很长" * 400, "z")
+    for sort, order in (("words", [voice_x, voice_y, voice_z]), ("-number", [voice_z, voice_x, voice_y])):
         assert [row.key for row in worker.get(PILE, {"sort": sort}).context["table_rows"]] == order
-    for where, one, other in ((MATTERS, a, b), (PILE, x, y)):
-        file = worker.get(where, {"n": one, "save": "csv"}).content.decode()
-        assert (one in file, other in file) == (True, False)
-        assert worker.get(where, {"n": one, "do": "print"}).content.startswith(b"%PDF")
-    (fresh,) = say(world, "w", with_slip=False)
-    assert worker.get(PILE, {"n": [x, fresh], "do": "slips"}).context["to_print"] == [fresh]
+
+    for url, ticked_number, other_number in ((MATTERS, matter_a, matter_b), (PILE, voice_x, voice_y)):
+        csv_text = worker.get(url, {"n": ticked_number, "save": "csv"}).content.decode()
+        assert (ticked_number in csv_text, other_number in csv_text) == (True, False)
+        assert worker.get(url, {"n": ticked_number, "do": "print"}).content.startswith(b"%PDF")
+
+    (unprinted_number,) = say(world, "w", with_slip=False)
+    assert worker.get(PILE, {"n": [voice_x, unprinted_number], "do": "slips"}).context["to_print"] == [unprinted_number]
 
 
 @pytest.mark.parametrize(

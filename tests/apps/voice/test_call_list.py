@@ -1,4 +1,4 @@
-"""Ringing for judgements: the number and the questions on one page, and what came of each try in the list."""
+"""Follow-up calls: the phone number and the questions on one page, and each attempt's outcome in the list."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ def town() -> Town:
     town = settle()
     now = timezone.now()
     linking.link_voice_to_matter(voice=town.second, matter=town.first, reason="同一件", by=town.world.worker, now=now)
-    done = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [unit_actions.Photo(photo())]}
-    unit_actions.deliver_commitment(number=town.first, by=town.world.unit, now=now, **done)
+    delivery = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [unit_actions.Photo(photo())]}
+    unit_actions.deliver_commitment(number=town.first, by=town.world.unit, now=now, **delivery)
     return town
 
 
@@ -33,12 +33,12 @@ def caller(town: Town) -> Client:
 
 
 def listed(caller: Client) -> list[tuple[str, int | None]]:
-    return [(row.thread.number, row.tries) for row in caller.get("/desk/calls/").context["page"]]
+    return [(voice.thread.number, voice.tries) for voice in caller.get("/desk/calls/").context["page"]]
 
 
 def rung(caller: Client, number: str, how: str = "later", hours: int = 0, key: str = "") -> int:
-    at = f"{timezone.localtime() + timedelta(hours=hours):%Y-%m-%dT%H:%M}" if hours else ""
-    return caller.post(f"/desk/judge/{number}/", {"rung": how, "rung-again_at": at, "rung-key": key}).status_code
+    again_at = f"{timezone.localtime() + timedelta(hours=hours):%Y-%m-%dT%H:%M}" if hours else ""
+    return caller.post(f"/desk/judge/{number}/", {"rung": how, "rung-again_at": again_at, "rung-key": key}).status_code
 
 
 def test_the_number_stands_with_the_questions(town: Town, caller: Client) -> None:
@@ -49,10 +49,13 @@ def test_the_number_stands_with_the_questions(town: Town, caller: Client) -> Non
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:
     assert [rung(caller, town.first, key="a" * 32) for _press in range(2)] == [302, 302]
     assert listed(caller) == [(town.second, None), (town.first, 1)]
+
     rung(caller, town.second, "declined")
     assert listed(caller) == [(town.first, 1), (town.second, 1)]
-    rung(caller, town.second, hours=2)  # she changed her mind
+
+    rung(caller, town.second, hours=2)  # the speaker agreed to a later call after all
     assert listed(caller) == [(town.first, 1), (town.second, 2)]
+
     time_machine.move_to((timezone.now() + timedelta(hours=3)).timestamp())
     assert listed(signed_in("callback", "callback", town.world.street)) == [(town.second, 2), (town.first, 1)]
     assert not Evaluation.objects.exists()
@@ -72,17 +75,19 @@ def test_the_next_round_counts_anew(town: Town, caller: Client) -> None:
 def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town: Town, caller: Client) -> None:
     assert caller.get("/desk/calls/").context["first"].thread.number == town.first
     assert 'name="back" value="next"' in caller.post(f"/desk/phone/{town.first}/", {"back": "next"}).text
-    following = caller.post(f"/desk/judge/{town.first}/", {"rung": "later", "back": "next"}, follow=True)
-    assert following.redirect_chain == [(f"/desk/phone/{town.second}/", 307)]
-    assert not following.context["form"].is_bound
-    said = {"solved": "yes", "heard": "yes", "satisfied": "4", "how": "phone", "comment": "亮堂多了", "back": "next"}
-    end = caller.post(f"/desk/judge/{town.second}/", said, follow=True)
-    assert end.redirect_chain == [("/desk/calls/", 302)]
+
+    next_page = caller.post(f"/desk/judge/{town.first}/", {"rung": "later", "back": "next"}, follow=True)
+    assert next_page.redirect_chain == [(f"/desk/phone/{town.second}/", 307)]
+    assert not next_page.context["form"].is_bound
+
+    answers = {"solved": "yes", "heard": "yes", "satisfied": "4", "how": "phone", "comment": "亮堂多了", "back": "next"}
+    list_page = caller.post(f"/desk/judge/{town.second}/", answers, follow=True)
+    assert list_page.redirect_chain == [("/desk/calls/", 302)]
     assert (
-        end.text.index("未接通</small>")
-        < end.text.index("今日已回访")
-        < end.text.index("· 满意 ·")
-        < end.text.index("亮堂多了")
+        list_page.text.index("未接通</small>")
+        < list_page.text.index("今日已回访")
+        < list_page.text.index("· 满意 ·")
+        < list_page.text.index("亮堂多了")
     )
     assert "亮堂多了" not in signed_in("gh-worker", "worker", town.world.gh).get("/desk/calls/").text
 
@@ -93,9 +98,12 @@ def test_a_call_for_a_unit_waits_on_today_and_has_the_number_beside_its_form() -
         number=town.first, text="几点在家", by=town.world.unit, now=timezone.now()
     )
     worker = signed_in("gh-worker", "worker", town.world.gh)
-    done = f"/desk/calls/{call.pk}/"
-    assert done in worker.get("/desk/").text
+    call_url = f"/desk/calls/{call.pk}/"
+
+    assert call_url in worker.get("/desk/").text
+
     page = worker.post(f"/desk/phone/{town.first}/", {"call": call.pk}).text
-    assert page.index("tel:00000001001") < page.index(f'action="{done}"')
-    worker.post(done, {"text": "下午都在"})
-    assert done not in worker.get("/desk/").text
+    assert page.index("tel:00000001001") < page.index(f'action="{call_url}"')
+
+    worker.post(call_url, {"text": "下午都在"})
+    assert call_url not in worker.get("/desk/").text

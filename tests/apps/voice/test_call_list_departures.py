@@ -1,4 +1,4 @@
-"""Who died or moved away is not rung up; when that was a mistake she is on the list again."""
+"""Residents who died or moved away are not called; if that entry is undone, they are on the list again."""
 
 from __future__ import annotations
 
@@ -28,13 +28,17 @@ def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: W
     number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
     unit_actions.explain_why_matter_unsolvable(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller = signed_in("callback", "callback", world.street)
+
     assert "王桂芳" in names(caller)
+
     record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" not in names(caller)
+
     voice = Voice.objects.get(speaker=world.wang)
     page = caller.post(f"/desk/phone/{voice.thread.number}/", follow=True).content.decode()
     assert world.wang.phone not in page
     assert "已登记为迁出或去世" in page
+
     undo_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" in names(caller)
 
@@ -44,8 +48,10 @@ def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
     unit_actions.explain_why_matter_unsolvable(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller = signed_in("callback", "callback", world.street)
     worker = signed_in("gh-worker", "worker", world.gh)
+
     assert "王桂芳" in names(caller)
     assert "王桂芳" in worker.get("/desk/told/").text
+
     record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" not in names(caller) + worker.get("/desk/told/").text
     assert "已登记为迁出或去世" in caller.post(f"/desk/phone/{number}/", follow=True).text
@@ -59,9 +65,11 @@ def test_news_reaches_her_once_however_she_wrote_name_and_number(world: World) -
         ("赵 阿三", "+86 139-0000-1111"),
         ("钱小四", "13900001111"),
     ):
-        said = heard(world, speaker=Speaker(name=name, phone=phone)).voice.thread.number
-        linking.link_voice_to_matter(voice=said, matter=number, by=world.worker, now=NOON)
+        voice_number = heard(world, speaker=Speaker(name=name, phone=phone)).voice.thread.number
+        linking.link_voice_to_matter(voice=voice_number, matter=number, by=world.worker, now=NOON)
+
     unit_actions.reply_to_evaluation(number=number, text="下周来看", by=world.unit, now=NOON)
+
     assert Notification.objects.filter(text__contains="下周来看").count() == 3
 
 
@@ -70,5 +78,6 @@ def test_who_is_asked_about_an_explanation_reads_what_her_answer_stands_for(worl
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
+
     assert "接受说明请选" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text
     assert "接受该说明" in by_card(world.wang).get(f"/slip/{number}/").text

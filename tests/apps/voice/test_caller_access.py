@@ -1,4 +1,4 @@
-"""The follow-up caller sees whom she has to ring, and nobody else."""
+"""The follow-up caller sees the speakers who are to be called, and nobody else."""
 
 from __future__ import annotations
 
@@ -33,26 +33,28 @@ class Numbers:
 @pytest.fixture
 def numbers(world: World) -> Numbers:
     acting = {"by": world.worker, "now": timezone.now()}
-    said = [
+    words_and_names = [
         ("存折被儿子拿走", "赵等待"),
         ("屋顶漏雨发霉", "钱在办"),
         ("台阶缺了一角", "孙待评"),
         ("台阶绊倒过人", "周待评"),
     ]
-    found = []
-    for place, (words, name) in enumerate(said):
-        speaker = intake.Speaker(name=name, phone=f"0000000200{place}")
+    voice_numbers = []
+    for index, (words, name) in enumerate(words_and_names):
+        speaker = intake.Speaker(name=name, phone=f"0000000200{index}")
         slip = intake.record_voice(words=words, channel="counter", place=world.door, speaker=speaker, **acting)
-        found.append(slip.voice.thread.number)
-    made = Numbers(*found)
-    for number in (made.running, made.first):
+        voice_numbers.append(slip.voice.thread.number)
+
+    numbers_by_stage = Numbers(*voice_numbers)
+    for number in (numbers_by_stage.running, numbers_by_stage.first):
         wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
         matters.open_matter(number=number, ask=world.property, **wording, **acting)
-    linking.link_voice_to_matter(voice=made.second, matter=made.first, **acting)
+
+    linking.link_voice_to_matter(voice=numbers_by_stage.second, matter=numbers_by_stage.first, **acting)
     unit_actions.explain_why_matter_unsolvable(
-        number=made.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
+        number=numbers_by_stage.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
-    return made
+    return numbers_by_stage
 
 
 def caller_of(world: World) -> Client:
@@ -61,11 +63,14 @@ def caller_of(world: World) -> Client:
 
 def seen(viewer: Viewer) -> set[str]:
     """The numbers of the voices that the viewer sees; lists and single rows must agree."""
-    listed = set(gate.filter_visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True))
-    assert listed == {
+    listed_numbers = set(
+        gate.filter_visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True)
+    )
+    assert listed_numbers == {
         voice.thread.number for voice in Voice.objects.all() if gate.has_permission(viewer, "read", voice)
     }
-    return listed
+
+    return listed_numbers
 
 
 def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbers: Numbers) -> None:
@@ -73,25 +78,27 @@ def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbe
     assert seen(world.callback) == {numbers.first, numbers.second}
     assert seen(Viewer(ref="login:elsewhere", grants=(Grant("voice.judge", world.yx.path),))) == set()
 
-    closed = ["/desk/voices/", "/desk/voices/?save=csv", "/desk/matters/", f"/desk/matter/{numbers.running}/"]
+    forbidden_paths = ["/desk/voices/", "/desk/voices/?save=csv", "/desk/matters/", f"/desk/matter/{numbers.running}/"]
     for number in (numbers.waiting, numbers.running):
-        closed += [f"/desk/voice/{number}/", f"/desk/judge/{number}/"]
+        forbidden_paths += [f"/desk/voice/{number}/", f"/desk/judge/{number}/"]
         assert caller.post(f"/desk/phone/{number}/").status_code == 404
         assert caller.post(f"/desk/judge/{number}/", SOLVED).status_code == 404
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert {path: (worker.get(path).status_code, caller.get(path).status_code) for path in closed} == dict.fromkeys(
-        closed, (200, 404)
-    )
+    assert {
+        path: (worker.get(path).status_code, caller.get(path).status_code) for path in forbidden_paths
+    } == dict.fromkeys(forbidden_paths, (200, 404))
 
     searches = [f"/search/?q={words}" for words in ("存折", "漏雨", "00000002000", numbers.waiting)]
     assert "被儿子拿走" in worker.get(searches[0]).text
     for path in ("/desk/", "/desk/tasks/", "/desk/calls/", "/desk/calls/?save=csv", *searches):
-        answer = caller.get(path, follow=True)
-        text = answer.getvalue().decode()
+        response = caller.get(path, follow=True)
+        text = response.getvalue().decode()
         assert [word for word in ("儿子拿走", "发霉", "赵等待", "钱在办") if word in text] == [], path
-    today = caller.get("/desk/").text
-    assert "<span>待回访居民</span><b>2</b>" in today
-    assert "待受理诉求" not in today
+
+    today_page = caller.get("/desk/").text
+    assert "<span>待回访居民</span><b>2</b>" in today_page
+    assert "待受理诉求" not in today_page
 
 
 def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbers: Numbers, time_machine) -> None:
@@ -107,7 +114,7 @@ def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbe
     for _press in range(2):
         assert caller.post(f"/desk/judge/{numbers.second}/", {**SOLVED, "key": "k" * 32}).status_code == 302
     assert Evaluation.objects.count() == 2
-    assert seen(world.callback) == {numbers.second}  # the matter is closed; this one she wrote down today
+    assert seen(world.callback) == {numbers.second}  # the matter is closed, but the caller recorded this one today
 
     time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
     assert seen(world.callback) == set()
@@ -120,8 +127,10 @@ def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: Wor
     evaluations.record_evaluation(
         voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now()
     )
+
     assert seen(world.callback) == {numbers.second}
     assert caller.get(f"/desk/judge/{numbers.first}/").status_code == 404
+
     for path in (f"/desk/phone/{numbers.first}/", f"/desk/judge/{numbers.first}/"):
         page = caller.post(path, SOLVED, follow=True).text
         assert "已不在回访名单中" in page
@@ -131,6 +140,7 @@ def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: Wor
 def test_she_deletes_a_follow_up_on_a_page_of_its_own(world: World, numbers: Numbers) -> None:
     caller = caller_of(world)
     address = f"/desk/judge/{numbers.first}/"
+
     assert caller.post(address, SOLVED).status_code == 302
     assert f'href="{address}undo/"' in caller.get(address).text
     assert "不可撤销" in caller.get(f"{address}undo/").text

@@ -37,30 +37,35 @@ def _fresh() -> Iterator[None]:
 def learn(now: datetime = NOON) -> None:
     jobs.enqueue_job(classifier_training.JOB_NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
+
     assert job is not None
+
     job.refresh_from_db()
     assert (job.state, job.failure) == ("done", "")
 
 
 def lesson(world: World, count: int = 24) -> list[Matter]:
     """Matters that this street files in its own way: what is said of cats is culture here."""
-    said = [("猫在车库里叫", "culture"), ("河边的树倒了", "green"), ("电梯里按键不灵", "shared")]
-    made = []
-    for n, (words, category) in zip(range(count), itertools.cycle(said), strict=False):
+    examples = [("猫在车库里叫", "culture"), ("河边的树倒了", "green"), ("电梯里按键不灵", "shared")]
+    opened_matters = []
+    for index, (words, category) in zip(range(count), itertools.cycle(examples), strict=False):
         slip = intake.record_voice(
-            by=world.worker, now=NOON, words=f"{words}，第{n}回", channel="counter", place=world.gh, with_slip=False
+            by=world.worker, now=NOON, words=f"{words}，第{index}回", channel="counter", place=world.gh, with_slip=False
         )
-        made.append(opened(world, slip.voice.thread.number, title=f"{words}{n}", category=category, ask=None))
-    return made
+        opened_matters.append(
+            opened(world, slip.voice.thread.number, title=f"{words}{index}", category=category, ask=None)
+        )
+    return opened_matters
 
 
 def test_a_new_installation_knows_the_usual_ones_and_their_words(world: World) -> None:
     assert list(category_queries.get_current_category_names()) == [usual.code for usual in DEFAULT_CATEGORIES]
-    best = category_queries.suggest_categories("我家楼下停车位总被电动车占着，车都开不出来")
-    assert len(best) == 3
-    assert best[0].code == "parking"
-    assert any(word in "停车位 电动车" for word in best[0].words)
-    assert not any(one.sure for one in best), "nothing is certain before anything was learnt"
+
+    suggestions = category_queries.suggest_categories("我家楼下停车位总被电动车占着，车都开不出来")
+    assert len(suggestions) == 3
+    assert suggestions[0].code == "parking"
+    assert any(word in "停车位 电动车" for word in suggestions[0].words)
+    assert not any(suggestion.sure for suggestion in suggestions), "nothing is certain before anything was learnt"
     assert category_queries.suggest_categories(" ") == []
 
 
@@ -70,16 +75,19 @@ def test_the_form_shows_three_with_their_words_and_says_how_certain_the_first_is
     number = heard(world, "停车位总被电动车占着").voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
+
     assert "根据原话推荐：停车与出行（" in page
     assert '<option value="parking" selected' in page
     assert "可信度较低" in page
-    sure = [category_queries.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
-    monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest_categories", lambda _text: sure)
+
+    sure_suggestions = [category_queries.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
+    monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest_categories", lambda _text: sure_suggestions)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert '<option value="parking" selected' in page
     assert "可信度高" in page
-    given = {"title": "车位", "description": "占了", "category": "noise", "klass": "ordinary"}
-    client.post(f"/desk/voice/{number}/open/", given)
+
+    fields = {"title": "车位", "description": "占了", "category": "noise", "klass": "ordinary"}
+    client.post(f"/desk/voice/{number}/open/", fields)
     decision = Decision.objects.get()
     assert (decision.kind, decision.category, decision.was) == ("chosen", "noise", "parking")
 
@@ -87,20 +95,27 @@ def test_the_form_shows_three_with_their_words_and_says_how_certain_the_first_is
 def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number, suggested="shared")
+
     assert Decision.objects.get().kind == "accepted"
-    given = {"number": number, "category": "property", "reason": "归物业修", "now": later(days=1)}
+
+    arguments = {"number": number, "category": "property", "reason": "归物业修", "now": later(days=1)}
     with pytest.raises(Http404):
-        categories.recategorise_matter(by=world.stranger, **given)
+        categories.recategorise_matter(by=world.stranger, **arguments)
+
     with pytest.raises(Refusal, match="请选择类别"):
-        categories.recategorise_matter(by=world.worker, **{**given, "category": "nothing"})
-    matter = categories.recategorise_matter(by=world.worker, **given)
+        categories.recategorise_matter(by=world.worker, **{**arguments, "category": "nothing"})
+
+    matter = categories.recategorise_matter(by=world.worker, **arguments)
     assert matter.category == "property"
+
     with pytest.raises(Refusal, match="类别没有变化"):
-        categories.recategorise_matter(by=world.worker, **given)
-    assert [row.kind for row in Decision.objects.order_by("pk")] == ["accepted", "corrected"]
+        categories.recategorise_matter(by=world.worker, **arguments)
+    assert [decision.kind for decision in Decision.objects.order_by("pk")] == ["accepted", "corrected"]
     assert Entry.objects.filter(thread=matter.thread, verb="recategorised").count() == 1
+
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "已修改类别：楼道与公共设施 → 物业服务" in page
+
     assert [example.label for example in classifier_training.iter_training_examples({"property", "shared"})] == [
         "property"
     ]
@@ -109,46 +124,68 @@ def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> 
 
 def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(world: World) -> None:
     learn()
+
     assert not Learnt.objects.exists(), "nothing to learn from"
     assert category_queries.suggest_categories("车库里有猫在叫")[0].code != "culture"
+
     lesson(world)
     learn()
-    first = Learnt.objects.get()
-    assert (first.version, first.examples, first.in_use, first.measured) == (1, 24, True, 0)
+    first_version = Learnt.objects.get()
+    assert (first_version.version, first_version.examples, first_version.in_use, first_version.measured) == (
+        1,
+        24,
+        True,
+        0,
+    )
     assert category_queries.suggest_categories("车库里有猫在叫")[0].code == "culture"
+
     learn()
     assert Learnt.objects.count() == 1, "nobody decided anything since"
+
     lesson(world, 3)
     learn(later(days=1))
-    first.refresh_from_db()
-    second = Learnt.objects.get(version=2)
-    assert (first.in_use, second.in_use, bool(first.data)) == (False, True, True)
+    first_version.refresh_from_db()
+    second_version = Learnt.objects.get(version=2)
+    assert (first_version.in_use, second_version.in_use, bool(first_version.data)) == (False, True, True)
+
     with pytest.raises(Http404):
         categories.activate_classifier_version(version=1, by=world.clerk, now=later(days=2))
+
     categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=2))
     lesson(world, 3)
     learn(later(days=3))
     assert Learnt.objects.get(in_use=True).version == 1, "the steward's choice holds"
+
     categories.activate_classifier_version(version=3, by=STEWARD, now=later(days=4))
     assert Learnt.objects.get(in_use=True).held_by == ""
 
 
 def test_words_that_are_erased_go_from_every_version_the_next_night(world: World) -> None:
-    made = lesson(world)
+    training_matters = lesson(world)
     learn()
     lesson(world, 3)
     learn(later(days=1))
-    intake.withdraw_voice(number=made[0].thread.number, by=world.worker, now=later(days=2), forget=True)
+    intake.withdraw_voice(number=training_matters[0].thread.number, by=world.worker, now=later(days=2), forget=True)
     learn(later(days=3))
-    gone = Learnt.objects.filter(forgotten_at__isnull=False).order_by("version")
-    assert [(row.version, bytes(row.data), row.examples) for row in gone] == [(1, b"", 24), (2, b"", 27)]
-    now = Learnt.objects.get(in_use=True)
-    assert (now.version, now.forgotten_at) == (3, None)
-    assert now.examples == 27, "the matter stays, in the worker's public words"
-    read = [example.detail for example in classifier_training.iter_training_examples({"culture", "green", "shared"})]
-    assert read.count("猫在车库里叫，第0回") == 1, "of two, one is erased"
+    erased_versions = Learnt.objects.filter(forgotten_at__isnull=False).order_by("version")
+
+    assert [(version.version, bytes(version.data), version.examples) for version in erased_versions] == [
+        (1, b"", 24),
+        (2, b"", 27),
+    ]
+
+    current_version = Learnt.objects.get(in_use=True)
+    assert (current_version.version, current_version.forgotten_at) == (3, None)
+    assert current_version.examples == 27, "the matter stays, in the worker's public words"
+
+    example_details = [
+        example.detail for example in classifier_training.iter_training_examples({"culture", "green", "shared"})
+    ]
+    assert example_details.count("猫在车库里叫，第0回") == 1, "of two, one is erased"
+
     with pytest.raises(Refusal, match="已删除"):
         categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=4))
+
     learn(later(days=4))
     assert Learnt.objects.count() == 3
 
@@ -158,53 +195,66 @@ def test_old_versions_lose_their_bytes_not_their_figures(world: World) -> None:
     for day in range(classifier_training.VERSIONS_KEPT + 3):
         lesson(world, 1)
         learn(later(days=day))
-    kept = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
-    assert [version for version, gone in kept if gone is None] == [3, 4, 5, 6, 7, 8]
+    versions = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
+
+    assert [version for version, forgotten_at in versions if forgotten_at is None] == [3, 4, 5, 6, 7, 8]
 
 
 def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     for module in ("training", "model"):
         monkeypatch.setattr(f"mulin.engines.text.{module}.MIN_EXAMPLES_TO_MEASURE", 20)
-    long = "，已经说过好几回了，请社区早点来看一看，老人孩子都不方便，等你们的回音，谢谢大家帮忙。"
+
+    padding = "，已经说过好几回了，请社区早点来看一看，老人孩子都不方便，等你们的回音，谢谢大家帮忙。"
     for matter in lesson(world):
         words = matter.thread.voice.words
-        words.text += long
+        words.text += padding
         words.save()
+
     learn()
-    row = Learnt.objects.get()
-    table = classifier_training.parse_confusion_matrix(row)
-    assert row.measured == sum(table.values()) == 24
-    assert row.right == round(1000 * sum(n for (truth, said), n in table.items() if truth == said) / 24)
+    classifier = Learnt.objects.get()
+    confusion_matrix = classifier_training.parse_confusion_matrix(classifier)
+
+    assert classifier.measured == sum(confusion_matrix.values()) == 24
+    assert classifier.right == round(
+        1000 * sum(n for (truth, said), n in confusion_matrix.items() if truth == said) / 24
+    )
+
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
-    assert row.right_share in page
+    assert classifier.right_share in page
     assert "24 件未参与训练的事项" in page
-    assert (row.sure, row.margin) == (0, None), "so few are measured, and nothing is chosen beforehand"
+    assert (classifier.sure, classifier.margin) == (0, None), "so few are measured, and nothing is chosen beforehand"
     assert "启用此版本" not in page
 
 
 def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readable(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number, category="culture")
-    given = {"code": "pets", "name": "猫狗", "name_en": "Pets", "words": "猫、狗，遛狗", "order": 5, "now": NOON}
+    arguments = {"code": "pets", "name": "猫狗", "name_en": "Pets", "words": "猫、狗，遛狗", "order": 5, "now": NOON}
     with pytest.raises(Http404):
-        categories.create_or_reword_category(by=world.worker, **given)
-    row = categories.create_or_reword_category(by=world.clerk, **given)
-    assert (row.words, row.starts_on) == ("猫 狗 遛狗", date(2026, 3, 2))
-    for bad, why in (({"code": "Ä"}, "小写字母"), ({"name": " "}, "名称"), ({"code": "cats"}, "已存在")):
-        with pytest.raises(Refusal, match=why):
-            categories.create_or_reword_category(by=world.clerk, **{**given, **bad})
+        categories.create_or_reword_category(by=world.worker, **arguments)
+
+    category = categories.create_or_reword_category(by=world.clerk, **arguments)
+
+    assert (category.words, category.starts_on) == ("猫 狗 遛狗", date(2026, 3, 2))
+
+    for bad_arguments, message in (({"code": "Ä"}, "小写字母"), ({"name": " "}, "名称"), ({"code": "cats"}, "已存在")):
+        with pytest.raises(Refusal, match=message):
+            categories.create_or_reword_category(by=world.clerk, **{**arguments, **bad_arguments})
+
     with pytest.raises(Refusal, match="不能早于今天"):
-        categories.create_or_reword_category(by=world.clerk, **given, ends_on=date(2026, 3, 1))
-    ended = {**given, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
-    categories.create_or_reword_category(by=world.clerk, **ended, ends_on=date(2026, 3, 3))
-    assert [row.code for row in category_queries.list_categories_on_date(date(2026, 3, 3))][:2] == [
+        categories.create_or_reword_category(by=world.clerk, **arguments, ends_on=date(2026, 3, 1))
+
+    ending_arguments = {**arguments, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
+    categories.create_or_reword_category(by=world.clerk, **ending_arguments, ends_on=date(2026, 3, 3))
+    assert [category.code for category in category_queries.list_categories_on_date(date(2026, 3, 3))][:2] == [
         "shared",
         "utilities",
     ]
-    assert "pets" in {row.code for row in category_queries.list_categories_on_date(date(2026, 3, 2))}
-    assert "culture" not in {row.code for row in category_queries.list_categories_on_date(date(2026, 3, 4))}
+    assert "pets" in {category.code for category in category_queries.list_categories_on_date(date(2026, 3, 2))}
+    assert "culture" not in {category.code for category in category_queries.list_categories_on_date(date(2026, 3, 4))}
     assert category_queries.get_category_name("culture") == "文体"
     assert "culture" not in category_queries.get_current_category_names()
+
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "文体" in page
     assert Category.objects.filter(code="culture").count() == 2
@@ -212,12 +262,15 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
 
 def test_pages_of_the_office(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
+
     assert office.post("/desk/categories/new/", {"code": "pets", "name": "猫狗", "order": 3}).status_code == 302
-    answer = office.post("/desk/categories/pets/", {"name": "", "order": 3, "words": "猫 狗"})
-    assert answer.status_code == 422
-    assert "猫 狗" in answer.content.decode()
+
+    response = office.post("/desk/categories/pets/", {"name": "", "order": 3, "words": "猫 狗"})
+    assert response.status_code == 422
+    assert "猫 狗" in response.content.decode()
     assert office.get("/desk/categories/nothing/").status_code == 404
     assert office.post("/desk/categories/version/1/").status_code == 404
+
     worker = signed_in("gh-worker", "worker", world.gh)
     assert worker.get("/desk/categories/").status_code == 404
     assert worker.post("/desk/categories/new/", {"code": "x1", "name": "y"}).status_code == 404

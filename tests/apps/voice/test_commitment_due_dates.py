@@ -1,4 +1,4 @@
-"""Each promise has its own day and clock, a later one wants the community's yes, and everybody reads both."""
+"""Each promise has its own due day; postponing it needs the community's approval, and everybody sees both days."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ PHOTO = Photo(photo())
 
 
 def on(days: int) -> date:
-    """So many days after the first."""
+    """The day that lies `days` after 2 March 2026, when the matter opens."""
     return date(2026, 3, 2) + timedelta(days=days)
 
 
@@ -41,12 +41,12 @@ def number(world: World) -> str:
 
 
 def opened_at(world: World, now: datetime) -> str:
-    voice = intake.record_voice(
+    receipt = intake.record_voice(
         by=world.worker, now=now, words="花坛塌了，长凳也断了", channel="counter", place=world.door
     )
-    name = voice.voice.thread.number
+    matter_number = receipt.voice.thread.number
     matters.open_matter(
-        number=name,
+        number=matter_number,
         title="花坛和长凳",
         description="塌了",
         category="shared",
@@ -55,12 +55,12 @@ def opened_at(world: World, now: datetime) -> str:
         by=world.worker,
         now=now,
     )
-    return name
+    return matter_number
 
 
 @pytest.fixture
 def two(world: World, number: str) -> str:
-    """Fencing in tomorrow, building anew in forty days."""
+    """The number of a matter with two promises: a fence by tomorrow, a new flower bed in forty days."""
     promise(world, number, FENCE, 1)
     promise(world, number, BED, 40)
     return number
@@ -71,9 +71,9 @@ def promise(world: World, number: str, what: str, days: int, at: datetime = NOON
 
 
 def ask(world: World, number: str, days: int, at: datetime = NOON, what: str = "") -> Matter:
-    which = Commitment.objects.get(what=what).uuid if what else None
+    commitment_uuid = Commitment.objects.get(what=what).uuid if what else None
     return unit_actions.propose_commitment_date(
-        number=number, due=on(days), text="砖没有到", by=world.unit, now=at, commitment=which
+        number=number, due=on(days), text="砖没有到", by=world.unit, now=at, commitment=commitment_uuid
     )
 
 
@@ -92,6 +92,7 @@ def is_late(number: str, now: datetime) -> bool:
 def test_a_later_day_for_one_promise_moves_no_other(world: World, two: str) -> None:
     ask(world, two, 55)
     agree(world, two)
+
     assert due() == {FENCE: on(1), BED: on(55)}
     assert not list(checks.run_integrity_checks())
 
@@ -100,6 +101,7 @@ def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None
     assert to_deadline_day(Matter.objects.get().due_at) == on(1)
     assert is_late(two, later(days=2))
     assert deadlines.escalate_overdue_matters(now=later(days=3)) == 1
+
     fence = Commitment.objects.get(what=FENCE).uuid
     unit_actions.deliver_commitment(
         number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3)
@@ -111,13 +113,17 @@ def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None
 
 def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed(world: World, two: str) -> None:
     ask(world, two, 20)
+
     assert due()[BED] == on(20)
+
     ask(world, two, 45)
     assert due()[BED] == on(20)
+
     with pytest.raises(Refusal, match="不能审核自己的延期申请"):
         matters.decide_extension_request(
             number=two, agreed=True, by=replace(world.unit, grants=world.worker.grants), now=NOON
         )
+
     agree(world, two, yes=False)
     assert due()[BED] == on(20)
     assert Matter.objects.get().proposal is None
@@ -126,8 +132,10 @@ def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed
 def test_the_same_promise_said_again_is_another_day_for_it(world: World, number: str) -> None:
     promise(world, number, "换灯", 3)
     promise(world, number, " 换 灯", 40, later(days=5))
+
     assert due() == {"换灯": on(3)}
     assert is_late(number, later(days=5))
+
     agree(world, number, later(days=6))
     assert due() == {"换灯": on(40)}
     assert not is_late(number, later(days=6))
@@ -135,9 +143,11 @@ def test_the_same_promise_said_again_is_another_day_for_it(world: World, number:
 
 def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: World, number: str) -> None:
     promise(world, number, BED, 100)
-    row = Commitment.objects.get()
-    assert (row.due_on, row.wanted_on) == (on(60), on(100))
+    commitment = Commitment.objects.get()
+
+    assert (commitment.due_on, commitment.wanted_on) == (on(60), on(100))
     assert is_late(number, later(days=61))
+
     agree(world, number, later(days=62))
     assert to_deadline_day(Matter.objects.get().due_at) == on(100)
     assert not list(checks.run_integrity_checks())
@@ -150,12 +160,16 @@ def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: 
     plan("定方案", 10, NOON)
     plan("招标", 20, later(days=9))
     assert not is_late(number, later(days=12))
+
     plan("再招一次", 50, later(days=25))
     assert is_late(number, later(days=25))
+
     agree(world, number, later(days=26))
     assert not is_late(number, later(days=26))
+
     promise(world, number, BED, 90, later(days=55))
     assert is_late(number, later(days=55))
+
     agree(world, number, later(days=56))
     assert due() == {BED: on(90)}
     assert not list(checks.run_integrity_checks())
@@ -164,6 +178,7 @@ def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: 
 def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number: str) -> None:
     unit_actions.set_next_milestone(number=number, text="等规划", due=on(900), by=world.unit, now=NOON)
     assert is_late(number, later(days=61))
+
     agree(world, number, later(days=61))
     assert to_deadline_day(Matter.objects.get().due_at) == on(900)
     assert not list(checks.run_integrity_checks())
@@ -171,7 +186,9 @@ def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number
 
 def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(world: World, two: str) -> None:
     deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=world.worker, now=NOON)
+
     assert due() == {FENCE: on(11), BED: on(50)}
+
     fence = Commitment.objects.get(what=FENCE).uuid
     unit_actions.deliver_commitment(
         number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=1)
@@ -189,8 +206,10 @@ def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
         unit_actions.propose_commitment_date(
             number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
         )
+
     unit_actions.propose_commitment_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
     agree(world, two, which=UUID(duty))
+
     assert due() == {FENCE: on(1), BED: on(40), "接水管": on(80)}
 
 
@@ -198,12 +217,17 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
     publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(50), world.clerk.ref, NOON))
     now = later(days=3)
-    holder = (world.property.pk,)
-    other = (world.water.pk,)
-    assert [count_unit_matters(units, now=now)["late"] for units in (holder, other)] == [1, 0]
+    holder_units = (world.property.pk,)
+    other_units = (world.water.pk,)
+
+    assert [count_unit_matters(units, now=now)["late"] for units in (holder_units, other_units)] == [1, 0]
+
     column = build_matter_list_columns(now)[-1]
-    assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder, other)] == [on(1), on(50)]
-    assert count_unit_matters(other, now=later(days=51))["late"] == 1
+    assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder_units, other_units)] == [
+        on(1),
+        on(50),
+    ]
+    assert count_unit_matters(other_units, now=later(days=51))["late"] == 1
 
 
 @pytest.mark.parametrize(
@@ -223,41 +247,47 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     unit_actions.propose_commitment_date(
         number=number, due=date(2027, 1, 20), text="没货", by=world.unit, now=start + timedelta(days=4)
     )
-    both = "原定 12月12日，现为 2027年1月20日"
+
+    both_days = "原定 12月12日，现为 2027年1月20日"
     worker = signed_in("gh-worker", "worker", world.gh)
     unit = signed_in("unit-gh-property", None, world.gh)
     anybody = Client()
     speaker = Client()
+
     slip = intake.record_voice(by=world.worker, now=start, words="灯还是不亮", channel="counter", place=world.door)
-    hers = slip.voice.thread.number
-    linking.link_voice_to_matter(voice=hers, matter=number, by=world.worker, now=start)
-    assert speaker.post("/slip/", {"number": hers, "secret": slip.secret}).status_code == 302
+    speaker_number = slip.voice.thread.number
+    linking.link_voice_to_matter(voice=speaker_number, matter=number, by=world.worker, now=start)
+    assert speaker.post("/slip/", {"number": speaker_number, "secret": slip.secret}).status_code == 302
+
     pages = [
         (anybody, f"/t/{number}/"),
         (anybody, f"/t/{number}/large/"),
         (unit, f"/unit/matter/{number}/"),
         (worker, f"/desk/matter/{number}/"),
-        (speaker, f"/slip/{hers}/"),
+        (speaker, f"/slip/{speaker_number}/"),
     ]
 
     def read(client: Client, path: str) -> str:
-        answer = client.get(path)
-        assert answer.status_code == 200, path
-        return answer.content.decode()
+        response = client.get(path)
+        assert response.status_code == 200, path
+        return response.content.decode()
 
     def check_days(for_staff: str) -> None:
         for client, path in pages:
-            assert (for_staff if client in {unit, worker} else both) in read(client, path), path
+            assert (for_staff if client in {unit, worker} else both_days) in read(client, path), path
 
     check_days("12月12日前；申请延期到 2027年1月20日")
     assert "逾期 3 天" in read(*pages[0])
-    promised = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
-    assert (promised["due_on"], promised["asked_due_on"]) == ("2026-12-12", "2027-01-20")
+
+    api_promise = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
+    assert (api_promise["due_on"], api_promise["asked_due_on"]) == ("2026-12-12", "2027-01-20")
+
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=start + timedelta(days=5))
     check_days("2027年1月20日前；原定 12月12日")
     assert "逾期" not in read(*pages[0]).split("办理记录", maxsplit=1)[0]
-    promised = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
-    assert (promised["first_due_on"], promised["due_on"], promised["asked_due_on"]) == (
+
+    api_promise = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
+    assert (api_promise["first_due_on"], api_promise["due_on"], api_promise["asked_due_on"]) == (
         "2026-12-12",
         "2027-01-20",
         None,
@@ -272,6 +302,7 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
         promise(world, number, FENCE, 1)
         promise(world, number, BED, 40)
     assert to_deadline_day(Matter.objects.get().due_at) == on(40)
+
     deadlines.escalate_overdue_matters(now=later(days=1))
     assert not is_late(number, later(days=1))
     assert deadlines.escalate_overdue_matters(now=later(days=4)) == 1
@@ -280,36 +311,41 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
 
 
 def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
-    def line(verb: str, **fact: object) -> EntryData:
-        return EntryData(verb, "login:x", "", NOON, fact)
+    def line(verb: str, **payload: object) -> EntryData:
+        return EntryData(verb, "login:x", "", NOON, payload)
 
-    opened = line(
+    opened_entry = line(
         "opened", title="灯", holder="u", level=0, due=NOON.isoformat(), clock_start=NOON.isoformat(), voices=["V"],
         category="shared", **{"class": "ordinary"},
     )  # fmt: skip
-    first = line("promised", id="1", owner="u", what="围", due="2026-03-03")
-    second = line("promised", id="2", owner="u", what="砌", due="2026-04-11")
-    asked = line("date_proposed", due="2026-05-01", text="")
-    agreed = line("date_agreed", text="")
-    before = compute_matter_state_from_entries([opened, first, second])
-    assert before is not None
-    assert to_deadline_day(before.due) == date(2026, 4, 11)
-    after = compute_matter_state_from_entries([opened, first, second, asked, agreed])
-    assert after is not None
-    assert {promise.due for promise in after.promises} == {date(2026, 5, 1)}
-    assert {promise.first for promise in after.promises} == {None}
-    now = compute_matter_state_from_entries(
-        [opened, first, second, asked, line("date_agreed", text="", id="2", clock="nearest")]
+    first_promise = line("promised", id="1", owner="u", what="围", due="2026-03-03")
+    second_promise = line("promised", id="2", owner="u", what="砌", due="2026-04-11")
+    proposal = line("date_proposed", due="2026-05-01", text="")
+    approval = line("date_agreed", text="")
+
+    state_before = compute_matter_state_from_entries([opened_entry, first_promise, second_promise])
+    assert state_before is not None
+    assert to_deadline_day(state_before.due) == date(2026, 4, 11)
+
+    state_after = compute_matter_state_from_entries([opened_entry, first_promise, second_promise, proposal, approval])
+    assert state_after is not None
+    assert {promise.due for promise in state_after.promises} == {date(2026, 5, 1)}
+    assert {promise.first for promise in state_after.promises} == {None}
+
+    current_state = compute_matter_state_from_entries(
+        [opened_entry, first_promise, second_promise, proposal, line("date_agreed", text="", id="2", clock="nearest")]
     )
-    assert now is not None
-    assert [promise.due for promise in now.promises] == [date(2026, 3, 3), date(2026, 5, 1)]
-    assert to_deadline_day(now.due) == date(2026, 3, 3)
+    assert current_state is not None
+    assert [promise.due for promise in current_state.promises] == [date(2026, 3, 3), date(2026, 5, 1)]
+    assert to_deadline_day(current_state.due) == date(2026, 3, 3)
 
 
 def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: World, number: str) -> None:
     unit_actions.set_next_milestone(number=number, text="定方案", due=on(50), by=world.unit, now=NOON)
     matter = unit_actions.set_next_milestone(number=number, text="招标", due=on(99), by=world.unit, now=later(days=49))
+
     assert (to_deadline_day(matter.due_at), matter.proposal) == (on(60), on(99))
+
     promise(world, number, FENCE, 59, later(days=55))
     promise(world, number, BED, 110, later(days=58))
     assert Commitment.objects.values_list("due_on", "wanted_on").get(what=BED) == (on(60), on(110))
@@ -321,29 +357,33 @@ def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str)
     matter = unit_actions.set_next_milestone(
         number=number, text="定方案。", due=on(20), by=world.unit, now=later(days=9)
     )
+
     assert (to_deadline_day(matter.due_at), matter.proposal) == (on(10), on(20))
+
     promise(world, number, BED, 12, later(days=9))
     promise(world, number, f"{BED}！", 30, later(days=11))
     assert Commitment.objects.values_list("due_on", "wanted_on").get() == (on(12), on(30))
 
 
 def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two: str) -> None:
-    both = replace(world.worker, groups=world.unit.groups)
+    worker_of_unit = replace(world.worker, groups=world.unit.groups)
     with pytest.raises(Refusal, match="不能自行挂起"):
-        deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=both, now=NOON)
+        deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=worker_of_unit, now=NOON)
 
 
 def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: str) -> None:
     def merge(away: str, home: str) -> Matter:
         return matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
 
-    fresh = opened_at(world, later(days=4))
-    promised = opened_at(world, later(days=4))
-    promise(world, promised, "换长凳", 20, later(days=4))
-    sooner = opened_at(world, later(days=4))
-    promise(world, sooner, "换长凳", 9, later(days=4))
-    for away, home in ((two, fresh), (sooner, promised)):
+    fresh_number = opened_at(world, later(days=4))
+    promised_number = opened_at(world, later(days=4))
+    promise(world, promised_number, "换长凳", 20, later(days=4))
+    sooner_number = opened_at(world, later(days=4))
+    promise(world, sooner_number, "换长凳", 9, later(days=4))
+
+    for source, target in ((two, fresh_number), (sooner_number, promised_number)):
         with pytest.raises(Refusal, match="请改为将"):
-            merge(away, home)
-    merge(fresh, two)
+            merge(source, target)
+
+    merge(fresh_number, two)
     assert is_late(two, later(days=5))

@@ -1,4 +1,4 @@
-"""What is read under a consent: her words on the public page, her telephone for ringing her."""
+"""What needs a resident's consent: words on the public page, and the phone number for calls."""
 
 from __future__ import annotations
 
@@ -58,15 +58,19 @@ def opened(world: World, voice: Voice) -> list[str]:
 
 def test_words_agreed_to_on_a_slip_go_when_she_says_no_at_the_counter(world: World) -> None:
     voice = said(world, world.wang, public=True)
-    other = said(world, world.li, public=True)
+    other_voice = said(world, world.li, public=True)
+
     assert opened(world, voice) == [WORDS]
+
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
     page = build_matter_page(voice.links.get().matter, now=timezone.now())
     assert not page.quotes
+
     entry = Entry.objects.get(verb="consent_withdrawn")
     assert (entry.thread, entry.on_behalf_of) == (voice.thread, str(world.wang.uuid))
-    other.refresh_from_db()
-    assert other.words_public, "somebody else's yes stands"
+
+    other_voice.refresh_from_db()
+    assert other_voice.words_public, "somebody else's yes stands"
     assert not list(checks.run_integrity_checks())
 
 
@@ -76,30 +80,34 @@ def test_a_page_that_is_kept_for_others_lets_her_words_go_at_once(
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     voice = said(world, world.wang, public=True)
     opened(world, voice)
-    page = f"/t/{voice.thread.number}/"
-    assert [WORDS in Client().get(page).content.decode() for _again in range(2)] == [True, True]
+    url = f"/t/{voice.thread.number}/"
+
+    assert [WORDS in Client().get(url).content.decode() for _again in range(2)] == [True, True]
+
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
-    assert WORDS not in Client().get(page).content.decode()
+    assert WORDS not in Client().get(url).content.decode()
 
 
 def test_a_page_says_the_same_whoever_opened_it_first(world: World) -> None:
-    public = said(world, world.wang, public=True)
-    silent = said(world, world.li, public=False)
-    opened(world, public)
-    matter = public.links.get().matter
+    public_voice = said(world, world.wang, public=True)
+    private_voice = said(world, world.li, public=False)
+    opened(world, public_voice)
+    matter = public_voice.links.get().matter
     page = build_matter_page(
-        matter, now=timezone.now(), voices=[silent] * MAX_VOICES_SHOWN
+        matter, now=timezone.now(), voices=[private_voice] * MAX_VOICES_SHOWN
     )  # as many as the desk reads
+
     assert [quote.text for quote in page.quotes] == [WORDS]
 
 
 def test_a_no_for_one_number_leaves_the_others(world: World) -> None:
-    one = said(world, world.wang, public=True)
-    two = said(world, world.wang, public=True)
+    first_voice = said(world, world.wang, public=True)
+    second_voice = said(world, world.wang, public=True)
     people.withdraw_consent(
-        person=world.wang, purpose="words", subject=one.thread.number, by=world.worker, now=timezone.now()
+        person=world.wang, purpose="words", subject=first_voice.thread.number, by=world.worker, now=timezone.now()
     )
-    assert list(Voice.objects.filter(words_public=True)) == [two]
+
+    assert list(Voice.objects.filter(words_public=True)) == [second_voice]
 
 
 def test_a_no_to_something_else_leaves_the_words(world: World) -> None:
@@ -114,15 +122,18 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
     world.wang.refresh_from_db()
     with pytest.raises(Refusal):
         said(world, world.wang, public=True)
+
     voice = said(world, world.wang, public=False)
     with pytest.raises(Refusal):
         intake.set_voice_publication_consent(number=voice.thread.number, public=True, by=world.worker, now=now)
+
     day = timezone.localdate()
-    trust = {"principal": world.wang, "delegate": world.li, "purposes": ["words"], "starts_on": day}
-    people.create_delegation(**trust, by=world.worker, now=now)
+    delegation = {"principal": world.wang, "delegate": world.li, "purposes": ["words"], "starts_on": day}
+    people.create_delegation(**delegation, by=world.worker, now=now)
     people.record_consent(
         person=world.wang, purpose="words", wording="可以", given_by=world.li, by=world.worker, now=now
     )
+
     assert intake.set_voice_publication_consent(
         number=voice.thread.number, public=True, by=world.worker, now=timezone.now()
     ).words_public
@@ -131,31 +142,37 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
 def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
     voice = said(world, world.wang, public=False)
     worker = signed_in("gh-worker", "worker", world.gh)
-    where = f"/desk/phone/{voice.thread.number}/"
-    assert world.wang.phone in worker.post(where).content.decode()
+    url = f"/desk/phone/{voice.thread.number}/"
+
+    assert world.wang.phone in worker.post(url).content.decode()
+
     people.record_consent(person=world.wang, purpose="contact", wording="可以打", by=world.worker, now=timezone.now())
-    assert world.wang.phone in worker.post(where).content.decode()
+    assert world.wang.phone in worker.post(url).content.decode()
+
     people.withdraw_consent(person=world.wang, purpose="contact", by=world.worker, now=timezone.now())
-    looked = Look.objects.count()
-    answer = worker.post(where, follow=True)
-    assert world.wang.phone not in answer.content.decode()
-    assert "本人已撤回电话联系的授权" in answer.content.decode()
-    assert Look.objects.count() == looked
+    look_count = Look.objects.count()
+    response = worker.post(url, follow=True)
+    assert world.wang.phone not in response.content.decode()
+    assert "本人已撤回电话联系的授权" in response.content.decode()
+    assert Look.objects.count() == look_count
 
 
 def test_who_deals_with_a_voice_that_waits_can_ring_her_and_come_back(world: World) -> None:
     voice = said(world, world.wang, public=False)
     worker = signed_in("gh-worker", "worker", world.gh)
-    here = f"/desk/voice/{voice.thread.number}/"
-    ring = f'action="/desk/phone/{voice.thread.number}/"'
-    assert ring in worker.get(here).content.decode()
+    voice_url = f"/desk/voice/{voice.thread.number}/"
+    call_form_action = f'action="/desk/phone/{voice.thread.number}/"'
+
+    assert call_form_action in worker.get(voice_url).content.decode()
+
     page = worker.post(f"/desk/phone/{voice.thread.number}/").content.decode()
-    assert f'href="{here}"' in page
+    assert f'href="{voice_url}"' in page
     assert "记下评议" not in page, "there is nothing to judge yet"
-    nobody = intake.record_voice(
+
+    anonymous_voice = intake.record_voice(
         by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door
     ).voice
-    assert "/desk/phone/" not in worker.get(f"/desk/voice/{nobody.thread.number}/").content.decode()
+    assert "/desk/phone/" not in worker.get(f"/desk/voice/{anonymous_voice.thread.number}/").content.decode()
 
 
 def test_the_story_on_her_own_slip_speaks_to_her(world: World) -> None:
@@ -163,8 +180,9 @@ def test_the_story_on_her_own_slip_speaks_to_her(world: World) -> None:
     number = slip.voice.thread.number
     intake.add_voice_supplement(number=number, words="在三楼", by=Viewer(slips=frozenset({number})), now=timezone.now())
     intake.add_voice_supplement(number=number, words="三楼半", by=world.worker, now=timezone.now())
-    told = [f"{line.who}：{line.what}" for line in build_speaker_page(slip.voice, now=timezone.now()).story]
-    assert told[0] == "您：反映了问题，社区已登记"
-    assert told[-2] == "您：补充了说明"
-    assert told[-1].startswith("您（")
-    assert told[-1].endswith("代办）：补充了说明")
+    story_lines = [f"{line.who}：{line.what}" for line in build_speaker_page(slip.voice, now=timezone.now()).story]
+
+    assert story_lines[0] == "您：反映了问题，社区已登记"
+    assert story_lines[-2] == "您：补充了说明"
+    assert story_lines[-1].startswith("您（")
+    assert story_lines[-1].endswith("代办）：补充了说明")

@@ -69,11 +69,11 @@ def test_a_stale_form_keeps_its_text_and_is_refused(world: World) -> None:
     intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
     url = f"/desk/voice/{number}/?do=correct"
     colleague = as_worker(world, "gh-colleague")
-    stale = read_hidden_fields(colleague.get(url).text)
+    stale_fields = read_hidden_fields(colleague.get(url).text)
     page = send(as_worker(world), url, how="replace", text="周四", reason="看错了")
     assert "更正前：周三" in page
 
-    response = colleague.post(url, stale | {"how": "replace", "text": "周五", "reason": "也看错了"})
+    response = colleague.post(url, stale_fields | {"how": "replace", "text": "周五", "reason": "也看错了"})
     assert response.status_code in {409, 422}
     assert all(text in response.text for text in ("已被他人修改", "周五", "当前内容：周四"))
 
@@ -82,11 +82,11 @@ def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(w
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
     url = f"/desk/voice/{number}/?do=correct"
-    stale = Page(as_worker(world, "gh-colleague"), url)
+    stale_page = Page(as_worker(world, "gh-colleague"), url)
     send(as_worker(world), url, how="replace", text="周四", reason="看错了")
 
-    assert "改为“周四”，您填写的是“周五”" in stale.send(text="周五", reason="也看错了").text
-    assert "当前内容：周四" in stale.send(how="back", reason="不该答复").text
+    assert "改为“周四”，您填写的是“周五”" in stale_page.send(text="周五", reason="也看错了").text
+    assert "当前内容：周四" in stale_page.send(how="back", reason="不该答复").text
     assert Voice.objects.get().state == "answered"
 
 
@@ -102,8 +102,8 @@ def test_the_former_phone_is_shown_to_staff_and_the_look_is_logged(world: World)
 
 @pytest.fixture
 def resident(world: World, client: Client) -> Client:
-    sent = {"words": "灯坏了", "community": world.gh.pk, "kind": "complaint", "phone": "13800000001", "key": "k"}
-    client.post("/say/", sent | {"photos": SimpleUploadedFile("a.jpg", photo())})
+    fields = {"words": "灯坏了", "community": world.gh.pk, "kind": "complaint", "phone": "13800000001", "key": "k"}
+    client.post("/say/", fields | {"photos": SimpleUploadedFile("a.jpg", photo())})
     return client
 
 
@@ -121,12 +121,12 @@ def test_she_changes_her_phone_from_her_receipt(resident: Client) -> None:
 
 def test_her_removed_photo_is_served_only_to_staff(world: World, resident: Client) -> None:
     url = f"/slip/{Voice.objects.get().thread.number}/"
-    wrong = Attachment.objects.get().uuid
+    photo_uuid = Attachment.objects.get().uuid
     assert f"{url}photos/" in resident.get(url).text
-    assert str(wrong) not in send(resident, f"{url}photos/", remove=str(wrong))
+    assert str(photo_uuid) not in send(resident, f"{url}photos/", remove=str(photo_uuid))
 
-    assert resident.get(f"/say/photo/{wrong}/").status_code == 404
-    assert as_worker(world).get(f"/say/photo/{wrong}/").status_code == 200
+    assert resident.get(f"/say/photo/{photo_uuid}/").status_code == 404
+    assert as_worker(world).get(f"/say/photo/{photo_uuid}/").status_code == 200
 
 
 def test_an_assisting_unit_reports_from_its_own_page(world: World, client: Client) -> None:

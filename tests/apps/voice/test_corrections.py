@@ -76,8 +76,8 @@ def ring_speaker(world: World, number: str, hours: float) -> None:
 
 
 def read_pending(recipient: str) -> str:
-    rows = Notification.objects.filter(done_at=None, number__startswith=recipient).order_by("pk")
-    return "".join(rows.values_list("text", flat=True))
+    pending_notifications = Notification.objects.filter(done_at=None, number__startswith=recipient).order_by("pk")
+    return "".join(pending_notifications.values_list("text", flat=True))
 
 
 def read_public_history() -> str:
@@ -124,18 +124,19 @@ def test_an_answer_that_was_taken_back_leaves_her_receipt(world: World) -> None:
     voice = voice_corrections.correct_voice_ending(
         number=number, text="", back=True, reason="答错了人", by=world.worker, now=later(hours=2)
     )
+
     assert build_speaker_page(voice, now=later(hours=2)).answer == ""
 
 
 def test_the_second_of_two_corrections_from_one_version_is_refused(world: World) -> None:
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
-    shared = {"number": number, "reason": "错了", "based_on": "1", "now": later(hours=1)}
-    voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **shared)
-    voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **shared)
+    arguments = {"number": number, "reason": "错了", "based_on": "1", "now": later(hours=1)}
+    voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **arguments)
+    voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **arguments)
 
     with pytest.raises(Changed):
-        voice_corrections.correct_voice_ending(text="周五", by=world.colleague, **shared)
+        voice_corrections.correct_voice_ending(text="周五", by=world.colleague, **arguments)
     assert Entry.objects.filter(verb="voice_put_right").count() == 1
 
 
@@ -176,7 +177,9 @@ def test_a_result_can_be_reported_again_after_it_was_taken_back(world: World) ->
         )
         assert (matter.phase, matter.due_at) == ("promised", end_of_day(date(2026, 3, 5)))
         assert Commitment.objects.get().delivered_at is None
+
     assert "社区已撤回" in read_pending("u")
+
     assert_verifies()
 
 
@@ -250,12 +253,12 @@ def test_a_verdict_cannot_be_escaped(world: World) -> None:
 def test_a_corrected_result_replaces_text_and_photo(world: World, client: Client) -> None:
     number = open_matter(world)
     finish(world, number)
-    wrong = Attachment.objects.get()
+    wrong_photo = Attachment.objects.get()
     matter_corrections.correct_unit_report(
         number=number,
         report="delivered_0",
         text="灯换好了",
-        remove=[wrong.sha256],
+        remove=[wrong_photo.sha256],
         photos=[Photo(photo("red"))],
         reason="贴错了",
         by=world.unit,
@@ -268,7 +271,7 @@ def test_a_corrected_result_replaces_text_and_photo(world: World, client: Client
     assert not re.search("水管|贴错了", page + read_pending(number))
     assert "说已办好：灯换好了。请问解决了吗？" in read_pending(number)
     assert client.get(re.findall(r'<img src="(/photo[^"]+)"', page)[0]).status_code == 200
-    assert client.get(f"/photo/{wrong.uuid}/").status_code == 404
+    assert client.get(f"/photo/{wrong_photo.uuid}/").status_code == 404
     assert_verifies()
 
 
@@ -327,14 +330,16 @@ def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
 
 def test_her_replaced_photo_is_kept_from_the_unit_until_erased(world: World) -> None:
     number = open_matter(world, photos=(Photo(photo()),))
-    wrong = Attachment.objects.get()
+    wrong_photo = Attachment.objects.get()
     slip = Viewer(slips=frozenset({number}))
     voice_corrections.correct_voice_photos(
-        number=number, remove=[str(wrong.uuid)], photos=[Photo(photo("red"))], by=slip, now=later(hours=1)
+        number=number, remove=[str(wrong_photo.uuid)], photos=[Photo(photo("red"))], by=slip, now=later(hours=1)
     )
 
-    added = load_locations_and_supplements(Matter.objects.get(), staff=False).added
-    assert [row.uuid for supplement in added for row in supplement.photos] == [Attachment.objects.latest("pk").uuid]
+    supplements = load_locations_and_supplements(Matter.objects.get(), staff=False).added
+    assert [attachment.uuid for supplement in supplements for attachment in supplement.photos] == [
+        Attachment.objects.latest("pk").uuid
+    ]
     assert Voice.objects.get().state == "linked"
     assert "反映人的照片已更正" in read_pending("u")
 
@@ -348,15 +353,15 @@ def list_task_names(viewer: Viewer) -> list[str]:
 
 def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: World) -> None:
     number = open_matter(world)
-    shared = {"number": number, "unit": world.water, "now": later(hours=1)}
-    assistance.add_assisting_unit(text="查水管", by=world.worker, **shared)
+    arguments = {"number": number, "unit": world.water, "now": later(hours=1)}
+    assistance.add_assisting_unit(text="查水管", by=world.worker, **arguments)
     assert "请贵单位协办" in read_pending("u")
     assert list_task_names(world.water_unit) == ["voice.assist"]
     assert list_unit_matters((world.water.pk,)).count() == 1
     with pytest.raises(Http404):
         finishing.finish_matter(number=number, text="好了", photos=[Photo(photo())], by=world.water_unit, now=NOON)
 
-    matter = assistance.report_assistance(text="水管不漏", by=world.water_unit, **shared)
+    matter = assistance.report_assistance(text="水管不漏", by=world.water_unit, **arguments)
     assert (matter.phase, matter.holder, matter.due_at) == ("asked", world.property, SEVEN_DAYS)
     assert list_task_names(world.water_unit) == []
     assert "自来水营业所已完成协办部分水管不漏" in read_public_history()
@@ -364,22 +369,22 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
 
 
 def test_a_second_units_part_follows_a_merge(world: World) -> None:
-    surviving = open_matter(world)
-    merged = open_matter(world)
-    shared = {"by": world.worker, "now": later(hours=1)}
-    assistance.add_assisting_unit(number=merged, unit=world.water, text="查水管", **shared)
-    matter_merging.merge_matters(number=merged, into=surviving, reason="同一件事", **shared)
+    surviving_number = open_matter(world)
+    merged_number = open_matter(world)
+    arguments = {"by": world.worker, "now": later(hours=1)}
+    assistance.add_assisting_unit(number=merged_number, unit=world.water, text="查水管", **arguments)
+    matter_merging.merge_matters(number=merged_number, into=surviving_number, reason="同一件事", **arguments)
 
-    assert [task.key for task in tasks.list_open_tasks(world.water_unit, now=later(hours=2))] == [surviving]
-    assert "查水管" in Client().get(f"/t/{surviving}/").text
+    assert [task.key for task in tasks.list_open_tasks(world.water_unit, now=later(hours=2))] == [surviving_number]
+    assert "查水管" in Client().get(f"/t/{surviving_number}/").text
     assert_verifies()
 
 
 def test_a_second_unit_taken_off_loses_the_matter(world: World) -> None:
     number = open_matter(world)
-    shared = {"number": number, "unit": world.water, "by": world.worker, "now": later(hours=1)}
-    assistance.add_assisting_unit(text="查水管", **shared)
-    assistance.remove_assisting_unit(text="选错了", **shared)
+    arguments = {"number": number, "unit": world.water, "by": world.worker, "now": later(hours=1)}
+    assistance.add_assisting_unit(text="查水管", **arguments)
+    assistance.remove_assisting_unit(text="选错了", **arguments)
 
     assert read_pending("u") == ""
     assert not list_unit_matters((world.water.pk,)).exists()

@@ -25,7 +25,7 @@ NUMBER = re.compile(r"[A-Z]{2}-\d{4}-\d{6}-\d")
 
 
 def write(_word: str) -> None:
-    """In a process of its own: take down one voice after another, and say each number when it is in."""
+    """In a process of its own: record one voice after another, and print each number once it is stored."""
     place = Place.objects.get(code="GH")
     while True:
         slip = intake.record_voice(by=SYSTEM, now=timezone.now(), words="话", channel="counter", place=place)
@@ -34,16 +34,20 @@ def write(_word: str) -> None:
 
 
 def kill(times: int, home: Path) -> None:
-    """Kill a writer as often as said, each time in the middle of its work, then count what it had acknowledged."""
+    """Kill a writer `times` times in the middle of its work, then check that every acknowledged voice is stored."""
     build()
-    acknowledged: list[str] = []
+    acknowledged_numbers: list[str] = []
     with nursery("apps.voice.test_crashes_and_concurrency", "write", home) as cradle:
         for index in range(times):
-            said = cradle.killed_after("", 1 + index % 3, pause=0.0017 * (index % 23))
-            acknowledged += [number for number in said if NUMBER.fullmatch(number)]  # the last may be cut off
+            output_lines = cradle.killed_after("", 1 + index % 3, pause=0.0017 * (index % 23))
+            acknowledged_numbers += [
+                number for number in output_lines if NUMBER.fullmatch(number)
+            ]  # the last may be cut off
+
     connection.close()
-    assert len(acknowledged) >= times
-    assert set(acknowledged) <= set(Voice.objects.values_list("thread__number", flat=True))
+
+    assert len(acknowledged_numbers) >= times
+    assert set(acknowledged_numbers) <= set(Voice.objects.values_list("thread__number", flat=True))
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -83,6 +87,7 @@ def test_forty_at_once_and_the_same_button_pressed_eight_times(crowd: World) -> 
         thread.start()
     for thread in threads:
         thread.join()
+
     assert failures == []
     numbers = set(Voice.objects.values_list("thread__number", flat=True))
     assert Voice.objects.count() == len(numbers) == 41

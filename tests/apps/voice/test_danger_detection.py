@@ -21,6 +21,7 @@ def read_sample(name: str) -> tuple[list[str], list[str]]:
             section = look_alikes if line == "[none]" else dangers
         elif not line.startswith("#"):
             section.append(line)
+
     return dangers, look_alikes
 
 
@@ -29,6 +30,7 @@ def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: i
     dangers, look_alikes = read_sample(name)
     missed = [text for text in dangers if not detect_danger(text)]
     false_alarms = [text for text in look_alikes if detect_danger(text)]
+
     assert 100 * len(missed) <= missed_percent * len(dangers), missed
     assert 100 * len(false_alarms) <= false_percent * len(look_alikes), false_alarms
 

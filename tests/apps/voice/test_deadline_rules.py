@@ -54,6 +54,7 @@ def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_
 )
 def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end, working, paused, resumed):
     at = march("03T12:00")
+
     assert deadlines.extend_deadline_for_pause(march(end), at=at, until=date(2026, 3, 9), working=working) == march(
         paused
     )

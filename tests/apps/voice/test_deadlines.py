@@ -1,4 +1,6 @@
-"""Clocks: days end at local midnight, versions hold for what was opened under them, pauses end, late is told."""
+"""Deadlines: days end at local midnight, matters keep the rules they were opened under, pauses end, and lateness is
+escalated.
+"""
 
 from __future__ import annotations
 
@@ -58,22 +60,26 @@ def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days:
 def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
     start: datetime, minutes: int, span: int, early: int
 ) -> None:
-    at = start + timedelta(minutes=minutes)
-    until = to_local_date(at) + timedelta(days=span)
-    back_at = min(at + timedelta(minutes=early), end_of_day(until))
+    paused_at = start + timedelta(minutes=minutes)
+    until = to_local_date(paused_at) + timedelta(days=span)
+    resumed_at = min(paused_at + timedelta(minutes=early), end_of_day(until))
     for allowance, working in (
         (TimeAllowance(days=7), None),
         (TimeAllowance(working_days=5), KNOWN),
         (TimeAllowance(hours=24), None),
     ):
         end = deadlines_rules.add_time_allowance(start, allowance, KNOWN)
-        moved = deadlines_rules.extend_deadline_for_pause(end, at=at, until=until, working=working)
-        back = deadlines_rules.compute_resumed_deadline(end, paused_at=at, at=back_at, working=working)
-        assert end <= back <= moved
-        assert is_midnight(moved) or allowance.hours
-        assert is_midnight(back) or allowance.hours
+        paused_deadline = deadlines_rules.extend_deadline_for_pause(end, at=paused_at, until=until, working=working)
+        resumed_deadline = deadlines_rules.compute_resumed_deadline(
+            end, paused_at=paused_at, at=resumed_at, working=working
+        )
+        assert end <= resumed_deadline <= paused_deadline
+        assert is_midnight(paused_deadline) or allowance.hours
+        assert is_midnight(resumed_deadline) or allowance.hours
         if not allowance.hours and working is None:
-            assert (to_deadline_day(moved) - to_deadline_day(end)).days == deadlines_rules.count_pause_days(at, until)
+            assert (to_deadline_day(paused_deadline) - to_deadline_day(end)).days == deadlines_rules.count_pause_days(
+                paused_at, until
+            )
 
 
 def opened(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
@@ -101,22 +107,24 @@ FIVE = ResponseClassValues("一般的事", "ordinary", 0, 0, 5, 10, 24, 48, 72)
 
 
 def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: World) -> None:
-    before = opened(world)
+    old_number = opened(world)
     add_response_class_version(
         code="ordinary", version=FIVE, starts_on=date(2026, 3, 3), source="区里的通知", by=world.clerk, now=NOON
     )
-    same_day = opened(world)
-    after = opened(world, now=later(days=1))
-    assert to_deadline_day(get(before).due_at) == to_deadline_day(get(same_day).due_at) == date(2026, 3, 9)
-    assert to_deadline_day(get(after).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
+    same_day_number = opened(world)
+    new_number = opened(world, now=later(days=1))
+
+    assert to_deadline_day(get(old_number).due_at) == to_deadline_day(get(same_day_number).due_at) == date(2026, 3, 9)
+    assert to_deadline_day(get(new_number).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
     assert (
-        response_classes.describe_response_class(get(before)).source
+        response_classes.describe_response_class(get(old_number)).source
         == ResponseClass.objects.get(code="ordinary", ends_on__isnull=False).source
     )
+
     unit_actions.explain_why_matter_unsolvable(
-        number=before, text="办不了", ground="没钱", by=world.unit, now=later(days=2)
+        number=old_number, text="办不了", ground="没钱", by=world.unit, now=later(days=2)
     )
-    voice = get(before).links.get().voice
+    voice = get(old_number).links.get().voice
     evaluations.record_evaluation(
         voice=voice.thread.number,
         heard=True,
@@ -126,8 +134,8 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
         by=world.callback,
         now=later(days=2),
     )
-    assert get(before).round == 2
-    assert to_deadline_day(get(before).due_at) == date(2026, 3, 11)  # seven days as when it was opened, not five
+    assert get(old_number).round == 2
+    assert to_deadline_day(get(old_number).due_at) == date(2026, 3, 11)  # seven days as when it was opened, not five
     assert not list(checks.run_integrity_checks())
 
 
@@ -136,19 +144,21 @@ def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
         code="ordinary", version=FIVE, starts_on=date(2026, 4, 1), source="区里的通知", by=world.clerk, now=NOON
     )
     versions = ResponseClass.objects.filter(code="ordinary").order_by("starts_on")
-    assert [one.ends_on for one in versions] == [date(2026, 3, 31), None]
+
+    assert [version.ends_on for version in versions] == [date(2026, 3, 31), None]
 
 
 def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> None:
     number = opened(world)
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), by=world.unit, now=NOON)
     lines = load_thread_entries(get(number).thread)
-    on_the_day, after = (
+    deck_on_the_day, deck_after = (
         news_text.write_matter_story(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck
         for day in (5, 6)
     )
-    assert on_the_day.endswith("承诺3月5日前办好")
-    assert after == "原定3月5日，尚未办好"
+
+    assert deck_on_the_day.endswith("承诺3月5日前办好")
+    assert deck_after == "原定3月5日，尚未办好"
 
 
 def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
@@ -158,7 +168,7 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
     def put(version: ResponseClassValues, day: date = date(2026, 4, 1), source: str = "通知", by=world.clerk) -> None:
         add_response_class_version(code="ordinary", version=version, starts_on=day, source=source, by=by, now=NOON)
 
-    for wrong in (
+    for invalid_version in (
         change(hours=2),
         change(working_days=0),
         change(tell_office=1),
@@ -166,23 +176,28 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
         change(working_days=999),
     ):
         with pytest.raises(Refusal):
-            put(wrong)
+            put(invalid_version)
+
     with pytest.raises(Refusal):
         put(FIVE, source=" ")
     with pytest.raises(Refusal, match="今天"):
         put(FIVE, day=date(2026, 3, 1))
     with pytest.raises(Http404):
         put(FIVE, by=world.worker)
+
     put(FIVE)
     with pytest.raises(Refusal, match="2026-04-01"):
         put(FIVE)
 
 
 def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
-    old = intake.record_voice(by=world.worker, now=NOON, words="早说了", channel="counter", place=world.door)
+    old_receipt = intake.record_voice(by=world.worker, now=NOON, words="早说了", channel="counter", place=world.door)
     number = opened(world, now=later(days=2, hours=5))
-    linking.link_voice_to_matter(voice=old.voice.thread.number, matter=number, by=world.worker, now=later(days=3))
+    linking.link_voice_to_matter(
+        voice=old_receipt.voice.thread.number, matter=number, by=world.worker, now=later(days=3)
+    )
     end = get(number).due_at
+
     assert is_midnight(end)
     assert to_deadline_day(end) == date(2026, 3, 9)
     assert not list(checks.run_integrity_checks())
@@ -190,27 +205,34 @@ def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
 
 def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(world: World) -> None:
     number = opened(world, "utility")
+
     assert ResponseClass.objects.get(code="utility").pause_days == 7
+
     with pytest.raises(Refusal, match="最晚可挂起至 2026-03-08"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=NOON
         )
+
     deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="出差", by=world.worker, now=NOON
     )
     assert get(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
+
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
     assert get(number).due_at == later(days=3)
+
     with pytest.raises(Refusal, match="剩余 5 天"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=2)
         )
+
     deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="", by=world.worker, now=later(days=2)
     )
     assert deadlines.resume_expired_pauses(now=later(days=6)) == 0
     assert deadlines.resume_expired_pauses(now=later(days=7)) == 1
     assert deadlines.resume_expired_pauses(now=later(days=7)) == 0
+
     with pytest.raises(Refusal, match="已达上限"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=7)
@@ -226,6 +248,7 @@ def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
     )
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
+
     assert to_deadline_day(get(number).due_at) == date(2026, 3, 25)
     assert not list(checks.run_integrity_checks())
 
@@ -237,9 +260,11 @@ def told(number: str) -> list[str]:
 def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
     number = opened(world)
     end = get(number).due_at
+
     assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=23, minutes=59)) == 0
     assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 1
     assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 0
+
     after_a_week = end + timedelta(days=7)
     assert [deadlines.escalate_overdue_matters(now=after_a_week) for _ in range(4)] == [1, 1, 0, 0]
     assert told(number) == [
@@ -247,10 +272,12 @@ def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
         "已逾期，已上报街道办事处",
         "已逾期，已上报街道办事处领导班子",
     ]
-    assert get(number).holder == world.property  # telling takes nothing off whoever has to do it
+    assert get(number).holder == world.property  # escalating does not change who is responsible
+
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
     assert (get(number).told, get(number).due_at) == (3, end), "a promise alone does not end being late"
     assert "超过期限（3月9日）后才作出承诺" in [line.what for line in build_thread_history(get(number).thread)]
+
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=after_a_week)
     assert get(number).told == 0
     assert deadlines.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
@@ -268,21 +295,27 @@ def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
 @pytest.mark.parametrize("done", [True, False])
 def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(world: World, *, done: bool) -> None:
     number = opened(world)
-    answer = {"by": world.unit, "now": NOON}
+    as_unit = {"by": world.unit, "now": NOON}
     if done:
-        unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), **answer)
+        unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), **as_unit)
         promise = get(number).commitments.get().uuid
         unit_actions.deliver_commitment(
-            number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **answer
+            number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **as_unit
         )
     else:
-        unit_actions.explain_why_matter_unsolvable(number=number, text="办不了", ground="没钱", **answer)
+        unit_actions.explain_why_matter_unsolvable(number=number, text="办不了", ground="没钱", **as_unit)
+
     end = end_of_day(date(2026, 3, 9))
-    last = end_of_day(date(2026, 6, 7))
+    last_moment = end_of_day(date(2026, 6, 7))
     second = timedelta(seconds=1)
-    assert [evaluations.close_evaluation_windows(now=at) for at in (end - second, end)] == [0, 1]
-    assert [can_report_recurrence(get(number), now=at) for at in (last, last + second)] == [True, False]
-    again = {"voice": number, "text": "又坏了", "by": world.worker}
+
+    assert [evaluations.close_evaluation_windows(now=moment) for moment in (end - second, end)] == [0, 1]
+    assert [can_report_recurrence(get(number), now=moment) for moment in (last_moment, last_moment + second)] == [
+        True,
+        False,
+    ]
+
+    recurrence = {"voice": number, "text": "又坏了", "by": world.worker}
     with pytest.raises(Refusal, match="超过 90 天"):
-        evaluations.reopen_closed_matter(**again, now=last + second)
-    assert evaluations.reopen_closed_matter(**again, now=last).round == 2
+        evaluations.reopen_closed_matter(**recurrence, now=last_moment + second)
+    assert evaluations.reopen_closed_matter(**recurrence, now=last_moment).round == 2

@@ -1,4 +1,4 @@
-"""Fifty thousand characters, and nothing but emoji, where few think of them: a diary's phone, a survey's free words."""
+"""Fifty thousand characters, and nothing but emoji, in a diary entry sent from a phone and in a survey's comment."""
 
 from __future__ import annotations
 
@@ -23,12 +23,13 @@ SMILES = "🙂👍🏽🏮"
 def test_the_diary_of_a_phone(world: World, text: str, status: int, kept: int) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     owner = str(Login.objects.get(username="gh-worker").uuid)
-    at = timezone.now().isoformat()
-    sent = {"owner": owner, "uuid": "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c009", "community": world.gh.path}
-    answer = client.post("/desk/diary/send/", sent | {"heard_at": at, "written_at": at, "text": text})
-    assert answer.status_code == status
-    assert [row.text for row in DiaryEntry.objects.all()] == [text] * kept
-    assert status == 200 or "20000" in answer.json()["error"]  # the draft stays on the phone, with this sentence
+    now = timezone.now().isoformat()
+    fields = {"owner": owner, "uuid": "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c009", "community": world.gh.path}
+    response = client.post("/desk/diary/send/", fields | {"heard_at": now, "written_at": now, "text": text})
+
+    assert response.status_code == status
+    assert [entry.text for entry in DiaryEntry.objects.all()] == [text] * kept
+    assert status == 200 or "20000" in response.json()["error"]  # the draft stays on the phone, with this sentence
 
 
 @pytest.mark.parametrize(("text", "status", "kept"), [(LONG, 422, 0), (SMILES, 302, 1)])
@@ -36,8 +37,9 @@ def test_the_free_words_of_a_survey(world: World, text: str, status: int, kept: 
     surveys.homes(4)
     survey = surveys.drawn(world, 4)
     Survey.objects.update(closes_on=timezone.localdate() + timedelta(days=3))
-    sent = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": text}
-    page = Client().post(f"/survey/{survey.thread.number}/answer/", sent)
+    fields = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": text}
+    page = Client().post(f"/survey/{survey.thread.number}/answer/", fields)
+
     assert page.status_code == status
-    assert [row.text for row in SurveyWords.objects.all()] == [text] * kept
+    assert [comment.text for comment in SurveyWords.objects.all()] == [text] * kept
     assert status == 302 or text in page.content.decode(), "what was typed is kept"

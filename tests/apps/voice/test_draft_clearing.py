@@ -56,8 +56,8 @@ def secretary(world: World, page: str, **typed: str) -> Typing:
 
 
 def meeting(world: World, *, called: bool = False) -> str:
-    made = meetings.create_meeting(kind=Meeting.Kind.TALK, title="停车", place=world.gh, by=SYSTEM, now=later())
-    number: str = made.thread.number
+    new_meeting = meetings.create_meeting(kind=Meeting.Kind.TALK, title="停车", place=world.gh, by=SYSTEM, now=later())
+    number: str = new_meeting.thread.number
     if called:
         meetings.call_meeting(
             number=number, starts_at=later(hours=1), room="二楼", notice="都来", by=SYSTEM, now=later()
@@ -95,15 +95,15 @@ def judge(world: World) -> Typing:
 def entry(world: World) -> Typing:
     now = timezone.now()
     note = DiaryInput(text="灯不亮", community=world.gh, heard_at=now, written_at=now)
-    made = entries.save_diary_entry(note=note, by=world.worker, now=now)
-    return worker(world, f"/desk/diary/{made.uuid}/?do=add", text="又去看了一趟")
+    diary_entry = entries.save_diary_entry(note=note, by=world.worker, now=now)
+    return worker(world, f"/desk/diary/{diary_entry.uuid}/?do=add", text="又去看了一趟")
 
 
 def sheet(world: World) -> Typing:
-    [row] = paper_forms.create_coded_paper_forms(
+    [paper_form] = paper_forms.create_coded_paper_forms(
         form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later()
     )
-    return worker(world, f"/desk/paper/{row.code}/", words="石阶松了")
+    return worker(world, f"/desk/paper/{paper_form.code}/", words="石阶松了")
 
 
 def survey(world: World) -> str:
@@ -175,22 +175,24 @@ class Form(HTMLParser):
         self.feed(page)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
+        attributes = {name: value or "" for name, value in attrs}
         if tag == "form":
-            self.inside = "data-draft" in given
+            self.inside = "data-draft" in attributes
             if self.inside:
-                self.draft = given["data-draft"]
-                self.action = given.get("action", "")
+                self.draft = attributes["data-draft"]
+                self.action = attributes.get("action", "")
+
         if not self.inside:
             return
-        name = given.get("name", "")
-        kind = given.get("type", "text")
-        if tag == "input" and name and (kind not in {"radio", "checkbox", "file"} or "checked" in given):
-            self.sent[name] = given.get("value", "")
+
+        name = attributes.get("name", "")
+        kind = attributes.get("type", "text")
+        if tag == "input" and name and (kind not in {"radio", "checkbox", "file"} or "checked" in attributes):
+            self.sent[name] = attributes.get("value", "")
         elif tag == "select":
             self.choosing = name
-        elif tag == "option" and ("selected" in given or self.choosing not in self.sent):
-            self.sent[self.choosing] = given.get("value", "")
+        elif tag == "option" and ("selected" in attributes or self.choosing not in self.sent):
+            self.sent[self.choosing] = attributes.get("value", "")
 
     def handle_endtag(self, tag: str) -> None:
         self.inside = self.inside and tag != "form"
@@ -198,12 +200,12 @@ class Form(HTMLParser):
 
 def list_drafts() -> set[str]:
     """The names of drafts as templates and actions write them."""
-    found = set()
+    names = set()
     for path in SOURCES.rglob("*.py"):
-        found |= set(ACTION_DRAFT.findall(path.read_text("utf-8")))
+        names |= set(ACTION_DRAFT.findall(path.read_text("utf-8")))
     for path in SOURCES.rglob("templates/**/*.html"):
-        found |= {match["name"] for match in DRAFT.finditer(path.read_text("utf-8"))}
-    return {name for name in found if ".draft }}" not in name}  # those only pass the name of an action on
+        names |= {match["name"] for match in DRAFT.finditer(path.read_text("utf-8"))}
+    return {name for name in names if ".draft }}" not in name}  # those only pass the name of an action on
 
 
 def test_every_draft_has_a_case() -> None:
@@ -216,13 +218,17 @@ def test_what_arrived_is_forgotten(world: World, draft: str, monkeypatch: pytest
     cache.clear()
     if "survey" in draft or "meeting" in draft:
         monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=2))
+
     client, page, typed = CASES[draft](world)
     form = Form(client.get(page).content.decode())
+
     assert form.draft
-    where = urljoin(page, form.action)
-    done = f'data-draft-done="{form.draft}"'
-    refused = client.post(where, {"key": "a-mistake"})
-    assert done not in refused.content.decode()  # nothing arrived: it is kept
-    arrived = client.post(where, form.sent | typed, follow=True)
-    assert arrived.redirect_chain, arrived.content.decode()
-    assert done in arrived.content.decode()
+
+    action_url = urljoin(page, form.action)
+    done_marker = f'data-draft-done="{form.draft}"'
+    refused_response = client.post(action_url, {"key": "a-mistake"})
+    assert done_marker not in refused_response.content.decode()  # nothing arrived: it is kept
+
+    accepted_response = client.post(action_url, form.sent | typed, follow=True)
+    assert accepted_response.redirect_chain, accepted_response.content.decode()
+    assert done_marker in accepted_response.content.decode()

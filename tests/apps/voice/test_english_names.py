@@ -47,8 +47,9 @@ def test_the_story_in_english_and_what_is_hashed_in_chinese(number: str) -> None
         assert any(UNIT_EN in line.what for line in build_thread_history(thread))
         assert not any(UNIT in line.what + line.who for line in build_thread_history(thread))
     assert any(UNIT in line.what for line in build_thread_history(thread))
-    asked = next(line for line in parse_entry_rows(Entry.objects.filter(thread=thread)) if line.verb == "asked")
-    assert asked.payload["to_name"] == UNIT
+
+    asked_entry = next(line for line in parse_entry_rows(Entry.objects.filter(thread=thread)) if line.verb == "asked")
+    assert asked_entry.payload["to_name"] == UNIT
 
 
 @pytest.mark.once
@@ -58,10 +59,14 @@ def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
     with override("en"):
         for make in WORLD:
             make()
-    written = dict(Entry.objects.values_list("verb", "payload"))
-    assert {"asked", "recategorised", "delivered"} <= set(written)
-    said = re.sub(r'"title_en":"[^"]*"', "", " ".join(written.values()))  # a procedure has both titles, whoever asks
-    assert not re.findall(r"\b[A-Z][a-z]+\b", said)
+    payloads = dict(Entry.objects.values_list("verb", "payload"))
+
+    assert {"asked", "recategorised", "delivered"} <= set(payloads)
+
+    payload_text = re.sub(
+        r'"title_en":"[^"]*"', "", " ".join(payloads.values())
+    )  # a procedure has both titles, whoever asks
+    assert not re.findall(r"\b[A-Z][a-z]+\b", payload_text)
 
 
 @pytest.mark.parametrize(
@@ -80,8 +85,10 @@ def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
 )
 def test_no_chinese_name_of_it_is_left(world: World, number: str, who: str | None, address: str) -> None:
     browser = signed_in(who, WHO[who], world.gh if who == "gh-worker" else world.street) if who else Client()
+
     page = english(browser).get(address.format(number=number))
     text = page.content.decode()
+
     assert page.status_code == 200
     assert not re.findall(f"{UNIT}|{world.gh.name}", text)
 
@@ -90,12 +97,13 @@ def test_the_table_has_both(world: World, number: str) -> None:
     browser = english(signed_in("gh-worker", "worker", world.gh))
     text = b"".join(browser.get("/desk/matters.csv")).decode("utf-8-sig")
     [row] = csv.DictReader(io.StringIO(text))
+
     assert row["number"] == number
     assert (row["holder"], row["holder_en"]) == (UNIT, UNIT_EN)
     assert (row["place_name"], row["place_name_en"]) == (world.gh.name, PLACE_EN)
 
 
 def test_an_answer_has_both(number: str) -> None:
-    said = Client().get(f"/api/v1/matters/{number}").json()
-    assert (said["holder"], said["holder_en"]) == (UNIT, UNIT_EN)
-    assert (said["place_name_en"], said["promises"][0]["owner_en"]) == (PLACE_EN, UNIT_EN)
+    api_matter = Client().get(f"/api/v1/matters/{number}").json()
+    assert (api_matter["holder"], api_matter["holder_en"]) == (UNIT, UNIT_EN)
+    assert (api_matter["place_name_en"], api_matter["promises"][0]["owner_en"]) == (PLACE_EN, UNIT_EN)

@@ -78,8 +78,8 @@ def judge(world: World, voice: str, *, solved: bool) -> Matter:
 @pytest.mark.parametrize("promises", [(), ("换灯",), ("换灯", "修扶手")])
 def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ...]) -> None:
     number = asked(world)
-    for what in promises:
-        promise(world, number, what)
+    for promise_text in promises:
+        promise(world, number, promise_text)
     unit = start_as_unit(world)
 
     unit.follow(number)
@@ -233,12 +233,16 @@ def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: Wor
 
 @pytest.mark.parametrize("solved", [True, False])
 def test_nobody_is_told_what_she_has_just_said(world: World, *, solved: bool) -> None:
-    first = asked(world)
-    second = heard(world, speaker=Speaker(person=world.li)).voice.thread.number
-    linking.link_voice_to_matter(voice=second, matter=first, reason="同一件", by=world.worker, now=later(hours=2))
-    finish(world, first)
-    judge(world, first, solved=solved)
+    first_number = asked(world)
+    second_number = heard(world, speaker=Speaker(person=world.li)).voice.thread.number
+    linking.link_voice_to_matter(
+        voice=second_number, matter=first_number, reason="同一件", by=world.worker, now=later(hours=2)
+    )
+    finish(world, first_number)
+    judge(world, first_number, solved=solved)
 
-    judge(world, second, solved=solved)
+    judge(world, second_number, solved=solved)
 
-    assert list(Notification.objects.filter(about=first, done_at=None).values_list("number", flat=True)) == [first]
+    assert list(Notification.objects.filter(about=first_number, done_at=None).values_list("number", flat=True)) == [
+        first_number
+    ]

@@ -1,4 +1,4 @@
-"""A case says when it was heard, and every box says what it is for and who reads it."""
+"""A matter shows when it was heard, and every text box says what it is for and who reads it."""
 
 from __future__ import annotations
 
@@ -19,21 +19,23 @@ pytestmark = pytest.mark.django_db
 def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     world = build()
     now = timezone.now()
-    heard = now - timedelta(days=3)
-    said = intake.record_voice(
-        by=world.worker, now=now, heard_at=heard, words="楼道灯坏了", channel="counter", place=world.door
+    heard_at = now - timedelta(days=3)
+    receipt = intake.record_voice(
+        by=world.worker, now=now, heard_at=heard_at, words="楼道灯坏了", channel="counter", place=world.door
     )
-    number = said.voice.thread.number
+    number = receipt.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
+
     page = "".join(worker.get(f"/desk/voice/{number}/?do={name}").text for name in ("answer", "refer"))
     labels = re.findall(r'for="id_text">([^<]*)', page)
     assert len(set(labels)) == 2
     assert all("公开" in label for label in labels)
 
-    sent = {"title": "楼道灯坏了", "category": "shared", "klass": "ordinary", "ask": "routed"}
-    matter = worker.post(f"/desk/voice/{number}/open/", sent, follow=True)
-    assert matter.context["timeline"][-1].at == heard
+    fields = {"title": "楼道灯坏了", "category": "shared", "klass": "ordinary", "ask": "routed"}
+    response = worker.post(f"/desk/voice/{number}/open/", fields, follow=True)
+    assert response.context["timeline"][-1].at == heard_at
+
     assert worker.get(f"/t/{number}/large/").context["matter_page"].steps[0].note == format_short_date(
-        timezone.localdate(heard)
+        timezone.localdate(heard_at)
     )
     assert ">补充内容<" not in worker.get(f"/desk/matter/{number}/?do=reply").text

@@ -46,6 +46,7 @@ def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> Non
     assert matter.phase == "done"
     assert list_verbs(number) == ["heard", "slip_issued", "opened", "asked", "delivered"]
     assert not Commitment.objects.exists()
+
     day = to_local_date(later(hours=5))
     [month] = count_month_figures([Month(day.year * 100 + day.month)], ["promised", "delivered"], later(hours=6))
     assert (month.get_count("promised"), month.get_count("delivered")) == (0, 1)
@@ -56,10 +57,14 @@ def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> Non
 
 
 def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
-    work = {"owner": "物业", "owner_name": "物业", "due": "2026-03-09"}
+    unpromised_work = {"owner": "物业", "owner_name": "物业", "due": "2026-03-09"}
 
     state = matter_states.step(
-        matter_states.opened(), "delivered", id="1", unpromised=work, window_ends=matter_states.march("11T00:00")
+        matter_states.opened(),
+        "delivered",
+        id="1",
+        unpromised=unpromised_work,
+        window_ends=matter_states.march("11T00:00"),
     )
 
     assert state.owners == {"物业"}

@@ -23,27 +23,32 @@ DONE = "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：
 
 @pytest.fixture
 def desk(world: World) -> Desk:
-    first, second = (accept(world, record(world, ticket, march(6))) for ticket in ("0260302000100017", "DH02"))
-    deliver(world, first)
-    judge(first, solved=True, satisfied=5)
-    tickets.save_ticket_reply(number=second, text="修" * 301, by=world.worker, now=NOON)
+    first_number, second_number = (
+        accept(world, record(world, ticket, march(6))) for ticket in ("0260302000100017", "DH02")
+    )
+    deliver(world, first_number)
+    judge(first_number, solved=True, satisfied=5)
+    tickets.save_ticket_reply(number=second_number, text="修" * 301, by=world.worker, now=NOON)
     return Desk(signed_in("gh-worker", "worker", world.gh))
 
 
 def test_a_blank_sheet_gets_the_tickets_of_a_period_and_a_long_reply_is_reported(desk: Desk) -> None:
     desk.upload(draw(*HEADS, "#|||||||", "分管领导签字："))
+
     assert "E5 的内容有 301 个字" in desk.do("who", first_day="2026-03-01", day="2026-03-31")
-    filled = desk.download()
-    assert show(filled, 4) == [
+
+    filled_file = desk.download()
+    assert show(filled_file, 4) == [
         f"1|0260302000100017|2026-03-05 00:00:00|2026-03-03 00:00:00|{DONE}|是|满意|gh-worker",
         "2|DH02|2026-03-05 00:00:00||||未评价|gh-worker",
         "分管领导签字：",
     ]
-    assert isinstance(open_sheet(filled)["C4"].value, datetime)
+    assert isinstance(open_sheet(filled_file)["C4"].value, datetime)
 
 
 def test_the_hotlines_own_rows_are_filled_by_their_numbers(desk: Desk) -> None:
     page = desk.upload(draw(*HEADS, "#1|DH99||||||", "#2|0260302000100017||||||"))
+
     assert "DH99：未找到记录" in page
     assert show(desk.download(), 4) == [
         "1|DH99",

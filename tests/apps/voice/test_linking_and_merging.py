@@ -1,4 +1,6 @@
-"""What belongs together: split and undone, unmerged after delivery, the oldest clock, a flood joined by one press."""
+"""Linking, splitting, merging and unmerging: which deadline holds, whose evaluations count, and floods of equal
+voices.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +31,7 @@ pytestmark = pytest.mark.django_db
 
 
 def split(world: World, number: str, moving: list[str], **more: object) -> Matter:
-    given = {
+    arguments = {
         "voices": moving,
         "title": "单元门关不上",
         "description": "一单元的门。",
@@ -40,7 +42,7 @@ def split(world: World, number: str, moving: list[str], **more: object) -> Matte
         "now": later(days=2),
         **more,
     }
-    return matter_merging.split_matter(number=number, **given)
+    return matter_merging.split_matter(number=number, **arguments)
 
 
 def three(world: World) -> tuple[str, str, str]:
@@ -55,51 +57,66 @@ def three(world: World) -> tuple[str, str, str]:
 
 
 def facts(number: str) -> tuple[object, ...]:
-    row = Voice.objects.select_related("words").get(thread__number=number)
-    return row.words.text, row.slip_mac, row.recorded_at, row.heard_at, row.recorded_by
+    voice = Voice.objects.select_related("words").get(thread__number=number)
+    return voice.words.text, voice.slip_mac, voice.recorded_at, voice.heard_at, voice.recorded_by
 
 
 def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(world: World) -> None:
     first, second, third = three(world)
-    before = [facts(number) for number in (first, second, third)]
-    shared = Matter.objects.get(thread__number=first)
-    assert shared.clock_start == NOON, "the oldest voice governs"
-    new = split(world, first, [second, third])
-    old = Matter.objects.get(thread__number=first)
-    assert (new.thread.number, new.voice_count, new.clock_start) == (second, 2, NOON)
-    assert (old.voice_count, old.clock_start) == (1, later(hours=5))
-    assert old.due_at is not None
-    assert shared.due_at is not None
-    assert old.due_at >= shared.due_at
-    assert [entry.verb for entry in Entry.objects.filter(thread=old.thread).order_by("seq")][-3:] == [
+    facts_before = [facts(number) for number in (first, second, third)]
+    shared_matter = Matter.objects.get(thread__number=first)
+
+    assert shared_matter.clock_start == NOON, "the oldest voice governs"
+
+    new_matter = split(world, first, [second, third])
+    old_matter = Matter.objects.get(thread__number=first)
+    assert (new_matter.thread.number, new_matter.voice_count, new_matter.clock_start) == (second, 2, NOON)
+    assert (old_matter.voice_count, old_matter.clock_start) == (1, later(hours=5))
+    assert old_matter.due_at is not None
+    assert shared_matter.due_at is not None
+    assert old_matter.due_at >= shared_matter.due_at
+
+    assert [entry.verb for entry in Entry.objects.filter(thread=old_matter.thread).order_by("seq")][-3:] == [
         "unlinked",
         "unlinked",
         "split",
     ]
-    assert list(Entry.objects.filter(thread=new.thread).order_by("seq").values_list("verb", flat=True))[-1] == "opened"
-    assert [facts(number) for number in (first, second, third)] == before
+    assert (
+        list(Entry.objects.filter(thread=new_matter.thread).order_by("seq").values_list("verb", flat=True))[-1]
+        == "opened"
+    )
+    assert [facts(number) for number in (first, second, third)] == facts_before
     assert clean()
+
     matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
-    again = Matter.objects.get(thread__number=first)
-    assert (again.voice_count, again.clock_start) == (3, NOON)
+    merged_matter = Matter.objects.get(thread__number=first)
+    assert (merged_matter.voice_count, merged_matter.clock_start) == (3, NOON)
+
     matter_merging.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
     assert Matter.objects.get(thread__number=second).voice_count == 2
-    assert [facts(number) for number in (first, second, third)] == before
+    assert [facts(number) for number in (first, second, third)] == facts_before
     assert clean()
 
 
 def test_what_cannot_be_split_off(world: World) -> None:
     first, second, third = three(world)
-    for moving, why in (([], "请勾选"), ([first], "不能单独拆分"), ([first, second, third], "不能单独拆分")):
-        with pytest.raises(Refusal, match=why):
-            split(world, first, moving)
+    for moving_numbers, message in (
+        ([], "请勾选"),
+        ([first], "不能单独拆分"),
+        ([first, second, third], "不能单独拆分"),
+    ):
+        with pytest.raises(Refusal, match=message):
+            split(world, first, moving_numbers)
+
     with pytest.raises(Refusal, match="拆分原因"):
         split(world, first, [second], reason=" ")
+
     with pytest.raises(Http404):
         split(world, first, [second], by=world.stranger)
-    elsewhere = heard(world, "另一条").voice.thread.number
+
+    unrelated_number = heard(world, "另一条").voice.thread.number
     with pytest.raises(Refusal, match="不属于本事项"):
-        split(world, first, [elsewhere])
+        split(world, first, [unrelated_number])
     assert Matter.objects.count() == 1
     assert clean()
 
@@ -110,44 +127,75 @@ def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) ->
     delivered(world, first, start=20)
     for number in numbers:
         by = Viewer(slips=frozenset({number}))
-        at = later(hours=30)
-        evaluations.record_evaluation(voice=number, heard=True, solved=False, satisfied=1, how="slip", by=by, now=at)
+        evaluated_at = later(hours=30)
+        evaluations.record_evaluation(
+            voice=number, heard=True, solved=False, satisfied=1, how="slip", by=by, now=evaluated_at
+        )
+
     matter = Matter.objects.get(thread__number=first)
+
     assert matter.level > 0
-    new = split(world, first, [second])
-    assert (new.level, new.holder_id) == (matter.level, matter.holder_id)
+
+    new_matter = split(world, first, [second])
+    assert (new_matter.level, new_matter.holder_id) == (matter.level, matter.holder_id)
     assert clean()
 
 
 def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World) -> None:
-    one = heard(world)
-    two = heard(world, "二楼的灯", now=later(hours=1))
-    a = one.voice.thread.number
-    b = two.voice.thread.number
-    opened(world, a, now=later(hours=2))
-    opened(world, b, now=later(hours=2))
-    before = [facts(a), facts(b)]
-    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
-    assert Matter.objects.get(thread__number=b).clock_start == NOON
-    worker = signed_in("gh-worker", "worker", world.gh)
-    there = f'href="/desk/matter/{b}/"'
-    assert there in worker.get(f"/desk/matter/{a}/").content.decode()
-    matter = delivered(world, b, start=4)
-    assert matter.phase == Phase.DONE
-    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=1), reason="是两盏灯")
-    home = Matter.objects.get(thread__number=b)
-    assert (back.phase, back.voice_count, back.clock_start) == (Phase.ASKED, 1, NOON)
-    assert there not in worker.get(f"/desk/matter/{a}/").content.decode()
-    assert back.due_at is not None
-    assert (home.phase, home.voice_count, home.clock_start) == (Phase.DONE, 1, later(hours=1))
-    assert [facts(a), facts(b)] == before
-    evaluations.record_evaluation(
-        voice=b, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(two), now=later(days=2)
+    source_slip = heard(world)
+    target_slip = heard(world, "二楼的灯", now=later(hours=1))
+    source_number = source_slip.voice.thread.number
+    target_number = target_slip.voice.thread.number
+    opened(world, source_number, now=later(hours=2))
+    opened(world, target_number, now=later(hours=2))
+    facts_before = [facts(source_number), facts(target_number)]
+    matter_merging.merge_matters(
+        number=source_number, into=target_number, by=world.worker, now=later(hours=3), reason="同一盏灯"
     )
-    assert Matter.objects.get(thread__number=b).outcome == "solved"
+
+    assert Matter.objects.get(thread__number=target_number).clock_start == NOON
+
+    worker = signed_in("gh-worker", "worker", world.gh)
+    target_link = f'href="/desk/matter/{target_number}/"'
+    assert target_link in worker.get(f"/desk/matter/{source_number}/").content.decode()
+
+    matter = delivered(world, target_number, start=4)
+    assert matter.phase == Phase.DONE
+
+    unmerged_matter = matter_merging.unmerge_matter(
+        number=source_number, by=world.worker, now=later(days=1), reason="是两盏灯"
+    )
+    target_matter = Matter.objects.get(thread__number=target_number)
+    assert (unmerged_matter.phase, unmerged_matter.voice_count, unmerged_matter.clock_start) == (Phase.ASKED, 1, NOON)
+    assert target_link not in worker.get(f"/desk/matter/{source_number}/").content.decode()
+    assert unmerged_matter.due_at is not None
+    assert (target_matter.phase, target_matter.voice_count, target_matter.clock_start) == (
+        Phase.DONE,
+        1,
+        later(hours=1),
+    )
+    assert [facts(source_number), facts(target_number)] == facts_before
+
+    evaluations.record_evaluation(
+        voice=target_number,
+        heard=True,
+        solved=True,
+        satisfied=5,
+        how="slip",
+        by=holder_of(target_slip),
+        now=later(days=2),
+    )
+    assert Matter.objects.get(thread__number=target_number).outcome == "solved"
+
     with pytest.raises(Refusal, match="现在还不能评价"):
         evaluations.record_evaluation(
-            voice=a, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(one), now=later(days=2)
+            voice=source_number,
+            heard=True,
+            solved=True,
+            satisfied=5,
+            how="slip",
+            by=holder_of(source_slip),
+            now=later(days=2),
         )
     assert clean()
 
@@ -160,6 +208,7 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
     with pytest.raises(Refusal, match=f"请改为将 {lamp} 合并到本事项"):
         matter_merging.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
+
     matter_merging.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
     assert clean()
@@ -167,18 +216,21 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
 
 def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
     """Two lamps taken for one: three spoke of the second, one of the first; the second is mended."""
-    slips = [heard(world, f"第{n}盏灯不亮", now=later(minutes=n), speaker=Speaker()) for n in range(4)]
-    a = slips[0].voice.thread.number
-    b = slips[1].voice.thread.number
-    opened(world, a, now=later(hours=1))
-    opened(world, b, now=later(hours=1))
+    slips = [heard(world, f"第{index}盏灯不亮", now=later(minutes=index), speaker=Speaker()) for index in range(4)]
+    source_number = slips[0].voice.thread.number
+    target_number = slips[1].voice.thread.number
+    opened(world, source_number, now=later(hours=1))
+    opened(world, target_number, now=later(hours=1))
     for slip in slips[2:]:
         linking.link_voice_to_matter(
-            voice=slip.voice.thread.number, matter=b, by=world.worker, now=later(hours=1), reason=""
+            voice=slip.voice.thread.number, matter=target_number, by=world.worker, now=later(hours=1), reason=""
         )
-    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏灯")
-    delivered(world, b, start=3)
-    return slips, a, b
+
+    matter_merging.merge_matters(
+        number=source_number, into=target_number, by=world.worker, now=later(hours=2), reason="同一盏灯"
+    )
+    delivered(world, target_number, start=3)
+    return slips, source_number, target_number
 
 
 def say(slip: Receipt, at: datetime, *, solved: bool) -> None:
@@ -189,25 +241,40 @@ def say(slip: Receipt, at: datetime, *, solved: bool) -> None:
 
 
 def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(world: World) -> None:
-    slips, a, b = wrongly_merged(world)
+    slips, source_number, target_number = wrongly_merged(world)
     say(slips[0], later(days=1), solved=False)
     for slip in slips[1:3]:
         say(slip, later(days=1), solved=True)
+
     with pytest.raises(Refusal, match="请取消合并"):
-        split(world, b, [slips[2].voice.thread.number])
-    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
-    home = Matter.objects.get(thread__number=b)
-    assert (back.phase, back.voice_count, back.judged_count) == (Phase.ASKED, 1, 0)
-    assert (home.phase, home.voice_count, home.judged_yes, home.judged_count) == (Phase.DONE, 3, 2, 2)
+        split(world, target_number, [slips[2].voice.thread.number])
+
+    unmerged_matter = matter_merging.unmerge_matter(
+        number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯"
+    )
+    target_matter = Matter.objects.get(thread__number=target_number)
+
+    assert (unmerged_matter.phase, unmerged_matter.voice_count, unmerged_matter.judged_count) == (Phase.ASKED, 1, 0)
+    assert (target_matter.phase, target_matter.voice_count, target_matter.judged_yes, target_matter.judged_count) == (
+        Phase.DONE,
+        3,
+        2,
+        2,
+    )
     assert Evaluation.objects.count() == 3, "what was said stays"
-    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
-    assert Matter.objects.get(thread__number=b).judged_count == 3, "undone, it counts as before"
+
+    matter_merging.merge_matters(
+        number=source_number, into=target_number, by=world.worker, now=later(days=2), reason="还是一盏"
+    )
+    assert Matter.objects.get(thread__number=target_number).judged_count == 3, "undone, it counts as before"
+
     with pytest.raises(Refusal, match="本轮已评价"):
         say(slips[0], later(days=2), solved=True)
-    matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+
+    matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯")
     say(slips[3], later(days=3), solved=False)
-    home.refresh_from_db()
-    assert (home.outcome, home.judged_yes, home.judged_count) == ("solved", 2, 3)
+    target_matter.refresh_from_db()
+    assert (target_matter.outcome, target_matter.judged_yes, target_matter.judged_count) == ("solved", 2, 3)
     assert clean()
 
 
@@ -222,52 +289,82 @@ def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(wo
 def test_what_was_closed_is_counted_again_without_those_who_left(
     world: World, said: tuple[bool | None, ...], after: tuple[str, str, int]
 ) -> None:
-    slips, a, b = wrongly_merged(world)
+    slips, source_number, target_number = wrongly_merged(world)
     for slip, solved in zip(slips, said, strict=True):
         if solved is not None:
             say(slip, later(days=1), solved=solved)
+
     evaluations.close_evaluation_windows(now=later(days=20))
-    assert Matter.objects.get(thread__number=b).outcome == "solved"
-    matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=21), reason="是两盏灯")
-    home = Matter.objects.get(thread__number=b)
-    assert (home.phase, home.outcome, home.judged_count) == after
-    assert Client().get(f"/t/{b}/").status_code == 200
+
+    assert Matter.objects.get(thread__number=target_number).outcome == "solved"
+
+    matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=21), reason="是两盏灯")
+    target_matter = Matter.objects.get(thread__number=target_number)
+    assert (target_matter.phase, target_matter.outcome, target_matter.judged_count) == after
+    assert Client().get(f"/t/{target_number}/").status_code == 200
     assert clean()
 
 
 def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone(world: World) -> None:
-    a, b = (heard(world, f"第{n}盏灯").voice.thread.number for n in range(2))
-    for number in (a, b):
+    source_number, target_number = (heard(world, f"第{index}盏灯").voice.thread.number for index in range(2))
+    for number in (source_number, target_number):
         opened(world, number)
-    unit_actions.accept_matter(number=a, by=world.unit, now=later(hours=1))
+
+    unit_actions.accept_matter(number=source_number, by=world.unit, now=later(hours=1))
     day = to_local_date(later(days=3))
-    unit_actions.make_commitment(number=a, what="换灯", due=day, by=world.unit, now=later(hours=1))
-    before = Matter.objects.get(thread__number=a)
-    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
-    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=3), reason="不是")
-    assert (back.phase, back.due_at) == (Phase.PROMISED, before.due_at)
+    unit_actions.make_commitment(number=source_number, what="换灯", due=day, by=world.unit, now=later(hours=1))
+    matter_before = Matter.objects.get(thread__number=source_number)
+    matter_merging.merge_matters(
+        number=source_number, into=target_number, by=world.worker, now=later(hours=2), reason="同一盏"
+    )
+    unmerged_matter = matter_merging.unmerge_matter(
+        number=source_number, by=world.worker, now=later(hours=3), reason="不是"
+    )
+
+    assert (unmerged_matter.phase, unmerged_matter.due_at) == (Phase.PROMISED, matter_before.due_at)
+
     promise = Commitment.objects.get()
     unit_actions.deliver_commitment(
-        number=a, commitment=promise.uuid, text="好了", photos=[Photo(photo())], by=world.unit, now=later(hours=4)
+        number=source_number,
+        commitment=promise.uuid,
+        text="好了",
+        photos=[Photo(photo())],
+        by=world.unit,
+        now=later(hours=4),
     )
-    assert Matter.objects.get(thread__number=a).phase == Phase.DONE
+    assert Matter.objects.get(thread__number=source_number).phase == Phase.DONE
     assert clean()
 
 
 def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_its_end(world: World) -> None:
-    a, extra, b, c = (heard(world, f"第{n}盏灯").voice.thread.number for n in range(4))
-    for number in (a, b, c):
+    source_number, extra_number, target_number, final_number = (
+        heard(world, f"第{index}盏灯").voice.thread.number for index in range(4)
+    )
+    for number in (source_number, target_number, final_number):
         opened(world, number)
-    linking.link_voice_to_matter(voice=extra, matter=a, by=world.worker, now=later(hours=2), reason="")
-    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
-    linking.unlink_voice_from_matter(voice=extra, matter=b, by=world.worker, now=later(hours=4), reason="不是")
-    matter_merging.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
-    with pytest.raises(Refusal, match=f"请先取消 {b} 的合并"):
-        matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
-    matter_merging.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
-    matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
-    assert [Matter.objects.get(thread__number=n).voice_count for n in (a, b, c)] == [1, 1, 1]
-    assert Voice.objects.get(thread__number=extra).state == "waiting"
+
+    linking.link_voice_to_matter(
+        voice=extra_number, matter=source_number, by=world.worker, now=later(hours=2), reason=""
+    )
+    matter_merging.merge_matters(
+        number=source_number, into=target_number, by=world.worker, now=later(hours=3), reason="同一件"
+    )
+    linking.unlink_voice_from_matter(
+        voice=extra_number, matter=target_number, by=world.worker, now=later(hours=4), reason="不是"
+    )
+    matter_merging.merge_matters(
+        number=target_number, into=final_number, by=world.worker, now=later(hours=5), reason="同一件"
+    )
+    with pytest.raises(Refusal, match=f"请先取消 {target_number} 的合并"):
+        matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(hours=6), reason="不是")
+
+    matter_merging.unmerge_matter(number=target_number, by=world.worker, now=later(hours=6), reason="不是")
+    matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(hours=7), reason="不是")
+
+    assert [
+        Matter.objects.get(thread__number=number).voice_count for number in (source_number, target_number, final_number)
+    ] == [1, 1, 1]
+    assert Voice.objects.get(thread__number=extra_number).state == "waiting"
     assert clean()
 
 
@@ -282,50 +379,61 @@ def flood(world: World, count: int) -> list[str]:
 
 def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world: World) -> None:
     flood(world, 1000)
-    other = heard(world, "楼道灯不亮", now=later(minutes=1)).voice.thread.number
-    elsewhere = intake.record_voice(by=world.clerk, now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.yx)
+    other_number = heard(world, "楼道灯不亮", now=later(minutes=1)).voice.thread.number
+    other_community_slip = intake.record_voice(
+        by=world.clerk, now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.yx
+    )
     heaps = list(
         voices.collapse_identical_voices(voices.list_unhandled_voices(world.worker)).values_list(
             "thread__number", "same"
         )
     )
-    assert [same for _number, same in heaps] == [1000, 1]
+
+    assert [size for _number, size in heaps] == [1000, 1]
+
     page = signed_in("gh-worker", "worker", world.gh).get("/desk/voices/").content.decode()
     assert "相同诉求 1000 条" in page
     assert '待受理<i class="n">1001</i>' in page
-    first = heaps[0][0]
-    matter = opened(world, first, same=True)
+
+    first_number = heaps[0][0]
+    matter = opened(world, first_number, same=True)
     assert matter.voice_count == 1000
     assert Voice.objects.filter(state="linked").count() == 1000
+
     assert set(
         voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk)).values_list("same", flat=True)
     ) == {1}
-    elsewhere.voice.refresh_from_db()
-    assert elsewhere.voice.state == "waiting", "the same words elsewhere are another thing"
-    assert Voice.objects.get(thread__number=other).state == "waiting"
+
+    other_community_slip.voice.refresh_from_db()
+    assert other_community_slip.voice.state == "waiting", "the same words elsewhere are another thing"
+    assert Voice.objects.get(thread__number=other_number).state == "waiting"
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_named_voices_are_opened_together(world: World) -> None:
-    a, b, c = (heard(world, f"第{n}盏灯不亮").voice.thread.number for n in range(3))
+    first_number, second_number, third_number = (
+        heard(world, f"第{index}盏灯不亮").voice.thread.number for index in range(3)
+    )
     with pytest.raises(Http404):
-        opened(world, a, together=[b, "GH-2026-999999-9"])
-    assert Voice.objects.get(thread__number=a).state == "waiting", "all or nothing"
-    assert opened(world, a, together=[b]).voice_count == 2
+        opened(world, first_number, together=[second_number, "GH-2026-999999-9"])
+    assert Voice.objects.get(thread__number=first_number).state == "waiting", "all or nothing"
+    assert opened(world, first_number, together=[second_number]).voice_count == 2
+
     with pytest.raises(Refusal, match="已处理"):
-        opened(world, c, together=[b])
+        opened(world, third_number, together=[second_number])
     assert clean()
 
 
 def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_is_kept(world: World) -> None:
     client = Client()
     words = "楼下垃圾站太臭了，天天如此"
-    given = {"community": world.gh.pk, "words": words, "kind": "complaint"}
-    seen = [client.post("/say/", {**given, "key": f"flood-{n}"}) for n in range(40)]
-    assert [answer.status_code for answer in seen].count(302) == Voice.objects.count() == 30
-    assert seen[-1].status_code == 422
-    assert "今日提交次数已达上限" in seen[-1].content.decode()
-    assert words in seen[-1].content.decode()
+    fields = {"community": world.gh.pk, "words": words, "kind": "complaint"}
+    responses = [client.post("/say/", {**fields, "key": f"flood-{index}"}) for index in range(40)]
+
+    assert [response.status_code for response in responses].count(302) == Voice.objects.count() == 30
+    assert responses[-1].status_code == 422
+    assert "今日提交次数已达上限" in responses[-1].content.decode()
+    assert words in responses[-1].content.decode()
 
 
 @pytest.mark.parametrize(
@@ -339,17 +447,19 @@ def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_i
     ],
 )
 def test_odd_input_gets_a_clear_answer(world: World, given: dict[str, str], status: int, said: str) -> None:
-    answer = Client().post("/say/", {"community": world.gh.pk, "kind": "complaint", **given})
-    assert answer.status_code == status
-    assert said in answer.content.decode()
+    response = Client().post("/say/", {"community": world.gh.pk, "kind": "complaint", **given})
+
+    assert response.status_code == status
+    assert said in response.content.decode()
     assert Voice.objects.count() == (status == 302)
     if status == 422:
-        assert given["words"][:20] in answer.content.decode(), "what was typed is kept"
+        assert given["words"][:20] in response.content.decode(), "what was typed is kept"
 
 
 def test_emoji_alone_are_kept_and_find_nothing(world: World) -> None:
     slip = heard(world, "😀😀😀😀😀")
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{slip.voice.thread.number}/")
+
     assert page.status_code == 200
     assert "😀😀😀😀😀" in page.content.decode()
 
@@ -358,37 +468,47 @@ def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World)
     number = heard(world).voice.thread.number
     opened(world, number)
     client = Client()
-    given = {"community": world.gh.pk, "words": "楼道灯不亮，晚上不敢下楼，怕摔", "kind": "complaint", "key": "own"}
-    page = client.post("/say/", given, follow=True)
-    own = Voice.objects.latest("pk")
+    fields = {"community": world.gh.pk, "words": "楼道灯不亮，晚上不敢下楼，怕摔", "kind": "complaint", "key": "own"}
+    page = client.post("/say/", fields, follow=True)
+    own_voice = Voice.objects.latest("pk")
+
     assert "已有人反映过类似问题，是同一件事吗" in page.content.decode()
-    typed = compact_markup(client.post("/say/alike/", given).content.decode())
-    assert f'class="button button--quiet" href="/t/{number}/"><span>查看进度' in typed  # does what its words say
-    assert "点“查看进度”" in typed
-    assert typed.count(f"/t/{number}/") == 1
-    assert "<form" not in typed
-    assert Client().post(f"/said/{own.thread.number}/me-too/", {"number": number}).status_code == 404
-    assert "只能关注进展，不能评价" in client.get(f"/said/{own.thread.number}/").text
+
+    suggestions_html = compact_markup(client.post("/say/alike/", fields).content.decode())
+    # The button does what its label says.
+    assert f'class="button button--quiet" href="/t/{number}/"><span>查看进度' in suggestions_html
+    assert "点“查看进度”" in suggestions_html
+    assert suggestions_html.count(f"/t/{number}/") == 1
+    assert "<form" not in suggestions_html
+    assert Client().post(f"/said/{own_voice.thread.number}/me-too/", {"number": number}).status_code == 404
+    assert "只能关注进展，不能评价" in client.get(f"/said/{own_voice.thread.number}/").text
     assert "只能关注进展，不能评价" in Client().get("/say/", {"about": number}).text
-    done = client.post(f"/said/{own.thread.number}/me-too/", {"number": number}, follow=True).content.decode()
-    assert f"（{number}）合并办理" in done
-    own.refresh_from_db()
-    assert own.state == "linked"
-    assert own.links.get().reason == linking.SELF_LINK_REASON
+
+    joined_page = client.post(
+        f"/said/{own_voice.thread.number}/me-too/", {"number": number}, follow=True
+    ).content.decode()
+    assert f"（{number}）合并办理" in joined_page
+
+    own_voice.refresh_from_db()
+    assert own_voice.state == "linked"
+    assert own_voice.links.get().reason == linking.SELF_LINK_REASON
     assert clean()
 
 
 def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    here = heard(world)
-    there = heard(world, place=world.yx, by=world.clerk)
-    mine = Viewer(slips=frozenset({here.voice.thread.number, there.voice.thread.number}))
+    local_slip = heard(world)
+    remote_slip = heard(world, place=world.yx, by=world.clerk)
+    slip_holder = Viewer(slips=frozenset({local_slip.voice.thread.number, remote_slip.voice.thread.number}))
     with pytest.raises(Refusal, match="其他社区"):
-        linking.link_own_voice_to_matter(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
+        linking.link_own_voice_to_matter(
+            voice=remote_slip.voice.thread.number, matter=number, by=slip_holder, now=later(hours=3)
+        )
+
     delivered(world, number)
     with pytest.raises(Refusal, match="已办好或已结案"):
         linking.link_own_voice_to_matter(
-            voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1)
+            voice=local_slip.voice.thread.number, matter=number, by=slip_holder, now=NOON + timedelta(days=1)
         )
     assert clean()

@@ -1,4 +1,4 @@
-"""Where something is, is one thing; where the one who spoke lives is another, and no stranger learns it."""
+"""A matter's location is kept apart from the speaker's home, which no stranger learns."""
 
 from __future__ import annotations
 
@@ -24,18 +24,20 @@ DOOR = re.compile(r"[幢/\-\s]\s*201\b")
 
 
 def typed(world: World, words: str = WORDS) -> str:
-    """What a passer-by is shown while she types."""
-    answer = Client().post("/say/alike/", {"community": world.gh.pk, "words": words})
-    return answer.content.decode()
+    """The similar matters that a visitor is shown while typing."""
+    response = Client().post("/say/alike/", {"community": world.gh.pk, "words": words})
+    return response.content.decode()
 
 
 def test_a_matter_keeps_of_its_first_speakers_door_the_building(world: World) -> None:
     number = heard(world, WORDS).voice.thread.number
     opened(world, number)
     matter = Matter.objects.get(thread__number=number)
+
     assert matter.place == world.door.parent
     assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
     assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
+
     page = typed(world)
     assert number in page
     assert "桂花新村社区" in page
@@ -45,35 +47,41 @@ def test_a_matter_keeps_of_its_first_speakers_door_the_building(world: World) ->
 def test_matters_of_an_earlier_version_leave_the_door(world: World) -> None:
     number = heard(world, WORDS).voice.thread.number
     opened(world, number)
-    elsewhere = heard(world, "水管漏水").voice.thread
-    rows = Matter.objects.filter(thread__number=number)
-    rows.update(place=world.door, place_path=world.door.path)
+    voice_thread = heard(world, "水管漏水").voice.thread
+    matter_query = Matter.objects.filter(thread__number=number)
+    matter_query.update(place=world.door, place_path=world.door.path)
     Round.objects.update(place_path=world.door.path)
     Thread.objects.filter(number=number).update(place_path=world.door.path)
+
     assert not DOOR.search(typed(world))
+
     migration = import_module("mulin.apps.voice.migrations.0017_matters_without_doors")
     for _again in range(2):
         migration.to_the_building(apps, SimpleNamespace(connection=connection))
-        matter = rows.get()
+        matter = matter_query.get()
         assert matter.place == world.door.parent
         assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
     assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
-    elsewhere.refresh_from_db()
-    assert elsewhere.place_path == world.door.path, "a voice is read by nobody but those who hear her"
+
+    voice_thread.refresh_from_db()
+    assert voice_thread.place_path == world.door.path, "a voice is read by nobody but those who hear her"
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> None:
     bench = facility("rest", "香樟树下的长凳", 40)
     client = Client()
-    door = f"/say/?at={bench.uuid}"
-    assert f'href="{door}"' in client.get(f"/nearby/at/{bench.uuid}/").content.decode()
-    page = client.get(door).content.decode()
+    report_url = f"/say/?at={bench.uuid}"
+
+    assert f'href="{report_url}"' in client.get(f"/nearby/at/{bench.uuid}/").content.decode()
+
+    page = client.get(report_url).content.decode()
     assert 'value="香樟树下的长凳"' in page
     assert f'value="{world.gh.pk}" selected' in page
-    given = {"community": world.gh.pk, "words": "断了一根", "kind": "complaint"}
-    client.post(door, given | {"where": "香樟树下的长凳，靠河那头", "key": "1"})
-    client.post(door, given | {"where": "菜场门口", "key": "2"})
-    said = Voice.objects.order_by("pk").values_list("where", "lat_e7", "lon_e7")
-    assert list(said) == [("香樟树下的长凳，靠河那头", bench.lat_e7, bench.lon_e7), ("菜场门口", None, None)]
+
+    fields = {"community": world.gh.pk, "words": "断了一根", "kind": "complaint"}
+    client.post(report_url, fields | {"where": "香樟树下的长凳，靠河那头", "key": "1"})
+    client.post(report_url, fields | {"where": "菜场门口", "key": "2"})
+    locations = Voice.objects.order_by("pk").values_list("where", "lat_e7", "lon_e7")
+    assert list(locations) == [("香樟树下的长凳，靠河那头", bench.lat_e7, bench.lon_e7), ("菜场门口", None, None)]
     assert client.get("/say/?at=nothing").status_code == 200

@@ -16,27 +16,31 @@ from tests.world import World
 
 
 def body(client: Client, path: str) -> bytes:
-    answer = client.get(path)
-    assert answer.status_code == 200
-    assert "attachment" in answer["Content-Disposition"]
-    return b"".join(answer)
+    response = client.get(path)
+    assert response.status_code == 200
+    assert "attachment" in response["Content-Disposition"]
+
+    return b"".join(response)
 
 
 def test_table_and_json_say_the_same_with_the_filters_of_the_page(world: World) -> None:
     first, second, tree = make(world)
     worker = signed_in("gh-worker", "worker", world.gh)
     table = body(worker, "/desk/matters.csv")
+
     assert table.startswith(b"\xef\xbb\xbf")
-    rows = list(csv.DictReader(io.StringIO(table.decode("utf-8-sig"))))
-    listed = json.loads(body(worker, "/desk/matters.json"))
-    assert [row["number"] for row in rows] == [row["number"] for row in listed] == [tree, second, first]
-    assert [row["title"] for row in rows][-1] == "'=1+1 楼道灯"  # a sheet that opens it counts nothing
-    assert listed[-1]["title"] == "=1+1 楼道灯"
-    green = json.loads(body(worker, "/desk/matters.json?category=green"))
-    assert [row["number"] for row in green] == [tree]
+
+    csv_rows = list(csv.DictReader(io.StringIO(table.decode("utf-8-sig"))))
+    json_rows = json.loads(body(worker, "/desk/matters.json"))
+    assert [row["number"] for row in csv_rows] == [row["number"] for row in json_rows] == [tree, second, first]
+    assert [row["title"] for row in csv_rows][-1] == "'=1+1 楼道灯"  # a sheet that opens it counts nothing
+    assert json_rows[-1]["title"] == "=1+1 楼道灯"
+
+    green_rows = json.loads(body(worker, "/desk/matters.json?category=green"))
+    assert [row["number"] for row in green_rows] == [tree]
     assert json.loads(body(worker, "/desk/matters.json?q=no-such")) == []
-    for private in (WORDS, NAME, PHONE):
-        assert private.encode() not in table
+    for private_text in (WORDS, NAME, PHONE):
+        assert private_text.encode() not in table
 
 
 def test_only_ones_own_places(world: World) -> None:

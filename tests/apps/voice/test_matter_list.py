@@ -25,10 +25,10 @@ LIST = "/desk/matters/"
 
 
 def open_matter(world: World, title: str, at: datetime, unit: Group | None = None, **more: Any) -> str:
-    said: dict[str, Any] = {"channel": "counter", "place": world.door, "by": world.worker} | more
-    number = intake.record_voice(now=at, words=title, **said).voice.thread.number
-    text = {"title": title, "description": title, "category": "shared", "klass": "ordinary"}
-    matters.open_matter(number=number, by=said["by"], now=at, ask=unit, **text)  # type: ignore[arg-type]
+    voice_fields: dict[str, Any] = {"channel": "counter", "place": world.door, "by": world.worker} | more
+    number = intake.record_voice(now=at, words=title, **voice_fields).voice.thread.number
+    wording = {"title": title, "description": title, "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, by=voice_fields["by"], now=at, ask=unit, **wording)  # type: ignore[arg-type]
     return number
 
 
@@ -48,15 +48,18 @@ def list_titles(client: Client, query: str) -> list[str]:
 
 def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
     open_matter(world, "a", NOON)
-    hotline = open_matter(world, "b", NOON, world.water, channel="phone")
-    Voice.objects.filter(thread__number=hotline).update(ticket="12345-7")
-    solved = open_matter(world, "c", NOON, world.property)
-    for what in ("换灯", "修门"):
-        unit_actions.make_commitment(number=solved, what=what, due=date(2026, 3, 5), by=world.unit, now=NOON)
-    deliver(world, solved, "换灯", later(days=1))
-    deliver(world, solved, "修门", later(days=4))
-    said = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
-    evaluations.record_evaluation(voice=solved, by=world.callback, now=later(days=5), **said)  # type: ignore[arg-type]
+    hotline_number = open_matter(world, "b", NOON, world.water, channel="phone")
+    Voice.objects.filter(thread__number=hotline_number).update(ticket="12345-7")
+    solved_number = open_matter(world, "c", NOON, world.property)
+    for promise_text in ("换灯", "修门"):
+        unit_actions.make_commitment(
+            number=solved_number, what=promise_text, due=date(2026, 3, 5), by=world.unit, now=NOON
+        )
+
+    deliver(world, solved_number, "换灯", later(days=1))
+    deliver(world, solved_number, "修门", later(days=4))
+    answers = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
+    evaluations.record_evaluation(voice=solved_number, by=world.callback, now=later(days=5), **answers)  # type: ignore[arg-type]
     open_matter(world, "d", timezone.now(), place=world.yx, by=world.stranger)
     office = signed_in("office-1", "office", world.street)
     expected = {
@@ -80,10 +83,13 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
         "closed_from=2026-03-07&closed_to=2026-03-07": "c",
         "closed_to=2026-03-06": "",
     }
+
     assert {query: "".join(list_titles(office, query)) for query in expected} == expected
+
     worker = signed_in("gh-worker", "worker", world.gh)
     assert (list_titles(worker, ""), list_titles(worker, "flag=mine")) == (["a", "b", "c"], ["a", "b", "c"])
     assert list_titles(office, "flag=mine") == []
+
     tabs = {str(view.label): view.count for view in worker.get(LIST).context["listing"].views}
     assert tabs == {
         "在办": 2,
@@ -99,30 +105,38 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
 def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_view(world: World) -> None:
     month_ends = to_local_date(timezone.now()).replace(day=1) - timedelta(days=1)
     last_month = start_of_day(month_ends.replace(day=1)) + timedelta(hours=9)
-    older = open_matter(world, "更早的", last_month - timedelta(days=1), world.property)
-    wanted = open_matter(world, "上月的", last_month, world.property)
-    other = open_matter(world, "别家的", last_month, world.water)
+    older_number = open_matter(world, "更早的", last_month - timedelta(days=1), world.property)
+    last_months_number = open_matter(world, "上月的", last_month, world.property)
+    other_units_number = open_matter(world, "别家的", last_month, world.water)
     office = signed_in("office-1", "office", world.street)
     figures = dict(office.get(LIST, {"state": "late"}).context["overdue"])["桂花新村物业"]
+
     assert [count for _label, count, _href in figures] == [0, 1, 1, 2]
+
     download = re.search(r'href="([^"]+)" download>导出 1 件', compact_markup(office.get(figures[1][2]).text))
     assert download is not None
-    file = office.get(LIST + html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)).text
-    assert [number in file for number in (wanted, older, other)] == [True, False, False]
+
+    csv_text = office.get(LIST + html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)).text
+    assert [number in csv_text for number in (last_months_number, older_number, other_units_number)] == [
+        True,
+        False,
+        False,
+    ]
 
 
 def test_only_the_office_urges_several_at_once(world: World) -> None:
     numbers = [open_matter(world, title, NOON, world.property) for title in "ab"]
-    sent = {"n": numbers, "text": "请回话", "due": timezone.localdate().isoformat()}
-    assert signed_in("gh-worker", "worker", world.gh).post(f"{LIST}?do=urge", sent).status_code == 404
-    assert signed_in("office-1", "office", world.street).post(f"{LIST}?do=urge", sent).status_code == 302
+    fields = {"n": numbers, "text": "请回话", "due": timezone.localdate().isoformat()}
+
+    assert signed_in("gh-worker", "worker", world.gh).post(f"{LIST}?do=urge", fields).status_code == 404
+    assert signed_in("office-1", "office", world.street).post(f"{LIST}?do=urge", fields).status_code == 302
     assert Entry.objects.filter(verb="urged").count() == Matter.objects.count() == 2
 
 
 def test_a_unit_lists_its_own_matters_only(world: World) -> None:
-    own = open_matter(world, "a", NOON, world.property)
+    own_number = open_matter(world, "a", NOON, world.property)
     _other = open_matter(world, "b", NOON, world.water)
     unit = signed_in("unit-gh-property", None, world.gh)
     for query, count in (("", 1), ("?state=late", 1), ("?state=asked", 1), ("?state=closed", 0)):
         rows = unit.get(f"/unit/{query}").context["table_rows"]
-        assert [row.cells[0][1].href for row in rows] == [f"/unit/matter/{own}/"] * count
+        assert [row.cells[0][1].href for row in rows] == [f"/unit/matter/{own_number}/"] * count

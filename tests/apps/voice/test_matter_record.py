@@ -34,36 +34,45 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     number = open_matter(world, "灯", now, speaker=Speaker(person=world.wang))
     recorder, colleague = (signed_in(name, "worker", world.gh) for name in ("gh-worker", "gh-colleague"))
     unit = signed_in("unit-gh-property", None, world.gh)
-    desk = f"/desk/matter/{number}/"
+    desk_url = f"/desk/matter/{number}/"
 
     def read_buttons() -> tuple[str, str]:
-        return read_button(colleague, desk), read_button(unit, f"/unit/matter/{number}/")
+        return read_button(colleague, desk_url), read_button(unit, f"/unit/matter/{number}/")
 
-    assert read_button(colleague, desk) == "派单"
+    assert read_button(colleague, desk_url) == "派单"
+
     matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=now)
     assert read_buttons() == ("签收", "办结")
+
     assert unit.post(f"/unit/matter/{number}/?do=accept").status_code == 302
     assert read_buttons() == ("承诺时限", "办结")
+
     unit_actions.make_commitment(
         number=number, what="换灯", due=today + timedelta(days=1), by=world.unit, now=timezone.now()
     )
     assert read_buttons() == ("办结", "办结")
-    later = today + timedelta(days=3)
-    unit_actions.propose_commitment_date(number=number, due=later, text="灯还没到", by=world.unit, now=timezone.now())
+
+    later_day = today + timedelta(days=3)
+    unit_actions.propose_commitment_date(
+        number=number, due=later_day, text="灯还没到", by=world.unit, now=timezone.now()
+    )
     assert read_buttons() == ("审核延期", "办结")
-    assert "灯还没到" in colleague.get(f"{desk}?do=agree").text
+    assert "灯还没到" in colleague.get(f"{desk_url}?do=agree").text
+
     deliver(world, number, "换灯", timezone.now())
-    assert read_button(signed_in("office-1", "office", world.street), desk) == "登记回访"
-    assert (read_button(recorder, desk), read_buttons()[1]) == ("", "")
-    for path in (desk, "/desk/calls/", f"/desk/hers/{number}/", f"/desk/judge/{number}/"):
+    assert read_button(signed_in("office-1", "office", world.street), desk_url) == "登记回访"
+    assert (read_button(recorder, desk_url), read_buttons()[1]) == ("", "")
+    for path in (desk_url, "/desk/calls/", f"/desk/hers/{number}/", f"/desk/judge/{number}/"):
         page = recorder.get(path).text
         assert f'href="/desk/judge/{number}/"' not in page
         assert 'name="solved"' not in page
-    steps = colleague.get(desk).context["steps"]
+
+    steps = colleague.get(desk_url).context["steps"]
     assert [(step.name, step.state) for step in steps[-2:]] == [("办结", "done"), ("解决", "now")]
-    said = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
-    evaluations.record_evaluation(voice=number, by=world.callback, now=timezone.now(), **said)  # type: ignore[arg-type]
-    assert colleague.get(desk).context["steps"][-1].state == "done"
+
+    answers = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
+    evaluations.record_evaluation(voice=number, by=world.callback, now=timezone.now(), **answers)  # type: ignore[arg-type]
+    assert colleague.get(desk_url).context["steps"][-1].state == "done"
 
 
 def test_silence_does_not_tick_the_last_step(world: World) -> None:
@@ -72,27 +81,29 @@ def test_silence_does_not_tick_the_last_step(world: World) -> None:
     deliver(world, number, "换灯", NOON)
     evaluations.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
+
     assert page.context["steps"][-1][::2] == ("未评价", "todo")
     assert "tag--solved" not in page.text
 
 
 def test_the_office_urges_a_late_unit(world: World) -> None:
-    desk = f"/desk/matter/{open_matter(world, '灯', NOON, world.property)}/"
-    assert read_button(signed_in("office-1", "office", world.street), desk) == "催办"
-    assert read_button(signed_in("gh-worker", "worker", world.gh), desk) == "签收"
+    desk_url = f"/desk/matter/{open_matter(world, '灯', NOON, world.property)}/"
+    assert read_button(signed_in("office-1", "office", world.street), desk_url) == "催办"
+    assert read_button(signed_in("gh-worker", "worker", world.gh), desk_url) == "签收"
 
 
 def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) -> None:
-    said = {"channel": "counter", "place": world.door, "speaker": Speaker(person=world.wang)}
-    number = intake.record_voice(by=world.worker, now=NOON, words="我不敢下楼", **said).voice.thread.number  # type: ignore[arg-type]
-    text = {"title": "灯", "description": "灯", "category": "shared", "klass": "ordinary"}
-    matters.open_matter(number=number, by=world.worker, now=NOON, ask=world.property, **text)  # type: ignore[arg-type]
+    voice_fields = {"channel": "counter", "place": world.door, "speaker": Speaker(person=world.wang)}
+    number = intake.record_voice(by=world.worker, now=NOON, words="我不敢下楼", **voice_fields).voice.thread.number  # type: ignore[arg-type]
+    wording = {"title": "灯", "description": "灯", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, by=world.worker, now=NOON, ask=world.property, **wording)  # type: ignore[arg-type]
     unit = signed_in("unit-gh-property", None, world.gh)
     path = f"/unit/matter/{number}/"
     staff_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text
-    for private in ("王桂芳", "我不敢下楼", "3 幢 201", f"/desk/phone/{number}/"):
-        assert private in staff_page
-        assert all(private not in unit.get(path + query).text for query in ("", "?show=words", "?do=promise"))
+
+    for private_text in ("王桂芳", "我不敢下楼", "3 幢 201", f"/desk/phone/{number}/"):
+        assert private_text in staff_page
+        assert all(private_text not in unit.get(path + query).text for query in ("", "?show=words", "?do=promise"))
     for name in ("split", "unlink", "edit", "urge", "agree"):
         assert unit.get(path, {"do": name}).status_code == unit.post(f"{path}{name}/").status_code == 404
 
@@ -101,14 +112,16 @@ def test_the_line_opened_from_a_residents_page_records_for_her(world: World) -> 
     worker = signed_in("gh-worker", "worker", world.gh)
     path = f"/desk/say/?person={world.wang.uuid}"
     form = worker.get(path).context["form"]
-    sent = {name: form[name].value() for name in ("community", "heard_on", "channel", "door", "name", "person")}
-    assert worker.post(path, {**sent, "words": "灯不亮"}).status_code == 302
+    fields = {name: form[name].value() for name in ("community", "heard_on", "channel", "door", "name", "person")}
+
+    assert worker.post(path, {**fields, "words": "灯不亮"}).status_code == 302
     assert Voice.objects.values_list("speaker", "place").get() == (world.wang.pk, world.door.pk)
     assert signed_in("yx-worker", "worker", world.yx).get(path).status_code == 404
 
 
 def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
-    desk = f"/desk/matter/{open_matter(world, '灯', timezone.now(), world.committee)}/"
+    desk_url = f"/desk/matter/{open_matter(world, '灯', timezone.now(), world.committee)}/"
     worker = signed_in("yx-worker", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
-    assert [client.get(desk).context["turn"].mine for client in (worker, office)] == [True, False]
+
+    assert [client.get(desk_url).context["turn"].mine for client in (worker, office)] == [True, False]

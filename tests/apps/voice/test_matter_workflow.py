@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db
 
 
 def heard(world: World, words: str = "楼道灯不亮，晚上不敢下楼。", **more: object) -> intake.Receipt:
-    given = {
+    arguments = {
         "by": world.worker,
         "now": NOON,
         "words": words,
@@ -31,11 +31,11 @@ def heard(world: World, words: str = "楼道灯不亮，晚上不敢下楼。", 
         "speaker": Speaker(person=world.wang),
         **more,
     }
-    return intake.record_voice(**given)
+    return intake.record_voice(**arguments)
 
 
 def opened(world: World, number: str, **more: object) -> Matter:
-    given = {
+    arguments = {
         "number": number,
         "title": "3 幢楼道灯不亮",
         "description": "二楼到三楼的灯坏了。",
@@ -46,7 +46,7 @@ def opened(world: World, number: str, **more: object) -> Matter:
         "now": later(hours=1),
         **more,
     }
-    return matters.open_matter(**given)
+    return matters.open_matter(**arguments)
 
 
 def delivered(world: World, number: str, *, by: Viewer | None = None, start: float = 2) -> Matter:
@@ -76,15 +76,19 @@ def clean() -> bool:
 def test_an_old_resident_says_it_is_solved(world: World) -> None:
     slip = heard(world)
     number = slip.voice.thread.number
+
     assert number.startswith("GH-2026-000001-")
     assert receipts.is_receipt_secret_valid(slip.voice, slip.secret.lower().replace("-", " "))
+
     matter = opened(world, number)
     assert matter.thread.number == number
     assert matter.phase == Phase.ASKED
     assert matter.due_at == slip.voice.recorded_at.replace(hour=16, minute=0) + timedelta(days=7)  # midnight there
+
     unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=2))
     matter = delivered(world, number)
     assert (matter.phase, matter.outcome) == (Phase.DONE, "")
+
     matter = evaluations.record_evaluation(
         voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(slip), now=later(days=1)
     )
@@ -110,7 +114,9 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
             key=f"j{level}",
         )
         holders.append((matter.level, matter.holder.key, matter.phase))
+
     assert holders == [(1, "GH:committee", "open"), (2, "street:office", "open"), (3, "street:office", "meeting")]
+
     with pytest.raises(Refusal, match="不在办理中"):
         unit_actions.make_commitment(
             number=number, what="再来", due=date(2026, 3, 20), by=world.clerk, now=later(days=5)
@@ -123,17 +129,20 @@ def test_only_those_who_spoke_judge(world: World) -> None:
     number = slip.voice.thread.number
     opened(world, number)
     delivered(world, number)
-    say = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
+    evaluation = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
     with pytest.raises(Refusal, match="登记人不能登记回访"):
-        evaluations.record_evaluation(how="phone", by=world.worker, **say)
+        evaluations.record_evaluation(how="phone", by=world.worker, **evaluation)
+
     with pytest.raises(Http404):
-        evaluations.record_evaluation(how="phone", by=world.stranger, **say)
+        evaluations.record_evaluation(how="phone", by=world.stranger, **evaluation)
+
     with pytest.raises(Http404):
-        evaluations.record_evaluation(how="slip", by=world.colleague, **say)
+        evaluations.record_evaluation(how="slip", by=world.colleague, **evaluation)
+
     unit_with_slip = Viewer(ref=world.unit.ref, groups=world.unit.groups, slips=frozenset({number}))
     with pytest.raises(Refusal, match="承办单位不能评价"):
-        evaluations.record_evaluation(how="slip", by=unit_with_slip, **say)
-    assert evaluations.record_evaluation(how="phone", by=world.callback, **say).outcome == "solved"
+        evaluations.record_evaluation(how="slip", by=unit_with_slip, **evaluation)
+    assert evaluations.record_evaluation(how="phone", by=world.callback, **evaluation).outcome == "solved"
     assert Entry.objects.get(verb="judged").on_behalf_of == str(world.wang.uuid)
 
 
@@ -142,23 +151,28 @@ def test_silence_is_never_solved(world: World) -> None:
     number = slip.voice.thread.number
     opened(world, number)
     delivered(world, number)
+
     assert evaluations.close_evaluation_windows(now=later(days=7)) == 0
     assert evaluations.close_evaluation_windows(now=later(days=8)) == 1
     assert Matter.objects.get().outcome == "unjudged"
-    again = evaluations.reopen_closed_matter(voice=number, text="又不亮了", by=holder_of(slip), now=later(days=20))
-    assert (again.level, again.phase, again.outcome) == (1, "open", "")
+
+    reopened_matter = evaluations.reopen_closed_matter(
+        voice=number, text="又不亮了", by=holder_of(slip), now=later(days=20)
+    )
+    assert (reopened_matter.level, reopened_matter.phase, reopened_matter.outcome) == (1, "open", "")
     assert clean()
 
 
 def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) -> None:
-    slips_ = [heard(world)]
-    slips_ += [heard(world, f"我也看见了 {index}", speaker=Speaker(name=f"邻居{index}")) for index in range(2)]
-    number = slips_[0].voice.thread.number
+    speaker_slips = [heard(world)]
+    speaker_slips += [heard(world, f"我也看见了 {index}", speaker=Speaker(name=f"邻居{index}")) for index in range(2)]
+    number = speaker_slips[0].voice.thread.number
     opened(world, number)
-    for slip in slips_[1:]:
+    for slip in speaker_slips[1:]:
         linking.link_voice_to_matter(voice=slip.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
+
     delivered(world, number, start=3)
-    for slip, solved in zip(slips_, [True, False, False], strict=True):
+    for slip, solved in zip(speaker_slips, [True, False, False], strict=True):
         matter = evaluations.record_evaluation(
             voice=slip.voice.thread.number,
             heard=True,
@@ -168,6 +182,7 @@ def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) ->
             by=holder_of(slip),
             now=later(days=1),
         )
+
     assert (matter.level, matter.round) == (1, 2)
     assert '"share":[1,3,3]' in Entry.objects.get(verb="reopened").payload
     assert clean()
@@ -177,7 +192,9 @@ def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     matter = unit_actions.decline_matter(number=number, reason="灯杆归供电", by=world.unit, now=later(hours=3))
+
     assert (matter.holder, matter.phase) == (world.office, "returned")
+
     with pytest.raises(Http404):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=4))
     matter = matters.assign_matter_to_unit(number=number, unit=world.water, by=world.clerk, now=later(hours=4))
@@ -192,10 +209,12 @@ def test_another_date_wants_somebody_elses_yes(world: World) -> None:
         unit_actions.propose_commitment_date(
             number=number, due=date(2026, 3, 5), text="忙", by=world.unit, now=later(hours=3)
         )
+
     unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="灯没到货", by=world.unit, now=later(hours=3)
     )
     matter = matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
+
     assert Commitment.objects.get().due_on == date(2026, 3, 9)
     assert matter.due_at == NOON.replace(hour=16) + timedelta(days=7)
     assert clean()
@@ -207,8 +226,9 @@ def test_work_with_nothing_to_show_is_completed_without_a_photo(world: World) ->
     unit_actions.make_commitment(
         number=number, what="劝阻噪音", due=date(2026, 3, 5), by=world.unit, now=later(hours=2)
     )
-    done = {"commitment": Commitment.objects.get().uuid, "text": "已劝阻", "photos": [], "without_photo": True}
-    unit_actions.deliver_commitment(number=number, by=world.unit, now=later(hours=3), **done)
+    delivery = {"commitment": Commitment.objects.get().uuid, "text": "已劝阻", "photos": [], "without_photo": True}
+    unit_actions.deliver_commitment(number=number, by=world.unit, now=later(hours=3), **delivery)
+
     assert Commitment.objects.get().delivered_at == later(hours=3)
 
 
@@ -217,51 +237,65 @@ def test_proof_is_wanted_and_a_broken_photo_leaves_nothing(world: World) -> None
     opened(world, number)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     commitment = Commitment.objects.get().uuid
-    before = Entry.objects.count()
+    entry_count = Entry.objects.count()
     for photos in ([], [Photo(b"GIF89a not a photo")]):
         with pytest.raises((Refusal, ValueError)):
             unit_actions.deliver_commitment(
                 number=number, commitment=commitment, text="好了", photos=photos, by=world.unit, now=later(hours=3)
             )
-    assert Entry.objects.count() == before
+
+    assert Entry.objects.count() == entry_count
     assert Matter.objects.get().phase == "promised"
 
 
 def test_a_second_press_records_once_and_shows_the_same_slip(world: World) -> None:
-    first = heard(world, key="form-1")
-    second = heard(world, key="form-1")
-    assert first.secret == second.secret
+    first_slip = heard(world, key="form-1")
+    second_slip = heard(world, key="form-1")
+
+    assert first_slip.secret == second_slip.secret
     assert Voice.objects.count() == 1
 
 
 def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
-    old = heard(world)
-    young = heard(world, "三楼也不亮", now=later(days=2), speaker=Speaker(person=world.li))
-    a = old.voice.thread.number
-    b = young.voice.thread.number
-    opened(world, a)
-    opened(world, b, now=later(days=2, hours=1))
-    matter = matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(days=3), reason="同一盏灯")
-    assert matter.thread.number == b
+    old_slip = heard(world)
+    young_slip = heard(world, "三楼也不亮", now=later(days=2), speaker=Speaker(person=world.li))
+    old_number = old_slip.voice.thread.number
+    young_number = young_slip.voice.thread.number
+    opened(world, old_number)
+    opened(world, young_number, now=later(days=2, hours=1))
+    matter = matter_merging.merge_matters(
+        number=old_number, into=young_number, by=world.worker, now=later(days=3), reason="同一盏灯"
+    )
+
+    assert matter.thread.number == young_number
     assert matter.clock_start == NOON  # the oldest voice governs
     assert matter.voice_count == 2
     assert clean()
-    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=4), reason="其实是两盏")
-    assert (back.phase, back.voice_count) == ("asked", 1), "it stands where it stood"
-    assert Matter.objects.get(thread__number=b).voice_count == 1
+
+    unmerged_matter = matter_merging.unmerge_matter(
+        number=old_number, by=world.worker, now=later(days=4), reason="其实是两盏"
+    )
+    assert (unmerged_matter.phase, unmerged_matter.voice_count) == ("asked", 1), "it stands where it stood"
+    assert Matter.objects.get(thread__number=young_number).voice_count == 1
     assert clean()
 
 
 def test_a_voice_whose_matter_was_merged_leaves_only_with_the_whole_matter(world: World) -> None:
-    first = heard(world).voice.thread.number
-    second = heard(world).voice.thread.number
-    opened(world, first)
-    opened(world, second)
-    matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(hours=2), reason="同一盏灯")
+    first_number = heard(world).voice.thread.number
+    second_number = heard(world).voice.thread.number
+    opened(world, first_number)
+    opened(world, second_number)
+    matter_merging.merge_matters(
+        number=second_number, into=first_number, by=world.worker, now=later(hours=2), reason="同一盏灯"
+    )
     with pytest.raises(Refusal, match="取消合并"):
-        linking.unlink_voice_from_matter(voice=second, matter=first, by=world.worker, now=later(hours=3), reason="不是")
-    matter_merging.unmerge_matter(number=second, by=world.worker, now=later(hours=3), reason="两盏灯")
-    assert Matter.objects.get(thread__number=second).voice_count == 1
+        linking.unlink_voice_from_matter(
+            voice=second_number, matter=first_number, by=world.worker, now=later(hours=3), reason="不是"
+        )
+
+    matter_merging.unmerge_matter(number=second_number, by=world.worker, now=later(hours=3), reason="两盏灯")
+
+    assert Matter.objects.get(thread__number=second_number).voice_count == 1
 
 
 def test_forgetting_shreds_the_words_and_the_chain_stays_whole(world: World) -> None:
@@ -269,6 +303,7 @@ def test_forgetting_shreds_the_words_and_the_chain_stays_whole(world: World) -> 
     number = slip.voice.thread.number
     intake.withdraw_voice(number=number, by=holder_of(slip), now=later(hours=1), forget=True)
     voice = Voice.objects.select_related("words").get()
+
     assert voice.words.text == ""
     assert voice.state == "withdrawn"
     assert clean()

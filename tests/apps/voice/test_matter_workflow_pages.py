@@ -44,15 +44,15 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
     assert voice.speaker == world.wang
     number = voice.thread.number
 
-    printed = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "page"})
-    secret = re.search(r"number--secret\">([0-9A-Z]{4}-[0-9A-Z]{4})<", printed.content.decode())
+    print_response = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "page"})
+    secret = re.search(r"number--secret\">([0-9A-Z]{4}-[0-9A-Z]{4})<", print_response.content.decode())
     assert secret is not None
-    again = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "page"})
-    assert secret.group(1) in again.content.decode()
+    reprint_response = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "page"})
+    assert secret.group(1) in reprint_response.content.decode()
     pdf = worker.post("/desk/slips/", {"number": number, "key": "print-1", "as": "pdf"})
     assert pdf.content.startswith(b"%PDF")
 
-    opened = worker.post(
+    open_response = worker.post(
         f"/desk/voice/{number}/open/",
         {
             "title": "3 幢楼道灯不亮",
@@ -64,7 +64,7 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
             "key": "k2",
         },
     )
-    assert opened.status_code == 302, opened.content.decode()
+    assert open_response.status_code == 302, open_response.content.decode()
     assert Matter.objects.get().holder == world.property
 
     unit = signed_in("unit-gh-property", None, world.gh)
@@ -72,35 +72,39 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
     page = unit.get(f"/unit/matter/{number}/").content.decode()
     assert "王桂芳" not in page
     assert "楼道灯不亮" in page
+
     assert unit.post(f"/unit/matter/{number}/accept/").status_code == 302
     promise = {"text": "换一盏灯", "due": due(2), "key": "k3"}
     assert unit.post(f"/unit/matter/{number}/promise/", promise).status_code == 302
+
     commitment = Commitment.objects.get()
-    done = {
+    delivery = {
         "commitment": str(commitment.uuid),
         "text": "换好了",
         "key": "k4",
         "photos": SimpleUploadedFile("after.jpg", photo(), "image/jpeg"),
     }
-    assert unit.post(f"/unit/matter/{number}/deliver/", done).status_code == 302
+    assert unit.post(f"/unit/matter/{number}/deliver/", delivery).status_code == 302
 
     resident = Client()
-    public = resident.get(f"/t/{number}/").content.decode()
-    assert "楼道灯不亮" in public
-    assert "王桂芳" not in public
-    picture = re.search(r"/photo/[0-9a-f-]{36}/", public)
+    public_page = resident.get(f"/t/{number}/").content.decode()
+    assert "楼道灯不亮" in public_page
+    assert "王桂芳" not in public_page
+    picture = re.search(r"/photo/[0-9a-f-]{36}/", public_page)
     assert picture is not None
     assert resident.get(picture.group()).headers["Content-Type"] == "image/jpeg"
+
     assert resident.get(f"/slip/{number}/").status_code == 404
-    wrong = resident.post("/slip/", {"number": number, "secret": "AAAA-AAAA"})
-    assert wrong.status_code == 422
+    wrong_secret_response = resident.post("/slip/", {"number": number, "secret": "AAAA-AAAA"})
+    assert wrong_secret_response.status_code == 422
     assert resident.post("/slip/", {"number": number.lower(), "secret": secret.group(1).lower()}).status_code == 302
     assert "请您评价" in resident.get(f"/slip/{number}/").content.decode()
-    judged = resident.post(
+
+    evaluation_response = resident.post(
         f"/slip/{number}/judge/",
         {"solved": "no", "heard": "yes", "satisfied": "2", "comment": "够不着开关", "key": "k5"},
     )
-    assert judged.status_code == 302
+    assert evaluation_response.status_code == 302
     matter = Matter.objects.get()
     assert (matter.level, matter.holder) == (1, world.committee)
     assert "未解决，重新办理" in resident.get(f"/t/{number}/").content.decode()
@@ -110,55 +114,63 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
 def test_a_slip_by_phone_without_an_account(world: World) -> None:
     resident = Client()
     form = {"community": str(world.gh.pk), "door": "3-201", "words": "水压小", "kind": "complaint", "key": "k"}
-    first = resident.post("/say/", form)
-    assert first.status_code == 302
-    assert resident.post("/say/", form).headers["Location"] == first.headers["Location"]
+    response = resident.post("/say/", form)
+
+    assert response.status_code == 302
+    assert resident.post("/say/", form).headers["Location"] == response.headers["Location"]
     assert Voice.objects.count() == 1
-    page = resident.get(first.headers["Location"]).content.decode()
+
+    page = resident.get(response.headers["Location"]).content.decode()
     assert re.search(r"[0-9A-Z]{4}-[0-9A-Z]{4}<", page)
-    assert resident.get(first.headers["Location"] + "slip.pdf").content.startswith(b"%PDF")
-    assert Client().get(first.headers["Location"]).status_code == 404
+    assert resident.get(response.headers["Location"] + "slip.pdf").content.startswith(b"%PDF")
+    assert Client().get(response.headers["Location"]).status_code == 404
 
 
 def test_what_was_typed_is_kept_when_something_is_wrong(world: World) -> None:
     resident = Client()
-    answer = resident.post("/say/", {"words": "很长的一段话，不能丢", "kind": "complaint", "key": "k"})
-    assert answer.status_code == 422
-    assert "很长的一段话，不能丢" in answer.content.decode()
+    response = resident.post("/say/", {"words": "很长的一段话，不能丢", "kind": "complaint", "key": "k"})
+
+    assert response.status_code == 422
+    assert "很长的一段话，不能丢" in response.content.decode()
 
 
 def test_same_name_people_are_told_apart_by_door(world: World) -> None:
-    other = Person.objects.create(
+    namesake = Person.objects.create(
         name="王桂芳", name_key="王桂芳", place=world.li.place, place_path=world.li.place_path, added_at=timezone.now()
     )
     worker = signed_in("gh-worker", "worker", world.gh)
-    unclear = worker.post("/desk/say/", line(world, door=""))
-    assert unclear.status_code == 422
-    text = unclear.content.decode()
+    ambiguous_response = worker.post("/desk/say/", line(world, door=""))
+
+    assert ambiguous_response.status_code == 422
+
+    text = ambiguous_response.content.decode()
     assert "3 幢 201" in text
     assert "3 幢 202" in text
     assert Voice.objects.count() == 0
-    assert worker.post("/desk/say/", line(world, door="", person=str(other.uuid))).status_code == 302
-    assert Voice.objects.get().speaker == other
+    assert worker.post("/desk/say/", line(world, door="", person=str(namesake.uuid))).status_code == 302
+    assert Voice.objects.get().speaker == namesake
 
 
 def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    stack = worker.post("/desk/stack/").headers["Location"]
+    stack_url = worker.post("/desk/stack/").headers["Location"]
     yesterday = due(-1)
     for index in range(40):
-        typed = line(world, name="", words=f"第 {index} 张纸条", key=f"s{index}", channel="paper", heard_on=yesterday)
-        assert worker.post(stack, typed).status_code == 302
+        fields = line(world, name="", words=f"第 {index} 张纸条", key=f"s{index}", channel="paper", heard_on=yesterday)
+        assert worker.post(stack_url, fields).status_code == 302
         if index == 20:
             worker = signed_in("gh-worker", "worker", world.gh)
-            assert stack in worker.get("/desk/say/").content.decode()
-            page = worker.get(stack).content.decode()
+            assert stack_url in worker.get("/desk/say/").content.decode()
+            page = worker.get(stack_url).content.decode()
             assert f'value="{yesterday}"' in page
             assert 'value="paper" selected' in page
-    assert f'data-draft-done="line-{stack.strip("/").split("/")[-1]}"' in worker.get(stack).content.decode()
-    pdf = worker.post("/desk/slips/", {"stack": stack.strip("/").split("/")[-1], "key": "run", "as": "pdf"})
+
+    assert f'data-draft-done="line-{stack_url.strip("/").split("/")[-1]}"' in worker.get(stack_url).content.decode()
+
+    pdf = worker.post("/desk/slips/", {"stack": stack_url.strip("/").split("/")[-1], "key": "run", "as": "pdf"})
     assert pdf.content.startswith(b"%PDF")
     assert Voice.objects.filter(slip_printed_at__isnull=True).count() == 0
+
     voice = Voice.objects.first()
     assert voice is not None
     assert to_local_date(voice.heard_at).isoformat() == yesterday
@@ -182,24 +194,31 @@ def test_two_workers_edit_one_matter(world: World) -> None:
     )
     version = str(Matter.objects.get().version)
     edit = {"title": "楼道灯", "description": "二楼坏了", "based_on": version}
+
     assert worker.post(f"/desk/matter/{number}/edit/", edit).status_code == 302
-    late = worker.post(f"/desk/matter/{number}/edit/", {**edit, "description": "我写的另一段"})
-    assert late.status_code == 422
-    assert "我写的另一段" in late.content.decode()
+
+    stale_response = worker.post(f"/desk/matter/{number}/edit/", {**edit, "description": "我写的另一段"})
+    assert stale_response.status_code == 422
+    assert "我写的另一段" in stale_response.content.decode()
     assert Matter.objects.get().description == "二楼坏了"
-    seen = late.context["form"]["based_on"].value()
-    again = worker.post(f"/desk/matter/{number}/edit/", {**edit, "description": "我写的另一段", "based_on": seen})
-    assert (again.status_code, Matter.objects.get().description) == (302, "我写的另一段")
+
+    current_version = stale_response.context["form"]["based_on"].value()
+    retry_response = worker.post(
+        f"/desk/matter/{number}/edit/", {**edit, "description": "我写的另一段", "based_on": current_version}
+    )
+    assert (retry_response.status_code, Matter.objects.get().description) == (302, "我写的另一段")
 
 
 def test_pages_cost_the_same_for_any_number_of_rows(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     for index in range(25):
         worker.post("/desk/say/", line(world, words=f"话 {index}", key=f"n{index}"))
+
     numbers = [voice.thread.number for voice in Voice.objects.select_related("thread")]
     for number in numbers[:22]:
         form = {"title": "灯", "description": "坏了", "category": "shared", "klass": "ordinary", "key": number}
         worker.post(f"/desk/voice/{number}/open/", form)
+
     for client, path in [
         (Client(), "/"),
         (Client(), "/matters/"),
@@ -221,11 +240,14 @@ def test_who_rings_sees_the_number_and_it_is_written_down(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     worker.post("/desk/say/", line(world))
     number = Voice.objects.get().thread.number
+
     assert world.wang.phone not in worker.get(f"/desk/voice/{number}/").content.decode()
     assert worker.get(f"/desk/phone/{number}/").status_code == 405
     assert signed_in("callback", "callback", world.street).post(f"/desk/phone/{number}/").status_code == 404  # it waits
+
     page = signed_in("gh-colleague", "worker", world.gh).post(f"/desk/phone/{number}/")
     assert world.wang.phone in page.content.decode()
+
     look = Look.objects.get()
     assert (look.subject, look.field, look.purpose, look.viewer) == (
         world.wang.uuid, "phone", number, world.colleague.ref
@@ -239,10 +261,17 @@ def test_a_unit_that_says_no_lands_on_its_own_table(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     worker.post("/desk/say/", line(world))
     number = Voice.objects.get().thread.number
-    ask = {"title": "灯", "description": "坏了", "category": "shared", "klass": "ordinary", "ask": world.property.uuid}
-    worker.post(f"/desk/voice/{number}/open/", {**ask, "key": "k2"})
+    fields = {
+        "title": "灯",
+        "description": "坏了",
+        "category": "shared",
+        "klass": "ordinary",
+        "ask": world.property.uuid,
+    }
+    worker.post(f"/desk/voice/{number}/open/", {**fields, "key": "k2"})
     unit = signed_in("unit-gh-property", None, world.gh)
     page = unit.post(f"/unit/matter/{number}/decline/", {"text": "灯杆归供电", "key": "k3"}, follow=True)
+
     assert page.redirect_chain == [("/unit/", 302)]
     assert "已保存：退单" in page.content.decode()
 
@@ -250,11 +279,18 @@ def test_a_unit_that_says_no_lands_on_its_own_table(world: World) -> None:
 def test_nobody_is_offered_a_number_that_was_never_left(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     worker.post("/desk/say/", line(world, door="", name=""))
-    matter = Voice.objects.get().thread.number
-    ask = {"title": "灯", "description": "坏了", "category": "shared", "klass": "ordinary", "ask": world.property.uuid}
-    worker.post(f"/desk/voice/{matter}/open/", {**ask, "key": "k2"})
+    number = Voice.objects.get().thread.number
+    fields = {
+        "title": "灯",
+        "description": "坏了",
+        "category": "shared",
+        "klass": "ordinary",
+        "ask": world.property.uuid,
+    }
+    worker.post(f"/desk/voice/{number}/open/", {**fields, "key": "k2"})
     Matter.objects.update(phase="done")
     page = worker.get("/desk/calls/").content.decode()
-    assert matter in page
+
+    assert number in page
     assert "未留电话" in page
-    assert f"/desk/phone/{matter}/" not in page
+    assert f"/desk/phone/{number}/" not in page

@@ -1,4 +1,6 @@
-"""What a speaker says of a delivered promise at a meeting is her judgement of the matter, under the same rules."""
+"""A speaker's appraisal of a delivered promise at a meeting counts as an evaluation of the matter, under the same
+rules.
+"""
 
 from __future__ import annotations
 
@@ -24,18 +26,18 @@ WINDOW_ENDS = datetime(2026, 3, 15, tzinfo=ZoneInfo("Asia/Shanghai"))  # deliver
 
 def appraise(world: World, number: str, **changes: object) -> None:
     """Wang says that it is solved, and the office writes it down."""
-    said = CommitmentAppraised(
+    event = CommitmentAppraised(
         "GH-2026-000900-1", number, str(world.wang.uuid), heard=False, solved=True, satisfied=4,
         by=world.clerk.ref, groups=(), at=later(days=6),
     )  # fmt: skip
-    publish_event(replace(said, **changes))
+    publish_event(replace(event, **changes))
 
 
 def link_voice(world: World, number: str, speaker: Speaker) -> None:
-    said = intake.record_voice(
+    receipt = intake.record_voice(
         by=world.worker, now=later(), words="灯还是不亮", channel="counter", place=world.door, speaker=speaker
     )
-    linking.link_voice_to_matter(voice=said.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
+    linking.link_voice_to_matter(voice=receipt.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
 
 
 @pytest.fixture
@@ -48,6 +50,7 @@ def number(world: World) -> str:
 def test_the_speakers_word_is_her_judgement(world: World, number: str, *, solved: bool, outcome: str) -> None:
     done(world, number)
     appraise(world, number, solved=solved)
+
     assert list(Evaluation.objects.values_list("heard", "solved", "satisfied", "how", "by")) == [
         (False, solved, 4, "meeting", world.clerk.ref)
     ]
@@ -68,7 +71,9 @@ def test_a_word_that_may_not_count_is_passed_over(world: World, number: str) -> 
     for name, changes in cases.items():
         appraise(world, changes.pop("number", number), **changes)
         assert not Evaluation.objects.exists(), name
+
     appraise(world, number, at=WINDOW_ENDS - timedelta(seconds=1))
+
     assert Evaluation.objects.count() == 1
 
 
@@ -83,15 +88,19 @@ def test_who_spoke_twice_and_appraises_twice_has_one_say(world: World, number: s
     done(world, number)
     appraise(world, number)
     appraise(world, number, solved=False)
+
     assert list(Evaluation.objects.values_list("voice__thread__number", "solved")) == [(number, True)]
 
 
 def test_a_merged_matter_is_judged_where_it_goes_on(world: World, number: str) -> None:
-    home = a_matter(world, "三楼没有灯", Speaker(person=world.li))
-    matter_merging.merge_matters(number=number, into=home, by=world.worker, now=later(hours=2), reason="同一盏")
-    done(world, home)
+    target_number = a_matter(world, "三楼没有灯", Speaker(person=world.li))
+    matter_merging.merge_matters(
+        number=number, into=target_number, by=world.worker, now=later(hours=2), reason="同一盏"
+    )
+    done(world, target_number)
     appraise(world, number)
-    assert Evaluation.objects.get().matter.thread.number == home
+
+    assert Evaluation.objects.get().matter.thread.number == target_number
 
 
 def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: World, number: str) -> None:
@@ -105,6 +114,7 @@ def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: 
     )  # fmt: skip
     with pytest.raises(Refusal, match="请由其他同事登记回访"):
         appraise(world, number, by=writer.ref, person="")
+
     with pytest.raises(Refusal, match="不能参加评议"):
         appraise(world, number, logins=(writer.ref,), person="")
 

@@ -1,4 +1,4 @@
-"""What a meeting decides about a matter stands on the matter, wherever that goes on, with the promise it made."""
+"""A meeting's decision and the promise it made are shown on the matter, or on the one it was merged into."""
 
 from __future__ import annotations
 
@@ -33,31 +33,38 @@ def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
     number = a_matter(world, "水管漏", intake.ANONYMOUS)
     decided(world, number)
     page = Client().get(f"/t/{number}/").content.decode()
-    for said in ("已在会议 GH-2026-000900-1 上讨论", "先修东门那一段", "按决议 GH-2026-000901-2，承诺 ", "修东门水管"):
-        assert said in page
+
+    for text in ("已在会议 GH-2026-000900-1 上讨论", "先修东门那一段", "按决议 GH-2026-000901-2，承诺 ", "修东门水管"):
+        assert text in page
     assert Matter.objects.get().phase == "promised"
     assert not list(checks.run_integrity_checks())
 
 
 def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
-    away, home = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
-    matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=2), reason="同一根")
-    decided(world, away)
-    assert Commitment.objects.get().matter.thread.number == home
-    assert "先修东门那一段" in Client().get(f"/t/{home}/").content.decode()
+    source_number, target_number = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
+    matter_merging.merge_matters(
+        number=source_number, into=target_number, by=world.worker, now=later(days=2), reason="同一根"
+    )
+    decided(world, source_number)
+
+    assert Commitment.objects.get().matter.thread.number == target_number
+    assert "先修东门那一段" in Client().get(f"/t/{target_number}/").content.decode()
     assert not list(checks.run_integrity_checks())
 
 
 def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
-    away, home = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
-    decided(world, away)
+    source_number, target_number = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
+    decided(world, source_number)
     with pytest.raises(Refusal, match="会议决定"):
-        matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=9), reason="同一根")
+        matter_merging.merge_matters(
+            number=source_number, into=target_number, by=world.worker, now=later(days=9), reason="同一根"
+        )
 
 
 def test_a_duty_that_names_her_door_comes_into_force_without_it(world: World) -> None:
     number = a_matter(world, "水管漏", intake.Speaker(person=world.wang))
     duty = (DUTY, number, str(world.water.uuid), "修3幢201的水管", date(2026, 4, 1))
     publish_event(ResolutionInForce("GH-2026-000901-2", *duty, world.clerk.ref, later(days=3)))
+
     assert Matter.objects.get().phase == "promised"
     assert "3幢201" not in Client().get(f"/t/{number}/").text

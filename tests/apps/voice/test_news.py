@@ -12,57 +12,64 @@ from tests.world import NOON, World, later
 
 
 def offered(world: World, days: float = 7, since: float = 0, path: str = "") -> dict[str, Story]:
-    span = NewsPeriod(path or world.street.path, NOON + timedelta(days=since), later(days=days))
-    return {piece.key: piece for piece in news.build_voice_news(span)}
+    period = NewsPeriod(path or world.street.path, NOON + timedelta(days=since), later(days=days))
+    return {story.key: story for story in news.build_voice_news(period)}
 
 
 def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World) -> None:
-    solved, _other = two_matters(world)
-    piece = offered(world)[f"matter:{solved}"]
-    text = "".join(piece.text)
-    assert piece.title.startswith("楼道灯")
-    assert "解决" in piece.title + piece.deck
-    assert (piece.number, piece.link) == (solved, f"/t/{solved}/")
+    solved_number, _other = two_matters(world)
+    story = offered(world)[f"matter:{solved_number}"]
+    text = "".join(story.text)
+
+    assert story.title.startswith("楼道灯")
+    assert "解决" in story.title + story.deck
+    assert (story.number, story.link) == (solved_number, f"/t/{solved_number}/")
     assert [word in text for word in ("灯不亮", "换灯", "3月5日", "换了", "已解决")] == [True] * 5
     assert QUOTED not in text
     assert PRIVATE not in text
 
 
 def test_a_promise_stands_in_the_table_with_how_it_was_kept(world: World) -> None:
-    solved, _other = two_matters(world)
+    solved_number, _other = two_matters(world)
     table = offered(world)["promises"].table
+
     assert table is not None
     assert table.rows == (("楼道灯", world.property.name, "换灯", "3月5日", "逾期两天办好"),)
     assert table.tones == ("late",)
     assert "promises" not in offered(world, since=6)
-    assert f"matter:{solved}" not in offered(world, path=world.yx.path)
+    assert f"matter:{solved_number}" not in offered(world, path=world.yx.path)
 
 
 def test_not_solved_is_told_as_it_is(world: World) -> None:
     number = a_matter(world, "灯坏了", Speaker(person=world.wang))
     delivered(world, number, number, solved=False)
-    piece = offered(world)[f"matter:{number}"]
-    assert piece.deck == "未解决，重新办理"
-    assert "解决了" not in piece.title
+    story = offered(world)[f"matter:{number}"]
+
+    assert story.deck == "未解决，重新办理"
+    assert "解决了" not in story.title
 
 
 def test_what_is_late_is_said_with_its_holder_and_what_is_new_with_its_day(world: World) -> None:
     a_matter(world, "灯坏了", Speaker(person=world.wang))
-    fresh = offered(world, days=1)
-    assert world.property.name in fresh["fresh"].text[1]
-    assert "late" not in fresh
-    late = offered(world, days=60)["late"]
-    assert late.title == "一个事项逾期未办好"
-    assert world.property.name in late.text[1]
+    first_day_stories = offered(world, days=1)
+
+    assert world.property.name in first_day_stories["fresh"].text[1]
+    assert "late" not in first_day_stories
+
+    late_story = offered(world, days=60)["late"]
+    assert late_story.title == "一个事项逾期未办好"
+    assert world.property.name in late_story.text[1]
 
 
 def test_a_reopened_matter_has_one_state_in_the_whole_issue(world: World) -> None:
     number = a_matter(world, "灯坏了", Speaker(person=world.wang))
     delivered(world, number, number, solved=False)
-    pieces = offered(world)
-    assert pieces["promises"].table.rows[0][-1] == pieces[f"matter:{number}"].deck
-    assert pieces["promises"].text[0].endswith("：1件未解决，重新办理。")
-    assert "fresh" not in pieces
-    pieces = offered(world, days=90)
-    assert "late" in pieces
-    assert "逾期" in pieces[f"matter:{number}"].deck
+    stories = offered(world)
+
+    assert stories["promises"].table.rows[0][-1] == stories[f"matter:{number}"].deck
+    assert stories["promises"].text[0].endswith("：1件未解决，重新办理。")
+    assert "fresh" not in stories
+
+    stories = offered(world, days=90)
+    assert "late" in stories
+    assert "逾期" in stories[f"matter:{number}"].deck

@@ -24,7 +24,7 @@ from tests.world import World
 
 def start_judging(world: World, speakers: int = 1) -> tuple[list[Phone], list[str]]:
     phones = [Phone() for _ in range(speakers)]
-    numbers = [phone.report(world, phone=f"0000000052{n}") for n, phone in enumerate(phones)]
+    numbers = [phone.report(world, phone=f"0000000052{index}") for index, phone in enumerate(phones)]
     accept(world, numbers[0])
     for number in numbers[1:]:
         linking.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=timezone.now())
@@ -88,8 +88,8 @@ def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> No
     phone.press("发送补充", text="昨晚还在响")
 
     assert Correction.objects.get().words.text == "昨晚还在响"
-    unit_reads = load_locations_and_supplements(Matter.objects.get(), staff=False)
-    assert (unit_reads.pressing, unit_reads.added[0].text) == (True, "昨晚还在响")
+    unit_view = load_locations_and_supplements(Matter.objects.get(), staff=False)
+    assert (unit_view.pressing, unit_view.added[0].text) == (True, "昨晚还在响")
     assert "昨晚还在响" not in phone.source
 
 
@@ -105,14 +105,14 @@ def test_a_call_back_may_leave_the_questions_out(world: World) -> None:
 @pytest.mark.parametrize(("wrong", "right", "phase"), [("解决了", "没解决", "open"), ("没解决", "解决了", "closed")])
 def test_a_mistaken_press_is_undone(world: World, wrong: str, right: str, phase: str) -> None:
     (phone,), (number,) = start_judging(world)
-    rows = snapshot_rows()
+    rows_before = snapshot_rows()
     messages = set(Notification.objects.filter(done_at=None))
 
     phone.press(wrong)
     phone.press("发送补充", satisfied="3")
     phone.press("选错了，重新评价")
 
-    assert snapshot_rows() == rows
+    assert snapshot_rows() == rows_before
     assert set(Notification.objects.filter(done_at=None)) == messages
     assert count_recent_matter_ratings("", now=timezone.now()) == {"solved": 0, "unsolved": 0, "unjudged": 0}
     story = Phone().open(f"/t/{number}/").text
@@ -137,14 +137,14 @@ def test_whoever_was_told_the_wrong_verdict_is_told_again(world: World) -> None:
 
 
 def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> None:
-    (first, second), numbers = start_judging(world, speakers=2)
-    first.press("没解决")
-    second.press("解决了")
-    second.press("发送补充", satisfied="5")
-    first.open("/slip/").press("选错了，重新评价")
+    (first_phone, second_phone), numbers = start_judging(world, speakers=2)
+    first_phone.press("没解决")
+    second_phone.press("解决了")
+    second_phone.press("发送补充", satisfied="5")
+    first_phone.open("/slip/").press("选错了，重新评价")
     assert Evaluation.objects.get().voice.thread.number == numbers[1]
 
-    first.press("解决了")
+    first_phone.press("解决了")
     assert Matter.objects.get().outcome == "solved"
     assert count_satisfied() == (1, 1, 0)
     assert list(checks.run_integrity_checks()) == []
@@ -154,13 +154,13 @@ def test_a_late_evaluation_is_undone_to_not_judged(world: World, time_machine) -
     (phone,), _numbers = start_judging(world)
     time_machine.move_to(timezone.now() + timedelta(days=20))
     evaluations.close_evaluation_windows(now=timezone.now())
-    rows = snapshot_rows()
+    rows_before = snapshot_rows()
 
     for answer in ("解决了", "没解决"):
         phone.open("/slip/").press(answer)
         assert Matter.objects.get().outcome != "unjudged"
         phone.press("选错了，重新评价")
-        assert snapshot_rows() == rows
+        assert snapshot_rows() == rows_before
     assert list(checks.run_integrity_checks()) == []
 
 

@@ -128,11 +128,11 @@ def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -
 def test_the_phone_loses_a_report(world: World, how: str) -> None:
     phone = Phone()
     number = phone.report(world)
-    staff = {"by": world.worker, "now": timezone.now()}
+    as_worker = {"by": world.worker, "now": timezone.now()}
     if how == "replaced":
-        receipts.issue_receipts_for_printing(numbers=[number], key="again", **staff)
+        receipts.issue_receipts_for_printing(numbers=[number], key="again", **as_worker)
     elif how == "void":
-        speaker_corrections.reassign_voice_speaker(number=number, person=world.li, slip_astray=True, **staff)
+        speaker_corrections.reassign_voice_speaker(number=number, person=world.li, slip_astray=True, **as_worker)
     else:
         phone.open("/slip/").press("清除记录")
 
@@ -143,8 +143,8 @@ def test_the_phone_loses_a_report(world: World, how: str) -> None:
 
 def test_a_counter_browser_collects_no_reports(world: World) -> None:
     counter = Phone(signed_in("gh-worker", "worker", world.gh))
-    first = counter.report(world)
-    assert f"/slip/{first}/" not in counter.open("/slip/").source
+    first_number = counter.report(world)
+    assert f"/slip/{first_number}/" not in counter.open("/slip/").source
 
     counter.lose_session()
     counter.report(world, "水压小")
@@ -181,15 +181,16 @@ def test_the_link_in_her_message_opens_the_question(world: World) -> None:
     assert Matter.objects.get().outcome == "solved"
     assert "剁肉" not in phone.open(f"/slip/{number}/").source
 
-    guessed = Client()
-    guessed.get(f"/slip/{number}/open/?t={'0' * 20}")
-    assert guessed.get(f"/slip/{number}/").status_code == 404
+    guessing_client = Client()
+    guessing_client.get(f"/slip/{number}/open/?t={'0' * 20}")
+    assert guessing_client.get(f"/slip/{number}/").status_code == 404
 
 
 def test_the_list_asks_no_query_per_report(world: World) -> None:
     phone = Phone()
     for floor in range(5):
         accept(world, phone.report(world, f"{floor} 楼的灯不亮"))
+
     with no_query_per_row():
         phone.open("/slip/")
     assert phone.text.count(TITLE) == 5

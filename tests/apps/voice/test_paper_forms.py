@@ -44,8 +44,8 @@ def delivered(world: World) -> str:
         speaker=Speaker(person=world.wang),
     )
     number = slip.voice.thread.number
-    facts = {"title": "楼道灯", "description": "三楼不亮", "category": "shared", "klass": "ordinary"}
-    matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **facts)
+    wording = {"title": "楼道灯", "description": "三楼不亮", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **wording)
     unit_actions.make_commitment(
         number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
@@ -66,46 +66,54 @@ def snapshot(link: str, *, turned: float = 7, scale: int = 6) -> bytes:
     segno.make(link).save(code, kind="png", scale=scale)
     sheet = Image.new("RGB", (1240, 900), "white")
     sheet.paste(Image.open(code).convert("RGB"), (900, 60))
-    out = io.BytesIO()
-    sheet.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC).save(out, "JPEG")
-    return out.getvalue()
+    buffer = io.BytesIO()
+    sheet.rotate(turned, expand=True, fillcolor="white", resample=Image.Resampling.BICUBIC).save(buffer, "JPEG")
+    return buffer.getvalue()
 
 
 def line(sheet: Sheet, **more: str) -> dict[str, str]:
-    told = {"community": "BG/GH/", "heard_on": "2026-03-02", "door": "", "name": "", "words": "石阶松了"}
-    return {**told, "words_public": "no", "phone": "", "key": sheet.code, **more}
+    fields = {"community": "BG/GH/", "heard_on": "2026-03-02", "door": "", "name": "", "words": "石阶松了"}
+    return {**fields, "words_public": "no", "phone": "", "key": sheet.code, **more}
 
 
 def test_each_sheet_has_its_own_code_and_is_typed_once(world: World) -> None:
-    made = printed(world, copies=3)
-    assert len({sheet.code for sheet in made}) == 3
+    sheets = printed(world, copies=3)
+
+    assert len({sheet.code for sheet in sheets}) == 3
+
     client = signed_in("gh-worker", "worker", world.gh)
-    sheet = made[0]
+    sheet = sheets[0]
     assert client.post("/desk/paper/", {"code": sheet.code.lower().replace("-", " ")}).headers["Location"] == (
         f"/desk/paper/{sheet.code}/"
     )
-    sent = client.post(f"/desk/paper/{sheet.code}/", line(sheet, words_public="yes", phone="00000001009"))
-    assert sent.headers["Location"] == "/desk/paper/"
+
+    response = client.post(f"/desk/paper/{sheet.code}/", line(sheet, words_public="yes", phone="00000001009"))
+    assert response.headers["Location"] == "/desk/paper/"
+
     voice = Voice.objects.get()
     assert (voice.channel, voice.words.text, voice.words_public) == ("paper", "石阶松了", True)
     assert voice.speaker_phone == "00000001009"
-    again = client.post(f"/desk/paper/{sheet.code}/", line(sheet, key="another"))
-    assert again.status_code == 422
-    assert voice.thread.number in again.content.decode()
+
+    second_response = client.post(f"/desk/paper/{sheet.code}/", line(sheet, key="another"))
+    assert second_response.status_code == 422
+    assert voice.thread.number in second_response.content.decode()
     assert Voice.objects.count() == 1
-    runs = client.get("/desk/paper/").content.decode()
-    assert voice.thread.number in runs
+
+    print_runs_page = client.get("/desk/paper/").content.decode()
+    assert voice.thread.number in print_runs_page
 
 
 def test_a_photo_of_the_form_leads_to_it(world: World) -> None:
     (sheet,) = printed(world)
     link = f"https://street.example/p/{sheet.code}/"
+
     assert qr_reading.read_qr_codes(snapshot(link)) == [link]
+
     client = signed_in("gh-worker", "worker", world.gh)
     for turned in (0, 7, 180):
         file = SimpleUploadedFile("x.jpg", snapshot(link, turned=turned))
-        found = client.post("/desk/paper/", {"code": "", "photo": file})
-        assert found.headers["Location"] == f"/desk/paper/{sheet.code}/"
+        response = client.post("/desk/paper/", {"code": "", "photo": file})
+        assert response.headers["Location"] == f"/desk/paper/{sheet.code}/"
 
 
 @pytest.mark.parametrize(
@@ -120,51 +128,67 @@ def test_a_photo_of_the_form_leads_to_it(world: World) -> None:
 )
 def test_what_leads_nowhere_is_said_plainly(world: World, code: str, file: bytes | None, said: str) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
-    sent = {"code": code} | ({"photo": SimpleUploadedFile("x", file)} if file else {})
-    answer = client.post("/desk/paper/", sent)
-    assert answer.status_code == 422
-    assert said in answer.content.decode()
+    fields = {"code": code} | ({"photo": SimpleUploadedFile("x", file)} if file else {})
+
+    response = client.post("/desk/paper/", fields)
+
+    assert response.status_code == 422
+    assert said in response.content.decode()
 
 
 def test_sheets_of_another_community_stay_closed(world: World) -> None:
     (sheet,) = printed(world)
     stranger = signed_in("yx-worker", "worker", world.yx)
+
     assert stranger.post("/desk/paper/", {"code": sheet.code}).status_code == 422
     assert stranger.get(f"/desk/paper/{sheet.code}/").status_code == 404
+
     with pytest.raises(Http404):
         paper_forms.process_paper_form_once(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
+
     with pytest.raises(Http404):
         paper_forms.create_coded_paper_forms(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
+
     with pytest.raises(Refusal):
         printed(world, copies=101)
 
 
 def test_who_scans_the_code_is_led_to_what_she_can_do(world: World) -> None:
-    (say,) = printed(world)
-    (judge,) = printed(world, Sheet.Form.JUDGE)
+    (voice_form,) = printed(world)
+    (evaluation_form,) = printed(world, Sheet.Form.JUDGE)
     passer_by = Client()
-    assert passer_by.get(f"/p/{say.code}/").headers["Location"] == "/say/"
-    assert passer_by.get(f"/p/{judge.code}/").headers["Location"] == "/slip/"
+
+    assert passer_by.get(f"/p/{voice_form.code}/").headers["Location"] == "/say/"
+    assert passer_by.get(f"/p/{evaluation_form.code}/").headers["Location"] == "/slip/"
     assert passer_by.get("/p/ABCD-0000/").status_code == 404
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert worker.get(f"/p/{say.code}/").headers["Location"] == f"/desk/paper/{say.code}/"
+    assert worker.get(f"/p/{voice_form.code}/").headers["Location"] == f"/desk/paper/{voice_form.code}/"
 
 
 def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(world: World) -> None:
     number = delivered(world)
     (sheet,) = printed(world, Sheet.Form.JUDGE, voice=Voice.objects.get())
-    told = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "还是不亮", "key": "a"}
+    fields = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "还是不亮", "key": "a"}
     recorder = signed_in("gh-worker", "worker", world.gh)
+
     assert number in recorder.get(f"/desk/paper/{sheet.code}/").content.decode()
-    refused = recorder.post(f"/desk/paper/{sheet.code}/", told)
-    assert refused.status_code == 422
-    assert "还是不亮" in refused.content.decode()  # nothing typed is lost
+
+    refused_response = recorder.post(f"/desk/paper/{sheet.code}/", fields)
+    assert refused_response.status_code == 422
+    assert "还是不亮" in refused_response.content.decode()  # nothing typed is lost
+
     sheet.refresh_from_db()
     assert sheet.typed_at is None
-    colleague = signed_in("callback", "callback", world.street)
-    assert colleague.get(f"/desk/paper/{sheet.code}/").status_code == 404  # she rings people up, she types no paper
+
+    caller = signed_in("callback", "callback", world.street)
+    assert caller.get(f"/desk/paper/{sheet.code}/").status_code == 404  # the caller does not type in paper forms
+
     paper_forms.process_paper_form_once(
-        code=sheet.code, by=world.colleague, now=timezone.now(), act=lambda found: found.voice.thread.number
+        code=sheet.code,
+        by=world.colleague,
+        now=timezone.now(),
+        act=lambda locked_sheet: locked_sheet.voice.thread.number,
     )
     sheet.refresh_from_db()
     assert sheet.number == number
@@ -174,13 +198,16 @@ def test_a_judgement_from_paper_says_so_and_reopens(world: World) -> None:
     number = delivered(world)
     Voice.objects.update(recorded_by="login:somebody-else")
     (sheet,) = printed(world, Sheet.Form.JUDGE)
-    told = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "", "key": "a"}
+    fields = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "", "key": "a"}
     client = signed_in("gh-worker", "worker", world.gh)
-    assert client.post(f"/desk/paper/{sheet.code}/", {**told, "number": "GH-1"}).status_code == 422
-    sent = client.post(f"/desk/paper/{sheet.code}/", told)
-    assert sent.status_code == 302, sent.content.decode()
+
+    assert client.post(f"/desk/paper/{sheet.code}/", {**fields, "number": "GH-1"}).status_code == 422
+
+    response = client.post(f"/desk/paper/{sheet.code}/", fields)
+    assert response.status_code == 302, response.content.decode()
     assert Evaluation.objects.get().how == "paper"
     assert Matter.objects.get().round == 2
+
     entry = Entry.objects.get(verb="judged")
     assert entry.on_behalf_of == str(world.wang.uuid)
     assert list(checks.run_integrity_checks()) == []
@@ -197,20 +224,25 @@ def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
     )
     number = slip.voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
-    page = f"/desk/hers/{number}/"
-    refused = client.post(page, {"what": "confirm", "text": "", "key": "1"})  # who wrote it down does not confirm it
-    assert refused.status_code == 422
+    url = f"/desk/hers/{number}/"
+    refused_response = client.post(
+        url, {"what": "confirm", "text": "", "key": "1"}
+    )  # who wrote it down does not confirm it
+
+    assert refused_response.status_code == 422
+
     intake.confirm_transcribed_voice_text(number=number, by=world.colleague, now=timezone.now())
-    assert client.post(page, {"what": "more", "text": "", "key": "2"}).status_code == 422
-    for what, text in (("more", "是三楼"), ("show", ""), ("hide", ""), ("withdraw", "")):
-        assert client.post(page, {"what": what, "text": text, "key": what}).status_code == 302, what
+    assert client.post(url, {"what": "more", "text": "", "key": "2"}).status_code == 422
+    for action, text in (("more", "是三楼"), ("show", ""), ("hide", ""), ("withdraw", "")):
+        assert client.post(url, {"what": action, "text": text, "key": action}).status_code == 302, action
+
     verbs = ["confirmed", "corrected", "consented", "consent_withdrawn", "withdrawn"]
     entries = [entry for entry in Entry.objects.order_by("seq") if entry.verb in verbs]
     assert [entry.verb for entry in entries] == verbs
     assert {entry.on_behalf_of for entry in entries} == {str(world.wang.uuid)}  # both names are kept
     assert all(entry.actor.startswith("login:") for entry in entries)
     assert json.loads(entries[1].payload)["words"]["mac"]
-    assert client.post(page, {"what": "again", "text": "又坏了", "key": "z"}).status_code == 422
+    assert client.post(url, {"what": "again", "text": "又坏了", "key": "z"}).status_code == 422
 
 
 def test_confirming_by_slip(world: World) -> None:
@@ -218,7 +250,9 @@ def test_confirming_by_slip(world: World) -> None:
     number = slip.voice.thread.number
     client = Client()
     client.post("/slip/", {"number": number, "secret": slip.secret})
+
     assert "记录无误，我确认" in client.get(f"/slip/{number}/").content.decode()
+
     client.post(f"/slip/{number}/confirm/")
     client.post(f"/slip/{number}/confirm/")
     assert Entry.objects.filter(verb="confirmed").count() == 1
@@ -227,11 +261,14 @@ def test_confirming_by_slip(world: World) -> None:
 
 def test_a_unit_speaks_up_and_follows_what_becomes_of_it(world: World) -> None:
     client = signed_in("unit-gh-property", None, world.gh)
-    sent = client.post("/unit/say/", {"text": "消防通道常被车堵。", "key": "u"})
-    assert sent.status_code == 302
+    response = client.post("/unit/say/", {"text": "消防通道常被车堵。", "key": "u"})
+
+    assert response.status_code == 302
+
     client.post("/unit/say/", {"text": "消防通道常被车堵。", "key": "u"})
     voice = Voice.objects.get()
     assert voice.speaker_group == world.property
+
     number = voice.thread.number
     assert number in client.get("/unit/say/").content.decode()
     assert client.get(f"/slip/{number}/").status_code == 200
@@ -241,9 +278,10 @@ def test_a_unit_speaks_up_and_follows_what_becomes_of_it(world: World) -> None:
 
 def test_a_units_name_at_the_counter_is_the_unit(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
-    told = {"community": "BG/GH/", "heard_on": "2026-03-02", "channel": "phone", "door": "", "person": "", "key": "n"}
-    client.post("/desk/say/", {**told, "name": world.property.name, "words": "要装充电桩"})
+    fields = {"community": "BG/GH/", "heard_on": "2026-03-02", "channel": "phone", "door": "", "person": "", "key": "n"}
+    client.post("/desk/say/", {**fields, "name": world.property.name, "words": "要装充电桩"})
     voice = Voice.objects.get()
+
     assert voice.speaker_group == world.property
     assert voice.speaker is None
     assert voice.speaker_name == ""

@@ -1,4 +1,4 @@
-"""Who sees voices, matters, printed forms and formal complaints."""
+"""Who sees voices, matters, printed forms and petitions."""
 
 from mulin.apps.voice.models import (
     CallRequest,
@@ -99,8 +99,10 @@ def test_the_caller_sees_only_whom_she_has_to_ring(town):
         return town.make(VoiceLink, voice=voice, matter=town.make(Matter, phase=phase, round=1), **more)
 
     def judge(phase, role, at):
-        row = link(phase)
-        return town.make(Evaluation, voice=row.voice, matter=row.matter, round=1, by=town.ref(role), at=at).voice
+        voice_link = link(phase)
+        return town.make(
+            Evaluation, voice=voice_link.voice, matter=voice_link.matter, round=1, by=town.ref(role), at=at
+        ).voice
 
     midnight = NOW - 7 * HOUR
     return {
@@ -217,7 +219,7 @@ def test_printed_form(town):
     at_desk=petitions.list_petitions_viewer_handles,
 )
 def test_formal_complaint(town):
-    """Here the secretary also has the office's role, so that somebody who lives here handles complaints."""
+    """Here the secretary also has the office's role, so that somebody who lives here handles petitions."""
     town.add_role("secretary", "office", town.street)
 
     def complain(aside="", **voice):

@@ -1,4 +1,4 @@
-"""The morning after: the pile is cleared one voice after the other, with one request each."""
+"""Waiting voices are handled one after the other, with one request each."""
 
 from __future__ import annotations
 
@@ -18,30 +18,33 @@ pytestmark = pytest.mark.django_db
 def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     world = build()
     now = timezone.now()
-    first, skipped, last = (
+    first_number, skipped_number, last_number = (
         intake.record_voice(
             by=world.worker, now=now, words=words, channel="counter", place=world.door
         ).voice.thread.number
         for words in ("我想反映一下，楼道灯坏了三天，我不敢下楼。", "垃圾桶满了没人收", "居住证在哪里办")
     )
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert f'href="/desk/voice/{first}/?back=next"' in worker.get("/desk/voices/").text
-    sent = {"title": "楼道照明维修", "category": "shared", "klass": "ordinary", "ask": "routed", "back": "next"}
+    assert f'href="/desk/voice/{first_number}/?back=next"' in worker.get("/desk/voices/").text
+    fields = {"title": "楼道照明维修", "category": "shared", "klass": "ordinary", "ask": "routed", "back": "next"}
 
-    refused = worker.post(f"/desk/voice/{first}/open/", {**sent, "category": ""})
-    assert 'name="back" value="next"' in refused.text
-    following = worker.post(f"/desk/voice/{first}/open/", sent, follow=True)
-    assert following.redirect_chain == [(f"/desk/voice/{skipped}/?back=next", 302)]
+    refused_response = worker.post(f"/desk/voice/{first_number}/open/", {**fields, "category": ""})
+    assert 'name="back" value="next"' in refused_response.text
+
+    next_page = worker.post(f"/desk/voice/{first_number}/open/", fields, follow=True)
+    assert next_page.redirect_chain == [(f"/desk/voice/{skipped_number}/?back=next", 302)]
     assert Matter.objects.values_list("title", "description").get() == ("楼道照明维修", "")
-    assert f'href="/desk/voice/{last}/?back=next"' in following.text
+    assert f'href="/desk/voice/{last_number}/?back=next"' in next_page.text
 
-    end = worker.post(f"/desk/voice/{last}/answer/", {"text": "在派出所办", "back": "next"}, follow=True)
-    assert [row.key for row in end.context["table_rows"]] == [skipped]
-    assert f"{last} 已答复" in end.text
+    list_page = worker.post(f"/desk/voice/{last_number}/answer/", {"text": "在派出所办", "back": "next"}, follow=True)
+    assert [row.key for row in list_page.context["table_rows"]] == [skipped_number]
+    assert f"{last_number} 已答复" in list_page.text
+
     colleague = signed_in("gh-colleague", "worker", world.gh)
-    assert "刚被同事处理" in colleague.post(f"/desk/voice/{last}/open/", sent).text
-    blank = colleague.post(f"/desk/voice/{skipped}/answer/", {"text": " "})
-    assert blank.context["form"]["text"].label == "答复内容（不公开）"
+    assert "刚被同事处理" in colleague.post(f"/desk/voice/{last_number}/open/", fields).text
+    blank_response = colleague.post(f"/desk/voice/{skipped_number}/answer/", {"text": " "})
+    assert blank_response.context["form"]["text"].label == "答复内容（不公开）"
 
 
 def test_the_public_title_is_proposed_from_listed_words_only() -> None:
@@ -65,13 +68,13 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
     world = build()
     worker = signed_in("gh-worker", "worker", world.gh)
     cases = [("我儿子关我的那间屋", ""), ("王桂芳家隔壁，二楼东头", ""), ("3幢楼下", "3 幢"), ("3-201", "3 幢")]
-    for text, public in cases:
+    for text, public_location in cases:
         where = location.parse_problem_location(text, home=world.door)
         slip = intake.record_voice(
             by=world.worker, now=later(), words="请来看看", channel="counter", place=world.door, where=where
         )
         page = worker.get(f"/desk/voice/{slip.voice.thread.number}/?do=open")
-        assert page.context["form"]["where"].value() == public, text
+        assert page.context["form"]["where"].value() == public_location, text
         assert text in page.text  # the worker still reads it beside the form
 
 
@@ -79,12 +82,14 @@ def test_promise_and_result_stand_above_the_question(client) -> None:
     town = settle()
     now = timezone.now()
     promise = Commitment.objects.get()
-    shown = [unit_actions.Photo(photo())]
+    photos = [unit_actions.Photo(photo())]
     unit_actions.deliver_commitment(
-        number=town.first, commitment=promise.uuid, text="装了声控灯", photos=shown, by=town.world.unit, now=now
+        number=town.first, commitment=promise.uuid, text="装了声控灯", photos=photos, by=town.world.unit, now=now
     )
+
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [town.first]
     session.save()
-    above = client.get(f"/slip/{town.first}/").text.partition('id="judge"')[2].partition("这件事解决了吗")[0]
-    assert above.index("换灯") < above.index("装了声控灯") < above.index("<img")
+    above_question = client.get(f"/slip/{town.first}/").text.partition('id="judge"')[2].partition("这件事解决了吗")[0]
+
+    assert above_question.index("换灯") < above_question.index("装了声控灯") < above_question.index("<img")

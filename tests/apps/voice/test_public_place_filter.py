@@ -17,13 +17,14 @@ def test_nobody_asks_from_door_to_door(world: World, path: str) -> None:
     make(world)
     for place in BELOW:
         assert Client().get(path, {"span": 3, "place": place.replace("%00", "\x00")}).status_code == 404, place
-    for above in ("", "BG/", "BG/GH/", "no-such"):
-        assert Client().get(path, {"place": above}).status_code == 200
+    for allowed_place in ("", "BG/", "BG/GH/", "no-such"):
+        assert Client().get(path, {"place": allowed_place}).status_code == 200
 
 
 def test_neither_in_the_file(world: World) -> None:
     make(world)
     worker = signed_in("gh-worker", "worker", world.gh)
+
     for form in ("csv", "json"):
         assert worker.get(f"/desk/matters.{form}?place=BG/GH/3/201/").status_code == 404
         assert worker.get(f"/desk/matters.{form}?place=BG/GH/").status_code == 200

@@ -48,7 +48,7 @@ from tests.world import NOON, World, build, photo
 
 STEPS = int(os.environ.get("MULIN_STEPS", "2000"))
 PHOTO = Photo(photo())
-STRANGERS = (  # two of them share a telephone, one is registered and has no card with her
+STRANGERS = (  # two of them share a telephone; one is registered but brings no card
     Speaker(),
     Speaker(name="周婶", phone="13800005566"),
     Speaker(name="周叔", phone="13800005566"),
@@ -79,7 +79,7 @@ class Street:
         )
 
     def step(self) -> bool:
-        """One try; gives whether anything came of it. What is refused writes nothing."""
+        """Try one random action and return whether it succeeded. A refused action writes nothing."""
         self.now += timedelta(minutes=self.dice.choice([1, 7, 60, 60 * 24]))
         name = self.dice.choice([name for name in dir(self) if name.startswith("do_")])
         self.tried[name] += 1
@@ -87,6 +87,7 @@ class Street:
             getattr(self, name)()
         except (Refusal, Http404):
             return False
+
         self.done[name] += 1
         return True
 
@@ -116,32 +117,32 @@ class Street:
         linking.record_voice_about_matter(about=self.number(), record=record, by=by, now=self.now)
 
     def do_recognise(self) -> None:
-        """Somebody who only followed comes in with her card, or to the counter."""
+        """Somebody who only followed a matter is identified, by card or at the counter."""
         link = self.one(VoiceLink.objects.filter(undone_at=None, judges=False))
         number = link.voice.thread.number if link else self.voice()
-        hers = Viewer(ref="login:card", person=str(self.person().uuid), slips=frozenset({number}))
+        card_holder = Viewer(ref="login:card", person=str(self.person().uuid), slips=frozenset({number}))
         speakers.promote_follower_to_evaluator(
-            number=number, by=self.dice.choice([hers, self.world.colleague]), now=self.now
+            number=number, by=self.dice.choice([card_holder, self.world.colleague]), now=self.now
         )
 
     def do_people(self) -> None:
-        """Somebody moves, dies, comes back; two records are one person, or two again; it was another's voice."""
+        """Move a person, record or undo a departure, merge or unmerge two records, or reassign a voice."""
         person = self.person()
         worker = self.world.worker
-        what = self.dice.randrange(6)
-        if what == 5:
+        move = self.dice.randrange(6)
+        if move == 5:
             speaker_corrections.reassign_voice_speaker(
                 number=self.voice(), person=person, by=self.world.colleague, now=self.now
             )
-        elif what == 0:
+        elif move == 0:
             moves.move_person(
                 person=person, to=self.dice.choice([self.world.door, self.world.gh]), by=worker, now=self.now
             )
-        elif what == 1:
+        elif move == 1:
             moves.record_departure(person=person, by=worker, now=self.now)
-        elif what == 2:
+        elif move == 2:
             moves.undo_departure(person=person, by=worker, now=self.now)
-        elif what == 3:
+        elif move == 3:
             merging.merge_people(keep=person, other=self.person(), by=worker, now=self.now)
         elif merge := merging.find_undoable_merge(person):
             merging.unmerge_people(merge=merge, by=worker, now=self.now)
@@ -165,8 +166,8 @@ class Street:
         linking.link_voice_to_matter(voice=self.voice(), matter=self.number(), by=self.who(), now=self.now)
 
     def one(self, rows: QuerySet[Any]) -> Any:
-        found = list(rows.order_by("-pk")[:10])
-        return self.dice.choice(found) if found else None
+        latest_rows = list(rows.order_by("-pk")[:10])
+        return self.dice.choice(latest_rows) if latest_rows else None
 
     def do_unlink(self) -> None:
         link = self.one(VoiceLink.objects.filter(undone_at__isnull=True, matter__voice_count__gt=1))
@@ -181,8 +182,8 @@ class Street:
         )
 
     def do_unmerge(self) -> None:
-        merged = self.one(Matter.objects.filter(phase="merged"))
-        number = merged.thread.number if merged else self.number()
+        merged_matter = self.one(Matter.objects.filter(phase="merged"))
+        number = merged_matter.thread.number if merged_matter else self.number()
         matter_merging.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
 
     def do_ask(self) -> None:
@@ -197,21 +198,25 @@ class Street:
 
     def do_promise(self) -> None:
         due = to_local_date(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
-        what = self.dice.choice(["换灯", "补砖", "办"])  # the same words again: another day for the same promise
-        unit_actions.make_commitment(number=self.number(), what=what, due=due, by=self.who(), now=self.now)
+        promise_text = self.dice.choice(
+            ["换灯", "补砖", "办"]
+        )  # the same words again: another day for the same promise
+        unit_actions.make_commitment(number=self.number(), what=promise_text, due=due, by=self.who(), now=self.now)
 
     def do_propose(self) -> None:
-        promised = self.one(Matter.objects.filter(phase="promised"))
-        number = promised.thread.number if promised else self.number()
-        due = to_local_date(promised.due_at if promised else self.now) + timedelta(days=self.dice.randrange(-1, 9))
+        promised_matter = self.one(Matter.objects.filter(phase="promised"))
+        number = promised_matter.thread.number if promised_matter else self.number()
+        due = to_local_date(promised_matter.due_at if promised_matter else self.now) + timedelta(
+            days=self.dice.randrange(-1, 9)
+        )
         by = self.dice.choice([self.world.unit, self.who()])
         unit_actions.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
             self.do_agree()
 
     def do_agree(self) -> None:
-        proposed = self.one(Matter.objects.filter(proposal__isnull=False))
-        number = proposed.thread.number if proposed else self.number()
+        proposing_matter = self.one(Matter.objects.filter(proposal__isnull=False))
+        number = proposing_matter.thread.number if proposing_matter else self.number()
         matters.decide_extension_request(number=number, agreed=self.dice.random() < 0.5, by=self.who(), now=self.now)
 
     def do_plan(self) -> None:
@@ -255,27 +260,30 @@ class Street:
             self.judge()
 
     def judge(self) -> None:
-        waiting = Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=["done", "explained"])
-        voice = self.one(waiting)
+        waiting_voices = Voice.objects.filter(
+            links__undone_at__isnull=True, links__matter__phase__in=["done", "explained"]
+        )
+        voice = self.one(waiting_voices)
         number = voice.thread.number if voice and self.dice.random() < 0.9 else self.voice()
         by = Viewer(slips=frozenset({number}))
-        how = "slip"
+        channel = "slip"
         if self.dice.random() < 0.3:
             by = self.who()
-            how = "phone"
+            channel = "phone"
+
         evaluations.record_evaluation(
             voice=number,
             heard=True,
             solved=self.dice.random() < 0.6,
             satisfied=self.dice.randrange(0, 7),
-            how=how,
+            how=channel,
             by=by,
             now=self.now,
         )
 
     def do_say_again(self) -> None:
-        closed = self.one(Voice.objects.filter(links__undone_at=None, links__matter__phase="closed"))
-        number = closed.thread.number if closed else self.voice()
+        closed_voice = self.one(Voice.objects.filter(links__undone_at=None, links__matter__phase="closed"))
+        number = closed_voice.thread.number if closed_voice else self.voice()
         evaluations.reopen_closed_matter(
             voice=number, text="又坏了", by=Viewer(slips=frozenset({number})), now=self.now
         )
@@ -293,56 +301,67 @@ class Street:
 
 
 def audit() -> None:
-    """An auditor of another mind: recomputes the chain and a few sums straight from the rows."""
+    """Recompute the hash chain and a few totals straight from the rows, without the product's code."""
     head = "0" * 64
     count = 0
-    judged: dict[str, set[str]] = {}
-    for row in Entry.objects.order_by("seq").select_related("thread"):
+    judged_voices_by_number: dict[str, set[str]] = {}
+    for entry in Entry.objects.order_by("seq").select_related("thread"):
         count += 1
-        assert row.seq == count
-        at = row.at.strftime("%Y-%m-%dT%H:%M:%S.%f") + "Z"
+
+        assert entry.seq == count
+
+        timestamp = entry.at.strftime("%Y-%m-%dT%H:%M:%S.%f") + "Z"
         text = json.dumps(
             {
-                "actor": row.actor, "at": at, "for": row.on_behalf_of, "number": row.thread.number,
-                "payload": row.payload, "seq": row.seq, "verb": row.verb,
+                "actor": entry.actor, "at": timestamp, "for": entry.on_behalf_of, "number": entry.thread.number,
+                "payload": entry.payload, "seq": entry.seq, "verb": entry.verb,
             },
             ensure_ascii=False, sort_keys=True, separators=(",", ":"),
         )  # fmt: skip
         head = hashlib.sha256((head + "\n" + text).encode()).hexdigest()
-        assert row.hash == head
-        number = row.thread.number
-        fact = json.loads(row.payload)
-        if row.verb in {"delivered", "explained", "reopened"}:
-            judged.setdefault(number, set()).clear() if row.verb != "delivered" else None
-        if row.verb == "judged":
-            seen = judged.setdefault(number, set())
-            assert fact["voice"] not in seen, "judged twice in a round"
-            seen.add(fact["voice"])
-        if row.verb == "settled" and fact["outcome"] == "solved":
-            yes, n, voices = fact["share"]
-            assert 2 * yes > n > 0, "solved without a majority of those who spoke"
-            assert n <= voices
-        if row.verb == "settled" and fact["outcome"] == "unjudged":
-            assert fact["share"][1] == 0
+        assert entry.hash == head
+
+        number = entry.thread.number
+        payload = json.loads(entry.payload)
+        if entry.verb in {"delivered", "explained", "reopened"}:
+            judged_voices_by_number.setdefault(number, set()).clear() if entry.verb != "delivered" else None
+
+        if entry.verb == "judged":
+            judged_voices = judged_voices_by_number.setdefault(number, set())
+            assert payload["voice"] not in judged_voices, "judged twice in a round"
+            judged_voices.add(payload["voice"])
+
+        if entry.verb == "settled" and payload["outcome"] == "solved":
+            yes_count, judged_count, voice_count = payload["share"]
+            assert 2 * yes_count > judged_count > 0, "solved without a majority of those who spoke"
+            assert judged_count <= voice_count
+        if entry.verb == "settled" and payload["outcome"] == "unjudged":
+            assert payload["share"][1] == 0
+
     if count:
         chain = Chain.objects.get(name="register")
         assert (chain.seq, chain.head) == (count, head)
+
     states = Counter(Voice.objects.values_list("state", flat=True))
+
     assert sum(states.values()) == Entry.objects.filter(verb="heard").count(), "a voice is lost"
-    marked = Entry.objects.filter(verb="speakers_marked").values_list("payload", flat=True)
-    taken_out = sum(len(json.loads(text).get("unjudged", ())) for text in marked)
-    assert Evaluation.objects.count() == Entry.objects.filter(verb="judged").count() - taken_out
+
+    marking_payloads = Entry.objects.filter(verb="speakers_marked").values_list("payload", flat=True)
+    removed_count = sum(len(json.loads(text).get("unjudged", ())) for text in marking_payloads)
+    assert Evaluation.objects.count() == Entry.objects.filter(verb="judged").count() - removed_count
+
     for matter in Matter.objects.exclude(phase="merged"):
-        live = matter.links.filter(undone_at__isnull=True).count()
-        assert live == matter.voice_count
+        live_link_count = matter.links.filter(undone_at__isnull=True).count()
+        assert live_link_count == matter.voice_count
         if matter.phase == "done":
             assert not matter.commitments.filter(
                 round=matter.round, delivered_at__isnull=True, dropped_at__isnull=True
             ).exists()
         if matter.outcome == "solved":
             assert matter.judged_yes * 2 > matter.judged_count > 0
-    meetings = Entry.objects.filter(verb="reopened", payload__contains='"level":3').count()
-    assert Meeting.objects.count() <= meetings
+
+    meeting_requests = Entry.objects.filter(verb="reopened", payload__contains='"level":3').count()
+    assert Meeting.objects.count() <= meeting_requests
 
 
 def live(seed: int, steps: int) -> tuple[Street, Days, People]:
@@ -355,8 +374,11 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
             people.follow()
         if index % (steps // 4) == 0:
             audit()
+
     audit()
+
     assert list(checks.run_integrity_checks()) == []
+
     return street, days, people
 
 
@@ -364,10 +386,11 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
 @pytest.mark.full
 def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
     street, days, people = live(20261124, STEPS)
-    never = [name for name in street.tried if not street.done[name]]
-    assert never == [], "moves that never succeeded are not tested"
+    never_succeeded = [name for name in street.tried if not street.done[name]]
+
+    assert never_succeeded == [], "moves that never succeeded are not tested"
     assert days.later, "no later day was ever agreed to"
-    assert min(people.met[what] for what in ("same", "gone", "judge", "follow", "said")), people.met
+    assert min(people.met[situation] for situation in ("same", "gone", "judge", "follow", "said")), people.met
 
 
 @pytest.mark.postgresql

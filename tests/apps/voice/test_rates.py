@@ -29,9 +29,11 @@ PHOTO = Photo(photo())
 def test_the_interval_holds_the_share_and_narrows_with_more(n: int, data: st.DataObject) -> None:
     good = data.draw(st.integers(0, n))
     low, high = Rate(good, n).interval
+
     assert 0 <= low <= Rate(good, n).percent <= high <= 100
-    more = Rate(good * 100, n * 100).interval
-    assert more[1] - more[0] <= high - low
+
+    larger_sample_interval = Rate(good * 100, n * 100).interval
+    assert larger_sample_interval[1] - larger_sample_interval[0] <= high - low
 
 
 def test_known_intervals() -> None:
@@ -52,7 +54,7 @@ def test_months_go_back_over_the_year() -> None:
 
 
 class Street:
-    """Matters that go through what the test says."""
+    """Takes matters through their steps for a test."""
 
     def __init__(self, world: World) -> None:
         self.world = world
@@ -76,6 +78,7 @@ class Street:
         )
         for other in numbers[1:]:
             linking.link_voice_to_matter(voice=other, matter=numbers[0], by=self.world.worker, now=now)
+
         return numbers[0], numbers
 
     def promised(self, number: str, now) -> None:
@@ -109,15 +112,18 @@ def street(world: World) -> Street:
 
 
 def three(now, narrow: RateScope = MARCH) -> list[tuple[int, int, int]]:
-    found = rates.compute_performance_rates(narrow, now=now, least=10)
-    return [(rate.good, rate.n, rate.silent) for rate in found]
+    performance_rates = rates.compute_performance_rates(narrow, now=now, least=10)
+    return [(rate.good, rate.n, rate.silent) for rate in performance_rates]
 
 
 def test_a_matter_not_due_yet_counts_nowhere_and_one_overdue_counts_as_unanswered(street: Street) -> None:
     number, _voices = street.opened()
+
     assert three(NOON) == [(0, 0, 0)] * 3
+
     end = Matter.objects.get(thread__number=number).due_at
     assert three(end) == [(0, 1, 1), (0, 0, 0), (0, 0, 0)]  # late from the very second
+
     street.promised(number, later(days=20))
     assert three(later(days=20)) == [(0, 1, 0), (0, 0, 0), (0, 0, 0)]
 
@@ -126,6 +132,7 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
     number, _voices = street.opened()
     end = Matter.objects.get(thread__number=number).due_at
     street.promised(number, end - timedelta(seconds=1))
+
     assert three(later(days=1))[0] == (1, 1, 0)
 
 
@@ -134,7 +141,9 @@ def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
     deadlines.pause_matter_clock(
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
+
     assert three(later(days=14))[0] == (0, 0, 0)
+
     street.promised(number, later(days=15))
     assert three(later(days=15))[0] == (1, 1, 0)
 
@@ -144,24 +153,28 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
     street.promised(number, later(hours=1))
     street.done(number, later(hours=2))
     evaluations.close_evaluation_windows(now=later(days=9))
+
     assert three(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
 
 
 def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, world: World) -> None:
-    number, (first, second) = street.opened(voices=2)
+    number, (first_voice, second_voice) = street.opened(voices=2)
     street.promised(number, later(hours=1))
     street.done(number, later(hours=2))
-    street.judged(first, solved=False, satisfied=2, now=later(hours=3))
-    street.judged(second, solved=False, satisfied=4, now=later(hours=4))
+    street.judged(first_voice, solved=False, satisfied=2, now=later(hours=3))
+    street.judged(second_voice, solved=False, satisfied=4, now=later(hours=4))
+
     assert three(later(hours=4)) == [(1, 1, 0), (0, 1, 0), (0, 1, 0)]
+
     street.promised(number, later(days=1))
     street.done(number, later(days=2))
-    street.judged(first, solved=True, satisfied=5, now=later(days=3))
-    street.judged(second, solved=True, satisfied=4, now=later(days=3))
+    street.judged(first_voice, solved=True, satisfied=5, now=later(days=3))
+    street.judged(second_voice, solved=True, satisfied=4, now=later(days=3))
     assert three(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
-    evaluations.reopen_closed_matter(voice=first, text="又暗了", by=world.worker, now=later(days=10))
+
+    evaluations.reopen_closed_matter(voice=first_voice, text="又暗了", by=world.worker, now=later(days=10))
     assert three(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
-    assert [row.result for row in Round.objects.order_by("number")] == ["not_solved", "again", ""]
+    assert [matter_round.result for matter_round in Round.objects.order_by("number")] == ["not_solved", "again", ""]
     assert not list(checks.run_integrity_checks())
 
 
@@ -171,15 +184,18 @@ def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, w
         number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1)
     )
     street.judged(voice, solved=True, satisfied=4, now=later(hours=2))
+
     assert three(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
 
 
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
-    number, _one = street.opened()
-    other, _two = street.opened()
-    matter_merging.merge_matters(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
+    number, _voices = street.opened()
+    other_number, _other_voices = street.opened()
+    matter_merging.merge_matters(number=other_number, into=number, by=world.worker, now=later(hours=1), reason="同一件")
+
     assert three(later(days=30))[0] == (0, 1, 1)
-    matter_merging.unmerge_matter(number=other, by=world.worker, now=later(hours=2), reason="两件")
+
+    matter_merging.unmerge_matter(number=other_number, by=world.worker, now=later(hours=2), reason="两件")
     assert three(later(days=30))[0] == (0, 2, 2)
     assert not list(checks.run_integrity_checks())
 
@@ -197,21 +213,25 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
             for voice in voices[: dice.choice([0, 1, 3])]:
                 if Matter.objects.get(thread__number=number).phase == "done":
                     street.judged(voice, dice.random() < 0.7, dice.randint(1, 5), start + timedelta(days=11))
+
     evaluations.close_evaluation_windows(now=end)
-    assert all(sum(one) for one in three(end))
-    narrows = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
-    narrows += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
-    for narrow in narrows:
-        whole = rates.compute_performance_rates(narrow, now=end, least=1)
-        for which, rate in whole.list_rates_with_kinds():
-            counted = {part: rates.list_rounds_counted_in_rate(which, part, narrow, now=end).count() for part in PARTS}
-            assert (rate.good, rate.n, rate.silent) == (counted["good"], counted["all"], counted["silent"])
-            assert counted["good"] + counted["rest"] == counted["all"]
-        for by in GROUPINGS:
-            found = rates.compute_rates_by_group(by, narrow, now=end, least=1).values()
+
+    assert all(sum(rate_counts) for rate_counts in three(end))
+
+    scopes = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
+    scopes += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
+    for scope in scopes:
+        overall_rates = rates.compute_performance_rates(scope, now=end, least=1)
+        for kind, rate in overall_rates.list_rates_with_kinds():
+            counts = {part: rates.list_rounds_counted_in_rate(kind, part, scope, now=end).count() for part in PARTS}
+            assert (rate.good, rate.n, rate.silent) == (counts["good"], counts["all"], counts["silent"])
+            assert counts["good"] + counts["rest"] == counts["all"]
+
+        for grouping in GROUPINGS:
+            group_rates = rates.compute_rates_by_group(grouping, scope, now=end, least=1).values()
             for index in range(3):
-                assert sum(one[index].n for one in found) == whole[index].n
-                assert sum(one[index].good for one in found) == whole[index].good
+                assert sum(group[index].n for group in group_rates) == overall_rates[index].n
+                assert sum(group[index].good for group in group_rates) == overall_rates[index].good
     assert not list(checks.run_integrity_checks())
 
 
@@ -222,10 +242,12 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
     for _ in range(3):
         number, _voices = street.opened()
         street.promised(number, later(hours=1))
+
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
     page = Client().get("/rates/").content.decode()
     assert "样本不足（3 件）" in page
     assert "%</b>" not in page
+
     RateRule.objects.update(least=3)
     from django.core.cache import cache  # noqa: PLC0415
 
@@ -233,12 +255,13 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
     page = Client().get("/rates/").content.decode()
     cache.clear()
     assert "100%" in page
+
     links = set(re.findall(r'href="(/rates/rows/\?rate=answered[^"]*)"', page))
     assert links
     for link in links:
-        rows = Client().get(link.replace("&amp;", "&")).content.decode()
-        wanted = 0 if "part=silent" in link else 3
-        assert len(re.findall(r'<th scope="row">', rows)) == wanted
+        rows_page = Client().get(link.replace("&amp;", "&")).content.decode()
+        expected_count = 0 if "part=silent" in link else 3
+        assert len(re.findall(r'<th scope="row">', rows_page)) == expected_count
 
 
 @pytest.mark.django_db

@@ -16,16 +16,19 @@ def world(db: None) -> World:
 
 
 def test_a_slip_of_the_former_key_still_opens_its_voice(world: World, settings: Any) -> None:
-    said = {"by": world.worker, "now": NOON, "words": "灯不亮", "channel": "counter", "place": world.door}
-    before = intake.record_voice(**said)
-    former = settings.SECRET_KEY
+    fields = {"by": world.worker, "now": NOON, "words": "灯不亮", "channel": "counter", "place": world.door}
+    old_slip = intake.record_voice(**fields)
+    former_key = settings.SECRET_KEY
     settings.SECRET_KEY = "quite another key " * 4
-    assert not receipts.is_receipt_secret_valid(before.voice, before.secret)
-    settings.SECRET_KEY_FALLBACKS = ["one in between", former]
-    assert receipts.is_receipt_secret_valid(before.voice, before.secret)
+
+    assert not receipts.is_receipt_secret_valid(old_slip.voice, old_slip.secret)
+
+    settings.SECRET_KEY_FALLBACKS = ["one in between", former_key]
+    assert receipts.is_receipt_secret_valid(old_slip.voice, old_slip.secret)
     assert not receipts.is_receipt_secret_valid(
-        before.voice, receipts.derive_receipt_secret("GH-2026-000001-1", "else")
+        old_slip.voice, receipts.derive_receipt_secret("GH-2026-000001-1", "else")
     )
-    after = intake.record_voice(**said)
+
+    new_slip = intake.record_voice(**fields)
     settings.SECRET_KEY_FALLBACKS = []
-    assert receipts.is_receipt_secret_valid(after.voice, after.secret)
+    assert receipts.is_receipt_secret_valid(new_slip.voice, new_slip.secret)

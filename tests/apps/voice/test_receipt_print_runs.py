@@ -1,4 +1,4 @@
-"""A print run is carried round: door and subject on each slip, in the order one walks."""
+"""Printed slips are delivered by hand: each shows door and subject, in walking order."""
 
 from __future__ import annotations
 
@@ -21,34 +21,34 @@ pytestmark = pytest.mark.django_db
 def said(world: World, at: str, words: str, name: str = "") -> str:
     place = get_or_create_door(community=world.gh, text=at, by=world.worker, now=later()) if at else world.gh
     speaker = intake.Speaker(name=name)
-    made = intake.record_voice(
+    receipt = intake.record_voice(
         by=world.worker, now=later(), words=words, channel="paper", place=place, speaker=speaker, with_slip=False
     )
-    return made.voice.thread.number
+    return receipt.voice.thread.number
 
 
 def test_slips_come_out_as_one_walks_and_the_nameless_can_wait(world: World) -> None:
-    nameless = said(world, "", "垃圾桶没有人倒")
-    high = said(world, "3-1001", "楼上的王大爷半夜唱歌", "赵一")
-    low = said(world, "3-302", "楼道灯坏了三天，我不敢下楼", "钱二")
+    anonymous_number = said(world, "", "垃圾桶没有人倒")
+    upper_floor_number = said(world, "3-1001", "楼上的王大爷半夜唱歌", "赵一")
+    lower_floor_number = said(world, "3-302", "楼道灯坏了三天，我不敢下楼", "钱二")
     worker = signed_in("gh-worker", "worker", world.gh)
-    run = {"number": [nameless, high, low], "key": "run"}
+    run = {"number": [anonymous_number, upper_floor_number, lower_floor_number], "key": "run"}
 
     page = worker.post("/desk/slips/", {**run, "named_only": "on"}).content.decode()
-    assert re.findall(r'class="number">([^<]+)', page) == [low, high]
-    assert Voice.objects.get(thread__number=low).place.name in page
+    assert re.findall(r'class="number">([^<]+)', page) == [lower_floor_number, upper_floor_number]
+    assert Voice.objects.get(thread__number=lower_floor_number).place.name in page
     assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', compact_markup(page)) == ["反映问题", "反映问题"]
     assert not {word for word in ("楼道灯", "不敢下楼", "王大爷") if word in page}
-    assert Voice.objects.get(slip_printed_at=None).thread.number == nameless
+    assert Voice.objects.get(slip_printed_at=None).thread.number == anonymous_number
 
-    assert worker.post("/desk/slips/", {"number": nameless, "named_only": "on"}).status_code == 302
+    assert worker.post("/desk/slips/", {"number": anonymous_number, "named_only": "on"}).status_code == 302
     page = worker.post("/desk/slips/", run).content.decode()
-    assert re.findall(r'class="number">([^<]+)', page) == [low, high, nameless]
+    assert re.findall(r'class="number">([^<]+)', page) == [lower_floor_number, upper_floor_number, anonymous_number]
 
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_words(world: World) -> None:
-    cases = [  # her words, the title of her matter, what the outside says
+    cases = [  # the speaker's words, the matter's title, what the outside says
         ("儿子拿走存折还动手打人，千万别让他知道我来过", "", "反映问题"),
         ("查出来是肺癌晚期，想问问有什么补助", "", "反映问题"),
         ("楼道灯坏了三天，我不敢下楼", "楼道照明维修", "楼道照明维修"),
@@ -59,10 +59,12 @@ def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_wo
     for words, title, outside in cases:
         number = said(world, "3-403", words)
         if title:
-            facts = {"title": title, "description": title, "category": "other", "klass": "ordinary"}
-            matters.open_matter(number=number, by=world.worker, now=later(), **facts)
+            wording = {"title": title, "description": title, "category": "other", "klass": "ordinary"}
+            matters.open_matter(number=number, by=world.worker, now=later(), **wording)
+
         page = worker.post("/desk/slips/", {"number": number, "key": number}).text
         pdf = worker.post("/desk/slips/", {"number": number, "key": number, "as": "pdf"}).text
+
         assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', compact_markup(page)) == [outside]
         assert re.findall(r"about='([^']*)'", pdf) == [outside]
         assert words[:4] not in page + pdf
@@ -70,22 +72,25 @@ def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_wo
 
 def test_a_stack_is_printed_again_only_after_a_page_that_warns(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    stack = f"/desk/stack/{uuid.uuid4()}/"
-    assert worker.get(stack + "?do=reprint").status_code == 404
+    stack_url = f"/desk/stack/{uuid.uuid4()}/"
+
+    assert worker.get(stack_url + "?do=reprint").status_code == 404
+
     today = timezone.localdate().isoformat()
-    line = {
+    fields = {
         "community": world.gh.path,
         "heard_on": today,
         "channel": "paper",
         "words": "垃圾桶没有人倒",
         "key": "k" * 32,
     }
-    assert worker.post(stack, line).status_code == 302
+    assert worker.post(stack_url, fields).status_code == 302
+
     worker.post("/desk/slips/", {"number": Voice.objects.get().thread.number, "key": "first"})
-    first = Voice.objects.get().slip_mac
-    assert 'href="?do=reprint"' in worker.get(stack).text
-    assert "不可撤销" in worker.get(stack + "?do=reprint").text
-    assert worker.post(stack, {"do": "reprint", "named_only": "on", "key": "named"}).status_code == 422
-    assert Voice.objects.get().slip_mac == first
-    assert worker.post(stack, {"do": "reprint", "key": "all"})["Content-Type"] == "application/pdf"
-    assert Voice.objects.get().slip_mac not in {first, ""}
+    first_slip_mac = Voice.objects.get().slip_mac
+    assert 'href="?do=reprint"' in worker.get(stack_url).text
+    assert "不可撤销" in worker.get(stack_url + "?do=reprint").text
+    assert worker.post(stack_url, {"do": "reprint", "named_only": "on", "key": "named"}).status_code == 422
+    assert Voice.objects.get().slip_mac == first_slip_mac
+    assert worker.post(stack_url, {"do": "reprint", "key": "all"})["Content-Type"] == "application/pdf"
+    assert Voice.objects.get().slip_mac not in {first_slip_mac, ""}

@@ -1,4 +1,4 @@
-"""A recording is her words: who hears it, what the register says of it, and how it goes."""
+"""Voice recordings: who may hear them, what the register says of them, and how they are erased."""
 
 from __future__ import annotations
 
@@ -55,23 +55,32 @@ def run_jobs() -> None:
 
 
 def test_a_recording_alone_is_a_report_that_a_worker_hears(world: World) -> None:
-    her = Client()
+    speaker_client = Client()
+
     for _press in range(2):
-        assert her.post("/say/", fill(world, recording=upload(wav()), words_public="on")).status_code == 302
+        assert speaker_client.post("/say/", fill(world, recording=upload(wav()), words_public="on")).status_code == 302
+
     run_jobs()
     voice = Voice.objects.get()
     number = voice.thread.number
     assert (voice.words.text, voice.words_public, len(list_files())) == (f"（录音 {number}）", False, 1)
-    (url,) = list_sources(her.get(f"/slip/{number}/").text)
-    assert (her.get(url).content, her.get(url)["Content-Type"]) == (wav(), "audio/wav")
+
+    (url,) = list_sources(speaker_client.get(f"/slip/{number}/").text)
+    assert (speaker_client.get(url).content, speaker_client.get(url)["Content-Type"]) == (wav(), "audio/wav")
+
     worker = signed_in("gh-worker", "worker", world.gh)
     for path in (f"/desk/voice/{number}/", f"/desk/voice/{number}/?do=open"):
         assert list_sources(worker.get(path).text) == [url]
     assert not Look.objects.exists()
-    assert [worker.get(url, headers={"Range": one}).status_code for one in ("bytes=1-", "bytes=0-1")] == [206, 206]
+    assert [worker.get(url, headers={"Range": byte_range}).status_code for byte_range in ("bytes=1-", "bytes=0-1")] == [
+        206,
+        206,
+    ]
+
     look = Look.objects.get()
     assert (look.subject, look.field, look.purpose, look.viewer) == (voice.uuid, "words", "听录音", world.worker.ref)
-    her.post(f"/slip/{number}/show/")
+
+    speaker_client.post(f"/slip/{number}/show/")
     assert not Voice.objects.get().words_public
     assert list(checks.run_integrity_checks()) == []
 
@@ -98,16 +107,17 @@ def test_bad_sound_gets_a_sentence_and_what_was_typed_stays(world: World, data: 
 
 def test_a_recording_survives_another_error_of_the_form(world: World) -> None:
     page = Client().post("/say/", fill(world, community="", recording=upload(wav())))
-    (kept,) = re.findall(r'name="recording_kept" value="([^"]+)"', page.text)
+    (kept_recording,) = re.findall(r'name="recording_kept" value="([^"]+)"', page.text)
+
     assert "不是录音" in Client().post("/say/", fill(world, recording_kept="乱码")).text
-    assert Client().post("/say/", fill(world, recording_kept=kept)).status_code == 302
+    assert Client().post("/say/", fill(world, recording_kept=kept_recording)).status_code == 302
     assert [path.read_bytes() for path in list_files()] == [wav()]
 
 
 def test_two_recordings_are_not_taken_for_the_same_words(world: World) -> None:
-    one, _other = (heard(world, "", recording=amr()).voice for _time in range(2))
-    assert not voices.list_identical_voices(one, world.worker).exists()
-    for text in (one.words.text, "录音 GH-2026"):
+    voice, _other = (heard(world, "", recording=amr()).voice for _time in range(2))
+    assert not voices.list_identical_voices(voice, world.worker).exists()
+    for text in (voice.words.text, "录音 GH-2026"):
         assert find_similar_items(text, viewer=world.worker, path=world.gh.path, now=later(hours=1)) == []
 
 
@@ -116,23 +126,27 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     number = slip.voice.thread.number
     opened(world, number)
     delivered(world, number)
-    her = Client()
-    her.post("/slip/", {"number": number, "secret": slip.secret})
-    assert her.post(f"/slip/{number}/more/", {"recording": upload(wav(2)), "key": "m"}).status_code == 302
+    speaker_client = Client()
+    speaker_client.post("/slip/", {"number": number, "secret": slip.secret})
+
+    assert speaker_client.post(f"/slip/{number}/more/", {"recording": upload(wav(2)), "key": "m"}).status_code == 302
+
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "for_unit": True}
     evaluations.record_evaluation(voice=number, recording=wav(3), by=holder_of(slip), now=later(hours=5), **verdict)
     with pytest.raises(Refusal):
         evaluations.record_evaluation(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
     assert len(list_files()) == 3
+
     worker = signed_in("gh-worker", "worker", world.gh)
     unit = signed_in("unit-gh-property", None, world.gh)
     urls = list_sources(worker.get(f"/desk/matter/{number}/").text)
     assert sorted(worker.get(url).content for url in urls) == sorted(wav(seconds) for seconds in (1, 2, 3))
-    assert set(list_sources(her.get(f"/slip/{number}/").text)) == set(urls)
+    assert set(list_sources(speaker_client.get(f"/slip/{number}/").text)) == set(urls)
     assert list_sources(unit.get(f"/unit/matter/{number}/").text + Client().get(f"/t/{number}/").text) == []
-    as_photos = [url.replace("/say/recording/", other) for url in urls for other in ("/photo/", "/say/photo/")]
-    for other in (unit, Client(), signed_in("yx-worker", "worker", world.yx)):
-        assert {other.get(url).status_code for url in (*urls, *as_photos)} == {404}
+
+    photo_urls = [url.replace("/say/recording/", prefix) for url in urls for prefix in ("/photo/", "/say/photo/")]
+    for outsider in (unit, Client(), signed_in("yx-worker", "worker", world.yx)):
+        assert {outsider.get(url).status_code for url in (*urls, *photo_urls)} == {404}
     assert [row.what for row in personal_data._list_personal_data_rows(world.wang)].count("录音") == 3
     assert list(checks.run_integrity_checks()) == []
 
@@ -140,18 +154,21 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
 def test_broken_again_may_be_said_aloud(world: World) -> None:
     slip = heard(world)
     number = slip.voice.thread.number
-    own = {"by": holder_of(slip), "now": later(hours=5)}
+    as_speaker = {"by": holder_of(slip), "now": later(hours=5)}
     opened(world, number)
     delivered(world, number)
-    evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **own)
-    assert evaluations.reopen_closed_matter(voice=number, text="", recording=wav(), **own).level == 1
+    evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **as_speaker)
+
+    assert evaluations.reopen_closed_matter(voice=number, text="", recording=wav(), **as_speaker).level == 1
     assert len(list_sources(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)) == 1
 
 
 def test_an_exchanged_recording_is_found(world: World) -> None:
     heard(world, recording=wav())
     list_files()[0].write_bytes(wav(2))
+
     assert len(list(checks.run_integrity_checks())) == 1
+
     Attachment.objects.update(sha256=audio.validate_audio_upload(wav(2)).sha256)
     assert len(list(checks.run_integrity_checks())) == 1
 
@@ -177,23 +194,34 @@ def test_withdrawing_during_the_conversion_leaves_no_file(
 def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path) -> None:
     slip = heard(world, "", recording=amr(3))
     number = slip.voice.thread.number
-    name = Attachment.objects.get().uuid
+    attachment_uuid = Attachment.objects.get().uuid
     opened(world, number)
     run_jobs()
-    row = Attachment.objects.get(role=REPORT_RECORDING)
+    attachment = Attachment.objects.get(role=REPORT_RECORDING)
     (file,) = list_files()
-    assert (row.uuid, row.content_type, file.read_bytes()[4:8]) == (name, "audio/mp4", b"ftyp")
-    assert row.sha256 in Entry.objects.get(verb="recording_converted").payload
+
+    assert (attachment.uuid, attachment.content_type, file.read_bytes()[4:8]) == (attachment_uuid, "audio/mp4", b"ftyp")
+    assert attachment.sha256 in Entry.objects.get(verb="recording_converted").payload
     assert list(checks.run_integrity_checks()) == []
     assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
-    shelf = BackupFolder(tmp_path / "backups")
+
+    backup_folder = BackupFolder(tmp_path / "backups")
     assert (
-        len(list(creation.create_backup_set(shelf, BackupRetention(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
+        len(
+            list(creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=2)).folder.rglob("*.m4a"))
+        )
+        == 1
     )
+
     personal_data.erase_voice(Voice.objects.get(), by=world.worker, now=later(hours=3))
     assert list_files() == []
+
     assert (
-        list(creation.create_backup_set(shelf, BackupRetention(), now=later(hours=4)).folder.rglob(f"{name.hex}*"))
+        list(
+            creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=4)).folder.rglob(
+                f"{attachment_uuid.hex}*"
+            )
+        )
         == []
     )
     assert list(checks.run_integrity_checks()) == []

@@ -25,8 +25,8 @@ pytestmark = pytest.mark.django_db
 def asked(world: World) -> str:
     """A matter that waits for the unit's yes."""
     number = heard(world).voice.thread.number
-    facts = {"title": "楼道灯", "description": "不亮", "category": "shared", "klass": "ordinary"}
-    matters.open_matter(number=number, ask=world.property, by=world.worker, now=later(hours=1), **facts)
+    wording = {"title": "楼道灯", "description": "不亮", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, ask=world.property, by=world.worker, now=later(hours=1), **wording)
     return number
 
 
@@ -36,20 +36,28 @@ def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World)
         signed_in(name, role, world.gh) for name, role in (("gh-worker", "worker"), ("unit-gh-property", None))
     )
     page = worker.get(f"/desk/matter/{number}/?do=accept").content.decode()
+
     assert 'name="told_by"' in page
     assert 'name="told_by"' not in unit.get(f"/unit/matter/{number}/?do=accept").content.decode()
-    at = timezone.localtime().strftime("%Y-%m-%dT%H:%M")
-    act = f"/desk/matter/{number}/accept/"
-    assert worker.post(act, {"told_by": "", "told_at": at}).status_code == 422
+
+    told_at = timezone.localtime().strftime("%Y-%m-%dT%H:%M")
+    accept_url = f"/desk/matter/{number}/accept/"
+    assert worker.post(accept_url, {"told_by": "", "told_at": told_at}).status_code == 422
     assert Matter.objects.get().phase == "asked"
+
     manager = Login.objects.get(username="unit-gh-property")
-    assert worker.post(act, {"told_by": f"login:{manager.uuid}", "told_at": at}).status_code == 302
+    assert worker.post(accept_url, {"told_by": f"login:{manager.uuid}", "told_at": told_at}).status_code == 302
+
     day = (to_local_date(timezone.now()) + timedelta(days=2)).isoformat()
-    sent = {"text": "换灯", "due": day, "told_by": "duty", "told_at": at, "key": "k"}
-    assert worker.post(f"/desk/matter/{number}/promise/", sent).status_code == 302
-    said = {entry.verb: json.loads(entry.payload) for entry in Entry.objects.filter(verb__in=["accepted", "promised"])}
-    assert said["accepted"]["relayed"]["by"] == f"login:{manager.uuid}"
-    assert said["promised"]["relayed"]["by"] == "duty"
+    fields = {"text": "换灯", "due": day, "told_by": "duty", "told_at": told_at, "key": "k"}
+    assert worker.post(f"/desk/matter/{number}/promise/", fields).status_code == 302
+
+    payloads = {
+        entry.verb: json.loads(entry.payload) for entry in Entry.objects.filter(verb__in=["accepted", "promised"])
+    }
+    assert payloads["accepted"]["relayed"]["by"] == f"login:{manager.uuid}"
+    assert payloads["promised"]["relayed"]["by"] == "duty"
+
     for page in (unit.get(f"/unit/matter/{number}/"), worker.get(f"/t/{number}/")):
         text = page.content.decode()
         assert f"{manager.display_name}于 " in text
@@ -64,7 +72,9 @@ def test_nobody_said_it_tomorrow_and_the_unit_itself_is_not_asked(world: World) 
         unit_actions.accept_matter(
             number=number, by=world.worker, now=later(hours=2), relayed=RelayedAnswer("duty", later(hours=30))
         )
+
     unit_actions.accept_matter(
         number=number, by=world.unit, now=later(hours=2), relayed=RelayedAnswer("duty", later(hours=1))
     )
+
     assert "relayed" not in json.loads(Entry.objects.get(verb="accepted").payload)

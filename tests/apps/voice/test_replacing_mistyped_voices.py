@@ -1,4 +1,4 @@
-"""A slip of the pen at the counter: typed anew in one go, the wrong one leads to the right one."""
+"""A voice mistyped at the counter is typed again in one step, and the wrong one points to the right one."""
 
 from __future__ import annotations
 
@@ -17,17 +17,19 @@ from tests.world import World
 
 
 def line(**more: str) -> dict[str, str]:
-    told = {"community": "BG/GH/", "heard_on": to_local_date(timezone.now()).isoformat(), "channel": "paper"}
-    return {**told, "door": "3-201", "name": "王桂芳", "words": "楼道灯不凉", "phone": "", "key": "a", **more}
+    defaults = {"community": "BG/GH/", "heard_on": to_local_date(timezone.now()).isoformat(), "channel": "paper"}
+    return {**defaults, "door": "3-201", "name": "王桂芳", "words": "楼道灯不凉", "phone": "", "key": "a", **more}
 
 
 @pytest.fixture
 def wrong(world: World) -> tuple[Client, str, str]:
-    """A worker, the number of what she typed wrong, and where she types it anew."""
+    """A worker's client, the number of the mistyped voice, and the address at which it is typed again."""
     client = signed_in("gh-worker", "worker", world.gh)
     client.post("/desk/say/", line())
     number = Voice.objects.get().thread.number
+
     assert f"?anew={number}" in client.get("/desk/say/").content.decode()
+
     return client, number, f"/desk/say/?anew={number}"
 
 
@@ -36,44 +38,60 @@ def test_what_was_typed_stands_there_again_and_the_right_one_takes_its_place(
 ) -> None:
     client, number, address = wrong
     page = client.get(address).content.decode()
+
     assert 'value="楼道灯不凉"' in page
     assert f'value="{world.door.title}"' in page
-    right = line(words="楼道灯不亮", door=world.door.title, key="b")
-    assert client.post(address, right).headers["Location"] == "/desk/say/"
-    assert client.post(address, right).status_code == 302  # the same button pressed twice
-    old, new = Voice.objects.order_by("pk").select_related("thread", "words")
-    assert (old.state, old.words.text, old.thread.continues_in) == ("withdrawn", "楼道灯不凉", new.thread.number)
-    assert (new.state, new.words.text, new.speaker, new.place) == ("waiting", "楼道灯不亮", world.wang, world.door)
-    listed = client.get("/desk/say/").content.decode()
-    assert "楼道灯不亮" in listed
-    assert "楼道灯不凉" not in listed
-    assert new.thread.number in Client().get(f"/t/{number}/").content.decode()
+
+    corrected_fields = line(words="楼道灯不亮", door=world.door.title, key="b")
+    assert client.post(address, corrected_fields).headers["Location"] == "/desk/say/"
+    assert client.post(address, corrected_fields).status_code == 302  # the same button pressed twice
+
+    old_voice, new_voice = Voice.objects.order_by("pk").select_related("thread", "words")
+    assert (old_voice.state, old_voice.words.text, old_voice.thread.continues_in) == (
+        "withdrawn",
+        "楼道灯不凉",
+        new_voice.thread.number,
+    )
+    assert (new_voice.state, new_voice.words.text, new_voice.speaker, new_voice.place) == (
+        "waiting",
+        "楼道灯不亮",
+        world.wang,
+        world.door,
+    )
+
+    intake_page = client.get("/desk/say/").content.decode()
+    assert "楼道灯不亮" in intake_page
+    assert "楼道灯不凉" not in intake_page
+    assert new_voice.thread.number in Client().get(f"/t/{number}/").content.decode()
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_once_somebody_has_seen_it_it_stands(world: World, wrong: tuple[Client, str, str]) -> None:
     client, number, address = wrong
     client.post("/desk/slips/", {"number": number, "key": "p", "as": "page"})
-    refused = client.post(address, line(words="楼道灯不亮", key="b"))
-    assert refused.status_code == 422
-    assert "已打印回执" in refused.content.decode()
-    assert "楼道灯不亮" in refused.content.decode()
+    response = client.post(address, line(words="楼道灯不亮", key="b"))
+
+    assert response.status_code == 422
+    assert "已打印回执" in response.content.decode()
+    assert "楼道灯不亮" in response.content.decode()
     assert Voice.objects.count() == 1
+
     intake.record_voice(by=world.colleague, now=timezone.now(), words="别人记的", channel="counter", place=world.gh)
-    others = Voice.objects.latest("pk").thread.number
-    assert "别人记的" not in client.get(f"/desk/say/?anew={others}").content.decode()
+    colleagues_number = Voice.objects.latest("pk").thread.number
+    assert "别人记的" not in client.get(f"/desk/say/?anew={colleagues_number}").content.decode()
 
 
 def test_a_slip_in_somebodys_hand_stays_good_when_the_next_is_printed(world: World) -> None:
-    """Each neighbour at the counter gets hers; whoever came before is not printed, and not locked out, again."""
+    """A reprint would invalidate the slip that an earlier visitor already holds."""
     client = signed_in("gh-worker", "worker", world.gh)
-    run = re.compile(r'name="number" value="([^"]+)"')
+    number_to_print = re.compile(r'name="number" value="([^"]+)"')
     for turn, words in enumerate(("灯不亮", "水管漏")):
         client.post("/desk/say/", line(words=words, key=f"w{turn}"))
         number = Voice.objects.latest("pk").thread.number
-        assert run.findall(client.get("/desk/say/").content.decode()) == [number]
+        assert number_to_print.findall(client.get("/desk/say/").content.decode()) == [number]
         client.post("/desk/slips/", {"number": number, "key": f"p{turn}", "as": "page"})
-    assert run.findall(client.get("/desk/say/").content.decode()) == []
+
+    assert number_to_print.findall(client.get("/desk/say/").content.decode()) == []
 
 
 def test_who_errs_in_the_name_is_put_there(world: World) -> None:

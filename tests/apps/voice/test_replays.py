@@ -1,4 +1,4 @@
-"""A form about a case that is sent again changes nothing, and its token is of no use to a stranger."""
+"""A form about a matter that is sent again changes nothing, and its token is of no use to a stranger."""
 
 from __future__ import annotations
 
@@ -19,29 +19,32 @@ from tests.world import NOON, World, photo
 
 def send_three_times(action: Callable[..., Matter], by: Viewer, key: str) -> None:
     matter = action(by=by, key=key)
-    entries = Entry.objects.count()
+    entry_count = Entry.objects.count()
+
     assert action(by=by, key=key) == matter
+
     with pytest.raises(Http404):
         action(by=Viewer(), key=key)
-    assert Entry.objects.count() == entries
+    assert Entry.objects.count() == entry_count
 
 
 def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
     slip = intake.record_voice(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door)
     number = slip.voice.thread.number
-    how = {"number": number, "now": NOON}
+    arguments = {"number": number, "now": NOON}
     speaker = Viewer(slips=frozenset([number]))
-    text = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
-    send_three_times(partial(matters.open_matter, ask=world.property, **text, **how), world.worker, "open")
+    wording = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
+    send_three_times(partial(matters.open_matter, ask=world.property, **wording, **arguments), world.worker, "open")
 
-    unit_actions.accept_matter(by=world.unit, **how)
+    unit_actions.accept_matter(by=world.unit, **arguments)
     due = to_local_date(NOON) + timedelta(days=2)
-    send_three_times(partial(unit_actions.make_commitment, what="换灯", due=due, **how), world.unit, "promise")
+    send_three_times(partial(unit_actions.make_commitment, what="换灯", due=due, **arguments), world.unit, "promise")
 
-    done = {"text": "换了", "photos": [unit_actions.Photo(photo())]}
+    delivery = {"text": "换了", "photos": [unit_actions.Photo(photo())]}
     unit_actions.deliver_commitment(
-        commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **done, **how
+        commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **delivery, **arguments
     )
+
     judge = partial(
         evaluations.record_evaluation, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON
     )

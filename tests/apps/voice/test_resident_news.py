@@ -28,9 +28,9 @@ def test_a_request_to_evaluate_in_the_words_of_an_earlier_version_is_still_recog
     Notification.objects.filter(ASKS_TO_EVALUATE).update(
         text="“楼道灯”：办完了，请反映人评一评。换了。", short={"news": "办完了，请反映人评一评"}
     )
-    message = Notification.objects.get(ASKS_TO_EVALUATE)
+    notification = Notification.objects.get(ASKS_TO_EVALUATE)
 
-    notifying.remove_evaluation_requests([message])
+    notifying.remove_evaluation_requests([notification])
 
-    message.refresh_from_db()
-    assert (message.text, message.short) == ("“楼道灯”：办完了。换了。", {"news": "办完了"})
+    notification.refresh_from_db()
+    assert (notification.text, notification.short) == ("“楼道灯”：办完了。换了。", {"news": "办完了"})

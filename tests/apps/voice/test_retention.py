@@ -1,4 +1,4 @@
-"""Words go years after what they were about was over: exactly those, sealed away, and the register still verifies."""
+"""A voice's words are erased thirty years after its matter ended, and the register still verifies."""
 
 from __future__ import annotations
 
@@ -74,9 +74,10 @@ def settle(world: World, at: datetime) -> Voice:
 
 
 def run(now: datetime) -> dict[str, int]:
-    """What goes in the night, and the words: archives, which go only when two people agreed."""
+    """Run the nightly deletion, then that of the words, which are archives and go only when two people agreed."""
     gone = {name: gone for name, gone in retention.delete_all_expired(now=now) if gone and name.startswith("voice.")}
     assert "voice.words" not in gone
+
     words = retention.delete_expired_batch(WORDS, now=now)
     return gone | ({"voice.words": words} if words else {})
 
@@ -88,14 +89,16 @@ def texts() -> set[str]:
 @pytest.mark.parametrize("age", [0, 1, YEARS - 1, YEARS, YEARS + 1, YEARS + 400])
 def test_words_of_a_closed_matter_may_go_after_thirty_years(world: World, age: int) -> None:
     settle(world, NOON)
-    waiting = say(world, NOON, "还没有人理")
-    due = age > YEARS
-    assert run(later(days=age)) == ({"voice.words": 1} if due else {})
-    assert texts() == ({"还没有人理"} if due else {"还没有人理", "灯坏了", "亮了"})
-    assert Voice.objects.filter(speaker=None).count() == due
+    waiting_voice = say(world, NOON, "还没有人理")
+    is_expired = age > YEARS
+
+    assert run(later(days=age)) == ({"voice.words": 1} if is_expired else {})
+    assert texts() == ({"还没有人理"} if is_expired else {"还没有人理", "灯坏了", "亮了"})
+    assert Voice.objects.filter(speaker=None).count() == is_expired
     assert not list(checks.run_integrity_checks())
-    waiting.refresh_from_db()
-    assert waiting.state == Voice.State.WAITING
+
+    waiting_voice.refresh_from_db()
+    assert waiting_voice.state == Voice.State.WAITING
     assert run(later(days=age)) == {}
 
 
@@ -111,15 +114,17 @@ def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
         by=world.worker,
         now=NOON,
     )
+
     assert run(later(days=YEARS * 2)) == {}
     assert texts() == {"灯坏了"}
 
 
 def test_answered_and_withdrawn_words_go_too(world: World) -> None:
-    answered = say(world, NOON, "一")
-    taken = say(world, NOON, "二")
-    intake.answer_voice_directly(number=answered.thread.number, text="这样办", by=world.worker, now=NOON)
-    intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=later(days=10))
+    answered_voice = say(world, NOON, "一")
+    withdrawn_voice = say(world, NOON, "二")
+    intake.answer_voice_directly(number=answered_voice.thread.number, text="这样办", by=world.worker, now=NOON)
+    intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=later(days=10))
+
     assert run(later(days=YEARS + 1)) == {"voice.words": 1}
     assert texts() == {"二"}
     assert run(later(days=YEARS + 11)) == {"voice.words": 1}
@@ -128,26 +133,31 @@ def test_answered_and_withdrawn_words_go_too(world: World) -> None:
 
 
 def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None:
-    kept = say(world, NOON)
-    taken = say(world, NOON)
-    for voice in (kept, taken):
+    kept_voice = say(world, NOON)
+    withdrawn_voice = say(world, NOON)
+    for voice in (kept_voice, withdrawn_voice):
         with write_to_register(by=world.worker, now=NOON) as writer:
-            row = attachments.create_attachment(voice.thread, photo(), role="voice", now=NOON)
-            writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
-    intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=NOON)
+            attachment = attachments.create_attachment(voice.thread, photo(), role="voice", now=NOON)
+            writer.add_entry(voice.thread, "corrected", {"photos": [attachment.sha256]})
+
+    intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=NOON)
+
     assert run(later(days=30)) == {}
     assert run(later(days=31)) == {"voice.files": 1}
-    assert Attachment.objects.get().thread == kept.thread
-    assert Entry.objects.filter(thread=taken.thread, verb="redacted").exists()
+    assert Attachment.objects.get().thread == kept_voice.thread
+    assert Entry.objects.filter(thread=withdrawn_voice.thread, verb="redacted").exists()
     assert not list(checks.run_integrity_checks())
 
 
 def test_who_left_is_not_forgotten_while_her_words_are_kept(world: World) -> None:
     voice = say(world, NOON)
     Person.objects.filter(pk=world.wang.pk).update(left_on=NOON.date())
+
     assert world.wang not in personal_data.exclude_people_with_open_items(Person.objects.all())
-    gone = dict(retention.delete_all_expired(now=later(days=800)))
-    assert gone["people.left"] == 0
+
+    deleted_counts = dict(retention.delete_all_expired(now=later(days=800)))
+    assert deleted_counts["people.left"] == 0
+
     intake.answer_voice_directly(number=voice.thread.number, text="这样办", by=world.worker, now=later(days=800))
     assert dict(retention.delete_all_expired(now=later(days=801)))["people.left"] == 0
     assert retention.delete_expired_batch(WORDS, now=later(days=801 + YEARS)) == 1

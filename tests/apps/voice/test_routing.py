@@ -1,4 +1,6 @@
-"""Who answers for what where, and handing on: the first receiver stays responsible until the other says yes."""
+"""Which unit is responsible for what and where, and handovers: the first unit stays responsible until the other
+agrees.
+"""
 
 from __future__ import annotations
 
@@ -53,16 +55,18 @@ ways = st.lists(
 
 @given(found=ways, path=st.sampled_from(["BG/GH/3/201/", "BG/GH/4/", "BG/YX/1/"]))
 def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: str) -> None:
-    chosen = choose_assignment_route(found, path, "noise")
-    fitting = [way for way in found if path.startswith(way.place_path) and way.category in {"", "noise"}]
-    if not fitting:
-        assert chosen is None
+    chosen_route = choose_assignment_route(found, path, "noise")
+    fitting_routes = [way for way in found if path.startswith(way.place_path) and way.category in {"", "noise"}]
+    if not fitting_routes:
+        assert chosen_route is None
         return
-    assert chosen in fitting
-    deepest = max(len(way.place_path) for way in fitting)
-    assert len(chosen.place_path) == deepest
-    assert chosen.category == "noise" or not any(
-        way.category == "noise" and len(way.place_path) == deepest for way in fitting
+
+    assert chosen_route in fitting_routes
+
+    longest_path = max(len(way.place_path) for way in fitting_routes)
+    assert len(chosen_route.place_path) == longest_path
+    assert chosen_route.category == "noise" or not any(
+        way.category == "noise" and len(way.place_path) == longest_path for way in fitting_routes
     )
 
 
@@ -83,6 +87,7 @@ def add(world: World, place: Place, category: str, unit, *, day: date = TODAY) -
 def test_the_office_is_the_fallback_and_routes_come_and_go_by_day(world: World) -> None:
     assert suggested(world, "utilities").unit == world.office
     assert "兜底" in suggested(world, "utilities").said
+
     add(world, world.street, "utilities", world.water)
     add(world, world.gh, "", world.property, day=TODAY + timedelta(days=2))
     assert suggested(world, "utilities").unit == world.water
@@ -90,19 +95,24 @@ def test_the_office_is_the_fallback_and_routes_come_and_go_by_day(world: World) 
     assert "街道会议" in suggested(world, "utilities").said
     assert suggested(world, "noise").unit == world.office
     assert suggested(world, "utilities", TODAY + timedelta(days=2)).unit == world.property
+
     end_assignment_route(route=Route.objects.get(category=""), by=world.clerk, now=NOON)
     assert suggested(world, "utilities", TODAY + timedelta(days=2)).unit == world.water
 
 
 def test_a_later_route_ends_the_one_before_and_nonsense_is_refused(world: World) -> None:
-    first = add(world, world.gh, "noise", world.property)
+    first_route = add(world, world.gh, "noise", world.property)
     add(world, world.gh, "noise", world.committee, day=TODAY + timedelta(days=5))
-    first.refresh_from_db()
-    assert first.ends_on == TODAY + timedelta(days=4)
+    first_route.refresh_from_db()
+
+    assert first_route.ends_on == TODAY + timedelta(days=4)
+
     with pytest.raises(Refusal, match="停用原分工"):
         add(world, world.gh, "noise", world.property, day=TODAY + timedelta(days=3))
+
     with pytest.raises(Refusal, match="今天"):
         add(world, world.gh, "clean", world.property, day=TODAY - timedelta(days=1))
+
     with pytest.raises(Http404):
         add_assignment_route(
             place=world.gh, category="", unit=world.property, starts_on=TODAY, source="x", by=world.worker, now=NOON
@@ -113,25 +123,27 @@ def test_gaps_are_named_place_by_place(world: World) -> None:
     add(world, world.street, "utilities", world.water)
     add(world, world.gh, "noise", world.committee)
     cache.clear()
-    found = {
+    gaps = {
         gap.category: gap
         for gap in routes.find_categories_lacking_unit(category_queries.get_current_category_names().items(), day=TODAY)
     }
-    assert "utilities" not in found
-    assert [place.name for place in found["noise"].places] == ["银杏里社区"]
-    assert found["clean"].everywhere
+
+    assert "utilities" not in gaps
+    assert [place.name for place in gaps["noise"].places] == ["银杏里社区"]
+    assert gaps["clean"].everywhere
+
     page = signed_in("office-1", "office", world.street).get("/desk/routes/").content.decode()
     assert "银杏里社区未设置承办单位" in page
 
 
 def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
-    now_day = date.today()  # noqa: DTZ011 - the page reads the clock
+    today = date.today()  # noqa: DTZ011 - the page reads the clock
     Route.objects.create(
         place=world.gh,
         place_path=world.gh.path,
         category="shared",
         unit=world.property,
-        starts_on=now_day - timedelta(days=2),
+        starts_on=today - timedelta(days=2),
         source="街道会议",
         set_by="x",
         set_at=NOON,
@@ -140,8 +152,10 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
         by=world.worker, now=NOON, words="灯", channel="counter", place=world.door
     ).voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
+
     assert "街道会议" in client.get(f"/desk/voice/{number}/?do=open").content.decode()
-    data = {
+
+    fields = {
         "title": "灯",
         "description": "坏了",
         "category": "shared",
@@ -149,18 +163,22 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
         "ask": "routed",
         "key": "k",
     }
-    assert client.post(f"/desk/voice/{number}/open/", data).status_code == 302
+    assert client.post(f"/desk/voice/{number}/open/", fields).status_code == 302
+
     matter = Matter.objects.get()
     assert matter.holder == world.property
-    asked = next(line for line in build_thread_history(matter.thread) if line.verb == "asked")
-    assert "按分工表：桂花新村社区的楼道与公共设施由桂花新村物业负责" in asked.text
+
+    asked_line = next(line for line in build_thread_history(matter.thread) if line.verb == "asked")
+    assert "按分工表：桂花新村社区的楼道与公共设施由桂花新村物业负责" in asked_line.text
+
     with translation.override("en"):
-        told = next(line for line in build_thread_history(matter.thread) if line.verb == "asked").text
-    assert "桂花新村社区" in told, "names without an English one stay"
-    assert "按分工表" not in told
-    kept = json.loads(Entry.objects.get(verb="asked").payload)["why"]
-    facts = {"by": "table", "place": "桂花新村社区", "category": "shared", "unit": "桂花新村物业"}
-    assert kept == facts | {"source": "街道会议"}
+        english_text = next(line for line in build_thread_history(matter.thread) if line.verb == "asked").text
+    assert "桂花新村社区" in english_text, "names without an English one stay"
+    assert "按分工表" not in english_text
+
+    stored_reason = json.loads(Entry.objects.get(verb="asked").payload)["why"]
+    expected_reason = {"by": "table", "place": "桂花新村社区", "category": "shared", "unit": "桂花新村物业"}
+    assert stored_reason == expected_reason | {"source": "街道会议"}
 
 
 def test_whatever_language_a_worker_reads_the_register_keeps_the_same(world: World) -> None:
@@ -175,6 +193,7 @@ def test_an_entry_of_before_shows_the_text_it_holds() -> None:
             "按分工表"
         )
     assert routes.describe_assignment_reason("") == ""
+
     assert "GH-2026-000002-9" in routes.describe_assignment_reason(
         routes.build_meeting_assignment_reason("GH-2026-000002-9")
     )
@@ -204,27 +223,33 @@ def get(number: str) -> Matter:
 
 def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: World) -> None:
     number = accepted(world)
-    end = get(number).due_at
+    deadline = get(number).due_at
     with pytest.raises(Refusal, match="已有单位签收"):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
+
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2)
     )
-    assert (get(number).holder, get(number).due_at) == (world.property, end)
+
+    assert (get(number).holder, get(number).due_at) == (world.property, deadline)
     assert "对方接单前仍由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
-    for nobody in (world.unit, world.stranger):
+
+    for outsider in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
-            unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
+            unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=outsider, now=later(hours=3))
     assert get(number).holder == world.property
+
     unit_actions.accept_or_refuse_handover(
         number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3)
     )
     assert (get(number).holder, get(number).handover) == (world.property, "")
+
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4)
     )
     unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
-    assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", end)
+    assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", deadline)
+
     with pytest.raises(Http404):
         unit_actions.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
     assert not list(checks.run_integrity_checks())
@@ -236,13 +261,17 @@ def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world
         number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2)
     )
     client = signed_in("unit-water", None, world.street)
+
     assert number in client.get("/unit/").content.decode()
+
     page = client.get(f"/unit/matter/{number}/").content.decode()
     assert f'button--primary" href="/unit/matter/{number}/?do=take"' in page
+
     unit_actions.make_commitment(
         number=number, what="先堵上", due=TODAY + timedelta(days=1), by=world.unit, now=later(hours=3)
     )
     assert get(number).handover == ""
+
     with pytest.raises(Refusal):
         unit_actions.accept_or_refuse_handover(
             number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4)

@@ -42,21 +42,23 @@ def open_one(world: World, voice: Voice) -> Matter:
 
 
 def voices(words: str, **more: object) -> list[int]:
-    rows = search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, **more)  # type: ignore[arg-type]
-    return [row.pk for row in rows]
+    matching_voices = search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, **more)  # type: ignore[arg-type]
+    return [voice.pk for voice in matching_voices]
 
 
 def found(words: str) -> list[int]:
-    return [row.pk for row in search_index.filter_by_search(Matter.objects.all(), search.MATTER, words)]
+    return [matter.pk for matter in search_index.filter_by_search(Matter.objects.all(), search.MATTER, words)]
 
 
 def wrong() -> list[str]:
-    return [one.what for one in checks.run_integrity_checks()]
+    return [finding.what for finding in checks.run_integrity_checks()]
 
 
 def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
     voice = say(world, "楼道里有人𠮷堆东西")
+
     assert voices("𠮷") == voices("堆 楼道") == [voice.pk]
+
     intake.add_voice_supplement(number=voice.thread.number, words="还有电瓶车", by=world.worker, now=timezone.now())
     assert voices("电瓶 楼道") == [voice.pk]
     assert voices("楼道", marks=search.build_community_search_tags(world.gh.path)) == [voice.pk]
@@ -65,7 +67,9 @@ def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
 
 def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
     matter = open_one(world, say(world, "灯"))
+
     assert found("台阶 灯") == [matter.pk]
+
     matters.edit_matter_text(
         number=matter.thread.number,
         title="门口的灯不亮",
@@ -80,33 +84,41 @@ def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
 
 
 def test_what_is_shredded_is_found_no_more(world: World) -> None:
-    kept = say(world, "狗叫一")
-    taken = say(world, "狗叫二")
-    intake.add_voice_supplement(number=taken.thread.number, words="狗叫三", by=world.worker, now=timezone.now())
-    intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=timezone.now(), forget=True)
-    assert voices("狗叫") == [kept.pk]
-    hers = say(world, "狗叫四", speaker=Speaker(person=world.wang))
-    assert voices("狗叫") == [hers.pk, kept.pk]
+    kept_voice = say(world, "狗叫一")
+    withdrawn_voice = say(world, "狗叫二")
+    intake.add_voice_supplement(
+        number=withdrawn_voice.thread.number, words="狗叫三", by=world.worker, now=timezone.now()
+    )
+    intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=timezone.now(), forget=True)
+
+    assert voices("狗叫") == [kept_voice.pk]
+
+    wang_voice = say(world, "狗叫四", speaker=Speaker(person=world.wang))
+    assert voices("狗叫") == [wang_voice.pk, kept_voice.pk]
+
     erasure.erase_person(person=world.wang, by=world.worker, now=timezone.now())
-    assert voices("狗叫") == [kept.pk]
+    assert voices("狗叫") == [kept_voice.pk]
     assert not wrong()
 
 
 def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> None:
-    one = say(world, "路灯甲")
-    two = say(world, "路灯乙")
-    three = say(world, "路灯丙")
+    first_voice = say(world, "路灯甲")
+    second_voice = say(world, "路灯乙")
+    third_voice = say(world, "路灯丙")
+
     assert not wrong()
-    Findable.objects.filter(id=search_index.kinds.compute_search_key_offset(search.VOICE) + one.pk).delete()
-    search_index.index_search_text(search.VOICE, two.pk, "别的话")
-    search_index.index_search_text(search.VOICE, three.pk + 7, "多出来的")
+
+    Findable.objects.filter(id=search_index.kinds.compute_search_key_offset(search.VOICE) + first_voice.pk).delete()
+    search_index.index_search_text(search.VOICE, second_voice.pk, "别的话")
+    search_index.index_search_text(search.VOICE, third_voice.pk + 7, "多出来的")
     search_index.index_search_text("no such kind", 1, "没人认识")
-    found = wrong()
-    for what in ("找不到它", "和原文不一样", "原文已经没有了", "不知道是什么"):
-        assert [line for line in found if what in line], what
+    findings = wrong()
+    for message in ("找不到它", "和原文不一样", "原文已经没有了", "不知道是什么"):
+        assert [line for line in findings if message in line], message
+
     search_index.rebuild_search_index()
     assert not wrong()
-    assert voices("路灯") == [three.pk, two.pk, one.pk]
+    assert voices("路灯") == [third_voice.pk, second_voice.pk, first_voice.pk]
 
 
 def test_a_lost_index_is_named_and_comes_back_with_a_migration(world: World) -> None:
@@ -116,17 +128,22 @@ def test_a_lost_index_is_named_and_comes_back_with_a_migration(world: World) -> 
             cursor.execute("DROP TRIGGER records_findable_put")
         else:
             cursor.execute("DROP INDEX records_findable_terms")
-    later = say(world, "路灯乙")
+
+    later_voice = say(world, "路灯乙")
+
     assert [line for line in wrong() if "少了检索用的" in line]
+
     call_command("migrate", verbosity=0)
     assert not wrong()
-    assert voices("路灯") == [later.pk, voice.pk]
+    assert voices("路灯") == [later_voice.pk, voice.pk]
 
 
 def test_an_index_that_is_empty_is_filled_by_a_migration(world: World) -> None:
     voice = say(world, "路灯甲")
     Findable.objects.all().delete()
+
     assert voices("路灯") == []
+
     call_command("migrate", verbosity=0)
     assert voices("路灯") == [voice.pk]
 
@@ -141,5 +158,7 @@ def test_a_full_text_table_that_does_not_fit_its_rows_is_seen(world: World) -> N
         with connection.cursor() as cursor:
             cursor.execute("UPDATE records_findable SET terms = 'aaaabbbb:1'")
         assert [line for line in wrong() if "和原文不一样" in line]
+
     search_index.rebuild_search_index()
+
     assert not wrong()

@@ -1,4 +1,6 @@
-"""The same thing said before is shown with why, to whom it may be shown, and what is over drops out."""
+"""Similar reports are shown with the words they share, only to those who may read them, and only while they are
+open.
+"""
 
 from __future__ import annotations
 
@@ -24,94 +26,113 @@ PLANTED = "楼道灯不亮，只有社区能看的原话甲乙丙"
 
 
 def found(world: World, viewer: Viewer | None = None, text: str = SAID, **more: object) -> list[SimilarItem]:
-    given = {"viewer": viewer or world.worker, "path": world.door.path, "now": later(hours=5), **more}
-    return find_similar_items(text, **given)
+    arguments = {"viewer": viewer or world.worker, "path": world.door.path, "now": later(hours=5), **more}
+    return find_similar_items(text, **arguments)
 
 
 def numbers(rows: list[SimilarItem]) -> list[str]:
-    return [row.number for row in rows]
+    return [similar.number for similar in rows]
 
 
 def test_shared_words_are_where_the_other_text_says_them() -> None:
     index = Index()
-    for at in range(40):
-        index.add(str(at), f"我们小区第{at}件事情")
-    other = "我们小区三幢的楼道 灯坏了,LED灯"
-    spans = index.shared("三幢楼道灯不亮，我们小区的led", other)
-    assert [other[start:end] for start, end in spans] == ["三幢", "楼道 灯", "LED"]
-    assert index.shared("", other) == index.shared("完全不同", other) == []
+    for number in range(40):
+        index.add(str(number), f"我们小区第{number}件事情")
+    other_text = "我们小区三幢的楼道 灯坏了,LED灯"
+    spans = index.shared("三幢楼道灯不亮，我们小区的led", other_text)
+
+    assert [other_text[start:end] for start, end in spans] == ["三幢", "楼道 灯", "LED"]
+    assert index.shared("", other_text) == index.shared("完全不同", other_text) == []
 
 
 def test_an_open_matter_and_a_waiting_voice_are_shown_with_the_words_they_share(world: World) -> None:
-    lamp = heard(world)
-    waits = heard(world, "楼道灯不亮，二楼")
-    other = heard(world, "水管漏水，天天滴")
-    opened(world, lamp.voice.thread.number)
-    rows = found(world)
-    assert {row.number: row.kind for row in rows} == {
-        lamp.voice.thread.number: "matter",
-        waits.voice.thread.number: "voice",
+    lamp_slip = heard(world)
+    waiting_slip = heard(world, "楼道灯不亮，二楼")
+    unrelated_slip = heard(world, "水管漏水，天天滴")
+    opened(world, lamp_slip.voice.thread.number)
+    similar_items = found(world)
+
+    assert {similar.number: similar.kind for similar in similar_items} == {
+        lamp_slip.voice.thread.number: "matter",
+        waiting_slip.voice.thread.number: "voice",
     }
-    shared = {piece.text for row in rows for piece in row.pieces if piece.shared}
-    assert {"楼道灯", "不亮"} <= shared
-    assert other.voice.thread.number not in numbers(rows)
-    assert numbers(found(world, without=waits.voice.thread.number)) == [lamp.voice.thread.number]
+
+    shared_words = {piece.text for similar in similar_items for piece in similar.pieces if piece.shared}
+    assert {"楼道灯", "不亮"} <= shared_words
+    assert unrelated_slip.voice.thread.number not in numbers(similar_items)
+    assert numbers(found(world, without=waiting_slip.voice.thread.number)) == [lamp_slip.voice.thread.number]
 
 
 def test_whoever_does_not_read_a_voice_never_sees_it_as_alike(world: World) -> None:
     heard(world, PLANTED)
+
     assert len(found(world, text=PLANTED)) == len(found(world, world.clerk, PLANTED)) == 1
+
     everybody_else = [world.stranger, world.unit, Viewer(), replace(world.worker, grants=())]
-    assert not [row for viewer in everybody_else for row in found(world, viewer, PLANTED)]
+    assert not [similar for viewer in everybody_else for similar in found(world, viewer, PLANTED)]
     assert not found(world, text=PLANTED, public=True)
+
     page = signed_in("yx-worker", "worker", world.yx).get("/desk/say/")
     assert "甲乙丙" not in page.content.decode()
 
 
 def test_what_is_over_drops_out_and_what_is_undone_comes_back(world: World) -> None:
     first, second, third = (heard(world) for _ in range(3))
-    one, two, three = (slip.voice.thread.number for slip in (first, second, third))
-    assert set(numbers(found(world))) == {one, two, three}
-    opened(world, one)
-    opened(world, two, title="二楼楼道灯不亮")
-    intake.withdraw_voice(number=three, by=world.worker, now=later(hours=2), forget=True)
-    assert set(numbers(found(world))) == {one, two}
-    matter_merging.merge_matters(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
-    assert numbers(found(world)) == [one]
-    matter_merging.unmerge_matter(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
-    assert set(numbers(found(world))) == {one, two}
+    first_number, second_number, third_number = (slip.voice.thread.number for slip in (first, second, third))
+
+    assert set(numbers(found(world))) == {first_number, second_number, third_number}
+
+    opened(world, first_number)
+    opened(world, second_number, title="二楼楼道灯不亮")
+    intake.withdraw_voice(number=third_number, by=world.worker, now=later(hours=2), forget=True)
+    assert set(numbers(found(world))) == {first_number, second_number}
+
+    matter_merging.merge_matters(
+        number=second_number, into=first_number, by=world.worker, now=later(hours=3), reason="同一件"
+    )
+    assert numbers(found(world)) == [first_number]
+
+    matter_merging.unmerge_matter(number=second_number, by=world.worker, now=later(hours=4), reason="不是一件")
+    assert set(numbers(found(world))) == {first_number, second_number}
 
 
 def test_the_matter_of_another_community_must_be_very_near(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    near = {"text": "楼道灯不亮，还有公交站改到了菜市场北门，老人走不动", "viewer": world.stranger}
-    assert numbers(found(world, **near)) == [number]
-    assert not found(world, path=world.yx.path, **near)
+    arguments = {"text": "楼道灯不亮，还有公交站改到了菜市场北门，老人走不动", "viewer": world.stranger}
+
+    assert numbers(found(world, **arguments)) == [number]
+    assert not found(world, path=world.yx.path, **arguments)
 
 
 def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     keeper = similarity_index.OpenTextIndex()
     heard(world)
+
     assert len(keeper.find_similar(SAID, now=NOON, most=9, least=0.1)) == 1
-    seen = keeper._memory
+
+    first_memory = keeper._memory
     assert len(keeper.find_similar(SAID, now=later(hours=1), most=9, least=0.1)) == 1
-    assert keeper._memory is seen
+    assert keeper._memory is first_memory
+
     keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)
-    assert keeper._memory is not seen
+    assert keeper._memory is not first_memory
+
     keeper._memory.seq = 1
     keeper._memory.head = "another register"
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
     assert keeper._memory.head != "another register"
+
     monkeypatch.setattr(similarity_index, "MAX_INLINE_TEXTS", 1)
-    started: list[similarity_index.Thread] = []
-    monkeypatch.setattr(similarity_index.Thread, "start", lambda self: started.append(self))  # noqa: PLW0108 - a method
+    started_threads: list[similarity_index.Thread] = []
+    monkeypatch.setattr(similarity_index.Thread, "start", lambda self: started_threads.append(self))  # noqa: PLW0108 - a method
     for _ in range(3):
         heard(world)
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1, (
         "the old one serves meanwhile"
     )
-    (builder,) = started
+
+    (builder,) = started_threads
     monkeypatch.setattr(
         similarity_index, "connection", SimpleNamespace(close=lambda: None)
     )  # the thread's own, otherwise
@@ -135,7 +156,7 @@ def test_only_staff_who_read_the_linked_words_get_a_hint_from_them(world: World)
 
     assert numbers(found(world, text=YARD_AGAIN)) == [number]
     assert not found(world, text=YARD_AGAIN, public=True)
-    assert not [row for viewer in (world.stranger, world.unit, Viewer()) for row in found(world, viewer, YARD)]
+    assert not [similar for viewer in (world.stranger, world.unit, Viewer()) for similar in found(world, viewer, YARD)]
 
 
 @pytest.mark.parametrize("index_lags", [False, True])
@@ -159,27 +180,29 @@ def test_waiting_repeats_do_not_crowd_out_their_matter(world: World) -> None:
 
 
 def test_a_matter_is_chosen_from_a_list_without_its_number(world: World) -> None:
-    matter = open_yard_matter(world)
+    matter_number = open_yard_matter(world)
     later_voice = heard(world, "那家店的事还没有下文").voice
     client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/voice/{later_voice.thread.number}/?do=link"
 
     page = client.get(address).content.decode()
-    client.post(address, {"matter": matter, "reason": "反映的是同一问题"})
+    client.post(address, {"matter": matter_number, "reason": "反映的是同一问题"})
 
-    assert f'<option value="{matter}">废品回收点扰民' in page
-    assert later_voice.links.get().matter.thread.number == matter
+    assert f'<option value="{matter_number}">废品回收点扰民' in page
+    assert later_voice.links.get().matter.thread.number == matter_number
 
 
 def test_one_press_joins_the_voice_to_the_matter(world: World) -> None:
-    first = heard(world)
-    second = heard(world, SAID)
-    opened(world, first.voice.thread.number)
+    first_slip = heard(world)
+    second_slip = heard(world, SAID)
+    opened(world, first_slip.voice.thread.number)
     client: Client = signed_in("gh-worker", "worker", world.gh)
-    address = f"/desk/voice/{second.voice.thread.number}/"
+    address = f"/desk/voice/{second_slip.voice.thread.number}/"
     page = client.get(address).content.decode()
-    assert f'name="number" value="{first.voice.thread.number}"' in page
+
+    assert f'name="number" value="{first_slip.voice.thread.number}"' in page
     assert "<mark>" in page
-    client.post(address + "link/", {"number": first.voice.thread.number, "reason": "反映的是同一问题"})
-    second.voice.refresh_from_db()
-    assert second.voice.state == "linked"
+
+    client.post(address + "link/", {"number": first_slip.voice.thread.number, "reason": "反映的是同一问题"})
+    second_slip.voice.refresh_from_db()
+    assert second_slip.voice.state == "linked"

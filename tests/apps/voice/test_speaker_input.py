@@ -36,14 +36,14 @@ def pictures(number: int) -> list[Photo]:
 
 def judged(world: World, number: str, **more: object) -> Matter:
     slip = holder_of(intake.Receipt(Voice.objects.get(thread__number=number), ""))
-    given = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
-    return evaluations.record_evaluation(voice=number, by=slip, now=later(hours=5), **given)  # type: ignore[arg-type]
+    answers = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
+    return evaluations.record_evaluation(voice=number, by=slip, now=later(hours=5), **answers)  # type: ignore[arg-type]
 
 
 def unit_page(world: World, number: str) -> str:
-    answer: HttpResponse = signed_in("unit-gh-property", None, world.gh).get(f"/unit/matter/{number}/")
-    assert answer.status_code == 200
-    return answer.content.decode()
+    response: HttpResponse = signed_in("unit-gh-property", None, world.gh).get(f"/unit/matter/{number}/")
+    assert response.status_code == 200
+    return response.content.decode()
 
 
 def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: World) -> None:
@@ -53,27 +53,33 @@ def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: Worl
     intake.add_voice_supplement(
         number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=pictures(1), key="m"
     )
+
     assert judged(world, number, for_unit=True, photos=pictures(2)).level == 1
+
     page = unit_page(world, number)
     assert page.index(REASON) < page.index(MORE) < page.index("基本信息")
     assert "王桂芳" not in page
     assert "3 幢 201" not in page
+
     unit = signed_in("unit-gh-property", None, world.gh)
-    sources = re.findall(r'src="(/say/photo/[^"]+)"', page)
-    assert len(sources) == 3
-    assert {unit.get(one).status_code for one in sources} == {200}
-    for other in (Client(), signed_in("unit-water", None, world.street), signed_in("yx-worker", "worker", world.yx)):
-        assert {other.get(one).status_code for one in sources} == {404}
-    sent = unit.post(f"/unit/matter/{number}/reply/", {"text": "明天再来修另一半", "key": "r"})
-    assert sent.status_code == 302
-    her = Client()
-    assert her.get(f"/slip/{number}/").status_code == 404
-    session = her.session
+    photo_urls = re.findall(r'src="(/say/photo/[^"]+)"', page)
+    assert len(photo_urls) == 3
+    assert {unit.get(url).status_code for url in photo_urls} == {200}
+    for outsider in (Client(), signed_in("unit-water", None, world.street), signed_in("yx-worker", "worker", world.yx)):
+        assert {outsider.get(url).status_code for url in photo_urls} == {404}
+
+    response = unit.post(f"/unit/matter/{number}/reply/", {"text": "明天再来修另一半", "key": "r"})
+    assert response.status_code == 302
+
+    speaker_client = Client()
+    assert speaker_client.get(f"/slip/{number}/").status_code == 404
+
+    session = speaker_client.session
     session["slips"] = [number]
     session.save()
-    mine = her.get(f"/slip/{number}/").content.decode()
-    assert mine.index("明天再来修另一半") < mine.index(REASON)
-    assert {her.get(one).status_code for one in sources} == {200}
+    slip_page = speaker_client.get(f"/slip/{number}/").content.decode()
+    assert slip_page.index("明天再来修另一半") < slip_page.index(REASON)
+    assert {speaker_client.get(url).status_code for url in photo_urls} == {200}
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -84,21 +90,26 @@ def test_what_was_written_before_stays_private(world: World) -> None:
     delivered(world, number)
     intake.add_voice_supplement(number=number, words=MORE, by=world.worker, now=later(hours=4))
     judged(world, number)
+
     assert {*Correction.objects.values_list("for_unit", flat=True)} == {False}
+
     page = unit_page(world, number)
     for words in (REASON, MORE, "三幢二楼"):
         assert words not in page
-    staff = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").content.decode()
+
+    staff_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").content.decode()
     for words in (REASON, MORE, "三幢二楼"):
-        assert words in staff
+        assert words in staff_page
 
 
 def test_a_speaker_takes_her_photos_and_words_along(world: World) -> None:
     slip = heard(world, photos=pictures(3), where=ProblemLocation("三幢二楼", for_unit=True))
     number = slip.voice.thread.number
     opened(world, number)
+
     assert "三幢二楼" in unit_page(world, number)
     assert Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).count() == 3
+
     intake.withdraw_voice(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
     assert not Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).exists()
     assert "三幢二楼" not in unit_page(world, number)
@@ -112,7 +123,9 @@ def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) 
     delivered(world, number)
     judged(world, number, solved=True, comment="")
     evaluations.reopen_closed_matter(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
+
     assert unit_page(world, number).index(AGAIN) < unit_page(world, number).index("基本信息")
+
     intake.withdraw_voice(number=number, by=holder_of(slip), now=later(days=4), forget=True)
     assert AGAIN not in unit_page(world, number)
     assert list(checks.run_integrity_checks()) == []
@@ -126,16 +139,19 @@ def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None
 
 def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
     number = heard(world).voice.thread.number
-    spoken = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
-    for words in ({"title": "3幢201漏水"}, *spoken, {"where": "3 幢 201 室"}):
+    descriptions = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
+    for wording in ({"title": "3幢201漏水"}, *descriptions, {"where": "3 幢 201 室"}):
         with pytest.raises(Refusal, match="不能包含反映人的门牌"):
-            opened(world, number, **words)
+            opened(world, number, **wording)
+
     opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
     with pytest.raises(Refusal, match="不能包含反映人的门牌"):
         unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
+
     unit_actions.report_matter_progress(
         number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2)
     )
+
     assert "3 幢二楼" in Client().get(f"/t/{number}/").content.decode()
 
 
@@ -152,21 +168,27 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
         location.transfer_voice_to_community(
             number=number, community=world.gh, text="", by=world.worker, now=later(hours=1)
         )
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    sent = worker.post(f"/desk/voice/{number}/elsewhere/", {"community": world.yx.pk, "text": "是银杏里的菜场"})
-    assert sent.status_code == 302
+    response = worker.post(f"/desk/voice/{number}/elsewhere/", {"community": world.yx.pk, "text": "是银杏里的菜场"})
+
+    assert response.status_code == 302
+
     voice = Voice.objects.select_related("thread").get(thread__number=number)
     assert (voice.place, voice.due_at, voice.thread.place_path) == (world.yx, due, "BG/YX/")
     assert (voice.address, voice.spot) == ("桂花新村社区 3 幢 201", None), "3幢 of another community is another house"
     assert worker.get(f"/desk/voice/{number}/").status_code == 404
     assert signed_in("yx-worker", "worker", world.yx).get(f"/desk/voice/{number}/").status_code == 200
-    her = Client()
-    session = her.session
+
+    speaker_client = Client()
+    session = speaker_client.session
     session["slips"] = [number]
     session.save()
-    assert "已转交银杏里社区继续办理" in her.get(f"/slip/{number}/").content.decode()
+    assert "已转交银杏里社区继续办理" in speaker_client.get(f"/slip/{number}/").content.decode()
+
     with pytest.raises(Refusal, match="不能包含反映人的门牌"):
         opened(world, number, title="3幢201 说菜场积水", by=world.stranger, ask=None)
+
     matters.open_matter(
         number=number, title="菜场门口积水", description="路面低", category="shared", klass="ordinary",
         by=world.stranger, now=later(hours=2),
@@ -178,7 +200,9 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
 def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
+
     assert "未填写" in unit_page(world, number)
+
     location.set_voice_location(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
     page = unit_page(world, number)
     assert "厨房水槽下面" in page
@@ -190,8 +214,10 @@ def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -
 def test_her_own_door_typed_as_the_place_is_not_said_to_be_hers(world: World) -> None:
     where = location.parse_problem_location("3-201 门口", home=world.door)
     number = heard(world, where=where).voice.thread.number
-    prefilled = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
-    assert 'name="where" value="3 幢"' in prefilled
+    open_form_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
+
+    assert 'name="where" value="3 幢"' in open_form_page
+
     opened(world, number)
     page = unit_page(world, number)
     assert "3-201 门口" in page
@@ -230,13 +256,15 @@ def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
     unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=pictures(1), by=world.unit, now=timezone.now()
     )
-    her = Client()
-    session = her.session
+    speaker_client = Client()
+    session = speaker_client.session
     session["slips"] = [number]
     session.save()
-    page = her.get(f"/slip/{number}/").content.decode()
+    page = speaker_client.get(f"/slip/{number}/").content.decode()
+
     assert "承办单位能看到这些内容，看不到您的姓名" in page
-    said = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
-    assert her.post(f"/slip/{number}/judge/", said).status_code == 302
+
+    answers = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
+    assert speaker_client.post(f"/slip/{number}/judge/", answers).status_code == 302
     assert Evaluation.objects.get().for_unit
     assert REASON in unit_page(world, number)

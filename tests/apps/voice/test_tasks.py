@@ -24,8 +24,8 @@ def number(world: World) -> str:
 
 
 def tasks(viewer: Viewer, days: int) -> dict[str, date]:
-    found = list_tasks_starting_with("voice.", viewer, now=later(days=days))
-    return {task.kind.name: task.due for task in found}
+    voice_tasks = list_tasks_starting_with("voice.", viewer, now=later(days=days))
+    return {task.kind.name: task.due for task in voice_tasks}
 
 
 def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
@@ -35,9 +35,9 @@ def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
 
 
 def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
-    last = to_deadline_day(delivered(world, number).window_ends)
-    assert tasks(world.callback, 1) == tasks(world.colleague, 3) == {"voice.judgement": last}
-    assert tasks(world.worker, 3) == {}  # she recorded the report
+    last_day = to_deadline_day(delivered(world, number).window_ends)
+    assert tasks(world.callback, 1) == tasks(world.colleague, 3) == {"voice.judgement": last_day}
+    assert tasks(world.worker, 3) == {}  # this worker recorded the report
 
 
 def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: World, number: str) -> None:
@@ -48,6 +48,7 @@ def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: W
     with pytest.raises(Refusal, match="其他同事审核"):
         matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
     assert tasks(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
+
     matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))
     assert tasks(world.colleague, 4) == {}
 

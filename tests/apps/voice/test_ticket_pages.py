@@ -24,9 +24,11 @@ CALLER = re.compile("甄秀兰|13900001234")
 
 
 def type_ticket(client: Client, world: World, **more: str) -> str:
-    typed = {"ticket": "DH 2603020001", "community": world.gh.path, "words": "井盖半夜响", "where": "北门", **more}
-    page = client.post("/desk/tickets/", {"do": "new", "name": "甄秀兰", "phone": "13900001234", **typed})
+    fields = {"ticket": "DH 2603020001", "community": world.gh.path, "words": "井盖半夜响", "where": "北门", **more}
+    page = client.post("/desk/tickets/", {"do": "new", "name": "甄秀兰", "phone": "13900001234", **fields})
+
     assert page.status_code == 302, page.context["form"].errors
+
     return page.url.split("/")[-2]
 
 
@@ -36,25 +38,27 @@ def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
     number = type_ticket(worker, world, due_on=str(tomorrow), due_time="17:00")
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=timezone.now(), **WORDING)
     assert Matter.objects.get().due_at == datetime.combine(tomorrow, time(17), ZONE)
+
     unit = signed_in("unit-gh-property", None, world.gh)
-    desk = f"/desk/voice/{number}/"
+    desk_url = f"/desk/voice/{number}/"
     assert "办理时限（按热线）" in unit.get(f"/unit/matter/{number}/").text
     assert "延期和挂起均不影响该时限" in unit.get(f"/unit/matter/{number}/?do=promise").text
 
-    draft = worker.get(f"{desk}?do=ticket_reply").context["form"]["text"].value()
+    draft = worker.get(f"{desk_url}?do=ticket_reply").context["form"]["text"].value()
     assert draft.endswith("交桂花新村物业办理。目前仍在办理。")
-    assert worker.post(desk, {"do": "ticket_reply", "text": draft}).status_code == 302
-    assert not worker.get(desk).context["reply"].edited
-    assert worker.post(desk, {"do": "ticket_reply", "text": "<b>物业明天来修。"}).status_code == 302
-    assert "&lt;b&gt;物业明天来修。" in worker.get(desk).text
+    assert worker.post(desk_url, {"do": "ticket_reply", "text": draft}).status_code == 302
+    assert not worker.get(desk_url).context["reply"].edited
+    assert worker.post(desk_url, {"do": "ticket_reply", "text": "<b>物业明天来修。"}).status_code == 302
+    assert "&lt;b&gt;物业明天来修。" in worker.get(desk_url).text
 
     assert worker.post("/desk/tickets/", {"do": "replied", "id": number}).status_code == 302
     assert (Matter.objects.get().ticket_due_at, "DH2603020001" in worker.get("/desk/tickets/?reply=owed").text) == (
         None,
         False,
     )
-    sent_back = {"do": "ticket", "ticket": "DH2603020001", "due_on": str(tomorrow), "due_time": "18:00"}
-    assert worker.post(desk, sent_back).status_code == 302
+
+    extension_fields = {"do": "ticket", "ticket": "DH2603020001", "due_on": str(tomorrow), "due_time": "18:00"}
+    assert worker.post(desk_url, extension_fields).status_code == 302
     assert Matter.objects.get().due_at == datetime.combine(tomorrow, time(18), ZONE)
     assert "DH2603020001" in worker.get("/desk/tickets/?reply=owed").text
     assert "DH2603020001" not in signed_in("yx-worker", "worker", world.yx).get("/desk/tickets/").text
@@ -63,10 +67,14 @@ def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
 def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     type_ticket(worker, world)
-    typed = {"do": "new", "ticket": "DH2603020001", "community": world.gh.path, "words": "另一件事"}
-    for sent, said in ((typed, "已登记，请按工单号搜索"), (typed | {"due_time": "17:00"}, "请同时填写日期")):
-        page = worker.post("/desk/tickets/", sent)
-        assert (page.status_code, said in page.text, "另一件事" in page.text) == (422, True, True)
+    fields = {"do": "new", "ticket": "DH2603020001", "community": world.gh.path, "words": "另一件事"}
+    for posted_fields, message in (
+        (fields, "已登记，请按工单号搜索"),
+        (fields | {"due_time": "17:00"}, "请同时填写日期"),
+    ):
+        page = worker.post("/desk/tickets/", posted_fields)
+        assert (page.status_code, message in page.text, "另一件事" in page.text) == (422, True, True)
+
     assert Voice.objects.count() == 1
 
 
@@ -77,30 +85,36 @@ def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, 
     office = signed_in("office-1", "office", world.street)
     now = timezone.now()
     number = type_ticket(worker, world, confidential=confidential, words="甄秀兰反映井盖响", where="北门第二个井盖")
+
     slips = []
     monkeypatch.setattr(
         paper, "render_pdf_response", lambda _kind, pieces, **_more: slips.extend(pieces) or HttpResponse()
     )
     worker.post("/desk/slips/", {"number": number, "as": "pdf"})
+
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **WORDING)
     intake.add_voice_supplement(number=number, words="就在我家窗下", for_unit=True, by=world.worker, now=now)
     unit_actions.make_commitment(number=number, what="换井盖", due=timezone.localdate(), by=world.unit, now=now)
     proof = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [Photo(photo())]}
     unit_actions.deliver_commitment(number=number, by=world.unit, now=now, **proof)
+
     paths = [f"/desk/{part}/{number}/" for part in ("voice", "matter", "judge", "hers")] + [f"/desk/hers/{number}/who/"]
-    shown = {path: bool(CALLER.search(office.get(path).text)) for path in (*paths, "/desk/calls/")}
-    shown["slip"] = bool(CALLER.search(repr(slips)))
+    reveals_caller = {path: bool(CALLER.search(office.get(path).text)) for path in (*paths, "/desk/calls/")}
+    reveals_caller["slip"] = bool(CALLER.search(repr(slips)))
     for query in ("甄秀兰", "13900001234"):
-        shown[query] = number in office.get("/search/", {"q": query}, follow=True).text
-    shown["list search"] = f"/desk/judge/{number}/" in office.get("/desk/calls/", {"q": "甄秀兰"}).text
+        reveals_caller[query] = number in office.get("/search/", {"q": query}, follow=True).text
+
+    reveals_caller["list search"] = f"/desk/judge/{number}/" in office.get("/desk/calls/", {"q": "甄秀兰"}).text
     for words in ("北门第二个井盖", "就在我家窗下"):
-        shown[words] = words in unit.get(f"/unit/matter/{number}/").text
-    assert shown == dict.fromkeys(shown, not confidential)
+        reveals_caller[words] = words in unit.get(f"/unit/matter/{number}/").text
+
+    assert reveals_caller == dict.fromkeys(reveals_caller, not confidential)
     assert len(set(CALLER.findall(office.post(f"/desk/phone/{number}/", follow=True).text))) == 2
 
 
 def test_exports_leave_a_confidential_caller_out_of_her_own_words(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     type_ticket(worker, world, confidential="on", words="甄秀兰（13900001234）反映井盖响")
+
     for path in ("/desk/voices/", "/desk/tickets/"):
         assert "***（***）反映井盖响" in worker.get(path, {"save": "csv"}).getvalue().decode()

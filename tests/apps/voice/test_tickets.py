@@ -49,9 +49,9 @@ def world(db: None) -> Iterator[World]:
 
 
 def record(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
-    told = HotlineTicket(ticket, due, march(2, 9), bool(more.pop("confidential", False)))
-    said = {"words": "井盖半夜响", "community": world.gh, "by": world.worker, "now": NOON, **more}
-    return tickets.record_hotline_ticket(ticket=told, **said).thread.number
+    hotline_ticket = HotlineTicket(ticket, due, march(2, 9), bool(more.pop("confidential", False)))
+    arguments = {"words": "井盖半夜响", "community": world.gh, "by": world.worker, "now": NOON, **more}
+    return tickets.record_hotline_ticket(ticket=hotline_ticket, **arguments).thread.number
 
 
 def accept(world: World, number: str) -> str:
@@ -69,9 +69,9 @@ def promise(world: World, number: str, day: int = 20) -> None:
 
 def deliver(world: World, number: str) -> None:
     promise(world, number)
-    owed_now = Commitment.objects.get(matter__thread__number=number).uuid
+    commitment_uuid = Commitment.objects.get(matter__thread__number=number).uuid
     proof = {"text": "井盖已更换。", "photos": [Photo(photo())], "by": world.unit, "now": later(days=1)}
-    unit_actions.deliver_commitment(number=number, commitment=owed_now, **proof)
+    unit_actions.deliver_commitment(number=number, commitment=commitment_uuid, **proof)
 
 
 def judge(number: str, *, solved: bool, satisfied: int) -> None:
@@ -97,12 +97,14 @@ def list_tasks(viewer: Viewer, kind: str) -> list[date]:
 
 
 def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world: World) -> None:
-    urgent = record(world, due=march(2, 17))
-    slow = record(world, "DH02", march(30))
+    urgent_number = record(world, due=march(2, 17))
+    slow_number = record(world, "DH02", march(30))
+
     assert list(Voice.objects.order_by("pk").values_list("due_at", flat=True)) == [march(2, 17), march(3, 12)]
-    own = get_due(accept(world, record(world, "DH03")))
-    assert (get_due(accept(world, urgent)), get_due(accept(world, slow))) == (march(2, 17), own)
-    assert Round.objects.get(matter__thread__number=urgent).answer_due == march(2, 17)
+
+    regular_due = get_due(accept(world, record(world, "DH03")))
+    assert (get_due(accept(world, urgent_number)), get_due(accept(world, slow_number))) == (march(2, 17), regular_due)
+    assert Round.objects.get(matter__thread__number=urgent_number).answer_due == march(2, 17)
 
 
 def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered(world: World) -> None:
@@ -113,11 +115,15 @@ def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered
     deadlines.pause_matter_clock(
         number=number, reason="material", until=date(2026, 3, 3), text="", by=world.worker, now=NOON
     )
+
     assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(4), [date(2026, 3, 3)])
+
     set_due(world, number, march(6))
     assert get_due(number) == march(6)
+
     tickets.mark_ticket_replied(number=number, by=world.worker, now=NOON)
     assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(15), [date(2026, 3, 14)])
+
     tickets.mark_ticket_replied(number=number, replied=False, by=world.worker, now=NOON)
     assert get_due(number) == march(6)
 
@@ -125,7 +131,9 @@ def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered
 def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(world: World) -> None:
     number = accept(world, record(world, due=march(3)))
     promise(world, number)
+
     assert deadlines.escalate_overdue_matters(now=march(4, 1)) == 1
+
     deadlines.pause_matter_clock(
         number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=march(4, 1)
     )
@@ -133,32 +141,40 @@ def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(wo
 
 
 def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
-    home = accept(world, record(world, "DH02"))
-    away = record(world, due=march(3))
-    own = get_due(home)
-    how = {"by": world.worker, "now": NOON, "reason": "同一处"}
-    linking.link_voice_to_matter(voice=away, matter=home, **how)
-    assert get_due(home) == march(3)
-    linking.unlink_voice_from_matter(voice=away, matter=home, **how)
-    assert (get_due(home), Voice.objects.get(ticket="DH01").due_at) == (own, march(3))
-    linking.link_voice_to_matter(voice=away, matter=home, **how)
-    matter_merging.split_matter(number=home, voices=[away], **WORDING, **how)
-    assert (get_due(home), get_due(away)) == (own, march(3))
-    matter_merging.merge_matters(number=away, into=home, **how)
-    set_due(world, away, march(3, 9))
-    assert get_due(home) == march(3, 9)
-    matter_merging.unmerge_matter(number=away, **how)
-    assert (get_due(home), get_due(away)) == (own, march(3, 9))
-    matter_merging.merge_matters(number=away, into=home, **how)
-    intake.withdraw_voice(number=away, by=world.worker, now=NOON)
-    assert get_due(home) == own
+    matter_number = accept(world, record(world, "DH02"))
+    ticket_number = record(world, due=march(3))
+    regular_due = get_due(matter_number)
+    arguments = {"by": world.worker, "now": NOON, "reason": "同一处"}
+    linking.link_voice_to_matter(voice=ticket_number, matter=matter_number, **arguments)
+
+    assert get_due(matter_number) == march(3)
+
+    linking.unlink_voice_from_matter(voice=ticket_number, matter=matter_number, **arguments)
+    assert (get_due(matter_number), Voice.objects.get(ticket="DH01").due_at) == (regular_due, march(3))
+
+    linking.link_voice_to_matter(voice=ticket_number, matter=matter_number, **arguments)
+    matter_merging.split_matter(number=matter_number, voices=[ticket_number], **WORDING, **arguments)
+    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, march(3))
+
+    matter_merging.merge_matters(number=ticket_number, into=matter_number, **arguments)
+    set_due(world, ticket_number, march(3, 9))
+    assert get_due(matter_number) == march(3, 9)
+
+    matter_merging.unmerge_matter(number=ticket_number, **arguments)
+    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, march(3, 9))
+
+    matter_merging.merge_matters(number=ticket_number, into=matter_number, **arguments)
+    intake.withdraw_voice(number=ticket_number, by=world.worker, now=NOON)
+    assert get_due(matter_number) == regular_due
 
 
 @pytest.mark.parametrize(("day", "rules"), [(4, False), (5, True)])
 def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(world: World, day: int, *, rules: bool) -> None:
     number = accept(world, record(world, due=march(day)))
     deliver(world, number)
+
     assert list_tasks(world.worker, "voice.ticket_reply") == [date(2026, 3, day - 1)]
+
     judge(number, solved=False, satisfied=2)
     assert (get_due(number) == march(day), list_tasks(world.worker, "voice.ticket_reply") == []) == (rules, rules)
 
@@ -184,8 +200,11 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
     promise(world, accept(world, record(world, "DH02")))
     deliver(world, number)
     evaluations.close_evaluation_windows(now=later(days=30))
-    done, running = read_rows(world)
-    assert {key: done[key] for key in ("ticket", "heard", "due", "finished", "solved", "satisfaction", "handler")} == {
+    finished_row, running_row = read_rows(world)
+
+    assert {
+        key: finished_row[key] for key in ("ticket", "heard", "due", "finished", "solved", "satisfaction", "handler")
+    } == {
         "ticket": "DH01",
         "heard": date(2026, 3, 1),
         "due": date(2026, 3, 5),
@@ -194,9 +213,9 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
         "satisfaction": "未评价",
         "handler": "gh-worker",
     }
-    assert done["reply"] == "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：井盖已更换。"
-    assert running["reply"].endswith("3月2日桂花新村物业承诺3月20日前：换井盖。目前仍在办理。")
-    assert (running["finished"], running["due"]) == (None, None)
+    assert finished_row["reply"] == "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：井盖已更换。"
+    assert running_row["reply"].endswith("3月2日桂花新村物业承诺3月20日前：换井盖。目前仍在办理。")
+    assert (running_row["finished"], running_row["due"]) == (None, None)
     assert [row["ticket"] for row in read_rows(world, ["dh 02", "DH99"])] == ["DH02"]
     assert read_rows(world, by=world.stranger) == []
 
@@ -206,11 +225,12 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
 )
 def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, word: str, *, solved: bool) -> None:
     number = accept(world, record(world))
-    silent = record(world, "DH02")
-    linking.link_voice_to_matter(voice=silent, matter=number, by=world.worker, now=NOON)
+    silent_number = record(world, "DH02")
+    linking.link_voice_to_matter(voice=silent_number, matter=number, by=world.worker, now=NOON)
     deliver(world, number)
     judge(number, solved=solved, satisfied=satisfied)
     evaluations.close_evaluation_windows(now=later(days=30))
+
     assert [(row["solved"], row["satisfaction"]) for row in read_rows(world)] == [(solved, word), (None, "未评价")]
 
 
@@ -221,6 +241,7 @@ def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
     evaluations.reopen_closed_matter(
         voice=number, text="又响了", by=Viewer(slips=frozenset({number})), now=later(days=5)
     )
+
     assert [(row["solved"], row["finished"]) for row in read_rows(world)] == [(None, None)]
 
 
@@ -229,9 +250,12 @@ def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) ->
     wording = "社区已到现场查看。" * 40
     tickets.save_ticket_reply(number=number, text=wording, by=world.worker, now=NOON)
     deliver(world, number)
+
     assert read_rows(world)[0]["reply"] == f"{wording}3月3日办结：井盖已更换。"
+
     tickets.save_ticket_reply(number=number, text="", by=world.worker, now=later(days=1))
     assert read_rows(world)[0]["reply"].startswith("3月2日受理。")
+
     erase_voice(Voice.objects.get(), by=SYSTEM, now=later(days=2))
     assert not Sealed.objects.filter(text=wording).exists()
 
@@ -243,6 +267,7 @@ def test_more_rows_need_no_more_queries(world: World) -> None:
         with CaptureQueriesContext(connection) as queries:
             read_rows(world)
         counts.append(len(queries))
+
     assert counts[1] == counts[2]
 
 
@@ -250,28 +275,32 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     caller = {"name": "王桂芳", "phone": "00000001001", "words": "王桂芳（13900001234）反映楼上搭建", "where": "3-201"}
     number = record(world, confidential=True, **caller)
     row = read_rows(world)[0]
+
     assert (row["words"], row["caller"], row["where"]) == ("***（***）反映楼上搭建", "保密来电人", None)
-    how = {"number": number, "by": world.worker, "now": NOON}
-    for act in (
-        lambda: matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **how),
-        lambda: intake.set_voice_publication_consent(public=True, **how),
-        lambda: speaker_corrections.reassign_voice_speaker(person=world.wang, **how),
+
+    arguments = {"number": number, "by": world.worker, "now": NOON}
+    for action in (
+        lambda: matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **arguments),
+        lambda: intake.set_voice_publication_consent(public=True, **arguments),
+        lambda: speaker_corrections.reassign_voice_speaker(person=world.wang, **arguments),
     ):
         with pytest.raises(Refusal, match="保密"):
-            act()
+            action()
+
     accept(world, number)
     with pytest.raises(Refusal, match="保密"):
-        unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **how)
+        unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **arguments)
     assert list(Notification.objects.values_list("person", flat=True).distinct()) == [None]
 
 
 def test_secrecy_that_is_noted_later_takes_the_voice_off_her_record_and_door(world: World) -> None:
-    said = {"words": "王桂芳说楼上搭建", "channel": "phone", "place": world.door, "words_public": True}
+    fields = {"words": "王桂芳说楼上搭建", "channel": "phone", "place": world.door, "words_public": True}
     number = intake.record_voice(
-        speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **said
+        speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **fields
     ).voice.thread.number
     accept(world, number)
     ticket = replace(HotlineTicket("DH01"), confidential=True)
     voice = tickets.correct_hotline_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
+
     assert voice.shown_words == "***说楼上搭建"
     assert (voice.speaker, voice.place, voice.words_public, voice.telephone) == (None, world.gh, False, "00000001001")

@@ -16,13 +16,15 @@ from tests.world import NOON, World, later
 
 @pytest.fixture
 def number(world: World) -> str:
-    how = {"by": world.worker, "now": NOON}
-    said = intake.record_voice(
-        words="楼道灯坏了", channel=Channel.COUNTER, place=world.door, speaker=Speaker(person=world.wang), **how
+    arguments = {"by": world.worker, "now": NOON}
+    receipt = intake.record_voice(
+        words="楼道灯坏了", channel=Channel.COUNTER, place=world.door, speaker=Speaker(person=world.wang), **arguments
     )
-    number = said.voice.thread.number
-    matters.open_matter(number=number, title="灯坏了", description="楼道", category="other", klass="ordinary", **how)
-    matters.assign_matter_to_unit(number=number, unit=world.property, **how)
+    number = receipt.voice.thread.number
+    matters.open_matter(
+        number=number, title="灯坏了", description="楼道", category="other", klass="ordinary", **arguments
+    )
+    matters.assign_matter_to_unit(number=number, unit=world.property, **arguments)
     return number
 
 
@@ -35,6 +37,7 @@ def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) 
     due = unit_actions.accept_matter(number=number, by=world.worker, now=later(minutes=1)).due_at
     if heard:
         notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
+
     assert unit_actions.undo_matter_acceptance(number=number, by=world.colleague, now=later(minutes=10)) == heard
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
     assert "已接单" not in news()
@@ -48,6 +51,7 @@ def test_not_late_not_over_the_units_head_and_not_once_work_began(world: World, 
         unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=later(minutes=10))
     with pytest.raises(Refusal, match="须由该单位撤回"):
         unit_actions.undo_matter_acceptance(number=number, by=world.worker, now=NOON)
+
     unit_actions.report_matter_progress(number=number, text="灯泡买了", by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="已有后续操作"):
         unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=NOON)
@@ -59,5 +63,6 @@ def test_a_handover_returns_to_who_offered_it(world: World, number: str) -> None
     unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(days=1))
     unit_actions.undo_matter_acceptance(number=number, by=world.water_unit, now=later(days=1))
     matter = Matter.objects.get()
+
     assert (matter.holder, matter.handover) == (world.property, str(world.water.uuid))
     assert not list(checks.run_integrity_checks())

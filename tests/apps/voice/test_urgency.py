@@ -101,24 +101,29 @@ def send_alarms(outbox: Path, now: datetime) -> list[tuple[str, str]]:
 def test_every_channel_raises_a_danger(world: World, tmp_path: Path, door_type: type[Door]) -> None:
     answer = door_type(world, tmp_path).say(GAS)
     voice = Voice.objects.get()
+
     assert (voice.danger, voice.escalates_at is not None) == ("gas", True)
     if door_type in {OfficialAccount, Program}:
         assert "先到室外，再打电话：火警电话 119" in answer.said
 
 
 def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Client) -> None:
-    lamp = record(world, LAMP)
-    recording = record(world, "", recording=sounds.wav())
-    gas = record(world, GAS)
+    lamp_number = record(world, LAMP)
+    recording_number = record(world, "", recording=sounds.wav())
+    gas_number = record(world, GAS)
 
-    assert [row.thread.number for row in worker.get("/desk/voices/").context["page"]] == [gas, recording, lamp]
+    assert [voice.thread.number for voice in worker.get("/desk/voices/").context["page"]] == [
+        gas_number,
+        recording_number,
+        lamp_number,
+    ]
     assert list_tasks(world.worker) == ["voice.danger", "voice.unheard", "voice.waiting"]
-    assert voices.find_next_waiting_voice_number(Voice.objects.get(danger="gas"), world.worker) == recording
+    assert voices.find_next_waiting_voice_number(Voice.objects.get(danger="gas"), world.worker) == recording_number
 
-    form = worker.get(f"/desk/voice/{gas}/?do=open").context["form"]
+    form = worker.get(f"/desk/voice/{gas_number}/?do=open").context["form"]
     assert (form["klass"].value(), form["category"].value()) == ("danger", "utilities")
 
-    accept(world, gas, "danger")
+    accept(world, gas_number, "danger")
     assert "voice.danger" not in list_tasks(world.worker)
 
 
@@ -137,8 +142,9 @@ def test_gas_and_power_are_not_proposed_to_the_waterworks(world: World, words: s
         now=NOON,
     )
     units = [world.office, world.water, gas_company]
-    proposed = routes.suggest_responsible_units("BG/GH/", ["utilities"], units=units, day=NOON.date(), words=words)
-    assert proposed["utilities"].unit.name == expected
+    suggestions = routes.suggest_responsible_units("BG/GH/", ["utilities"], units=units, day=NOON.date(), words=words)
+
+    assert suggestions["utilities"].unit.name == expected
 
 
 def test_receipt_begins_with_whom_to_ring(world: World) -> None:
@@ -166,6 +172,7 @@ def test_worker_who_types_it_is_told_what_to_say(worker: Client) -> None:
 def test_private_note_of_a_danger_says_that_nobody_else_sees_it(worker: Client) -> None:
     note = {"uuid": uuid4(), "text": GAS, "community": "BG/GH/", "heard_at": f"{timezone.localtime():%Y-%m-%dT%H:%M}"}
     page = worker.post("/desk/diary/", note, follow=True).text
+
     assert "未登记为诉求，不会向任何人发送提醒。闻到燃气味，先到室外" in page
     assert not Voice.objects.exists()
 
@@ -201,10 +208,11 @@ def test_duty_worker_is_told_at_night_and_the_secretary_after_fifteen_minutes(wo
 
 
 def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Client) -> None:
-    claimed = record(world, GAS)
-    attended = record(world, BEAM)
-    claim_or_release_tasks(tokens=[f"voice.danger {claimed}"], taking=True, by=world.worker, now=timezone.now())
-    worker.post(f"/desk/attend/{attended}/", {"step": "attend"})
+    claimed_number = record(world, GAS)
+    attended_number = record(world, BEAM)
+    claim_or_release_tasks(tokens=[f"voice.danger {claimed_number}"], taking=True, by=world.worker, now=timezone.now())
+    worker.post(f"/desk/attend/{attended_number}/", {"step": "attend"})
+
     assert alarms.escalate_untaken_dangers(now=timezone.now() + timedelta(hours=1)) == 0
 
 
@@ -217,6 +225,7 @@ def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> Non
     location.transfer_voice_to_community(
         number=number, community=world.yx, text="", by=world.worker, now=timezone.now()
     )
+
     assert Job.objects.filter(kind=alarms.JOB).count() == 2
     assert (list_tasks(world.worker), list_tasks(world.stranger)) == ([], ["voice.danger"])
 
@@ -224,14 +233,15 @@ def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> Non
 def test_ended_ticket_and_old_report_wake_nobody(world: World) -> None:
     record(world, GAS, has_ended=True)
     record(world, BEAM, heard_at=timezone.now() - timedelta(days=4))
+
     assert list(Voice.objects.order_by("pk").values_list("danger", flat=True)) == ["", "falling"]
     assert not Job.objects.filter(kind=alarms.JOB).exists()
 
 
 def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Client) -> None:
     number = record(world, "", recording=sounds.wav())
-    refused = worker.post("/desk/voices/", {"do": "answer", "n": number, "text": "知道了", "key": uuid4().hex})
-    assert "有未收听的录音" in refused.text
+    response = worker.post("/desk/voices/", {"do": "answer", "n": number, "text": "知道了", "key": uuid4().hex})
+    assert "有未收听的录音" in response.text
 
     accept(world, number)
     assert list_tasks(world.worker) == ["voice.unheard"]
@@ -258,7 +268,9 @@ def test_later_words_are_a_task_until_dealt_with(
         judge(number, "")
 
     add_words(number, words)
-    assert [row.text for row in tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)] == [words]
+    assert [open_task.text for open_task in tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)] == [
+        words
+    ]
     worker.post(f"/desk/attend/{number}/", {"step": step, "seen": "1"})
     assert set(list_tasks(world.worker)) <= {"voice.waiting"}
 
@@ -285,15 +297,17 @@ def test_words_added_while_the_page_was_open_are_not_swept_away(
 ) -> None:
     number = record(world, LAMP)
     assert 'name="seen" value="0"' in worker.get(f"/desk/voice/{number}/?do=answer").text.partition("split__side")[0]
+
     add_words(number, BEAM)
     assert "刚补充了内容" in worker.post(address.format(number), {**form, "seen": "0"}, follow=True).text
     assert list_tasks(world.worker) == ["voice.danger"]
 
 
 def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> None:
-    matter = record(world, LAMP)
-    accept(world, matter)
-    linking.link_voice_to_matter(voice=record(world, GAS), matter=matter, by=world.worker, now=timezone.now())
+    matter_number = record(world, LAMP)
+    accept(world, matter_number)
+    linking.link_voice_to_matter(voice=record(world, GAS), matter=matter_number, by=world.worker, now=timezone.now())
+
     assert list_tasks(world.worker) == ["voice.danger"]
 
 
@@ -318,5 +332,6 @@ def test_one_press_sends_an_answer_back(world: World, *, is_referred: bool) -> N
 def test_erasure_removes_the_kind_of_danger_and_its_task(world: World) -> None:
     record(world, "隔壁男的在打老婆")
     erase_voice(Voice.objects.get(), by=SYSTEM, now=timezone.now())
+
     assert Voice.objects.get().danger == ""
     assert "voice.danger" not in list_tasks(world.worker)

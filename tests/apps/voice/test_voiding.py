@@ -29,16 +29,17 @@ def say(world: World, words: str = "三楼的灯不亮", **more: Any) -> Voice:
 
 
 def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> None:
-    wrong = say(world, "狗叫")
-    right = say(world, "灯不亮")
-    number = wrong.thread.number
+    voided_voice = say(world, "狗叫")
+    valid_voice = say(world, "灯不亮")
+    number = voided_voice.thread.number
     voiding.void_mistaken_voice(number=number, by=world.worker, now=later(minutes=5))
-    wrong.refresh_from_db()
-    assert (wrong.state, wrong.due_at, wrong.thread.number) == ("mistake", None, number)
+    voided_voice.refresh_from_db()
+
+    assert (voided_voice.state, voided_voice.due_at, voided_voice.thread.number) == ("mistake", None, number)
     assert Thread.objects.get(number=number).state == "mistake"
-    assert [row.pk for row in voices.list_unhandled_voices(world.worker)] == [right.pk]
+    assert [row.pk for row in voices.list_unhandled_voices(world.worker)] == [valid_voice.pk]
     assert [row.pk for row in service_requests.filter_service_requests(service_requests.ServiceRequestFilters())] == [
-        right.pk
+        valid_voice.pk
     ]
     assert [
         row["status"]
@@ -46,10 +47,11 @@ def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> No
             service_requests.filter_service_requests(service_requests.ServiceRequestFilters(numbers=(number,)))
         )
     ] == ["closed"]
+
     day = NOON.date()
-    heard = figures.find_quotable_figure("heard")
-    assert heard
-    assert heard.ask("BG/GH/", day, day) == 1
+    heard_figure = figures.find_quotable_figure("heard")
+    assert heard_figure
+    assert heard_figure.ask("BG/GH/", day, day) == 1
     assert month.FIGURE_TYPES["heard"].rows(Month(day.year * 100 + day.month), NOON).count() == 1
     assert compute_overview(world.clerk, span=1, now=later(minutes=6)).channels.total() == 1
     assert len(topics.cluster_recent_voices(later(minutes=6))[1]) == 1
@@ -61,6 +63,7 @@ def test_the_register_says_so_without_words(world: World) -> None:
     voice = say(world)
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     entry = Entry.objects.get(verb="entered_by_mistake")
+
     assert (entry.thread, entry.payload, entry.actor) == (voice.thread, "{}", world.worker.ref)
 
 
@@ -70,15 +73,16 @@ def test_the_nightly_count_misses_a_mistake_that_no_entry_tells(world: World) ->
 
 
 def test_what_was_built_on_stays(world: World) -> None:
-    answered = say(world)
-    confirmed = say(world)
-    added = say(world)
-    intake.answer_voice_directly(number=answered.thread.number, text="今天换", by=world.worker, now=NOON)
-    intake.confirm_transcribed_voice_text(number=confirmed.thread.number, by=world.colleague, now=NOON)
-    intake.add_voice_supplement(number=added.thread.number, words="四楼也是", by=world.worker, now=NOON)
-    for voice in (answered, confirmed, added):
+    answered_voice = say(world)
+    confirmed_voice = say(world)
+    supplemented_voice = say(world)
+    intake.answer_voice_directly(number=answered_voice.thread.number, text="今天换", by=world.worker, now=NOON)
+    intake.confirm_transcribed_voice_text(number=confirmed_voice.thread.number, by=world.colleague, now=NOON)
+    intake.add_voice_supplement(number=supplemented_voice.thread.number, words="四楼也是", by=world.worker, now=NOON)
+    for voice in (answered_voice, confirmed_voice, supplemented_voice):
         with pytest.raises(Refusal, match=voice.thread.number):
             voiding.void_mistaken_voice(number=voice.thread.number, by=SYSTEM, now=NOON)
+
     assert not Voice.objects.filter(state="mistake").exists()
 
 
@@ -101,7 +105,9 @@ def test_nothing_more_is_done_with_it(world: World) -> None:
 def test_its_pages_say_so(world: World) -> None:
     voice = say(world, with_slip=False, speaker=Speaker(name="王女士", phone="13800000000"))
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
+
     assert "因录入有误已撤销" in Client().get(f"/t/{voice.thread.number}/").content.decode()
+
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "录入有误" in page
     assert not {word for word in ("当场答复了", "印回执", "看电话号码") if word in page}
@@ -110,8 +116,10 @@ def test_its_pages_say_so(world: World) -> None:
 def test_its_words_are_kept_a_month(world: World) -> None:
     voice = say(world, where="三幢门口")
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
-    assert "voice.mistakes" not in {name for name, gone in retention.delete_all_expired(now=later(days=30)) if gone}
+
+    assert "voice.mistakes" not in {name for name, count in retention.delete_all_expired(now=later(days=30)) if count}
     assert ("voice.mistakes", 1) in retention.delete_all_expired(now=later(days=31))
+
     voice.refresh_from_db()
     assert (voice.where, voice.words.text) == ("", "")
     assert list(checks.run_integrity_checks()) == []

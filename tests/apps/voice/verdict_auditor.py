@@ -24,23 +24,23 @@ class Crowd:
     """Voices by who spoke them: each set in `people` is one person."""
 
     people: list[set[str]] = field(default_factory=list)
-    here: set[str] = field(default_factory=set)
-    gone: set[str] = field(default_factory=set)
-    follow: set[str] = field(default_factory=set)
-    said: dict[str, bool] = field(default_factory=dict)
+    here: set[str] = field(default_factory=set)  # the voices that are linked to the matter
+    gone: set[str] = field(default_factory=set)  # the voices that no longer count, such as withdrawn ones
+    follow: set[str] = field(default_factory=set)  # the voices that only follow and cannot evaluate
+    said: dict[str, bool] = field(default_factory=dict)  # solved or not, by voice, in the order of evaluating
     again: bool = False  # somebody said of a closed matter that it is broken again
 
     def alone(self, voice: str) -> None:
         """The voice is of somebody who said nothing else here."""
-        for one in self.people:
-            one.discard(voice)
+        for person in self.people:
+            person.discard(voice)
         self.people = [*filter(None, self.people), {voice}]
 
     def with_(self, voice: str, other: str) -> None:
         """The voice is of whoever spoke the other one."""
         self.alone(voice)
         self.people.remove({voice})
-        next(one for one in self.people if other in one).add(voice)
+        next(person for person in self.people if other in person).add(voice)
 
     def count(self) -> tuple[int, int, int]:
         """How many say solved, how many said anything, how many have a say."""
@@ -53,22 +53,23 @@ class Crowd:
 class People:
     """The crowds behind all matters; `follow` reads on and compares what was touched."""
 
-    seen: int = 0
+    seen: int = 0  # the sequence number of the last entry read
     crowds: dict[str, Crowd] = field(default_factory=dict)
-    met: Counter[str] = field(default_factory=Counter)  # what this life went through
+    met: Counter[str] = field(default_factory=Counter)  # how often each situation occurred in this run
 
     def follow(self) -> None:
         """Read the entries since the last time, and compare."""
-        touched = set()
-        said = Entry.objects.filter(seq__gt=self.seen).order_by("seq")
-        for seq, verb, number, text in said.values_list("seq", "verb", "thread__number", "payload"):
+        touched_numbers = set()
+        entries = Entry.objects.filter(seq__gt=self.seen).order_by("seq")
+        for seq, verb, number, text in entries.values_list("seq", "verb", "thread__number", "payload"):
             self.seen = seq
             if verb == "opened":
                 self.crowds[number] = Crowd()
             if verb in COUNTS:
                 self._read(verb, self.crowds[number], json.loads(text))
-                touched.add(number)
-        for number in sorted(touched):
+                touched_numbers.add(number)
+
+        for number in sorted(touched_numbers):
             self._compare(Matter.objects.get(thread__number=number), self.crowds[number])
 
     def _read(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
@@ -91,38 +92,47 @@ class People:
             crowd.here.discard(fact["voice"])
         elif verb == "judged":
             assert fact["voice"] in crowd.here - crowd.gone - crowd.follow, "judged without a say"
-            assert not any(fact["voice"] in one and one & crowd.said.keys() for one in crowd.people), "judged twice"
+            assert not any(fact["voice"] in person and person & crowd.said.keys() for person in crowd.people), (
+                "judged twice"
+            )
             crowd.said[fact["voice"]] = fact["solved"]
         elif verb in {"settled", "recounted"}:
-            yes, judged, _people = crowd.count()
+            yes_count, judged_count, _people = crowd.count()
             assert fact["share"] == [*crowd.count()]
-            assert (fact["outcome"] == "solved") <= (2 * yes > judged)
-            assert (fact["outcome"] == "unjudged") <= (judged == 0)
+            assert (fact["outcome"] == "solved") <= (2 * yes_count > judged_count)
+            assert (fact["outcome"] == "unjudged") <= (judged_count == 0)
+
         self._mark(verb, crowd, fact)
 
     def _mark(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
         """What new entries say of who spoke."""
-        same = fact.get("same", {}) if verb in {"opened", "speakers_marked"} else {}
+        same_speaker = fact.get("same", {}) if verb in {"opened", "speakers_marked"} else {}
         if verb == "speakers_marked" and "same" in fact:
-            crowd.people = [{voice} for one in crowd.people for voice in one]
+            crowd.people = [{voice} for person in crowd.people for voice in person]
         if verb == "linked" and "same_as" in fact:
-            same = {fact["voice"]: fact["same_as"]}
-        for voice, other in same.items():
+            same_speaker = {fact["voice"]: fact["same_as"]}
+
+        for voice, other in same_speaker.items():
             crowd.with_(voice, other)
+
         for voice in fact.get("unjudged", []):
             del crowd.said[voice]  # somebody else had been asked
+
         one = fact.get("voice")
         crowd.gone |= {*fact.get("gone", [])} if verb != "linked" else {one} if fact.get("gone") else set()
         crowd.follow |= {*fact.get("follow", [])} if verb != "linked" else {one} if fact.get("follows") else set()
         crowd.follow -= {*fact.get("judge", [])}
-        self.met += Counter({"same": len(same), "gone": len(crowd.gone), "judge": len(fact.get("judge", []))})
+
+        self.met += Counter({"same": len(same_speaker), "gone": len(crowd.gone), "judge": len(fact.get("judge", []))})
         self.met += Counter({"follow": len(crowd.follow), "said": len(crowd.said)})
 
     @staticmethod
     def _compare(matter: Matter, crowd: Crowd) -> None:
         count = crowd.count()
+
         assert (matter.judged_yes, matter.judged_count, matter.speaker_count) == count, matter
         assert matter.follower_count == len(crowd.here & crowd.follow - crowd.gone)
+
         if matter.phase in {"closed", "merged"}:
             return  # a verdict stays as it was said
         if matter.phase in {"done", "explained"}:
@@ -133,7 +143,7 @@ class People:
 def really_spoke(matter: Matter, follow: set[str]) -> set[object]:
     """Who spoke of a matter and did not take it back, as the tables have it; without those who only follow."""
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).exclude(voice__state="withdrawn")
-    found: set[object] = set()
+    speakers: set[object] = set()
     for number, person, name, phone in links.values_list(
         "voice__thread__number", "voice__speaker", "voice__speaker_name", "voice__speaker_phone"
     ):
@@ -141,5 +151,6 @@ def really_spoke(matter: Matter, follow: set[str]) -> set[object]:
             continue
         if person is None and phone:
             person = Person.objects.filter(name=name, phone=phone).values_list("pk", flat=True).first()  # noqa: PLW2901
-        found.add(person or ((name, phone) if phone else number))
-    return found
+        speakers.add(person or ((name, phone) if phone else number))
+
+    return speakers

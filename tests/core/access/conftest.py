@@ -26,7 +26,7 @@ LONG_AGO = date(2020, 1, 1)  # the pages ask the real clock
 
 @dataclass
 class Town:
-    """What the tests walk in."""
+    """The places, people and logins that the tests use."""
 
     street: Place
     here: Place
@@ -57,9 +57,9 @@ def place(kind: str, code: str, name: str, parent: Place | None = None) -> Place
 
 
 def person(name: str, at: Place) -> Person:
-    row = Person.objects.create(name=name, name_key=name, place=at, place_path=at.path, added_at=NOW)
-    search.index_person(row)
-    return row
+    resident = Person.objects.create(name=name, name_key=name, place=at, place_path=at.path, added_at=NOW)
+    search.index_person(resident)
+    return resident
 
 
 @pytest.fixture(autouse=True)

@@ -1,4 +1,4 @@
-"""Coming in by the real door, for tests of pages."""
+"""Signing in as the real pages do, for tests of pages."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def code(phone: SecondFactor, steps: int = 0) -> str:
 
 
 def sign_in(client: Client, login: Login, *, how: str = sessions.PASSWORD) -> Client:
-    """Open a session as the pages do, a worker's with her second factor."""
+    """Open a session as the pages do; a staff login also gets its second factor."""
     factor = None
     if login.kind == Login.Kind.STAFF and how == sessions.PASSWORD:
         factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
@@ -30,6 +30,7 @@ def sign_in(client: Client, login: Login, *, how: str = sessions.PASSWORD) -> Cl
             phone = actions.start_second_factor_setup(login)
             assert phone is not None
             factor = actions.verify_second_factor_code(login, code=code(phone), now=timezone.now())
+
     request = HttpRequest()
     request.session = client.session
     request.user = AnonymousUser()

@@ -1,4 +1,4 @@
-"""The log of looks: kept with the read, sealed by the hour, verified."""
+"""The access log: written with the read, sealed by the hour, and verified."""
 
 from __future__ import annotations
 
@@ -31,30 +31,39 @@ def findings():
 
 
 def test_the_look_is_kept_with_the_read_and_undone_with_it(now):
-    who = uuid4()
-    with actions.log_access(subjects=[who, uuid4()], field="phone", purpose="上门前打电话", by=BY, now=now):
+    subject = uuid4()
+    with actions.log_access(subjects=[subject, uuid4()], field="phone", purpose="上门前打电话", by=BY, now=now):
         assert Look.objects.count() == 2
+
     with (
         pytest.raises(ZeroDivisionError),
-        actions.log_access(subjects=[who], field="phone", purpose="上门前打电话", by=BY, now=now),
+        actions.log_access(subjects=[subject], field="phone", purpose="上门前打电话", by=BY, now=now),
     ):
         raise ZeroDivisionError
-    kept = Look.objects.get(subject=who)
-    assert (kept.field, kept.purpose, kept.viewer, kept.at) == ("phone", "上门前打电话", "login:x", now)
+
+    stored_look = Look.objects.get(subject=subject)
+
+    assert (stored_look.field, stored_look.purpose, stored_look.viewer, stored_look.at) == (
+        "phone",
+        "上门前打电话",
+        "login:x",
+        now,
+    )
 
 
 def test_looking_at_oneself_is_no_look(now):
-    who = uuid4()
-    look(now, who, Viewer(ref="login:w", person=str(who)))
+    subject = uuid4()
+    look(now, subject, Viewer(ref="login:w", person=str(subject)))
     assert not Look.objects.exists()
 
 
 def test_she_and_the_street_steward_may_read_it(town, now):
     look(now, town.wang.uuid, town.at_counter)
     look(now)
-    herself = Viewer(ref="login:w", person=str(town.wang.uuid))
-    for viewer, seen in ((herself, 1), (town.by, 2), (town.at_counter, 0), (Viewer(), 0)):
-        assert gate.filter_visible(Look.objects.all(), viewer, "list").count() == seen
+    subject_viewer = Viewer(ref="login:w", person=str(town.wang.uuid))
+
+    for viewer, visible_count in ((subject_viewer, 1), (town.by, 2), (town.at_counter, 0), (Viewer(), 0)):
+        assert gate.filter_visible(Look.objects.all(), viewer, "list").count() == visible_count
 
 
 def test_the_database_refuses_to_change_a_look(now):
@@ -67,7 +76,9 @@ def test_the_database_refuses_to_change_a_look(now):
 def test_hours_are_sealed_in_a_chain_without_gaps(now):
     for minutes in (0, 59, 60, 200, 300):
         look(now + timedelta(minutes=minutes))
+
     seals = actions.seal_pending_access_log(now=now + timedelta(minutes=260))
+
     assert [(seal.seq, seal.count) for seal in seals] == [(1, 2), (2, 1), (3, 1)]
     assert [seal.hour for seal in seals] == [now + timedelta(hours=hours) for hours in (0, 1, 3)]
     assert seals[1].previous == seals[0].hash
@@ -93,6 +104,7 @@ def test_a_clock_that_runs_backwards_leaves_no_gap(now):
     look(now + timedelta(days=1))
     actions.seal_pending_access_log(now=now + timedelta(hours=2))
     actions.seal_pending_access_log(now=now + timedelta(days=1, hours=1))
+
     assert [seal.count for seal in LookSeal.objects.order_by("seq")] == [1, 2, 1]
     assert findings() == []
 
@@ -101,23 +113,28 @@ def test_a_clock_that_runs_backwards_leaves_no_gap(now):
 def test_verify_finds_an_altered_look(now, field):
     for minutes in (0, 30, 70):
         look(now + timedelta(minutes=minutes))
+
     actions.seal_pending_access_log(now=now + timedelta(hours=3))
-    other = {"subject": uuid4(), "at": now + timedelta(seconds=1)}.get(field, "x")
+    altered_value = {"subject": uuid4(), "at": now + timedelta(seconds=1)}.get(field, "x")
     appendonly.remove_append_only_triggers()
-    Look.objects.filter(pk=Look.objects.order_by("pk")[1].pk).update(**{field: other})
+    Look.objects.filter(pk=Look.objects.order_by("pk")[1].pk).update(**{field: altered_value})
     appendonly.install_append_only_triggers()
+
     assert [finding.what for finding in findings()] == ["这一小时的查看记录被改动过"]
 
 
 def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
     for minutes in (0, 30, 70):
         look(now + timedelta(minutes=minutes))
+
     actions.seal_pending_access_log(now=now + timedelta(hours=3))
-    second = Look.objects.order_by("pk")[1]
+    second_look = Look.objects.order_by("pk")[1]
     appendonly.remove_append_only_triggers()
-    second.delete()
+    second_look.delete()
+
     assert any("现在有 1 条" in finding.what for finding in findings())
-    Look.objects.create(pk=second.pk or 2, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
+
+    Look.objects.create(pk=second_look.pk or 2, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
     appendonly.install_append_only_triggers()
     assert findings()
 
@@ -125,14 +142,18 @@ def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
 def test_verify_finds_a_chain_cut_short_and_one_rewritten_whole(now):
     for hours in range(3):
         look(now + timedelta(hours=hours))
+
     actions.seal_pending_access_log(now=now + timedelta(hours=4))
     appendonly.remove_append_only_triggers()
     LookSeal.objects.order_by("-seq").first().delete()
     appendonly.install_append_only_triggers()
+
     assert [finding.what for finding in findings()] == ["查看记录的末尾不对，可能被截短"]
-    before = LookSeal.objects.order_by("-seq").first()
-    Chain.objects.filter(name="access").update(seq=before.seq, head=before.hash)
+
+    last_seal = LookSeal.objects.order_by("-seq").first()
+    Chain.objects.filter(name="access").update(seq=last_seal.seq, head=last_seal.hash)
     assert findings() == []  # nobody holds a printed head of it yet
+
     record_daily_checksum(to_local_date(now), now=now + timedelta(days=1))
     appendonly.remove_append_only_triggers()
     LookSeal.objects.all().delete()

@@ -65,9 +65,10 @@ def test_logins_and_roles(s: Scene) -> None:
     street = s.world.street
     login = do(actions.create_staff_login, username="xiaoli", display_name="小李", place=s.world.gh)
     owner = s.party("owner", Viewer(ref=f"login:{login.uuid}"))
-    unit = do(actions.create_unit_login, username="wuye", display_name="物业", group=s.world.property)
+    unit_login = do(actions.create_unit_login, username="wuye", display_name="物业", group=s.world.property)
+
     do(actions.issue_initial_password, login)
-    do(initial_passwords.issue_initial_passwords, [unit])
+    do(initial_passwords.issue_initial_passwords, [unit_login])
     do(actions.set_password, login, password="桂花开了 long enough 9", by=owner)
     do(actions.link_login_to_resident, login, person=s.world.li)
     do(
@@ -77,10 +78,12 @@ def test_logins_and_roles(s: Scene) -> None:
         allowed=f"{BOTH_PLACES} but not owner",
     )
     do(actions.reset_second_factor, login)
+
     do(actions.revoke_role, do(actions.grant_role, login, role="worker", place=s.world.gh))
     do(actions.disable_login, login)
     do(actions.enable_login, login)
-    do(logins.discard_unused_login, unit)
+    do(logins.discard_unused_login, unit_login)
+
     key = do(actions.create_api_key, street, name="热线", scope=ApiKey.Scope.values[0])
     do(actions.revoke_api_key, key.row, street)
 
@@ -114,31 +117,39 @@ def test_cards_and_standing_in(s: Scene) -> None:
     do(actions.unlock_card, card)
     do(actions.revoke_card, card)
     do(actions.create_unit_sign_in_link, s.world.property)
+
     consent = record_consent(person=wang, purpose="contact", wording="可以打电话", **s.system)
-    moved = do(wrong_person.move_consent_to_correct_person, consent=consent, person=s.world.li)
-    both = {"allowed": "people.edit and people.edit elsewhere", "by": s.clerk}
-    do(wrong_person.move_consent_to_correct_person, consent=moved, person=s.person("外村的人", s.world.yx), **both)
+    moved_consent = do(wrong_person.move_consent_to_correct_person, consent=consent, person=s.world.li)
+    cross_community = {"allowed": "people.edit and people.edit elsewhere", "by": s.clerk}
+    do(
+        wrong_person.move_consent_to_correct_person,
+        consent=moved_consent,
+        person=s.person("外村的人", s.world.yx),
+        **cross_community,
+    )
 
     create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)
     task = next(task for task in records_tasks.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
     do(tasks.claim_or_release_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
 
-    absent = open_login(s, "absent")
-    other = open_login(s, "other")
-    grant = actions.grant_role(absent, role="worker", place=s.world.gh, **s.system)
-    herself = s.party("absent worker", Viewer(ref=f"login:{absent.uuid}"))
-    s.party("stand-in", replace(s.worker, ref=f"login:{other.uuid}"))
+    absent_login = open_login(s, "absent")
+    other_login = open_login(s, "other")
+    grant = actions.grant_role(absent_login, role="worker", place=s.world.gh, **s.system)
+    absent_worker = s.party("absent worker", Viewer(ref=f"login:{absent_login.uuid}"))
+    s.party("stand-in", replace(s.worker, ref=f"login:{other_login.uuid}"))
     days = {"starts_on": s.today, "ends_on": s.today + timedelta(days=7)}
-    do(tasks.assign_tasks, tokens=[f"{task.kind.name} {task.key}"], assignee=herself.ref, by=s.clerk)
+    do(tasks.assign_tasks, tokens=[f"{task.kind.name} {task.key}"], assignee=absent_worker.ref, by=s.clerk)
+
     stand_in = open_login(s, "stand-in")
     actions.grant_role(stand_in, role="worker", place=s.world.gh, **s.system)
-    absence = do(absences.record_absence, login=absent, stand_in=stand_in, **days, by=herself)
+    absence = do(absences.record_absence, login=absent_login, stand_in=stand_in, **days, by=absent_worker)
     do(absences.end_absence, absence=absence, by=s.clerk)
+
     do(
         actions.end_stand_in,
-        grant=do(actions.appoint_stand_in, grant=grant, login=other, **days, by=herself),
-        by=herself,
+        grant=do(actions.appoint_stand_in, grant=grant, login=other_login, **days, by=absent_worker),
+        by=absent_worker,
     )
 
 

@@ -1,4 +1,4 @@
-"""Whom a reference means, also one that means nobody."""
+"""The public names of actor references, including references that match nobody."""
 
 from __future__ import annotations
 
@@ -14,9 +14,11 @@ def test_staff_by_name_and_a_reference_that_is_no_uuid_by_none() -> None:
     town = build()
     client("worker", town.gh)
     login = Login.objects.exclude(kind=Login.Kind.RESIDENT).order_by("-pk").first()
+
     assert login is not None
-    strange = ["login:", "login:x", "login:1", "unit:?", "unit:", "passer-by", "login:" + "9" * 40]
-    told = get_public_actor_names([f"login:{login.uuid}", "system", *strange])
-    assert login.display_name in told.pop(f"login:{login.uuid}")
-    assert set(told) == {"system", "scrutineer"}
-    assert get_public_actor_names(strange).keys() == {"system", "scrutineer"}
+
+    malformed_references = ["login:", "login:x", "login:1", "unit:?", "unit:", "passer-by", "login:" + "9" * 40]
+    names = get_public_actor_names([f"login:{login.uuid}", "system", *malformed_references])
+    assert login.display_name in names.pop(f"login:{login.uuid}")
+    assert set(names) == {"system", "scrutineer"}
+    assert get_public_actor_names(malformed_references).keys() == {"system", "scrutineer"}

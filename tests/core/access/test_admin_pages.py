@@ -27,51 +27,63 @@ def steward(client, town):
 
 
 def test_a_worker_is_opened_with_role_and_first_password_at_once(steward, town):
-    data = {"key": "k", "display_name": "张三", "username": "zhangsan", "place": town.here.uuid, "role": "worker"}
-    page = steward.post("/desk/logins/new/staff/", data)
+    fields = {"key": "k", "display_name": "张三", "username": "zhangsan", "place": town.here.uuid, "role": "worker"}
+    page = steward.post("/desk/logins/new/staff/", fields)
+
     assert page.status_code == 200
-    first = page.context["first"]
-    assert first in page.content.decode()
+
+    initial_password = page.context["first"]
+    assert initial_password in page.content.decode()
     assert "no-store" in page.headers["Cache-Control"]
+
     login = Login.objects.get(username="zhangsan")
     assert town.viewer(login).can("voice.record", town.here.path)
-    assert login.check_password(first)
-    again = steward.post("/desk/logins/new/staff/", data)
-    assert again.status_code == 422
-    assert "该操作已完成" in again.content.decode()
-    taken = steward.post("/desk/logins/new/staff/", {**data, "key": "other"})
-    assert "已被使用" in taken.content.decode()
+    assert login.check_password(initial_password)
+
+    repeated_response = steward.post("/desk/logins/new/staff/", fields)
+    assert repeated_response.status_code == 422
+    assert "该操作已完成" in repeated_response.content.decode()
+
+    name_taken_response = steward.post("/desk/logins/new/staff/", {**fields, "key": "other"})
+    assert "已被使用" in name_taken_response.content.decode()
     assert login.role_grants.count() == 1
 
 
 def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward, town):
-    issued = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=timezone.now())
+    issued_card = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=timezone.now())
     phone = Client()
-    card = {"number": issued.card.number, "pin": issued.pin}
+    card = {"number": issued_card.card.number, "pin": issued_card.pin}
     phone.post("/card/", card)
-    hers, his = (f"/desk/logins/{one.uuid}/" for one in (town.worker, town.steward))
-    assert steward.post(hers, {"resident": "没有这个人"}).status_code == 422
-    steward.post(hers, {"resident": town.wang.name})
+    worker_url, steward_url = (f"/desk/logins/{login.uuid}/" for login in (town.worker, town.steward))
+
+    assert steward.post(worker_url, {"resident": "没有这个人"}).status_code == 422
+
+    steward.post(worker_url, {"resident": town.wang.name})
     assert town.at_counter.person == str(town.wang.uuid)
-    assert "已有账号" in steward.post(his, {"resident": town.wang.name}).content.decode()
+    assert "已有账号" in steward.post(steward_url, {"resident": town.wang.name}).content.decode()
+
     phone.post("/card/", card)
     assert [phone.get(page).status_code for page in ("/hours/mine/", "/desk/hours/")] == [200, 404]
-    steward.post(hers, {"resident": ""})
+
+    steward.post(worker_url, {"resident": ""})
     assert (town.at_counter.person, phone.get("/hours/mine/").status_code) == ("", 200)
-    steward.post(his, {"resident": town.wang.name})
-    assert "与您本人有关" in steward.post(his, {"resident": ""}).content.decode()
+
+    steward.post(steward_url, {"resident": town.wang.name})
+    assert "与您本人有关" in steward.post(steward_url, {"resident": ""}).content.decode()
 
 
 def test_her_card_is_not_named_in_the_register_and_outlasts_her_job(town):
     now = timezone.now()
-    issued = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=now)
-    own = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
+    issued_card = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=now)
+    card_login = actions.sign_in_by_card(issued_card.card, pin=issued_card.pin, now=now)
     actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=now)
     actions.disable_login(town.worker, by=SYSTEM, now=now)
-    assert actions.sign_in_by_card(issued.card, pin=issued.pin, now=now) == own
-    hers = list_login_actor_references([town.wang])
-    assert hers == {f"login:{own.uuid}", f"login:{town.worker.uuid}"}
-    assert f"login:{own.uuid}" not in get_public_actor_names(hers)
+
+    assert actions.sign_in_by_card(issued_card.card, pin=issued_card.pin, now=now) == card_login
+
+    references = list_login_actor_references([town.wang])
+    assert references == {f"login:{card_login.uuid}", f"login:{town.worker.uuid}"}
+    assert f"login:{card_login.uuid}" not in get_public_actor_names(references)
 
 
 def test_a_worker_who_lives_here_can_hand_over_her_roles(town):
@@ -81,16 +93,18 @@ def test_a_worker_who_lives_here_can_hand_over_her_roles(town):
 
 
 def test_a_unit_login_is_opened(steward, town):
-    data = {"key": "k", "display_name": "陈", "username": "wuye", "group": town.unit.uuid}
-    assert steward.post("/desk/logins/new/unit/", data).status_code == 200
+    fields = {"key": "k", "display_name": "陈", "username": "wuye", "group": town.unit.uuid}
+    assert steward.post("/desk/logins/new/unit/", fields).status_code == 200
     assert Login.objects.get(username="wuye").group == town.unit
 
 
 def test_roles_are_given_and_taken(steward, town):
     path = f"/desk/logins/{town.worker.uuid}/"
+
     assert steward.post(path, {"key": "k", "role": "office", "place": town.street.uuid}).status_code == 302
     assert "街道办" in steward.get(path).content.decode()
     assert steward.post(path, {"key": "l", "role": "office", "place": town.street.uuid}).status_code == 422
+
     grant = town.worker.role_grants.get(role="office")
     assert steward.post(f"/desk/grants/{grant.uuid}/end/").url == path
     assert not town.viewer(town.worker).can_somewhere("office.see")
@@ -99,14 +113,19 @@ def test_roles_are_given_and_taken(steward, town):
 def test_logins_are_closed_opened_and_reset(steward, town):
     path = f"/desk/logins/{town.worker.uuid}/"
     sign_in(Client(), town.worker)
+
     assert "重置两步验证" in steward.get(path).content.decode()
+
     steward.post(f"{path}reset-second/")
     assert "重置两步验证" not in steward.get(path).content.decode()
+
     steward.post(f"{path}disable/")
     assert not Login.objects.get(pk=town.worker.pk).is_active
     assert "已停用" in steward.get(path).content.decode()
+
     steward.post(f"{path}enable/")
     assert Login.objects.get(pk=town.worker.pk).is_active
+
     page = steward.post(f"{path}first-password/", {"key": "k"})
     assert Login.objects.get(pk=town.worker.pk).check_password(page.context["first"])
     assert steward.post(f"{path}first-password/", {"key": "k"}).status_code == 422
@@ -115,8 +134,9 @@ def test_logins_are_closed_opened_and_reset(steward, town):
 
 
 def test_the_last_steward_is_told_why_she_stays(steward, town):
-    answer = steward.post(f"/desk/logins/{town.steward.uuid}/disable/", follow=True)
-    assert "至少保留一位管理员" in answer.content.decode()
+    response = steward.post(f"/desk/logins/{town.steward.uuid}/disable/", follow=True)
+    assert "至少保留一位管理员" in response.content.decode()
+
     grant = town.steward.role_grants.get()
     assert "至少保留一位管理员" in steward.post(f"/desk/grants/{grant.uuid}/end/", follow=True).content.decode()
 
@@ -131,33 +151,39 @@ def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(st
 
     count()  # fills the caches that all pages share
     few = count()
+
     for index in range(55):
         login = actions.create_staff_login(
             username=f"w{index:02}", display_name=f"社工{index:02}", place=town.here, by=town.by, now=timezone.now()
         )
         actions.grant_role(login, role="worker", place=town.here, by=town.by, now=timezone.now())
+
     assert count() == few
     assert "社工54" not in steward.get("/desk/logins/").content.decode()
     assert "社工54" in steward.get("/desk/logins/?page=2").content.decode()
-    found = steward.get("/desk/logins/?q=社工54").content.decode()
-    assert "社工54" in found
-    assert "社工53" not in found
+
+    search_page = steward.get("/desk/logins/?q=社工54").content.decode()
+    assert "社工54" in search_page
+    assert "社工53" not in search_page
 
 
 def test_a_local_steward_sees_and_touches_only_her_place(client, town):
-    local = actions.create_staff_login(
+    local_steward = actions.create_staff_login(
         username="local", display_name="某", place=town.there, by=town.by, now=timezone.now()
     )
-    actions.grant_role(local, role="steward", place=town.there, by=town.by, now=timezone.now())
-    sign_in(client, local)
+    actions.grant_role(local_steward, role="steward", place=town.there, by=town.by, now=timezone.now())
+    sign_in(client, local_steward)
+
     assert "小李" not in client.get("/desk/logins/").content.decode()
     assert client.get(f"/desk/logins/{town.worker.uuid}/").status_code == 404
-    for act in ("disable", "enable", "reset-second", "first-password"):
-        assert client.post(f"/desk/logins/{town.worker.uuid}/{act}/", {"key": "k"}).status_code == 404
+    for action in ("disable", "enable", "reset-second", "first-password"):
+        assert client.post(f"/desk/logins/{town.worker.uuid}/{action}/", {"key": "k"}).status_code == 404
+
     grant = town.worker.role_grants.get()
     assert client.post(f"/desk/grants/{grant.uuid}/end/").status_code == 404
-    data = {"key": "k", "display_name": "张", "username": "zh", "place": town.street.uuid, "role": "steward"}
-    assert client.post("/desk/logins/new/staff/", data).status_code == 422
+
+    fields = {"key": "k", "display_name": "张", "username": "zh", "place": town.street.uuid, "role": "steward"}
+    assert client.post("/desk/logins/new/staff/", fields).status_code == 422
     assert not Login.objects.filter(username="zh").exists()
 
 
@@ -236,17 +262,17 @@ POSTED = {  # what an empty POST answers, where it could do harm
 def visitors(town):
     now = timezone.now()
     actions.set_password(town.worker, password=GOOD, by=town.at_counter)
-    issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
+    issued_card = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     resident = Client()
     unit = Client()
-    resident.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    resident.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
     unit.get("/in/link/", {"t": actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now).token})
     unit.post("/in/link/")
     ids = {
         "person": town.wang.uuid,
         "uuid": town.wang.uuid,
         "group": town.unit.uuid,
-        "card": issued.card.uuid,
+        "card": issued_card.card.uuid,
         "login": town.worker.uuid,
         "key": actions.create_api_key(town.street, name="小程序", scope="open311.post", by=SYSTEM, now=now).row.uuid,
         "grant": town.worker.role_grants.get().uuid,
@@ -263,12 +289,13 @@ def path_of(pattern: URLPattern, ids: dict[str, object]) -> str:
 
 def test_every_page_lets_in_exactly_whom_it_says(visitors):
     clients, ids = visitors
-    seen = {
+    statuses = {
         pattern.name: tuple(client.get(path_of(pattern, ids)).status_code for client in clients)
         for pattern in urls.urlpatterns
         if pattern.name not in RIGHTS
     }
-    assert seen == ADMITTED
+
+    assert statuses == ADMITTED
 
 
 @pytest.mark.parametrize("name", sorted(POSTED))

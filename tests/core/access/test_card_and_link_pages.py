@@ -39,9 +39,11 @@ def stored_sessions() -> str:
 
 
 def test_the_qr_code_moves_into_the_session_and_the_pin_opens(client, issued):
-    answer = client.get("/card/", {"t": issued.token, "next": "/in/looks/"})
-    assert answer.url == "/card/?next=%2Fin%2Flooks%2F"
-    text = client.get(answer.url).content.decode()
+    response = client.get("/card/", {"t": issued.token, "next": "/in/looks/"})
+
+    assert response.url == "/card/?next=%2Fin%2Flooks%2F"
+
+    text = client.get(response.url).content.decode()
     assert issued.token not in text
     assert "卡号" not in text.split("<form", 1)[1].split("</form>", 1)[0]
     assert issued.token not in stored_sessions()
@@ -66,21 +68,23 @@ def test_another_card_may_be_taken(client, issued):
 
 
 def test_the_fifth_wrong_pin_locks_here_too(client, issued):
-    wrong = "472905" if issued.pin != "472905" else "472906"
+    wrong_pin = "472905" if issued.pin != "472905" else "472906"
     client.get("/card/", {"t": issued.token})
-    answers = [client.post("/card/", {"pin": wrong}).content.decode() for _ in range(5)]
-    assert ["已锁定。请带卡" in text for text in answers] == [False] * 4 + [True]
+    pages = [client.post("/card/", {"pin": wrong_pin}).content.decode() for _ in range(5)]
+
+    assert ["已锁定。请带卡" in text for text in pages] == [False] * 4 + [True]
     assert client.post("/card/", {"pin": issued.pin}).status_code == 422
     assert client.get("/in/looks/").status_code == 302
 
 
 def test_an_unknown_card_and_a_wrong_pin_look_alike(client, issued):
-    answers = []
+    outcomes = []
     for token, pin in ((issued.token, "000000"), ("x" * 22, issued.pin)):
         client.get("/card/", {"t": token})
-        answer = client.post("/card/", {"pin": pin})
-        answers.append((answer.status_code, "卡号或密码错误" in answer.content.decode()))
-    assert answers == [(422, True), (422, True)]
+        response = client.post("/card/", {"pin": pin})
+        outcomes.append((response.status_code, "卡号或密码错误" in response.content.decode()))
+
+    assert outcomes == [(422, True), (422, True)]
 
 
 def test_one_address_has_thirty_tries_in_ten_minutes(client, issued):
@@ -92,18 +96,20 @@ def test_one_address_has_thirty_tries_in_ten_minutes(client, issued):
 def test_a_revoked_card_ends_the_session(client, issued, town):
     client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert client.get("/in/looks/").status_code == 200
+
     actions.revoke_card(issued.card, by=town.at_counter, now=timezone.now())
     assert client.get("/in/looks/").status_code == 302
 
 
 def test_a_worker_who_comes_with_her_own_card_is_a_resident_here(client, town):
-    """No second factor was asked: so no role counts."""
+    """No second factor was asked for, so no role counts."""
     login = actions.create_staff_login(
         username="wang", display_name="王", place=town.here, person=town.wang, by=town.by, now=timezone.now()
     )
     actions.grant_role(login, role="worker", place=town.here, by=town.by, now=timezone.now())
-    issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=timezone.now())
-    client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    new_card = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=timezone.now())
+    client.post("/card/", {"number": new_card.card.number, "pin": new_card.pin})
+
     assert client.get("/in/looks/").status_code == 200
     assert client.get(f"/desk/cards/{town.wang.uuid}/").status_code == 404
 
@@ -124,6 +130,7 @@ def test_a_used_link_opens_nothing(client, made):
         browser.get("/in/link/", {"t": made.token})
         assert browser.post("/in/link/").status_code == status
     text = Client().get("/in/link/", {"t": made.token}, follow=True).content.decode()
+
     assert "链接无效" in text
 
 
@@ -138,34 +145,39 @@ def test_the_counter_issues_a_card_and_shows_its_secrets_once(client, town):
     sign_in(client, town.worker)
     path = f"/desk/cards/{town.wang.uuid}/"
     key = "form-1"
+
     assert "暂无发卡记录" in client.get(f"/desk/people/{town.wang.uuid}/").content.decode()
+
     page = client.post(path, {"key": key, "pin": ""})
     text = page.content.decode()
     assert page.status_code == 200
     assert "no-store" in page.headers["Cache-Control"]
-    issued = page.context["issued"]
+
+    new_card = page.context["issued"]
     assert page.context["pin"] in text
-    again = client.post(path, {"key": key, "pin": ""})
-    assert again.status_code == 422
-    assert "该操作已完成" in again.content.decode()
+
+    repeated_response = client.post(path, {"key": key, "pin": ""})
+    assert repeated_response.status_code == 422
+    assert "该操作已完成" in repeated_response.content.decode()
     assert Card.objects.count() == 1
-    later = client.get(path).text + client.get(f"/desk/people/{town.wang.uuid}/").text
-    assert tokens.format_code_in_groups(issued.card.number) in later
-    assert issued.token not in later
-    assert page.context["pin"] not in later
+
+    later_pages = client.get(path).text + client.get(f"/desk/people/{town.wang.uuid}/").text
+    assert tokens.format_code_in_groups(new_card.card.number) in later_pages
+    assert new_card.token not in later_pages
+    assert page.context["pin"] not in later_pages
 
 
 def test_the_card_and_the_letter_are_printed_apart(client, town):
     sign_in(client, town.worker)
     page = client.post(f"/desk/cards/{town.wang.uuid}/", {"key": "k", "pin": "472905"})
-    issued = page.context["issued"]
-    secrets = {"token": issued.token, "pin": issued.pin}
+    new_card = page.context["issued"]
+    secrets = {"token": new_card.token, "pin": new_card.pin}
     for name in ("card", "letter"):
-        path = f"/desk/card/{issued.card.uuid}/{name}.pdf"
-        answer = client.post(path, secrets)
-        assert answer.status_code == 200, answer.content[:200]
-        assert answer.content.startswith(b"%PDF")
-        assert answer.headers["Cache-Control"] == "no-store"
+        path = f"/desk/card/{new_card.card.uuid}/{name}.pdf"
+        response = client.post(path, secrets)
+        assert response.status_code == 200, response.content[:200]
+        assert response.content.startswith(b"%PDF")
+        assert response.headers["Cache-Control"] == "no-store"
         assert client.post(path, {**secrets, "token": "other"}).status_code == 404
         assert client.get(path).status_code == 405
 
@@ -173,9 +185,12 @@ def test_the_card_and_the_letter_are_printed_apart(client, town):
 def test_the_counter_revokes_and_unlocks(client, town, issued):
     sign_in(client, town.worker)
     Card.objects.update(failures=5, locked_at=timezone.now())
+
     assert "已锁定" in client.get(f"/desk/people/{town.wang.uuid}/").content.decode()
+
     client.post(f"/desk/card/{issued.card.uuid}/unlock/")
     assert Card.objects.get().locked_at is None
+
     client.post(f"/desk/card/{issued.card.uuid}/revoke/")
     assert Card.objects.get().revoked_at is not None
     assert "已停用" in client.get(f"/desk/people/{town.wang.uuid}/").content.decode()
@@ -184,19 +199,22 @@ def test_the_counter_revokes_and_unlocks(client, town, issued):
 def test_the_counter_makes_a_link(client, town):
     sign_in(client, town.worker)
     page = client.post(f"/desk/unit-link/{town.unit.uuid}/", {"key": "k"})
+
     assert page.context["address"] in page.content.decode()
     assert client.post(f"/desk/unit-link/{town.unit.uuid}/", {"key": "k"}).status_code == 422
     assert OneTimeLink.objects.count() == 1
 
 
 def test_foreign_people_and_units_are_not_there(client, town, issued):
-    other = actions.create_staff_login(
+    other_login = actions.create_staff_login(
         username="anders", display_name="某", place=town.there, by=town.by, now=timezone.now()
     )
-    actions.grant_role(other, role="worker", place=town.there, by=town.by, now=timezone.now())
-    sign_in(client, Login.objects.get(pk=other.pk))
+    actions.grant_role(other_login, role="worker", place=town.there, by=town.by, now=timezone.now())
+    sign_in(client, Login.objects.get(pk=other_login.pk))
+
     assert client.get(f"/desk/cards/{town.wang.uuid}/").status_code == 404
     assert client.get(f"/desk/unit-link/{town.unit.uuid}/").status_code == 404
+
     for path in ("revoke/", "unlock/", "card.pdf", "letter.pdf"):
         secrets = {"token": issued.token, "pin": issued.pin}
         assert client.post(f"/desk/card/{issued.card.uuid}/{path}", secrets).status_code == 404
@@ -210,8 +228,10 @@ def test_she_reads_who_looked(client, town, issued):
             subjects=[town.wang.uuid], field="电话", purpose="上门前打电话", by=town.at_counter, now=now
         ):
             pass
+
     client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     text = client.get("/in/looks/").content.decode()
+
     assert text.count("查看了电话，用途：上门前打电话") == 20
     assert "小李" in text
     assert client.get("/in/looks/?page=2").content.decode().count("查看了电话") == 5

@@ -65,21 +65,21 @@ def test_each_code_works_once_and_only_in_its_turn(codes):
 
 
 def test_the_password_alone_neither_shows_nor_replaces_the_sheet(codes):
-    assert print_first_sheet(thief := Client()) == []
-    assert read_codes(thief.get("/in/second/?paper=1")) == []
-    assert thief.get("/in/verification/").status_code == 302
+    assert print_first_sheet(thief_browser := Client()) == []
+    assert read_codes(thief_browser.get("/in/second/?paper=1")) == []
+    assert thief_browser.get("/in/verification/").status_code == 302
 
 
 def test_the_way_that_was_not_chosen_opens_nothing(login, client):
     codes = print_first_sheet(client)
-    shown_to_the_app = SecondFactor.objects.get()
+    app_factor = SecondFactor.objects.get()
     client.post("/in/second/", {"code": codes[0]})
-    assert try_code(code(shown_to_the_app)) == ""
+    assert try_code(code(app_factor)) == ""
 
     actions.reset_second_factor(login, by=SYSTEM, now=timezone.now())
-    unused = print_first_sheet(client)
+    unused_codes = print_first_sheet(client)
     assert client.post("/in/second/", {"code": code(SecondFactor.objects.get())}).status_code == 302
-    assert [try_code(typed) for typed in (unused[0], codes[1])] == ["", ""]
+    assert [try_code(typed) for typed in (unused_codes[0], codes[1])] == ["", ""]
 
 
 def test_a_sheet_printed_at_leisure_still_works(login, time_machine):

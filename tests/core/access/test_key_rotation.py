@@ -19,15 +19,15 @@ def change_key(settings, *, naming_the_former: bool) -> None:
 @pytest.mark.parametrize("named", [True, False])
 def test_a_phone_that_was_set_up_under_the_former_key(town, now, settings, named):
     phone = actions.start_second_factor_setup(town.worker)
-    shown = code(phone)
+    totp_code = code(phone)
     change_key(settings, naming_the_former=named)
     if named:
-        assert actions.verify_second_factor_code(town.worker, code=shown, now=now).confirmed
+        assert actions.verify_second_factor_code(town.worker, code=totp_code, now=now).confirmed
         with pytest.raises(refusals.WrongCode):
-            actions.verify_second_factor_code(town.worker, code=shown, now=now)
+            actions.verify_second_factor_code(town.worker, code=totp_code, now=now)
     else:
         with pytest.raises(refusals.WrongCode):
-            actions.verify_second_factor_code(town.worker, code=shown, now=now)
+            actions.verify_second_factor_code(town.worker, code=totp_code, now=now)
 
 
 @db
@@ -35,6 +35,7 @@ def test_a_new_phone_is_set_up_under_the_present_key(town, now, settings):
     change_key(settings, naming_the_former=True)
     phone = actions.start_second_factor_setup(town.worker)
     settings.SECRET_KEY_FALLBACKS = []
+
     assert actions.verify_second_factor_code(town.worker, code=code(phone), now=now).confirmed
 
 
@@ -43,6 +44,8 @@ def test_a_new_phone_is_set_up_under_the_present_key(town, now, settings):
 def test_who_is_inside_stays_inside(client, town, settings, named):
     actions.set_password(town.worker, password="桂花开了满院香 2026", by=town.at_counter)
     sign_in(client, town.worker)
+
     assert client.get("/in/password/").status_code == 200
+
     change_key(settings, naming_the_former=named)
     assert client.get("/in/password/").status_code == (200 if named else 302)

@@ -28,6 +28,7 @@ def test_a_new_worker_has_neither_password_nor_role(town, now):
     login = actions.create_staff_login(
         username=" Zhang.San ", display_name="张三", place=town.here, by=town.by, now=now, key="k1"
     )
+
     assert login.username == "zhang.san"
     assert not login.has_usable_password()
     assert town.viewer(login).grants == ()
@@ -35,11 +36,12 @@ def test_a_new_worker_has_neither_password_nor_role(town, now):
 
 
 def test_the_same_form_twice_opens_one_login(town, now):
-    first, again = (
+    first_login, second_login = (
         actions.create_staff_login(username="li", display_name="李", place=town.here, by=town.by, now=now, key="k")
         for _ in range(2)
     )
-    assert first.pk == again.pk
+
+    assert first_login.pk == second_login.pk
     assert Login.objects.filter(username="li").count() == 1
 
 
@@ -69,25 +71,32 @@ def test_a_resident_has_one_login(town, now):
 def test_only_stewards_of_the_place_act(town, now):
     with pytest.raises(Http404):
         actions.create_staff_login(username="x1", display_name="某", place=town.here, by=town.at_counter, now=now)
-    local = actions.create_staff_login(username="local", display_name="某", place=town.here, by=town.by, now=now)
-    actions.grant_role(local, role="steward", place=town.here, by=town.by, now=now)
-    by = town.viewer(local)
+
+    local_steward = actions.create_staff_login(
+        username="local", display_name="某", place=town.here, by=town.by, now=now
+    )
+    actions.grant_role(local_steward, role="steward", place=town.here, by=town.by, now=now)
+    by = town.viewer(local_steward)
     actions.create_unit_login(username="wuye", display_name="物业小陈", group=town.unit, by=by, now=now)
     with pytest.raises(Http404):
         actions.create_staff_login(username="x2", display_name="某", place=town.there, by=by, now=now)
+
     with pytest.raises(Http404):
-        actions.grant_role(local, role="office", place=town.street, by=by, now=now)
+        actions.grant_role(local_steward, role="office", place=town.street, by=by, now=now)
+
     with pytest.raises(Http404):
         actions.disable_login(town.steward, by=by, now=now)
 
 
 def test_a_local_steward_has_no_hand_on_a_login_with_a_role_above_her(town, now):
-    local = actions.create_staff_login(username="local", display_name="某", place=town.here, by=town.by, now=now)
-    actions.grant_role(local, role="steward", place=town.here, by=town.by, now=now)
+    local_steward = actions.create_staff_login(
+        username="local", display_name="某", place=town.here, by=town.by, now=now
+    )
+    actions.grant_role(local_steward, role="steward", place=town.here, by=town.by, now=now)
     actions.grant_role(town.worker, role="office", place=town.street, by=town.by, now=now)
-    for act in (actions.disable_login, actions.issue_initial_password, actions.reset_second_factor):
+    for action in (actions.disable_login, actions.issue_initial_password, actions.reset_second_factor):
         with pytest.raises(Http404):
-            act(town.worker, by=town.viewer(local), now=now)
+            action(town.worker, by=town.viewer(local_steward), now=now)
 
 
 def test_roles_hold_between_their_days_and_end_at_once(town, now):
@@ -102,14 +111,17 @@ def test_roles_hold_between_their_days_and_end_at_once(town, now):
         now=now,
         key="g",
     )
+
     assert (
         actions.grant_role(town.worker, role="secretary", place=town.here, by=town.by, now=now, key="g").pk == grant.pk
     )
-    may = [
-        build_login_viewer(town.worker, today=today + timedelta(days=ahead)).can("meeting.call", town.here.path)
-        for ahead in range(4)
+
+    may_call_by_day = [
+        build_login_viewer(town.worker, today=today + timedelta(days=days_ahead)).can("meeting.call", town.here.path)
+        for days_ahead in range(4)
     ]
-    assert may == [False, True, True, False]
+    assert may_call_by_day == [False, True, True, False]
+
     actions.revoke_role(grant, by=town.by, now=now)
     actions.revoke_role(grant, by=town.by, now=now)
     assert not build_login_viewer(town.worker, today=today + timedelta(days=1)).can("meeting.call", town.here.path)
@@ -117,37 +129,42 @@ def test_roles_hold_between_their_days_and_end_at_once(town, now):
 
 
 def test_grants_that_make_no_sense_are_refused(town, now):
-    unit = actions.create_unit_login(username="wuye", display_name="陈", group=town.unit, by=town.by, now=now)
-    closed = actions.create_staff_login(username="old", display_name="旧", place=town.here, by=town.by, now=now)
-    actions.disable_login(closed, by=town.by, now=now)
+    unit_login = actions.create_unit_login(username="wuye", display_name="陈", group=town.unit, by=town.by, now=now)
+    closed_login = actions.create_staff_login(username="old", display_name="旧", place=town.here, by=town.by, now=now)
+    actions.disable_login(closed_login, by=town.by, now=now)
     yesterday = to_local_date(now) - timedelta(days=1)
-    for login, more in [
+    for login, grant_fields in [
         (town.worker, {"role": "emperor"}),
-        (unit, {"role": "worker"}),
-        (closed, {"role": "worker"}),
+        (unit_login, {"role": "worker"}),
+        (closed_login, {"role": "worker"}),
         (town.worker, {"role": "worker"}),
         (town.worker, {"role": "office", "ends_on": yesterday}),
     ]:
         with pytest.raises(refusals.BadGrant):
-            actions.grant_role(login, place=town.here, by=town.by, now=now, **more)
+            actions.grant_role(login, place=town.here, by=town.by, now=now, **grant_fields)
 
 
 def test_the_last_steward_stays(town, now):
     grant = town.steward.role_grants.get()
     with pytest.raises(refusals.LastSteward):
         actions.revoke_role(grant, by=town.by, now=now)
+
     with pytest.raises(refusals.LastSteward):
         actions.disable_login(town.steward, by=SYSTEM, now=now)
+
     by = town.by
     actions.grant_role(town.worker, role="steward", place=town.street, by=by, now=now)
     actions.revoke_role(grant, by=by, now=now)
+
     assert not town.by.can_somewhere("access.manage")
 
 
 def test_disabling_is_undone_by_enabling(town, now):
     actions.disable_login(town.worker, by=town.by, now=now)
     actions.disable_login(town.worker, by=town.by, now=now)
+
     assert len(said("login.closed")) == 1
+
     actions.enable_login(town.worker, by=town.by, now=now)
     actions.enable_login(town.worker, by=town.by, now=now)
     assert len(said("login.reopened")) == 1
@@ -157,7 +174,9 @@ def test_disabling_is_undone_by_enabling(town, now):
 def test_the_register_has_one_thread_of_references_only(town, now):
     actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+
     assert Thread.objects.filter(kind="access").count() == 1
+
     payloads = "".join(Entry.objects.values_list("payload", flat=True))
     for name in ("王桂芳", "小李", "xiaoli", "安居物业", str(town.wang.uuid)):
         assert name not in payloads
@@ -176,6 +195,7 @@ def test_verify_finds_a_role_behind_the_registers_back(town, now, change):
         RoleGrant.objects.filter(pk=grant.pk).update(ended_at=None)
     else:
         grant.delete()
+
     assert len(list(checks.run_integrity_checks())) == 1
 
 

@@ -26,14 +26,14 @@ def square(lon: float, lat: float, size: float) -> str:
 
 
 def outlined() -> World:
-    made = build()
+    world = build()
     for place, shape, lat, lon in (
-        (made.street, square(121.1, 31.1, 0.04), 311100000, 1211100000),
-        (made.gh, square(121.1, 31.1, 0.01), 311050000, 1211050000),
-        (made.yx, square(121.12, 31.1, 0.01), 311050000, 1211250000),
+        (world.street, square(121.1, 31.1, 0.04), 311100000, 1211100000),
+        (world.gh, square(121.1, 31.1, 0.01), 311050000, 1211050000),
+        (world.yx, square(121.12, 31.1, 0.01), 311050000, 1211250000),
     ):
         Place.objects.filter(pk=place.pk).update(shape=shape, lat_e7=lat, lon_e7=lon)
-    return made
+    return world
 
 
 def token(scope: str = ApiKey.Scope.POST, name: str = "市民热线小程序") -> str:

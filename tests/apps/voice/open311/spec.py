@@ -108,12 +108,15 @@ def spark(element: ET.Element, above: str = "") -> Any:
     """XML to JSON by the Spark convention; types as the fields' descriptions have them."""
     if element.attrib:
         raise AssertionError(f"attributes on {element.tag}: the specification has none")
+
     if element.tag in CONTAINERS:
         if len({child.tag for child in element}) > 1:
             raise AssertionError(f"{element.tag} holds more than one kind of child")
         return [spark(child, element.tag) for child in element]
+
     if len(element):
         return {child.tag: spark(child, above) for child in element}
+
     text = element.text
     if text is None or element.tag not in _BOOLEANS | _NUMBERS | set(_INTEGERS):
         return text
@@ -121,6 +124,7 @@ def spark(element: ET.Element, above: str = "") -> Any:
         return {"true": True, "false": False}[text]
     if element.tag in _NUMBERS:
         return float(text)
+
     return int(text) if above in _INTEGERS[element.tag] else text
 
 
@@ -153,22 +157,26 @@ class Client:
     def _ask(self, url: str, data: bytes | None = None, headers: Mapping[str, str] | None = None) -> Said:
         request = Request(url, data=data, headers=dict(headers or {}))  # noqa: S310 - loopback
         try:
-            answer = self._opener.open(request, timeout=20)
+            response = self._opener.open(request, timeout=20)
         except HTTPError as error:
-            answer = error
-        with answer:
-            body = answer.read()
-            kind = answer.headers["Content-Type"]
-            headers_in = dict(answer.headers.items())
-            status = answer.status
-        if kind == "text/xml; charset=utf-8":
+            response = error
+
+        with response:
+            body = response.read()
+            content_type = response.headers["Content-Type"]
+            response_headers = dict(response.headers.items())
+            status = response.status
+
+        if content_type == "text/xml; charset=utf-8":
             if not body.startswith(b'<?xml version="1.0" encoding="UTF-8"?>'):
                 raise AssertionError("no XML declaration")
             element = ET.fromstring(body.decode("utf-8"))  # noqa: S314 - our own server
-            return Said(status, kind, headers_in, body, element.tag, spark(element))
-        if kind == "application/json; charset=utf-8":
-            return Said(status, kind, headers_in, body, "", json.loads(body.decode("utf-8")))
-        raise AssertionError(f"{kind} is neither of the two formats")
+            return Said(status, content_type, response_headers, body, element.tag, spark(element))
+
+        if content_type == "application/json; charset=utf-8":
+            return Said(status, content_type, response_headers, body, "", json.loads(body.decode("utf-8")))
+
+        raise AssertionError(f"{content_type} is neither of the two formats")
 
     def get(self, path: str, **query: str) -> Said:
         """GET a resource in the client's format."""
@@ -180,9 +188,11 @@ class Client:
 
     def post(self, *pairs: tuple[str, str], **fields: str) -> Said:
         """POST a service request."""
-        given: Sequence[tuple[str, str]] = [("api_key", self.api_key), *fields.items(), *pairs]
-        kind = "application/x-www-form-urlencoded; charset=utf-8"
-        return self._ask(f"{self.endpoint}/requests.{self.form}", urlencode(given).encode(), {"Content-Type": kind})
+        all_fields: Sequence[tuple[str, str]] = [("api_key", self.api_key), *fields.items(), *pairs]
+        content_type = "application/x-www-form-urlencoded; charset=utf-8"
+        return self._ask(
+            f"{self.endpoint}/requests.{self.form}", urlencode(all_fields).encode(), {"Content-Type": content_type}
+        )
 
     def raw(self, body: bytes, kind: str) -> Said:
         """POST anything at all."""

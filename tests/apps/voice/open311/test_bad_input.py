@@ -1,4 +1,4 @@
-"""What a program should not have sent: refused in the format it asked for, and what was accepted is there."""
+"""Bad requests are refused in the format that the client asked for, and accepted ones are never lost."""
 
 from __future__ import annotations
 
@@ -49,8 +49,9 @@ BOMB = (
 def test_what_is_wrong_is_said(client_of: Make, fields: dict[str, str], status: int, about: str) -> None:
     answer = client_of(token()).post(**fields)
     errors = answer.valid("errors")
-    assert (answer.status, {one["code"] for one in errors}) == (status, {status})
-    assert any(about in one["description"] for one in errors), errors
+
+    assert (answer.status, {error["code"] for error in errors}) == (status, {status})
+    assert any(about in error["description"] for error in errors), errors
     assert Voice.objects.count() == 0
 
 
@@ -70,6 +71,7 @@ def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: Make, tow
     client = client_of(token())
     number = client.post(service_code="clean", description="x", **INSIDE).value[0]["service_request_id"]
     revoke_api_key(ApiKey.objects.get(), town.street, by=SYSTEM, now=NOON)
+
     assert client.post(service_code="clean", description="y", **INSIDE).status == 403
     assert client.get(f"requests/{number}").status == 200
     assert not ApiKey.objects.filter(token_mac__contains=client.api_key).exists()
@@ -79,9 +81,12 @@ def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: Make, tow
 def test_odd_words_are_kept_and_never_break_the_answer(client_of: Make, words: str) -> None:
     client = client_of(token(), "v2")
     answer = client.post(service_code="clean", description=words, address_string=words, **INSIDE)
+
     assert answer.status == 201
-    kept = Voice.objects.select_related("words").get().words.text
-    assert kept == words.replace("\x00", "").strip()
+
+    stored_text = Voice.objects.select_related("words").get().words.text
+    assert stored_text == words.replace("\x00", "").strip()
+
     number = answer.valid("posted")[0]["service_request_id"]
     client.get(f"requests/{number}").valid("service_requests")
     client.get("requests").valid("service_requests")
@@ -163,17 +168,23 @@ def test_bodies_that_are_no_form(client_of: Make, body: bytes, kind: str) -> Non
 
 
 def test_only_lists_and_wechat_messages_are_read_from_xml_and_entities_never() -> None:
-    """A bomb harms only who opens it."""
+    """An XML bomb is harmless where entities are not resolved."""
     reader = re.compile(r"ElementTree|minidom|expat|lxml|xml\.sax\.(?!saxutils)|xmltodict|BeautifulSoup")
     files = {path: path.read_text("utf-8") for path in Path(mulin.__file__).parent.rglob("*.py")}
+
     assert len(files) > 300
-    found = {path: text for path, text in files.items() if reader.search(text)}
-    assert {path.parent.name for path in found} == {"spreadsheet", "workbook", "notifications"}
-    opened = [
-        line for text in found.values() for line in text.splitlines() if re.search(r"iterparse\(|XMLParser\(", line)
+
+    xml_readers = {path: text for path, text in files.items() if reader.search(text)}
+    assert {path.parent.name for path in xml_readers} == {"spreadsheet", "workbook", "notifications"}
+
+    parser_lines = [
+        line
+        for text in xml_readers.values()
+        for line in text.splitlines()
+        if re.search(r"iterparse\(|XMLParser\(", line)
     ]
-    assert opened
-    assert all("resolve_entities=False" in line for line in opened)
+    assert parser_lines
+    assert all("resolve_entities=False" in line for line in parser_lines)
 
 
 def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
@@ -182,22 +193,25 @@ def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
     """A thousand in a minute, at the size of a test."""
     monkeypatch.setattr(endpoints, "POSTS_PER_MINUTE", 12)
     client = client_of(token())
-    other = client_of(token(name="别的程序"))
-    answers = [client.post(service_code="clean", description=f"第 {n} 条", **INSIDE) for n in range(30)]
-    taken = [one.value[0]["service_request_id"] for one in answers if one.status == 201]
-    late = [one for one in answers if one.status == 429]
-    assert (len(taken), len(late)) == (12, 18)
-    assert {one.headers["Retry-After"] for one in late} == {"60"}
-    late[0].valid("errors")
-    assert {*Voice.objects.values_list("thread__number", flat=True)} == {*taken}
+    other_client = client_of(token(name="别的程序"))
+    answers = [client.post(service_code="clean", description=f"第 {number} 条", **INSIDE) for number in range(30)]
+    accepted_numbers = [answer.value[0]["service_request_id"] for answer in answers if answer.status == 201]
+    throttled_answers = [answer for answer in answers if answer.status == 429]
+
+    assert (len(accepted_numbers), len(throttled_answers)) == (12, 18)
+    assert {answer.headers["Retry-After"] for answer in throttled_answers} == {"60"}
+
+    throttled_answers[0].valid("errors")
+    assert {*Voice.objects.values_list("thread__number", flat=True)} == {*accepted_numbers}
     assert Posted.objects.count() == 12
-    assert other.post(service_code="clean", description="我没有多递", **INSIDE).status == 201  # each key its own
+    assert other_client.post(service_code="clean", description="我没有多递", **INSIDE).status == 201  # each key its own
 
 
 def test_a_browser_of_somebody_signed_in_sends_no_more_than_a_program(live_server: LiveServer, town: World) -> None:
-    """Without a key nothing is taken, whoever is signed in: another site cannot post with her cookies."""
+    """Without a key nothing is accepted, so another site cannot post with a signed-in user's cookies."""
     cache.clear()
     browser = Browser(enforce_csrf_checks=True)
+
     assert browser.post("/open311/v2/requests.json", {"service_code": "clean"}).status_code == 403
     assert "Access-Control-Allow-Origin" not in browser.post("/open311/v2/requests.json", {}).headers
     assert browser.get("/open311/v2/services.json").headers["Access-Control-Allow-Origin"] == "*"

@@ -31,22 +31,27 @@ WORDS = "三幢二楼的灯不亮，我妈晚上不敢下楼 🌙"
 
 
 def test_discovery_names_both_endpoints(client_of: Make, live_server: LiveServer) -> None:
-    found = Client(f"{live_server.url}/open311", client_of().form).get("discovery").valid("discovery")
-    assert [one["type"] for one in found["endpoints"]] == ["production", "test"]
-    assert {*found["endpoints"][0]["formats"]} == {"text/xml", "application/json"}
-    assert found["endpoints"][0]["url"] == f"{live_server.url}/open311/v2"
+    discovery = Client(f"{live_server.url}/open311", client_of().form).get("discovery").valid("discovery")
+    assert [endpoint["type"] for endpoint in discovery["endpoints"]] == ["production", "test"]
+    assert {*discovery["endpoints"][0]["formats"]} == {"text/xml", "application/json"}
+    assert discovery["endpoints"][0]["url"] == f"{live_server.url}/open311/v2"
 
 
 def test_services_and_their_questions(client_of: Make) -> None:
     client = client_of()
     services = client.get("services").valid("services")
+
     assert len(services) == 16
-    asking = {one["service_code"] for one in services if one["metadata"]}
-    assert asking == {"shared", "utilities", "noise"}
-    for code in asking:
+
+    codes_with_questions = {service["service_code"] for service in services if service["metadata"]}
+    assert codes_with_questions == {"shared", "utilities", "noise"}
+
+    for code in codes_with_questions:
         definition = client.get(f"services/{code}").valid("service_definition")
         assert definition["service_code"] == code
-        assert [one["order"] for one in definition["attributes"]] == list(range(1, len(definition["attributes"]) + 1))
+        assert [attribute["order"] for attribute in definition["attributes"]] == list(
+            range(1, len(definition["attributes"]) + 1)
+        )
     assert client.get("services/clean").valid("service_definition")["attributes"] == []
 
 
@@ -56,22 +61,26 @@ def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Ma
     create_or_reword_category(
         code="well", name="老井", name_en="Old well", words="井台 井水", order=99, by=town.clerk, now=now
     )
-    listed = {one["service_code"]: one for one in client.get("services").valid("services")}
-    assert (listed["well"]["service_name"], listed["well"]["keywords"]) == ("老井", "井台, 井水")
-    [posted] = client.post(service_code="well", address_string="桂花新村社区").valid("posted")
-    [shown] = client.get("requests", service_code="well").valid("service_requests")
-    assert shown["service_request_id"] == posted["service_request_id"]
-    categories = Browser().get("/api/openapi.json").json()["paths"]["/api/v1/matters"]["get"]["parameters"]
-    assert "well" in next(one for one in categories if one["name"] == "category")["schema"]["enum"]
+    services_by_code = {service["service_code"]: service for service in client.get("services").valid("services")}
+
+    assert (services_by_code["well"]["service_name"], services_by_code["well"]["keywords"]) == ("老井", "井台, 井水")
+
+    [receipt] = client.post(service_code="well", address_string="桂花新村社区").valid("posted")
+    [service_request] = client.get("requests", service_code="well").valid("service_requests")
+    assert service_request["service_request_id"] == receipt["service_request_id"]
+
+    parameters = Browser().get("/api/openapi.json").json()["paths"]["/api/v1/matters"]["get"]["parameters"]
+    assert "well" in next(parameter for parameter in parameters if parameter["name"] == "category")["schema"]["enum"]
+
     Category.objects.filter(code="well").update(ends_on=to_local_date(now) - timedelta(days=1))
     cache.clear()
     assert client.post(service_code="well", address_string="桂花新村社区").status == 404
-    assert client.get("requests", service_code="well").valid("service_requests") == [shown]
+    assert client.get("requests", service_code="well").valid("service_requests") == [service_request]
 
 
 def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
     client = client_of(token())
-    posted = client.post(
+    response = client.post(
         ("attribute[parts][]", "light"),
         ("attribute[parts][]", "stairs"),
         service_code="shared",
@@ -84,20 +93,27 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
         media_url="https://example.org/a.jpg",
         **INSIDE,
     )
-    assert posted.status == 201
-    [row] = posted.valid("posted")
-    number = row["service_request_id"]
+    assert response.status == 201
+
+    [receipt] = response.valid("posted")
+    number = receipt["service_request_id"]
     voice = Voice.objects.select_related("thread", "words", "place").get(thread__number=number)
     assert voice.words.text == WORDS
     assert (voice.channel, voice.place.path) == ("open311", "BG/GH/3/")
     assert (voice.speaker_name, voice.speaker_phone) == ("赵小满", "00000002002")
-    sent = Posted.objects.get(voice=voice)
-    assert (sent.lat_e7, sent.lon_e7) == (311050000, 1211050000)
-    assert sent.attributes == '{"parts": ["light", "stairs"]}'
-    [waiting] = client.get(f"requests/{number}").valid("service_requests")
-    assert (waiting["status"], waiting["description"]) == ("open", None)
-    assert (waiting["service_code"], waiting["address"], waiting["lat"]) == ("shared", "桂花新村社区", 31.105)
-    assert waiting["expected_datetime"] is not None
+
+    post_record = Posted.objects.get(voice=voice)
+    assert (post_record.lat_e7, post_record.lon_e7) == (311050000, 1211050000)
+    assert post_record.attributes == '{"parts": ["light", "stairs"]}'
+
+    [waiting_request] = client.get(f"requests/{number}").valid("service_requests")
+    assert (waiting_request["status"], waiting_request["description"]) == ("open", None)
+    assert (waiting_request["service_code"], waiting_request["address"], waiting_request["lat"]) == (
+        "shared",
+        "桂花新村社区",
+        31.105,
+    )
+    assert waiting_request["expected_datetime"] is not None
     assert client.get(f"tokens/{number}").valid("token") == [{"service_request_id": number, "token": number}]
 
     now = timezone.now()
@@ -111,9 +127,10 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
         by=town.worker,
         now=now,
     )
-    [asked] = client.get(f"requests/{number}").valid("service_requests")
-    assert asked["description"] == "三幢楼道灯\n二楼到三楼不亮"
-    assert asked["agency_responsible"] == "桂花新村物业"
+    [assigned_request] = client.get(f"requests/{number}").valid("service_requests")
+    assert assigned_request["description"] == "三幢楼道灯\n二楼到三楼不亮"
+    assert assigned_request["agency_responsible"] == "桂花新村物业"
+
     unit_actions.make_commitment(
         number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=town.unit, now=now
     )
@@ -122,77 +139,92 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
         number=number, commitment=promise.uuid, text="换好了", photos=[Photo(photo())], by=town.unit, now=now
     )
     assert client.get(f"requests/{number}").value[0]["status"] == "open"  # done is not solved
-    secret = row["service_notice"].split("查询码 ")[1][:9]  # she who spoke can judge
+
+    secret = receipt["service_notice"].split("查询码 ")[1][:9]  # the secret lets the speaker evaluate
     assert receipts.is_receipt_secret_valid(Voice.objects.select_related("thread").get(pk=voice.pk), secret)
     speaker = Viewer(slips=frozenset({number}))
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now)
-    [solved] = client.get(f"requests/{number}").valid("service_requests")
-    assert (solved["status"], solved["expected_datetime"]) == ("closed", None)
-    assert "解决" in solved["status_notes"]
-    assert number in {one["service_request_id"] for one in client.get("requests", status="closed").value}
+    [solved_request] = client.get(f"requests/{number}").valid("service_requests")
+    assert (solved_request["status"], solved_request["expected_datetime"]) == ("closed", None)
+    assert "解决" in solved_request["status_notes"]
+    assert number in {
+        service_request["service_request_id"] for service_request in client.get("requests", status="closed").value
+    }
     assert client.get("requests", status="open").value == []
-    everything = client.get("requests").body + client.get(f"requests/{number}").body
-    for private in (WORDS, "赵小满", "00000002002", "a@example.org", "example.org/a.jpg", "3 幢"):
-        assert private.encode() not in everything
+
+    public_bodies = client.get("requests").body + client.get(f"requests/{number}").body
+    for private_text in (WORDS, "赵小满", "00000002002", "a@example.org", "example.org/a.jpg", "3 幢"):
+        assert private_text.encode() not in public_bodies
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_client_by_somebody_else_reads_the_same(live_server: LiveServer, town: World) -> None:
     client = Client(f"{live_server.url}/open311/v2", "json", token())
-    [row] = client.post(service_code="clean", description="垃圾桶满了", **INSIDE).value
-    number = row["service_request_id"]
+    [receipt] = client.post(service_code="clean", description="垃圾桶满了", **INSIDE).value
+    number = receipt["service_request_id"]
+
     for form in ("json", "xml"):
-        other = GeoReport(f"{live_server.url}/open311/v2", output_format=form)
-        assert len(other.get_service_list()) == 16
-        assert other.get_service_definition("utilities")["service_code"] == "utilities"
-        assert number in str(other.get_service_request(number))
-        assert number in str(other.get_service_requests())
+        third_party_client = GeoReport(f"{live_server.url}/open311/v2", output_format=form)
+        assert len(third_party_client.get_service_list()) == 16
+        assert third_party_client.get_service_definition("utilities")["service_code"] == "utilities"
+        assert number in str(third_party_client.get_service_request(number))
+        assert number in str(third_party_client.get_service_requests())
 
 
 def test_the_same_post_again_is_the_same_voice(client_of: Make) -> None:
     client = client_of(token())
-    first = client.post(service_code="green", description="树倒了", **INSIDE)
-    again = client.post(service_code="green", description="树倒了", **INSIDE)
-    other = client.post(service_code="green", description="树倒了", device_id="another", **INSIDE)
-    assert (first.status, again.status, other.status) == (201, 200, 201)
-    assert first.value == again.value
-    assert other.value != first.value
+    first_response = client.post(service_code="green", description="树倒了", **INSIDE)
+    repeated_response = client.post(service_code="green", description="树倒了", **INSIDE)
+    other_device_response = client.post(service_code="green", description="树倒了", device_id="another", **INSIDE)
+
+    assert (first_response.status, repeated_response.status, other_device_response.status) == (201, 200, 201)
+    assert first_response.value == repeated_response.value
+    assert other_device_response.value != first_response.value
     assert Voice.objects.count() == 2
+
     Voice.objects.update(recorded_at=timezone.now() - timedelta(days=1, minutes=1))
-    anew = client.post(service_code="green", description="树倒了", **INSIDE)
-    assert anew.status == 201
+    next_day_response = client.post(service_code="green", description="树倒了", **INSIDE)
+    assert next_day_response.status == 201
     assert Voice.objects.count() == 3
 
 
 def test_outside_the_street_it_is_kept_and_said(client_of: Make) -> None:
     client = client_of(token())
-    [row] = client.post(service_code="other", description="在外地看到的", **OUTSIDE).valid("posted")
-    assert "不在百果街道辖区内" in row["service_notice"]
-    voice = Voice.objects.select_related("place", "posted").get(thread__number=row["service_request_id"])
+    [receipt] = client.post(service_code="other", description="在外地看到的", **OUTSIDE).valid("posted")
+
+    assert "不在百果街道辖区内" in receipt["service_notice"]
+
+    voice = Voice.objects.select_related("place", "posted").get(thread__number=receipt["service_request_id"])
     assert (voice.place.path, voice.posted.lat_e7) == ("BG/", 488566000)
-    [row] = client.post(service_code="other", description="说不清在哪", address_string="河边那棵大树下").valid("posted")
-    assert "无法确定所属社区" in row["service_notice"]
+
+    [receipt] = client.post(service_code="other", description="说不清在哪", address_string="河边那棵大树下").valid(
+        "posted"
+    )
+    assert "无法确定所属社区" in receipt["service_notice"]
 
 
 def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: Make) -> None:
-    trial = token(ApiKey.Scope.TEST)
-    before = Entry.objects.count()
-    tested = client_of(trial, "test/v2").post(service_code="clean", description="试一试", **INSIDE)
-    assert tested.status == 201
-    assert tested.valid("posted")[0]["service_request_id"].startswith("TEST-")
-    assert client_of(trial, "test/v2").post(service_code="clean", description="", lat="x", long="y").status == 400
-    refused = client_of(trial).post(service_code="clean", description="试一试", **INSIDE)
-    assert refused.status == 403
-    refused.valid("errors")
-    assert (Voice.objects.count(), Entry.objects.count()) == (0, before)
+    test_key = token(ApiKey.Scope.TEST)
+    entry_count = Entry.objects.count()
+    test_response = client_of(test_key, "test/v2").post(service_code="clean", description="试一试", **INSIDE)
+
+    assert test_response.status == 201
+    assert test_response.valid("posted")[0]["service_request_id"].startswith("TEST-")
+    assert client_of(test_key, "test/v2").post(service_code="clean", description="", lat="x", long="y").status == 400
+
+    production_response = client_of(test_key).post(service_code="clean", description="试一试", **INSIDE)
+    assert production_response.status == 403
+
+    production_response.valid("errors")
+    assert (Voice.objects.count(), Entry.objects.count()) == (0, entry_count)
 
 
 def test_linked_voices_lead_to_their_matter(client_of: Make, town: World) -> None:
     client = client_of(token())
     now = timezone.now()
     numbers = [
-        client.post(service_code="green", description=f"树要倒了 {n}", **INSIDE).value[0]["service_request_id"]
-        for n in range(3)
+        client.post(service_code="green", description=f"树要倒了 {index}", **INSIDE).value[0]["service_request_id"]
+        for index in range(3)
     ]
     matters.open_matter(
         number=numbers[0],
@@ -205,10 +237,17 @@ def test_linked_voices_lead_to_their_matter(client_of: Make, town: World) -> Non
     )
     linking.link_voice_to_matter(voice=numbers[1], matter=numbers[0], by=town.worker, now=now)
     intake.answer_voice_directly(number=numbers[2], text="已经去看了", by=town.worker, now=now)
-    rows = {one["service_request_id"]: one for one in client.get("requests", service_code="green").value}
-    assert numbers[0] in rows[numbers[1]]["status_notes"]
-    assert rows[numbers[1]]["description"].startswith("河边的树")
-    assert [rows[number]["status"] for number in numbers] == ["open", "open", "closed"]
-    listed = client.get("requests", service_request_id=",".join(numbers[:2]), status="closed").value
-    assert {one["service_request_id"] for one in listed} == {*numbers[:2]}  # numbers override everything else
+    requests_by_number = {
+        service_request["service_request_id"]: service_request
+        for service_request in client.get("requests", service_code="green").value
+    }
+
+    assert numbers[0] in requests_by_number[numbers[1]]["status_notes"]
+    assert requests_by_number[numbers[1]]["description"].startswith("河边的树")
+    assert [requests_by_number[number]["status"] for number in numbers] == ["open", "open", "closed"]
+
+    selected_requests = client.get("requests", service_request_id=",".join(numbers[:2]), status="closed").value
+    assert {service_request["service_request_id"] for service_request in selected_requests} == {
+        *numbers[:2]
+    }  # numbers override everything else
     assert len(client.get("requests", page="2", page_size="2").value) == 1

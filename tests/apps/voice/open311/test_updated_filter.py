@@ -15,26 +15,28 @@ ADDRESS = "/open311/v2/requests.json"
 
 
 def ask(**moments: datetime) -> set[str]:
-    rows = Client().get(ADDRESS, {name: at.isoformat() for name, at in moments.items()}).json()
+    rows = Client().get(ADDRESS, {name: moment.isoformat() for name, moment in moments.items()}).json()
     return {row["service_request_id"] for row in rows}
 
 
 def test_only_what_changed_is_listed_however_old_it_is(time_machine) -> None:
     street = Street(build())
-    (changed, _voices) = street.opened()
-    quiet = street.heard()
-    at = later(days=200)
+    (changed_number, _voices) = street.opened()
+    unchanged_number = street.heard()
+    changed_at = later(days=200)
     second = timedelta(seconds=1)
-    street.promised(changed, at)
+    street.promised(changed_number, changed_at)
     time_machine.move_to(later(days=201))
+
     assert ask() == set()
-    assert ask(updated_after=at) == {changed}
-    assert ask(updated_after=at + second) == set()
-    assert ask(updated_before=at - second) == {quiet}
-    assert ask(updated_before=at) == {changed, quiet}
-    assert ask(updated_after=at, start_date=later(days=150)) == set()
-    (shown,) = Client().get(ADDRESS, {"service_request_id": changed}).json()
-    assert datetime.fromisoformat(shown["updated_datetime"]) == at
+    assert ask(updated_after=changed_at) == {changed_number}
+    assert ask(updated_after=changed_at + second) == set()
+    assert ask(updated_before=changed_at - second) == {unchanged_number}
+    assert ask(updated_before=changed_at) == {changed_number, unchanged_number}
+    assert ask(updated_after=changed_at, start_date=later(days=150)) == set()
+
+    (service_request,) = Client().get(ADDRESS, {"service_request_id": changed_number}).json()
+    assert datetime.fromisoformat(service_request["updated_datetime"]) == changed_at
 
 
 def test_a_moment_that_cannot_be_read_is_refused() -> None:

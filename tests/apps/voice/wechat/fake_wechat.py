@@ -36,17 +36,19 @@ def sha1(*parts: str) -> str:
 
 
 def encrypt(message: bytes, app: str = APP) -> str:
-    whole = b"0123456789abcdef" + struct.pack("!I", len(message)) + message + app.encode()
-    missing = 32 - len(whole) % 32
-    return base64.b64encode(CIPHER.encryptor().update(whole + bytes([missing]) * missing)).decode()
+    plaintext = b"0123456789abcdef" + struct.pack("!I", len(message)) + message + app.encode()
+    padding_length = 32 - len(plaintext) % 32
+    return base64.b64encode(CIPHER.encryptor().update(plaintext + bytes([padding_length]) * padding_length)).decode()
 
 
 def decrypt(text: str) -> str:
-    whole = CIPHER.decryptor().update(base64.b64decode(text))
-    (length,) = struct.unpack("!I", whole[16:20])
-    assert len(whole) % 32 == 0
-    assert whole[20 + length : -whole[-1]] == APP.encode()
-    return whole[20 : 20 + length].decode()
+    plaintext = CIPHER.decryptor().update(base64.b64decode(text))
+    (length,) = struct.unpack("!I", plaintext[16:20])
+
+    assert len(plaintext) % 32 == 0
+    assert plaintext[20 + length : -plaintext[-1]] == APP.encode()
+
+    return plaintext[20 : 20 + length].decode()
 
 
 def read(xml: str) -> dict[str, str]:
@@ -76,6 +78,7 @@ class Api(HTTPServer):
             return {"openid": self.codes.pop(query["code"])} if query["code"] in self.codes else {"errcode": 40029}
         if path != "/cgi-bin/media/get" or query["access_token"] != self.token:
             return {"errcode": 40001}
+
         return self.troubles.pop(0) if self.troubles else self.media.get(query["media_id"], {"errcode": 40007})
 
 
@@ -98,7 +101,7 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class Phone:
-    """One follower: what WeChat posts for her, and her browser inside WeChat."""
+    """One follower: the messages that WeChat posts for them, and their browser inside WeChat."""
 
     def __init__(self, letter: str = "A", *, safe: bool = False) -> None:
         self.openid = "o" + letter * 27
@@ -122,10 +125,12 @@ class Phone:
         return Client(enforce_csrf_checks=True).post(f"/wechat/?{urlencode(query)}", body, content_type="text/xml")
 
     def deliver(self, body: bytes) -> str:
-        """Post a message, and return the text that she is shown."""
-        answer = self.post(body)
-        assert answer.status_code == 200
-        reply = read(answer.content.decode())
+        """Post a message, and return the text that the follower is shown."""
+        response = self.post(body)
+
+        assert response.status_code == 200
+
+        reply = read(response.content.decode())
         if self.safe:
             assert reply["MsgSignature"] == sha1(TOKEN, reply["TimeStamp"], reply["Nonce"], reply["Encrypt"])
             reply = read(decrypt(reply["Encrypt"]))
@@ -136,6 +141,7 @@ class Phone:
         )
         assert reply["CreateTime"].isdecimal()
         assert len(reply["Content"].encode()) <= 2048
+
         return reply["Content"]
 
     def write(self, text: str) -> str:
@@ -145,13 +151,15 @@ class Phone:
         return self.deliver(self.compose(kind, MediaId=media_id))
 
     def authorise(self, api: Api, address: str = "/in/wechat/") -> str:
-        """Open an address that leads to WeChat, and return the one that WeChat sends her back to."""
-        asked = urlsplit(self.browser.get(address)["Location"])
-        query = dict(parse_qsl(asked.query))
-        assert (asked.netloc, asked.path) == ("open.weixin.qq.com", "/connect/oauth2/authorize")
+        """Open an address that leads to WeChat, and return the one that WeChat redirects back to."""
+        wechat_url = urlsplit(self.browser.get(address)["Location"])
+        query = dict(parse_qsl(wechat_url.query))
+
+        assert (wechat_url.netloc, wechat_url.path) == ("open.weixin.qq.com", "/connect/oauth2/authorize")
         assert list(query) == ["appid", "redirect_uri", "response_type", "scope", "state"]
-        assert (query["appid"], query["scope"], asked.fragment) == (APP, "snsapi_base", "wechat_redirect")
+        assert (query["appid"], query["scope"], wechat_url.fragment) == (APP, "snsapi_base", "wechat_redirect")
         assert re.fullmatch(r"[A-Za-z0-9]{1,128}", query["state"])
+
         code = f"code{next(ids)}"
         api.codes[code] = self.openid
         return f"{query['redirect_uri']}?code={code}&state={query['state']}"

@@ -53,6 +53,7 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
     body = phone.compose("text", Content="桂花新村社区的路灯坏了 <b>&\x08")
     (reply,) = {phone.deliver(body) for _try in range(4)}
     voice = Voice.objects.get()
+
     assert reply.startswith(f"已收到，编号 {voice.thread.number}，已交给桂花新村社区。")
     assert (voice.words.text, voice.channel, voice.place) == ("桂花新村社区的路灯坏了 <b>&", "account", world.gh)
     assert (voice.speaker, voice.by_another_hand, list_added(), api.asked) == (None, False, [], [])
@@ -61,29 +62,34 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
 
 
 def test_two_senders_with_the_same_message_id_are_both_heard():
-    one = Phone("A")
-    other = Phone("B")
-    body = one.compose("text", Content="路灯坏了")
-    one.deliver(body)
-    other.deliver(body.replace(one.openid.encode(), other.openid.encode()))
+    first_phone = Phone("A")
+    second_phone = Phone("B")
+    body = first_phone.compose("text", Content="路灯坏了")
+    first_phone.deliver(body)
+    second_phone.deliver(body.replace(first_phone.openid.encode(), second_phone.openid.encode()))
+
     assert Voice.objects.count() == 2
 
 
 def test_the_link_of_the_reply_opens_her_receipt_and_nobody_elses(api):
     phone = Phone()
     address = re.search(r"http://\S+", phone.write("路灯坏了"))[0]
+
     assert "路灯坏了" in phone.sign_in(api, address).text
-    forwarded = Phone("B")
-    assert "该微信尚未绑定" in forwarded.sign_in(api, address).text
-    assert forwarded.browser.get(f"/slip/{Voice.objects.get().thread.number}/").status_code == 404
+
+    other_phone = Phone("B")
+    assert "该微信尚未绑定" in other_phone.sign_in(api, address).text
+    assert other_phone.browser.get(f"/slip/{Voice.objects.get().thread.number}/").status_code == 404
 
 
 def test_what_follows_at_once_is_added_until_she_or_the_worker_moves_on(world):
     phone = Phone()
     phone.write("路灯坏了")
-    second = phone.compose("text", Content="在三号门")
-    assert phone.deliver(second) == phone.deliver(second)
+    second_message = phone.compose("text", Content="在三号门")
+
+    assert phone.deliver(second_message) == phone.deliver(second_message)
     assert (Voice.objects.count(), list_added()) == (1, ["在三号门"])
+
     phone.write("另外，井盖松了")
     wait(6)
     phone.write("树倒了")
@@ -109,6 +115,7 @@ def test_what_follows_at_once_is_added_until_she_or_the_worker_moves_on(world):
 def test_the_community_of_a_stranger(world, texts, paths):
     Place.objects.create(kind="compound", code="TH", name="藤花里", parent=world.gh, path="BG/GH/TH/")
     replies = [Phone().write(text) for text in texts]
+
     assert list(Voice.objects.order_by("pk").values_list("place_path", flat=True)) == paths
     assert ("请再发一条消息" in replies[-1]) == (paths[-1] == "BG/")
     assert list(checks.run_integrity_checks()) == []
@@ -117,25 +124,29 @@ def test_the_community_of_a_stranger(world, texts, paths):
 def test_the_link_for_notifications_gives_the_community_and_not_the_speaker(world, api):
     phone = Phone()
     Wish.objects.create(person=world.wang, way="wechat", address=phone.openid, set_at=NOON)
+
     assert "该微信尚未绑定" in phone.sign_in(api).text
+
     phone.write("路灯坏了")
     assert Voice.objects.values_list("place_path", "speaker").get() == ("BG/GH/", None)
 
 
 def test_thirty_messages_a_day_and_retries_do_not_count():
     phone = Phone()
-    first = phone.compose("text", Content="路灯坏了")
+    first_message = phone.compose("text", Content="路灯坏了")
     for _try in range(4):
-        phone.deliver(first)
+        phone.deliver(first_message)
+
     assert all(phone.write("快来").startswith("已补充到") for _message in range(29))
     assert phone.write("快来").startswith("这条消息未能登记。今日提交次数已达上限")
     assert len(list_added()) == 29
-    assert phone.deliver(first).startswith("已收到")
+    assert phone.deliver(first_message).startswith("已收到")
     assert Phone("B").write("井盖松了").startswith("已收到")
 
 
 def test_other_messages_and_events_make_no_report():
     phone = Phone()
+
     assert "只支持文字、照片和语音" in phone.send("video", "film")
     assert "只支持文字、照片和语音" in phone.write("【收到不支持的消息类型，暂无法显示】")
     assert "社区的名称" in phone.deliver(phone.compose("event", Event="subscribe"))
@@ -150,14 +161,17 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     api.media["one"] = photo()
     api.media["two"] = photo("red")
     body = phone.compose("image", MediaId="one", PicUrl="unused")
+
     assert phone.deliver(body) == phone.deliver(body)
     assert (api.asked, Voice.objects.get().words.text) == ([], f"（照片 {Voice.objects.get().thread.number}）")
+
     work()
     api.token = "renewed"
     api.troubles = [None]
     phone.send("image", "two")
     work()
     assert Attachment.objects.count() == 1
+
     work(1)
     assert read_desk(world).count('src="/say/photo/') == 2
     assert set(WeChatMessage.objects.values_list("media_key", flat=True)) == {""}
@@ -178,7 +192,9 @@ def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, tro
     Phone().send("image", "one")
     for hours in range(6):
         work(hours)
+
     (note,) = list_added()
+
     assert cause in note.removeprefix("（系统提示：从公众号发来的照片没有收到，")
     assert "从公众号发来的照片没有收到" in read_desk(world)
     assert (Attachment.objects.count(), Job.objects.get(kind="voice.wechat_media").state) == (0, "done")
@@ -188,8 +204,10 @@ def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
     phone = Phone()
     api.media["one"] = amr(3)
     body = phone.compose("voice", MediaId="one", Format="amr")
+
     assert phone.deliver(body) == phone.deliver(body)
     assert (api.asked, Voice.objects.get().only_aloud) == ([], True)
+
     work()
     (address,) = set(re.findall(r'<audio[^>]* src="([^"]+)"', read_desk(world)))
     assert signed_in("office-1", "office", world.street).get(address).status_code == 200
@@ -201,17 +219,21 @@ def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api)
     api.media["one"] = b"Speex   1.2"
     Phone().send("voice", "one")
     work()
+
     assert "从公众号发来的语音没有收到，需要反映人重发或另行说明。文件不是录音" in read_desk(world)
 
 
 def test_files_of_different_senders_are_not_taken_for_the_same_words(world):
     for letter, kind in zip("ABCD", ["image", "image", "voice", "voice"], strict=True):
         Phone(letter).send(kind, "one")
+
     assert voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk)).count() == 4
-    first = Voice.objects.earliest("pk")
-    number = first.thread.number
+
+    first_voice = Voice.objects.earliest("pk")
+    number = first_voice.thread.number
     assert (
-        find_similar_items(first.words.text, viewer=world.clerk, path="BG/", now=timezone.now(), without=number) == []
+        find_similar_items(first_voice.words.text, viewer=world.clerk, path="BG/", now=timezone.now(), without=number)
+        == []
     )
 
 
@@ -221,7 +243,9 @@ def test_the_office_hands_on_a_report_without_a_community(world):
     number = Voice.objects.get().thread.number
     with pytest.raises(Refusal, match="请先转给所在社区或村"):
         matters.open_matter(number=number, by=world.clerk, now=timezone.now(), **wording)
+
     location.transfer_voice_to_community(number=number, community=world.gh, text="", by=world.clerk, now=timezone.now())
+
     assert matters.open_matter(number=number, by=world.worker, now=timezone.now(), **wording).holder == world.committee
 
 
@@ -231,13 +255,16 @@ def test_nothing_is_fetched_for_a_withdrawn_report(world, api, forget):
     Phone().send("image", "one")
     intake.withdraw_voice(number=Voice.objects.get().thread.number, by=world.clerk, now=timezone.now(), forget=forget)
     work()
+
     assert (api.asked, list_added(), WeChatLink.objects.exists()) == ([], [], not forget)
 
 
 def test_the_record_of_messages_goes_after_a_year():
     Phone().write("银杏里")
     list(retention.delete_all_expired(now=timezone.now() + timedelta(days=364)))
+
     assert WeChatMessage.objects.exists()
+
     list(retention.delete_all_expired(now=timezone.now() + timedelta(days=367)))
     assert not WeChatMessage.objects.exists()
 

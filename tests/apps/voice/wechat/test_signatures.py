@@ -33,20 +33,24 @@ def test_wechats_published_examples():
     envelope.verify_signature(query, datetime.fromtimestamp(1714036504, UTC))
     query = {"msg_signature": "046e02f8204d34f8ba5fa3b1db94908f3df2e9b3", "timestamp": "1714112445"}
     envelope.verify_signature({**query, "nonce": "415670741"}, datetime.fromtimestamp(1714112445, UTC), EXAMPLE)
+
     assert envelope.decrypt(EXAMPLE).endswith(b'"Event":"debug_demo","debug_str":"hello world"}')
 
 
 def test_the_address_is_verified_by_an_echo(phone):
     query = {"timestamp": str(int(timezone.now().timestamp())), "nonce": "7", "echostr": "4375120948345356249"}
-    answer = Client().get("/wechat/", {**query, "signature": sha1(TOKEN, query["timestamp"], "7")})
-    assert (answer.content, answer["Content-Type"]) == (b"4375120948345356249", "text/plain; charset=utf-8")
-    for wrong in ({**query, "signature": "签"}, {**query, "timestamp": "²"}, query, {}):
-        answer = Client().get("/wechat/", wrong)
-        assert (answer.status_code, answer.content) == (403, b"")
+    response = Client().get("/wechat/", {**query, "signature": sha1(TOKEN, query["timestamp"], "7")})
+
+    assert (response.content, response["Content-Type"]) == (b"4375120948345356249", "text/plain; charset=utf-8")
+
+    for invalid_query in ({**query, "signature": "签"}, {**query, "timestamp": "²"}, query, {}):
+        response = Client().get("/wechat/", invalid_query)
+        assert (response.status_code, response.content) == (403, b"")
 
 
 def test_only_a_fresh_signature_with_our_token_counts(phone):
     body = phone.compose("text", Content="路灯坏了")
+
     assert [phone.post(body, token="other").status_code, phone.post(body, age=310).status_code] == [403, 403]
     assert phone.post(body, age=-310).status_code == 403
     assert not Voice.objects.exists()
@@ -58,10 +62,13 @@ def test_only_a_fresh_signature_with_our_token_counts(phone):
 def test_safe_mode_refuses_plain_messages_and_those_of_another_account(world, settings):
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = KEY
     body = Phone().compose("text", Content="路灯坏了")
+
     assert Phone().post(body).status_code == 403
     assert Phone(safe=True).post(body, app="wxother").status_code == 403
+
     swapped = f"<xml><Encrypt>{encrypt(body)}</Encrypt></xml>".encode()
     assert Phone().post(swapped).status_code == 403, "the address's own signature does not cover the body"
+
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = "B" * 43
     assert Phone(safe=True).post(body).status_code in {400, 403}
     assert not Voice.objects.exists()
@@ -71,7 +78,8 @@ def test_a_body_that_is_no_message_is_refused(phone, tmp_path):
     (tmp_path / "note").write_text("private")
     body = phone.compose("text", Content="x")
     entity = body.replace(b"<![CDATA[x]]>", b"&a;")
-    for bad in (
+
+    for invalid_body in (
         b"",
         b"{}",
         body[:-3],
@@ -80,7 +88,7 @@ def test_a_body_that_is_no_message_is_refused(phone, tmp_path):
         b'<!DOCTYPE xml [<!ENTITY a "aaaa">]>' + entity,
         f'<!DOCTYPE xml [<!ENTITY a SYSTEM "{(tmp_path / "note").as_uri()}">]>'.encode() + entity,
     ):
-        assert phone.post(bad).status_code == 400, bad
+        assert phone.post(invalid_body).status_code == 400, invalid_body
     assert phone.post(phone.compose("text", Content="x" * 256 * 1024)).status_code == 413
     assert not Voice.objects.exists()
 
@@ -88,6 +96,7 @@ def test_a_body_that_is_no_message_is_refused(phone, tmp_path):
 @pytest.mark.parametrize("gateway", ["", "file", "official"])
 def test_without_settings_nothing_is_there(world, settings, gateway):
     assert all("用微信登录" in Client().get(page).text for page in ("/in/", "/slip/"))
+
     settings.MULIN_WECHAT = gateway
     if gateway == "official":
         del settings.MULIN_GATEWAYS["MULIN_WECHAT_TOKEN"]

@@ -48,31 +48,35 @@ def card(world):
 
 @pytest.fixture
 def slip(world):
-    said = {
+    fields = {
         "words": "路灯坏了",
         "channel": "counter",
         "place": world.door,
         "speaker": intake.Speaker(person=world.wang),
     }
-    return intake.record_voice(by=world.worker, now=timezone.now(), **said)
+    return intake.record_voice(by=world.worker, now=timezone.now(), **fields)
 
 
 @pytest.fixture
 def phone(api, card):
-    made = Phone()
-    show_card(made.browser, card)
-    assert "绑定成功" in made.link(api).text
-    return made
+    linked_phone = Phone()
+    show_card(linked_phone.browser, card)
+
+    assert "绑定成功" in linked_phone.link(api).text
+
+    return linked_phone
 
 
 def test_nobody_gets_in_before_she_confirmed_the_link(api, card):
     phone = Phone()
+
     assert "该微信尚未绑定" in phone.sign_in(api).text
+
     phone.browser.post("/me/wechat/", {"do": "link"})
     show_card(phone.browser, card)
     phone.browser.post("/me/wechat/", {"do": "link"})
-    asked = phone.browser.get(phone.authorise(api, "/in/wechat/?link=1"), follow=True)
-    assert "绑定当前微信" in asked.text
+    confirmation_page = phone.browser.get(phone.authorise(api, "/in/wechat/?link=1"), follow=True)
+    assert "绑定当前微信" in confirmation_page.text
     assert not WeChatLink.objects.exists()
 
 
@@ -81,6 +85,7 @@ def test_a_linked_card_signs_her_in_and_makes_her_the_speaker(world, api, phone)
     assert "王桂芳" in phone.sign_in(api, "/in/wechat/?next=/me/").text
     assert phone.browser.session["access.how"] == "card"
     assert phone.sign_in(api, "/in/wechat/?next=//elsewhere.example/").redirect_chain == [("/me/wechat/", 302)]
+
     phone.write("银杏里社区的路灯坏了")
     assert phone.write("在门口").startswith("已补充到")
     assert Voice.objects.values_list("speaker", "place").get() == (world.wang.pk, world.door.pk)
@@ -90,34 +95,42 @@ def test_a_linked_card_signs_her_in_and_makes_her_the_speaker(world, api, phone)
 
 def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monkeypatch):
     phone.browser = Client()
-    back = phone.authorise(api)
-    other = Phone("B")
-    assert "微信授权失败" in other.browser.get(back, follow=True).text
-    other.authorise(api)
-    other.browser.get(back)
-    assert not is_in(other)
-    back = phone.authorise(api)
+    return_url = phone.authorise(api)
+    other_phone = Phone("B")
+
+    assert "微信授权失败" in other_phone.browser.get(return_url, follow=True).text
+
+    other_phone.authorise(api)
+    other_phone.browser.get(return_url)
+    assert not is_in(other_phone)
+
+    return_url = phone.authorise(api)
     api.codes.clear()
-    assert "微信授权失败" in phone.browser.get(back, follow=True).text
-    back = phone.authorise(api)
+    assert "微信授权失败" in phone.browser.get(return_url, follow=True).text
+
+    return_url = phone.authorise(api)
     later = timezone.now() + timedelta(minutes=11)
     monkeypatch.setattr(timezone, "now", lambda: later)
-    phone.browser.get(back)
+    phone.browser.get(return_url)
     assert not is_in(phone)
 
 
 def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
     phone = Phone()
     thief = Phone("B")
-    for one in (phone, thief):
-        show_receipt(one.browser, slip)
+    for visitor in (phone, thief):
+        show_receipt(visitor.browser, slip)
+
     phone.link(api)
     phone.sign_in(api)
+
     assert (opens(phone, slip), is_in(phone)) == (True, False)
+
     later = timezone.now() + timedelta(minutes=1)
     receipts.issue_receipts_for_printing(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
     phone.sign_in(api)
     assert not opens(phone, slip)
+
     thief.link(api)
     thief.sign_in(api)
     assert not opens(thief, slip), "a visit that showed the old secret cannot link the new one"
@@ -129,8 +142,10 @@ def test_she_unlinks_in_wechat_or_with_her_card_elsewhere(api, card, phone, lost
     browser = Client() if lost else phone.browser
     if lost:
         show_card(browser, card)
+
     assert "已解除绑定" in browser.post("/me/wechat/", {"do": "unlink"}, follow=True).text
     assert not is_in(phone)
+
     phone.sign_in(api)
     assert not is_in(phone)
 
@@ -140,23 +155,28 @@ def test_a_stranger_unlinks_nothing(api, phone):
     stranger.sign_in(api)
     for browser in (stranger.browser, Client()):
         browser.post("/me/wechat/", {"do": "unlink"})
+
     assert is_in(phone)
     assert WeChatLink.objects.count() == 1
 
 
 def test_a_card_has_one_wechat_and_a_wechat_one_card(world, api, card, phone):
-    new = Phone("B")
-    show_card(new.browser, card)
-    new.link(api)
-    assert (is_in(new), is_in(phone)) == (True, False)
-    show_card(new.browser, issue(world, world.li))
-    new.link(api)
+    new_phone = Phone("B")
+    show_card(new_phone.browser, card)
+    new_phone.link(api)
+
+    assert (is_in(new_phone), is_in(phone)) == (True, False)
+
+    show_card(new_phone.browser, issue(world, world.li))
+    new_phone.link(api)
     assert WeChatLink.objects.get().card.person == world.li
 
 
 def erase(world, now):
-    asked = people.create_data_request(person=world.wang, kind="erasure", proof="identity", by=world.worker, now=now)
-    people.grant_erasure_request(request=asked, by=SYSTEM, now=now)
+    erasure_request = people.create_data_request(
+        person=world.wang, kind="erasure", proof="identity", by=world.worker, now=now
+    )
+    people.grant_erasure_request(request=erasure_request, by=SYSTEM, now=now)
 
 
 ENDINGS = {
@@ -176,11 +196,14 @@ def test_the_link_ends(world, api, phone, slip, ending):
     phone.link(api)
     phone.write("井盖松了")
     phone.sign_in(api)
+
     assert (is_in(phone), WeChatLink.objects.count()) == (True, 2)
+
     ENDINGS[ending](world, timezone.now())
     assert not is_in(phone)
     if ending == "erased":
         assert (WeChatLink.objects.count(), WeChatMessage.objects.count()) == (0, 0)
+
     phone.sign_in(api)
     assert (is_in(phone), opens(phone, slip)) == (False, ending in {"revoked", "replaced"})
     assert phone.write("树倒了").startswith("已收到")
