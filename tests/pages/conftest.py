@@ -59,27 +59,31 @@ def _quick_passwords(settings: Any) -> None:
 
 @pytest.fixture(autouse=True)
 def _static_files_are_cached(monkeypatch: pytest.MonkeyPatch) -> None:
-    """As in production; else the browser asks for fifteen files again with every page."""
-    for_years = method_decorator(cache_control(max_age=10**9))  # the browser's clock is not that of the tests
-    monkeypatch.setattr(StaticFilesHandler, "serve", for_years(StaticFilesHandler.serve))
+    """Let the browser cache static files as in production; otherwise it fetches fifteen files with every page."""
+    cache_for_years = method_decorator(cache_control(max_age=10**9))  # the browser's clock is not that of the tests
+    monkeypatch.setattr(StaticFilesHandler, "serve", cache_for_years(StaticFilesHandler.serve))
 
 
 @pytest.fixture(scope="session")
 def sampled(tmp_path_factory: pytest.TempPathFactory) -> Callable[[], None]:
-    """Lets the rows and files of every sample stand in the empty database: made once, then brought back."""
-    kept = tmp_path_factory.mktemp("sampled") / "files"
-    rows: list[Snapshot] = []
+    """Return a function that fills the empty database with the samples' rows and files, built once and then
+    restored.
+    """
+    saved_files = tmp_path_factory.mktemp("sampled") / "files"
+    snapshots: list[Snapshot] = []
 
     def stand() -> None:
-        files = Path(plain_settings.MEDIA_ROOT)
-        if rows:
-            rows[0].restore()
-            shutil.copytree(kept, files, dirs_exist_ok=True)
+        media_root = Path(plain_settings.MEDIA_ROOT)
+        if snapshots:
+            snapshots[0].restore()
+            shutil.copytree(saved_files, media_root, dirs_exist_ok=True)
             return
-        for make in samples.WORLD:
-            make()
-        rows.append(taken())
-        shutil.copytree(files, kept)
+
+        for build_rows in samples.WORLD:
+            build_rows()
+
+        snapshots.append(taken())
+        shutil.copytree(media_root, saved_files)
 
     return stand
 
@@ -95,25 +99,27 @@ def server(live_server: LiveServer, sampled: Callable[[], None]) -> Iterator[Liv
 
 @pytest.fixture(scope="session")
 def windows(browser: Browser) -> Iterator[Callable[..., Page]]:
-    """The window of a text size, opened once; `script=False` is one in which JavaScript is off."""
-    made: dict[tuple[str, bool], tuple[BrowserContext, Page]] = {}
+    """Return a function that gives the window of a text size, opened once; `script=False` turns JavaScript off."""
+    open_windows: dict[tuple[str, bool], tuple[BrowserContext, Page]] = {}
 
     def window(
         server: LiveServer, size: str, *, script: bool = True, cookies: dict[str, str] | None = None, width: int = 0
     ) -> Page:
-        if (size, script) not in made:
+        if (size, script) not in open_windows:
             context = browser.new_context(viewport=WINDOWS[size], has_touch=True, java_script_enabled=script, **CONTEXT)
             context.add_init_script(AXE)
-            made[size, script] = context, context.new_page()
-        context, page = made[size, script]
+            open_windows[size, script] = context, context.new_page()
+
+        context, page = open_windows[size, script]
         if "/count/" in page.url:  # a seat that polls without its cookie reloads, and aborts the test's next `goto`
             page.goto("about:blank")
+
         context.clear_cookies()
-        jar = {"size": size, **(cookies or {})}
-        context.add_cookies([{"name": name, "value": value, "url": server.url} for name, value in jar.items()])
+        all_cookies = {"size": size, **(cookies or {})}
+        context.add_cookies([{"name": name, "value": value, "url": server.url} for name, value in all_cookies.items()])
         page.set_viewport_size({**WINDOWS[size], "width": width or WINDOWS[size]["width"]})
         return page
 
     yield window
-    for context, _page in made.values():
+    for context, _page in open_windows.values():
         context.close()

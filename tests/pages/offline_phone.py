@@ -1,4 +1,6 @@
-"""A worker's phone: a browser that keeps the diary, is cut off, is killed, comes back."""
+"""A worker's phone for offline tests: a browser that stores diary drafts and can be disconnected, killed and
+restarted.
+"""
 
 from __future__ import annotations
 
@@ -19,21 +21,23 @@ CONTEXT: dict[str, Any] = {"locale": "zh-CN", "reduced_motion": "reduce"}  # smo
 
 
 def cut_off(page: Page) -> None:
-    """The connection dies. The HTTP cache goes too: it would hide a file that the service worker did not keep."""
+    """Take the browser offline and clear its HTTP cache, which would hide a file that the service worker did not
+    keep.
+    """
     page.context.set_offline(True)
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
 
 
 def processes(profile: Path) -> list[int]:
-    """The browser of that profile and all it started."""
-    found = []
+    """Return the process ids of the browser that uses this profile, and of its children."""
+    pids = []
     for folder in Path("/proc").glob("[0-9]*"):
         try:
             if str(profile).encode() in (folder / "cmdline").read_bytes():
-                found.append(int(folder.name))
+                pids.append(int(folder.name))
         except OSError:
             continue
-    return found
+    return pids
 
 
 class Phone:
@@ -58,8 +62,11 @@ class Phone:
 
     def sign_in(self, name: str) -> None:
         client = signed_in(name, "worker", street.Place.objects.get(path="BG/GH/"))
-        jar = [{"name": key, "value": one.value, "url": self.url} for key, one in client.cookies.items()]
-        self.context.add_cookies(jar)  # type: ignore[arg-type]
+        cookies = [
+            {"name": cookie_name, "value": morsel.value, "url": self.url}
+            for cookie_name, morsel in client.cookies.items()
+        ]
+        self.context.add_cookies(cookies)  # type: ignore[arg-type]
 
     def open(self) -> Page:
         page = self.page()
@@ -68,24 +75,27 @@ class Phone:
         except Error as error:
             if "interrupted by another navigation" not in str(error):
                 raise
-            page.wait_for_load_state()  # it was leaving for there by itself, now that it can
+            page.wait_for_load_state()  # the page was already navigating there by itself, being online again
             page.goto(self.url + HOME)
+
         page.wait_for_selector("[data-diary][data-open]")
         return page
 
     def kill(self) -> None:
         for pid in processes(self.profile):
             os.kill(pid, signal.SIGKILL)
+
         deadline = time.monotonic() + 20
         while processes(self.profile) and time.monotonic() < deadline:
             time.sleep(0.05)
+
         (self.profile / "SingletonLock").unlink(missing_ok=True)
         self.context = self._open()
         self.context.clear_cookies()  # the browser remembers who was signed in only when it lived for half a minute
 
 
 def change(page: Page, text: str) -> None:
-    """Take the draft on top up again and save it with other words."""
+    """Reopen the first draft and save it with a new text."""
     page.locator("[data-drafts] li button").first.click()
     page.fill("[name=text]", text)
     page.click(".diary__form button")
@@ -93,12 +103,12 @@ def change(page: Page, text: str) -> None:
 
 
 def write(page: Page, text: str, heard: str) -> None:
-    before = page.locator("[data-drafts] li").count()
+    draft_count = page.locator("[data-drafts] li").count()
     page.fill("[name=text]", text)
     page.locator(".diary__form details").evaluate("it => { it.open = true; }")
     page.fill("[name=heard_at]", heard)
     page.click(".diary__form button")
-    page.wait_for_function("n => document.querySelectorAll('[data-drafts] li').length > n", arg=before)
+    page.wait_for_function("n => document.querySelectorAll('[data-drafts] li').length > n", arg=draft_count)
 
 
 def drafts(page: Page) -> int:
@@ -106,14 +116,15 @@ def drafts(page: Page) -> int:
 
 
 def until(page: Page, question: str, wanted: Any) -> None:
-    """Ask the phone's store until it says so, also while the page leaves for the diary it could not open before."""
-    said = None
+    """Poll the phone's store until it gives the wanted value, ignoring errors while the page navigates."""
+    value = None
     deadline = time.monotonic() + 30
-    while said != wanted and time.monotonic() < deadline:
+    while value != wanted and time.monotonic() < deadline:
         with suppress(Error):
-            said = page.evaluate(question, owner(page))
+            value = page.evaluate(question, owner(page))
         page.wait_for_timeout(50)
-    assert said == wanted
+
+    assert value == wanted
 
 
 def all_sent(page: Page) -> None:

@@ -33,7 +33,7 @@ def _nothing() -> Mapping[str, Any]:
 
 @dataclass(frozen=True)
 class Sample:
-    """A page as a visitor meets it."""
+    """A page to test: its URL name and arguments, and the steps that sign the visitor in."""
 
     name: str
     arguments: Callable[[], Mapping[str, Any]] = _nothing
@@ -47,7 +47,7 @@ class Sample:
         return reverse(self.name, kwargs=dict(self.arguments())) + self.query
 
     def cookies(self) -> dict[str, str]:
-        """What the browser must carry to see the page."""
+        """Return the cookies that the browser needs to see the page."""
         client = Client()
         for step in (self.sign_in, self.prepare):
             if step:
@@ -64,27 +64,27 @@ WORLD: list[Callable[[], object]] = []
 
 
 def page(name: str, arguments: Callable[[], Mapping[str, Any]] = _nothing, **more: Any) -> None:
-    """Name a page to be looked at; the same page may be looked at in several states."""
+    """Register a page to be tested; the same page may be registered in several states."""
     PAGES.append(Sample(name, arguments, **more))
 
 
 def not_a_page(name: str, why: str) -> None:
-    """Name an address that answers no HTML page to a GET, and say why."""
+    """Register an address that answers a GET with no HTML page, and the reason."""
     NOT_PAGES[name] = why
 
 
 def world(make: Callable[[], object]) -> Callable[[], object]:
-    """Register what makes the rows the samples need."""
+    """Register a function that creates rows which the samples need."""
     WORLD.append(make)
     return make
 
 
 def addresses(patterns: list[URLPattern | URLResolver] | None = None, space: str = "") -> Iterator[tuple[str, Any]]:
-    """Every address that may be asked for with GET: its full name (or its route, where it has none) and its view."""
+    """Yield the full name (or the route, if it has no name) and the view of every address that accepts GET."""
     for pattern in get_resolver().url_patterns if patterns is None else patterns:
         if isinstance(pattern, URLResolver):
-            inner = f"{space}{pattern.namespace}:" if pattern.namespace else space
-            yield from addresses(pattern.url_patterns, inner)
+            inner_space = f"{space}{pattern.namespace}:" if pattern.namespace else space
+            yield from addresses(pattern.url_patterns, inner_space)
         elif "GET" in getattr(getattr(pattern.callback, "admission", None), "methods", ("GET",)):
             yield space + (pattern.name or str(pattern.pattern)), pattern.callback
 

@@ -1,4 +1,4 @@
-"""Pages of the door, of cards and links, and of the steward."""
+"""Sample pages for signing in, cards and links, and the administrator's desk."""
 
 from __future__ import annotations
 
@@ -24,20 +24,21 @@ PASSWORD = "桂花开了满院香 2026"
 
 
 def _rows() -> None:
-    """A street, if no other part of the samples made one; these pages need nothing else of it."""
+    """Build a street unless another samples module already did."""
     if not Place.objects.filter(path="BG/").exists():
         world.build()
 
 
 def _staff(name: str, role: str, path: str) -> Login:
     _rows()
-    known = Login.objects.filter(username=name).first()
-    if known:
-        return known
+    existing_login = Login.objects.filter(username=name).first()
+    if existing_login:
+        return existing_login
+
     place = Place.objects.get(path=path)
-    made = actions.create_staff_login(username=name, display_name="周敏", place=place, by=SYSTEM, now=world.NOON)
-    actions.grant_role(made, role=role, place=place, by=SYSTEM, now=world.NOON)
-    return made
+    staff_login = actions.create_staff_login(username=name, display_name="周敏", place=place, by=SYSTEM, now=world.NOON)
+    actions.grant_role(staff_login, role=role, place=place, by=SYSTEM, now=world.NOON)
+    return staff_login
 
 
 def _steward() -> Login:
@@ -51,7 +52,9 @@ def _worker() -> Login:
 def _person() -> Person:
     _rows()
     person = Person.objects.filter(place_path__startswith="BG/GH/").order_by("pk").first()
+
     assert person is not None
+
     return person
 
 
@@ -65,17 +68,18 @@ def as_worker(client: Client) -> None:
 
 def as_resident(client: Client) -> None:
     person = _person()
-    issued = actions.issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
-    by = Login.objects.get(pk=_worker().pk)
+    issued_card = actions.issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+    worker = Login.objects.get(pk=_worker().pk)
     with actions.log_access(
         subjects=[person.uuid],
         field="电话",
         purpose="上门前打电话",
-        by=Viewer(ref=f"login:{by.uuid}"),
+        by=Viewer(ref=f"login:{worker.uuid}"),
         now=timezone.now(),
     ):
         pass
-    client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+
+    client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
 
 
 def with_password(client: Client) -> None:
@@ -90,14 +94,16 @@ def with_new_code_sheet(client: Client) -> None:
 
 
 def with_card(client: Client) -> None:
-    issued = actions.issue_neighbour_card(_person(), by=SYSTEM, now=timezone.now())
-    client.get("/card/", {"t": issued.token})
+    issued_card = actions.issue_neighbour_card(_person(), by=SYSTEM, now=timezone.now())
+    client.get("/card/", {"t": issued_card.token})
 
 
 def with_link(client: Client) -> None:
     _rows()
     unit = Group.objects.filter(answers=True).order_by("pk").first()
+
     assert unit is not None
+
     client.get("/in/link/", {"t": actions.create_unit_sign_in_link(unit, by=SYSTEM, now=timezone.now()).token})
     assert OneTimeLink.objects.exists()
 
@@ -110,8 +116,8 @@ def at_the_phone(client: Client) -> None:
 
 def with_first_password(client: Client) -> None:
     worker = _worker()
-    first = actions.issue_initial_password(worker, by=SYSTEM, now=timezone.now())
-    client.post("/in/staff/", {"username": worker.username, "password": first})
+    initial_password = actions.issue_initial_password(worker, by=SYSTEM, now=timezone.now())
+    client.post("/in/staff/", {"username": worker.username, "password": initial_password})
 
 
 def with_locked_card(client: Client) -> None:
@@ -127,8 +133,10 @@ def with_keys(client: Client) -> None:
     street = Place.objects.get(path="BG/")
     if not ApiKey.objects.exists():
         for name in ("市民热线 · 小程序", "停用了的程序"):
-            made = actions.create_api_key(street, name=name, scope=ApiKey.Scope.POST, by=SYSTEM, now=timezone.now())
-        actions.revoke_api_key(made.row, street, by=SYSTEM, now=timezone.now())
+            issued_key = actions.create_api_key(
+                street, name=name, scope=ApiKey.Scope.POST, by=SYSTEM, now=timezone.now()
+            )
+        actions.revoke_api_key(issued_key.row, street, by=SYSTEM, now=timezone.now())
 
 
 def key_in_use() -> dict[str, Any]:
@@ -183,26 +191,31 @@ def _requests() -> list[DataRequest]:
         ref="login:00000000-0000-4000-8000-00000000a9e5",
         grants=tuple(Grant(verb, "BG/GH/") for verb in ("people.edit", "people.read")),
     )
-    more = {"proof": "identity", "by": worker, "now": timezone.now()}
-    wrong = people.Correction("phone", "", "13800001234")
-    asked = [
-        people.create_data_request(person=_person(), kind="copy", note="要给儿子看", key="page-copy", **more),
-        people.create_data_request(person=_person(), kind="correction", wrong=wrong, key="page-correction", **more),
-        people.create_data_request(person=_person(), kind="erasure", key="page-erasure", **more),
-        people.create_data_request(person=_person(), kind="correction", wrong=wrong, key="page-refused", **more),
+    common_kwargs = {"proof": "identity", "by": worker, "now": timezone.now()}
+    correction = people.Correction("phone", "", "13800001234")
+    data_requests = [
+        people.create_data_request(person=_person(), kind="copy", note="要给儿子看", key="page-copy", **common_kwargs),
+        people.create_data_request(
+            person=_person(), kind="correction", wrong=correction, key="page-correction", **common_kwargs
+        ),
+        people.create_data_request(person=_person(), kind="erasure", key="page-erasure", **common_kwargs),
+        people.create_data_request(
+            person=_person(), kind="correction", wrong=correction, key="page-refused", **common_kwargs
+        ),
     ]
-    if asked[3].state == DataRequest.State.OPEN:
-        people.refuse_data_request(request=asked[3], reason="要看身份证", by=worker, now=timezone.now())
-    return asked
+    if data_requests[3].state == DataRequest.State.OPEN:
+        people.refuse_data_request(request=data_requests[3], reason="要看身份证", by=worker, now=timezone.now())
+
+    return data_requests
 
 
 def given() -> dict[str, Any]:
     """A copy that the worker who looks has handed out."""
-    row = _requests()[0]
-    DataRequest.objects.filter(pk=row.pk).update(
+    data_request = _requests()[0]
+    DataRequest.objects.filter(pk=data_request.pk).update(
         state="done", answered_by=f"login:{_worker().uuid}", answered_at=timezone.now()
     )
-    return {"uuid": row.uuid}
+    return {"uuid": data_request.uuid}
 
 
 def request(number: int) -> Callable[[], dict[str, Any]]:
@@ -224,9 +237,11 @@ def card_in_use() -> dict[str, Any]:
 def a_list_of_archives() -> dict[str, Any]:
     """A list that a colleague made."""
     _rows()
-    facts = {"until": world.NOON, "listed": '{"Voice:1": "GH-2026-000123-7"}', "size": 1, "reason": "看过，没有价值"}
-    row, _made = Appraisal.objects.get_or_create(kind="voice.words", days=1, asked_by="login:x", defaults=facts)
-    return {"uuid": row.uuid}
+    defaults = {"until": world.NOON, "listed": '{"Voice:1": "GH-2026-000123-7"}', "size": 1, "reason": "看过，没有价值"}
+    appraisal, _created = Appraisal.objects.get_or_create(
+        kind="voice.words", days=1, asked_by="login:x", defaults=defaults
+    )
+    return {"uuid": appraisal.uuid}
 
 
 page("access:requests", sign_in=as_worker, desk=True)

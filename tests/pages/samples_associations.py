@@ -33,28 +33,44 @@ def clubs_and_lessons() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     today = timezone.localdate()
-    how: dict[str, Any] = {"by": ONE, "now": now}
+    common_kwargs: dict[str, Any] = {"by": ONE, "now": now}
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
     search.index_person(leader)
-    terms = replace(associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED], starts_on=today, members=1)
-    associations.set_filing_requirements(step=associations_rules.FILED, terms=terms, **how)
-    row = associations.found_association(about=CHOIR, place=place, leader=leader, **how)
-    associations.record_association_filing(number=row.number, step=associations_rules.FILED, papers=terms.papers, **how)
-    money.record_money_lines(
-        row.thread, [money.MoneyLineInput("grant", 1000_00, today, incoming=True, what="街道的扶持金")], **how
-    )
-    associations.post_annual_account(number=row.number, year=today.year, **how)
-    idea = associations.found_association(about=replace(CHOIR, name="楼下象棋社"), place=place, leader=leader, **how)
-    associations.request_association_filing(number=idea.number, **how)
 
-    words = lessons.LessonContent("在家量血压", "先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", "社区医生")
-    out, draft = (lessons.create_lesson(words=words, place=place, **how) for _each in range(2))
+    terms = replace(associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED], starts_on=today, members=1)
+    associations.set_filing_requirements(step=associations_rules.FILED, terms=terms, **common_kwargs)
+    filed_association = associations.found_association(about=CHOIR, place=place, leader=leader, **common_kwargs)
+    associations.record_association_filing(
+        number=filed_association.number, step=associations_rules.FILED, papers=terms.papers, **common_kwargs
+    )
+    money.record_money_lines(
+        filed_association.thread,
+        [money.MoneyLineInput("grant", 1000_00, today, incoming=True, what="街道的扶持金")],
+        **common_kwargs,
+    )
+    associations.post_annual_account(number=filed_association.number, year=today.year, **common_kwargs)
+
+    unfiled_association = associations.found_association(
+        about=replace(CHOIR, name="楼下象棋社"), place=place, leader=leader, **common_kwargs
+    )
+    associations.request_association_filing(number=unfiled_association.number, **common_kwargs)
+
+    content = lessons.LessonContent("在家量血压", "先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", "社区医生")
+    published_lesson, draft_lesson = (
+        lessons.create_lesson(words=content, place=place, **common_kwargs) for _each in range(2)
+    )
     recording_storage.get_recordings_folder().mkdir(parents=True, exist_ok=True)
     (recording_storage.get_recordings_folder() / f"{'0' * 64}.mp3").write_bytes(b"ID3")
-    Lesson.objects.filter(pk__in=[out.pk, draft.pk]).update(sound=f"{'0' * 64}.mp3")
-    lessons.submit_lesson_for_review(number=out.number, **how)
-    lessons.publish_lesson(number=out.number, by=OTHER, now=now)
-    NUMBERS.update(filed=row.number, idea=idea.number, out=out.number, draft=draft.number)
+    Lesson.objects.filter(pk__in=[published_lesson.pk, draft_lesson.pk]).update(sound=f"{'0' * 64}.mp3")
+
+    lessons.submit_lesson_for_review(number=published_lesson.number, **common_kwargs)
+    lessons.publish_lesson(number=published_lesson.number, by=OTHER, now=now)
+    NUMBERS.update(
+        filed=filed_association.number,
+        idea=unfiled_association.number,
+        out=published_lesson.number,
+        draft=draft_lesson.number,
+    )
 
 
 def of(which: str) -> Callable[[], Mapping[str, Any]]:

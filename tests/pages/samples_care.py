@@ -41,7 +41,7 @@ def helped() -> None:
         ref=f"login:{Login.objects.get(username='gh-worker').uuid}",
         grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["worker"].verbs),
     )
-    others = [
+    residents = [
         Person.objects.create(
             name=name,
             name_key=name,
@@ -53,30 +53,40 @@ def helped() -> None:
         )
         for name in ("赵阿公", "周阿婆", "孙阿婆", "钱师傅")
     ]
-    search.index_people(others)
+    search.index_people(residents)
+
     enlist_helper(person=li, said=HelperOffer("party", until, capacity=3, skills=["company"]), by=worker, now=now)
-    enlist_helper(person=others[3], said=HelperOffer("volunteer", until, skills=["company"]), by=worker, now=now)
-    for person, risk in ((wang, 4), (others[0], 3), (others[2], 2)):
-        said = AssessmentInput(["company", "errands"], risk, 7, until, tips=["slow"])
-        record_assessment(person=person, said=said, wording="我同意登记。", by=worker, now=now)
-    made = pairing.adopt_pairing_run(
+    enlist_helper(person=residents[3], said=HelperOffer("volunteer", until, skills=["company"]), by=worker, now=now)
+    for person, risk in ((wang, 4), (residents[0], 3), (residents[2], 2)):
+        assessment = AssessmentInput(["company", "errands"], risk, 7, until, tips=["slow"])
+        record_assessment(person=person, said=assessment, wording="我同意登记。", by=worker, now=now)
+
+    pairs = pairing.adopt_pairing_run(
         run=pairing.create_pairing_run(path="BG/GH/", by=worker, now=now), by=worker, now=now
     )
-    both = [pairing.HELPER, pairing.HOME]
-    willing = {str(one.uuid): both for one in made if one.person_id in {wang.pk, others[2].pk}}
-    pairing.record_pair_agreements(willing=willing, by=worker, now=now)
-    pair = next(one for one in made if one.person_id == wang.pk)
-    last = now - timedelta(hours=3)
+    both_sides = [pairing.HELPER, pairing.HOME]
+    agreements = {
+        str(candidate_pair.uuid): both_sides
+        for candidate_pair in pairs
+        if candidate_pair.person_id in {wang.pk, residents[2].pk}
+    }
+    pairing.record_pair_agreements(willing=agreements, by=worker, now=now)
+
+    pair = next(candidate_pair for candidate_pair in pairs if candidate_pair.person_id == wang.pk)
+    planned_at = now - timedelta(hours=3)
     visits.plan_visit(
-        pair=pair, starts_at=now - timedelta(minutes=70), minutes=20, service="errands", by=worker, now=last
+        pair=pair, starts_at=now - timedelta(minutes=70), minutes=20, service="errands", by=worker, now=planned_at
     )  # its slip is still out
-    for starts_at, ends in ((now - timedelta(hours=2), True), (now + timedelta(hours=1), False)):
-        visit = visits.plan_visit(pair=pair, starts_at=starts_at, minutes=40, service="company", by=worker, now=last)
-        if ends:
+    for starts_at, is_finished in ((now - timedelta(hours=2), True), (now + timedelta(hours=1), False)):
+        visit = visits.plan_visit(
+            pair=pair, starts_at=starts_at, minutes=40, service="company", by=worker, now=planned_at
+        )
+        if is_finished:
             visits.begin_visit(visit=visit, how="phone", by=worker, now=starts_at)
             visits.end_visit(visit=visit, outcome="danger", by=worker, now=starts_at + timedelta(minutes=30))
+
     record_assessment(
-        person=others[1], said=AssessmentInput(["company"], 2, 7, until), wording="我同意登记。", by=worker, now=now
+        person=residents[1], said=AssessmentInput(["company"], 2, 7, until), wording="我同意登记。", by=worker, now=now
     )
     pairing.create_pairing_run(path="BG/GH/", by=worker, now=now)
     absence.record_helper_absence(
@@ -86,7 +96,7 @@ def helped() -> None:
 
 @world
 def named() -> None:
-    """Somebody is there for every door of 桂花新村, and was asked to get in touch; one door was opened at night."""
+    """Appoint a contact for 桂花新村 with one request to get in touch, and open one emergency access."""
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     contact = contacts.appoint_contact(
@@ -99,7 +109,7 @@ def named() -> None:
 
 
 def as_helper(client: Client) -> None:
-    """Signed in with her card."""
+    """Sign in as the helper, with a neighbour card."""
     person = Person.objects.get(name=HELPER)
     now = timezone.now()
     issued = access.issue_neighbour_card(person, by=SYSTEM, now=now)
@@ -107,7 +117,7 @@ def as_helper(client: Client) -> None:
 
 
 def as_caller(client: Client) -> None:
-    """Who rings people back."""
+    """Sign in as the call-back worker."""
     client.cookies = signed_in("callback", "callback", Place.objects.get(path="BG/")).cookies
 
 

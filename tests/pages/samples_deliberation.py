@@ -18,26 +18,26 @@ from mulin.core.places.models import Place
 from tests.apps.deliberation import parking_story
 from tests.pages.samples import not_a_page, page, world
 
-NUMBERS: dict[str, str] = {}  # of the story, each time the rows are made anew
+NUMBERS: dict[str, str] = {}  # reference numbers of the story, set each time the rows are created
 
 
 @world
 def the_parking() -> None:
     start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
-    told = parking_story.begin(
+    story = parking_story.begin(
         place=Place.objects.get(path="BG/GH/"),
         committee=Group.objects.get(key="GH:committee"),
         unit=Group.objects.get(key="GH:property"),
         start=start,
     )
-    parking_story.talk(told, Person.objects.get(name="王桂芳"))
-    parking_story.council(told)
-    parking_story.debate(told)
-    parking_story.owe(told, (start + timedelta(days=30)).date())
-    parking_story.hang(told, timezone.now())
+    parking_story.talk(story, Person.objects.get(name="王桂芳"))
+    parking_story.council(story)
+    parking_story.debate(story)
+    parking_story.owe(story, (start + timedelta(days=30)).date())
+    parking_story.hang(story, timezone.now())
     for name in ("老周", "小吴"):
         actions.object_to_resolution(
-            number=told.waiting,
+            number=story.waiting,
             text="牌子挡路",
             channel="web",
             name=name,
@@ -45,10 +45,11 @@ def the_parking() -> None:
             by=ANONYMOUS,
             now=timezone.now(),
         )
+
     actions.answer_objections(
-        number=told.waiting, orders=[1], upheld=False, reason="立在墙边。", by=told.keeper, now=timezone.now()
+        number=story.waiting, orders=[1], upheld=False, reason="立在墙边。", by=story.keeper, now=timezone.now()
     )
-    NUMBERS.update(talk=told.talk, council=told.council, resolution=told.resolution, waiting=told.waiting)
+    NUMBERS.update(talk=story.talk, council=story.council, resolution=story.resolution, waiting=story.waiting)
 
 
 def of(which: str, **more: str) -> Any:

@@ -32,16 +32,19 @@ def keep(street: MockStreet) -> None:
 @world
 def streets() -> None:
     now = timezone.now()
-    first = MockStreet("青石街道")
-    second = MockStreet("柳岸街道")
-    first.counts = {"opened": 40, "judged": 30, "solved": 21}
-    first.files = [card_file()]
-    for one in (first, second):
-        Street.objects.create(identity=one.entries[0], name=one.name, address="https://street.example", added_at=now)
-        keep(one)
-    first.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
-    keep(first)
-    polling.store_poll_result(Street.objects.get(name=second.name), PollResult("refused"), now)
+    responding_street = MockStreet("青石街道")
+    refusing_street = MockStreet("柳岸街道")
+    responding_street.counts = {"opened": 40, "judged": 30, "solved": 21}
+    responding_street.files = [card_file()]
+    for street in (responding_street, refusing_street):
+        Street.objects.create(
+            identity=street.entries[0], name=street.name, address="https://street.example", added_at=now
+        )
+        keep(street)
+
+    responding_street.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
+    keep(responding_street)
+    polling.store_poll_result(Street.objects.get(name=refusing_street.name), PollResult("refused"), now)
     offers.store_working_method_card_offer(file=card_file(), now=now)
 
 

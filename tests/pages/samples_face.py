@@ -1,4 +1,4 @@
-"""Pages on which a community chooses its face, and of its signs."""
+"""Sample pages for a community's branding and its signs."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from tests.pages.samples_voice import as_office, as_worker
 def a_sign_that_is_wrong() -> None:
     home = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    at = street_map.at(700)
-    spot = SignPosition(at["lon_e7"], at["lat_e7"], 90)
-    planned = street_signs.plan_street_sign(
+    coordinates = street_map.at(700)
+    spot = SignPosition(coordinates["lon_e7"], coordinates["lat_e7"], 90)
+    sign = street_signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now
     )
-    street_signs.record_sign_installed(sign=planned, by=SYSTEM, now=now)
+    street_signs.record_sign_installed(sign=sign, by=SYSTEM, now=now)
     Facility.objects.filter(need="clinic").update(name="桂花卫生服务站")
     walking_network.invalidate_walking_map()
 

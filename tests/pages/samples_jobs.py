@@ -13,7 +13,9 @@ from tests.pages.samples_access import _worker, as_worker
 
 
 def a_job(state: str, **more: Any) -> Any:
-    """A job of the worker in that state; its kind is one that nobody knows any more, whose bare name is its title."""
+    """Return URL arguments for a worker's job in that state; its kind is unregistered, so its bare name is its
+    title.
+    """
 
     def arguments() -> dict[str, Any]:
         by = Viewer(ref=f"login:{_worker().uuid}")

@@ -42,7 +42,9 @@ def an_upload(text: str, kind: str = "people") -> Any:
 
 
 def an_import(*, undone: bool = False) -> Any:
-    """A list that the secretary brought in; with `undone`, taken back but for one whom somebody corrected since."""
+    """Return URL arguments for a finished import; with `undone`, it was undone except for one resident edited
+    since.
+    """
 
     def arguments() -> dict[str, Any]:
         uuid = an_upload("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
@@ -50,10 +52,12 @@ def an_import(*, undone: bool = False) -> Any:
         owner = Login.objects.get(username="gh-colleague")
         by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))
         staged = staging.find_staged_upload(UUID(uuid), owner=by.ref, now=now)
+
         assert staged
+
         sheet = read_spreadsheet(staged.data)
-        given = {"upload": UUID(uuid), "by": by, "now": now}
-        source = history.create_import_record(kind="people", name="名单.csv", data=staged.data, **given)
+        common_kwargs = {"upload": UUID(uuid), "by": by, "now": now}
+        source = history.create_import_record(kind="people", name="名单.csv", data=staged.data, **common_kwargs)
         community = Place.objects.get(path="BG/GH/")
         plan = import_list(
             IMPORT_TYPES["people"],
@@ -65,11 +69,13 @@ def an_import(*, undone: bool = False) -> Any:
             leave_out=True,
             source=source,
         )
+
         history.mark_import_done(source)
         staging.save_upload_problems(uuid, plan.problems)
         if undone:
             Person.objects.filter(name="钱多多").update(phone="13800001234")
             undoing.undo_whole_import(source, by=by, now=now)
+
         return {"uuid": source.uuid}
 
     return arguments

@@ -32,7 +32,7 @@ from tests.browsers import signed_in
 from tests.pages.samples import page, world
 from tests.world import photo
 
-NUMBERS: dict[str, str] = {}  # of the three, each time the rows are made anew
+NUMBERS: dict[str, str] = {}  # reference numbers of the meetings, set each time the rows are created
 
 
 @world
@@ -40,7 +40,7 @@ def three_meetings() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
-    head = appoint_to_office(
+    chair_office = appoint_to_office(
         group=committee,
         title="主任",
         holder_name="俞主任",
@@ -48,19 +48,20 @@ def three_meetings() -> None:
         by=SYSTEM,
         now=now,
     )
-    for which, title in (("wanted", "春季恳谈"), ("begun", "停车怎么停"), ("held", "楼道的灯")):
+    for stage, title in (("wanted", "春季恳谈"), ("begun", "停车怎么停"), ("held", "楼道的灯")):
         number = create_meeting(
             kind="talk", title=title, place=place, convenor=committee, by=SYSTEM, now=now
         ).thread.number
-        NUMBERS[which] = number
+        NUMBERS[stage] = number
         add_agenda_item(number=number, title=title, by=SYSTEM, now=now)
-        if which != "wanted":
-            words = "请每幢楼来一位。\n带上想说的话。"
+        if stage != "wanted":
+            notice = "请每幢楼来一位。\n带上想说的话。"
             call_meeting(
-                number=number, starts_at=now - timedelta(hours=1), room="二楼", notice=words, by=SYSTEM, now=now
+                number=number, starts_at=now - timedelta(hours=1), room="二楼", notice=notice, by=SYSTEM, now=now
             )
             sign_in_attendee(number=number, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
-            sign_in_attendee(number=number, office=head, by=SYSTEM, now=now)
+            sign_in_attendee(number=number, office=chair_office, by=SYSTEM, now=now)
+
     record_agenda_item_result(number=NUMBERS["held"], order=1, text="换声控灯，物业下周装。", by=SYSTEM, now=now)
     close_meeting(number=NUMBERS["held"], summary="大家同意换灯。", by=SYSTEM, now=now)
 
@@ -70,12 +71,12 @@ def a_council_to_be_called() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
-    opened = create_meeting(procedure="council", title="北门的灯", place=place, convenor=committee, by=SYSTEM, now=now)
-    number = NUMBERS["council"] = opened.thread.number
+    council = create_meeting(procedure="council", title="北门的灯", place=place, convenor=committee, by=SYSTEM, now=now)
+    number = NUMBERS["council"] = council.thread.number
     add_agenda_item(number=number, title="装几盏", by=SYSTEM, now=now)
     call_meeting(number=number, starts_at=now + timedelta(days=5), room="二楼", by=SYSTEM, now=now)
     add_to_meeting_roll(
-        number=number, lines=[NewRollLine("member", name=f"成员{n}") for n in range(3)], by=SYSTEM, now=now
+        number=number, lines=[NewRollLine("member", name=f"成员{index}") for index in range(3)], by=SYSTEM, now=now
     )
     invite_to_meeting(number=number, unit=committee, by=SYSTEM, now=now)
     record_notice_posted(number=number, posted_at=now, where="东门宣传栏", photo=photo(), by=SYSTEM, now=now)

@@ -35,17 +35,25 @@ def ways_and_facilities() -> None:
     street_map.build(home)
     ways = Survey.objects.latest("pk").data
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
+
     Place.objects.create(kind="building", code="77", parent=home, path=f"{home.path}77/", name="77幢", name_key="77幢")
     spot = street_map.at(700, 20).values()
-    found = {"facilities": [["node/1", "bus", "桂花路口", *spot]], "buildings": [["77幢", home.name, *spot]]}
-    in_use = {"survey": Survey.objects.latest("pk"), "features": json.dumps(found), "state": "ready", "data": ways}
-    MapFile.objects.create(place_path="BG/", name="OpenStreetMap，街道.osm", added_at=now, **in_use)
+    features = {"facilities": [["node/1", "bus", "桂花路口", *spot]], "buildings": [["77幢", home.name, *spot]]}
+    active_map_fields = {
+        "survey": Survey.objects.latest("pk"),
+        "features": json.dumps(features),
+        "state": "ready",
+        "data": ways,
+    }
+    MapFile.objects.create(place_path="BG/", name="OpenStreetMap，街道.osm", added_at=now, **active_map_fields)
+
     market = Facility.objects.get(need="market")
     add_facility_errand(facility=market, name="办菜篮子卡", papers="身份证\n一寸照片", by=SYSTEM, now=now)
     photo = BytesIO()
     Image.new("RGB", (80, 60), "tan").save(photo, "JPEG")
     add_facility_photo(facility=market, data=photo.getvalue(), caption="正门", by=SYSTEM, now=now)
     report_facility_error(facility=market, what="hours", words="中午关着门", by=ANONYMOUS, now=now)
+
     add_map_correction(
         kind="gate",
         points=[(street_map.LON, street_map.LAT)],
@@ -77,23 +85,25 @@ def a_study() -> None:
             name="某人", name_key="某人", household=household, place=household.door,
             place_path=household.door.path, birth_year=1940 + number % 80, added_at=now,
         )  # fmt: skip
+
     search.index_people(Person.objects.filter(household=household))
     study = siting.request_siting_study(asked=SitingQuestion("clinic"), place=place, by=SYSTEM, now=now)
     siting.compute_siting_study(number=study.thread.number, now=now)
     siting.request_siting_study(asked=SitingQuestion("clinic", 2), place=place, by=SYSTEM, now=now)
+
     spot = street_map.at(450)
-    asked = RoomPlanQuestion(
+    question = RoomPlanQuestion(
         5000, (spot["lon_e7"], spot["lat_e7"]), tuple((code, WANTED) for code in ROOMS), "adult", source="问卷"
     )
     siting.compute_siting_study(
-        number=siting.request_community_centre_room_plan(asked=asked, place=place, by=SYSTEM, now=now).thread.number,
+        number=siting.request_community_centre_room_plan(asked=question, place=place, by=SYSTEM, now=now).thread.number,
         now=now,
     )
 
 
 def study(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:
-    rows = Study.objects.filter(thread__kind=kind).select_related("thread").order_by("pk")
-    return lambda: {"number": (rows.exclude(answer="") if answered else rows.filter(answer=""))[0].thread.number}
+    studies = Study.objects.filter(thread__kind=kind).select_related("thread").order_by("pk")
+    return lambda: {"number": (studies.exclude(answer="") if answered else studies.filter(answer=""))[0].thread.number}
 
 
 def house(code: str, **more: str) -> Callable[[], Mapping[str, Any]]:

@@ -22,10 +22,10 @@ from tests.pages.samples_voice import as_office
 def two_issues() -> None:
     now = timezone.now()
     shape = IssueSettings(name="桂花报", day=to_local_date(now), pages=2)
-    for place, out in (("BG/GH/", True), ("BG/", False)):
+    for place, is_published in (("BG/GH/", True), ("BG/", False)):
         issue = issues.create_newspaper_issue(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
         issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=now)
-        if out:
+        if is_published:
             issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=now)
 
 

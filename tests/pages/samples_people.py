@@ -44,9 +44,9 @@ def gone() -> dict[str, Any]:
 
 
 def agreed() -> dict[str, Any]:
-    """She said yes to something."""
-    said = {"purpose": "photo", "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
-    return {"uuid": record_consent(person=Person.objects.get(name="王桂芳"), **said).uuid}
+    """A resident's consent to the use of a photo."""
+    consent_fields = {"purpose": "photo", "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
+    return {"uuid": record_consent(person=Person.objects.get(name="王桂芳"), **consent_fields).uuid}
 
 
 def merged() -> dict[str, Any]:
@@ -59,13 +59,13 @@ def merged() -> dict[str, Any]:
 
 
 def entrusted() -> dict[str, Any]:
-    """A neighbour acts for her."""
+    """A neighbour acts for the merged resident."""
     principal = Person.objects.get(uuid=merged()["uuid"])
     proxy = Person.objects.get(name="王桂芳")
-    row = principal.delegations_given.first() or create_delegation(
+    delegation = principal.delegations_given.first() or create_delegation(
         principal=principal, delegate=proxy, purposes=["photo"], starts_on=NOON.date(), by=SYSTEM, now=NOON
     )
-    return {"uuid": row.uuid}
+    return {"uuid": delegation.uuid}
 
 
 def vacant() -> dict[str, Any]:
@@ -98,16 +98,17 @@ def marked() -> dict[str, Any]:
     """Somebody with all her particulars, a number, a mark that is due, and a handover."""
     person = Person.objects.filter(name="戚桂英").first()
     if person is None:
-        how: dict[str, Any] = {"by": SYSTEM, "now": NOON}
-        person = add_person(name="戚桂英", place=Person.objects.get(name="王桂芳").place, **how)
-        set_identity_number(person=person, number="990101193503080124", **how)
+        common_kwargs: dict[str, Any] = {"by": SYSTEM, "now": NOON}
+        person = add_person(name="戚桂英", place=Person.objects.get(name="王桂芳").place, **common_kwargs)
+        set_identity_number(person=person, number="990101193503080124", **common_kwargs)
         values = {"relation": "mother", "ethnicity": "汉族", "hukou_kind": "rural", "hukou_address": "桂花村六组十二号"}
-        update_personal_details(person=person, values=values, **how)
+        update_personal_details(person=person, values=values, **common_kwargs)
         add_resident_mark(person=person, kind="dibao", by=SYSTEM, now=NOON - timedelta(days=365))
-        add_resident_mark(person=person, kind="disabled", value="二级", **how)
+        add_resident_mark(person=person, kind="disabled", value="二级", **common_kwargs)
         log_data_handover(
             [person], recipient="区民政局", purpose="发高龄津贴", columns=["姓名"], viewer=SYSTEM, now=NOON
         )
+
     return {"uuid": person.uuid}
 
 
@@ -122,9 +123,9 @@ def marks_due() -> dict[str, Any]:
 
 def proposed() -> dict[str, Any]:
     """A column of the community's own waits for approval."""
-    said: dict[str, Any] = {"purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 12}
+    proposal_fields: dict[str, Any] = {"purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 12}
     kind = MarkKind.objects.filter(name="空巢").first() or propose_resident_mark_kind(
-        place=Place.objects.get(path="BG/GH/"), name="空巢", by=SYSTEM, now=NOON, **said
+        place=Place.objects.get(path="BG/GH/"), name="空巢", by=SYSTEM, now=NOON, **proposal_fields
     )
     return {"uuid": kind.uuid}
 
@@ -161,15 +162,16 @@ not_a_page("access:dealings", "leads to the resident's record")
 def door_of_two_households() -> dict[str, Any]:
     """A widow, a tenant beside her, and an owner who lives elsewhere."""
     if not Person.objects.filter(name="柯秀云").exists():
-        system: dict[str, Any] = {"by": SYSTEM, "now": NOON}
+        common_kwargs: dict[str, Any] = {"by": SYSTEM, "now": NOON}
         building = Person.objects.get(name="王桂芳").place.parent
-        door = add_place(parent=building, kind="door", code="909", name=f"{building.name}909", **system)
-        husband = add_person(name="禹大成", place=door, birth_year=1940, **system)
-        widow = add_person(name="柯秀云", place=door, birth_year=1942, **system)
-        add_person(name="冉来顺", place=door, household=create_household(door, "H2"), **system)
-        update_dwelling(door=door, use="let", owner=GuestDetails("钱有房", "00000001009"), **system)
-        set_resident_column(person=widow, kind="contact", value="禹小梅（女儿）00000001008", **system)
-        record_departure(person=husband, died=True, **system)
+        door = add_place(parent=building, kind="door", code="909", name=f"{building.name}909", **common_kwargs)
+        husband = add_person(name="禹大成", place=door, birth_year=1940, **common_kwargs)
+        widow = add_person(name="柯秀云", place=door, birth_year=1942, **common_kwargs)
+        add_person(name="冉来顺", place=door, household=create_household(door, "H2"), **common_kwargs)
+        update_dwelling(door=door, use="let", owner=GuestDetails("钱有房", "00000001009"), **common_kwargs)
+        set_resident_column(person=widow, kind="contact", value="禹小梅（女儿）00000001008", **common_kwargs)
+        record_departure(person=husband, died=True, **common_kwargs)
+
     return {"uuid": Person.objects.get(name="柯秀云").place.uuid}
 
 

@@ -30,11 +30,11 @@ LIGHT = "楼道灯亮了，王奶奶晚上敢下楼了"
 
 @world
 def written() -> None:
-    """One of each: a draft sent back, one to look at, one that waits for its day, published, put right, withdrawn."""
+    """Create one article in each state: returned, in review, scheduled, published, corrected and withdrawn."""
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     month = (str(to_local_date(now) - timedelta(days=30)), str(to_local_date(now)))
-    whole = (
+    blocks = (
         Paragraph("三幢二单元的灯坏了两个月，昨天下午换好了。"),
         Picture(1, "新换的灯"),
         Heading("谁去换的"),
@@ -44,55 +44,65 @@ def written() -> None:
         LiveFigure("visits", "BG/GH/", *month),
         Paragraph("还有哪里不亮，打值班电话说一声。"),
     )
-    told = Facts((("时间", "星期五上午八点到十二点"), ("哪几幢", "一幢到六幢"), ("电话", "000-12345678")))
-    steps: dict[str, tuple[str, ArticleContent]] = {
+    notice_facts = Facts((("时间", "星期五上午八点到十二点"), ("哪几幢", "一幢到六幢"), ("电话", "000-12345678")))
+
+    samples_by_key: dict[str, tuple[str, ArticleContent]] = {
         "back": ("draft", ArticleContent("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),))),
         "waits": ("review", ArticleContent("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂")),
         "soon": ("scheduled", ArticleContent("周末理发", (Paragraph("义工队来。"),), kind="notice")),
         "out": (
             "published",
-            ArticleContent(LIGHT, whole, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里"),
+            ArticleContent(LIGHT, blocks, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里"),
         ),
         "notice": (
             "published",
             ArticleContent(
                 "周五停水半天",
-                (Paragraph("请先存一点水。"), told),
+                (Paragraph("请先存一点水。"), notice_facts),
                 "notice",
                 until=to_local_date(now) + timedelta(days=9),
             ),
         ),
         "gone": ("withdrawn", ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),))),
     }
-    for state, said in steps.values():
-        row = articles.create_article(said=ArticleContent(said.title, (), said.kind), place=place, by=WRITER, now=now)
-        if said.title == LIGHT:
-            data = photo(size=(900, 600))
+    for state, content in samples_by_key.values():
+        article = articles.create_article(
+            said=ArticleContent(content.title, (), content.kind), place=place, by=WRITER, now=now
+        )
+        if content.title == LIGHT:
+            image = photo(size=(900, 600))
             photos.add_article_photo(
-                uuid=row.uuid, data=data, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now
+                uuid=article.uuid, data=image, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now
             )
-        articles.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=WRITER, now=now)
-        article_review.submit_article_for_review(uuid=row.uuid, by=WRITER, now=now)
+
+        articles.update_article_draft(uuid=article.uuid, said=content, based_on=1, by=WRITER, now=now)
+        article_review.submit_article_for_review(uuid=article.uuid, by=WRITER, now=now)
         if state == "draft":
-            article_review.return_article_to_writer(uuid=row.uuid, note="请写上来了多少人", by=READER, now=now)
+            article_review.return_article_to_writer(uuid=article.uuid, note="请写上来了多少人", by=READER, now=now)
         elif state == "scheduled":
-            article_review.approve_article(uuid=row.uuid, on=now + timedelta(days=3), by=READER, now=now)
+            article_review.approve_article(uuid=article.uuid, on=now + timedelta(days=3), by=READER, now=now)
         elif state != "review":
-            article_review.approve_article(uuid=row.uuid, by=READER, now=now)
+            article_review.approve_article(uuid=article.uuid, by=READER, now=now)
+
         if state == "withdrawn":
-            article_review.withdraw_article(uuid=row.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
-    row = Article.objects.get(title=LIGHT)
-    right = ArticleContent(LIGHT, whole[:-1], deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")
-    articles.correct_article(uuid=row.uuid, said=right, correction="最后一句多写了。", based_on=2, by=READER, now=now)
+            article_review.withdraw_article(uuid=article.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
+
+    article = Article.objects.get(title=LIGHT)
+    corrected_content = ArticleContent(
+        LIGHT, blocks[:-1], deck="坏了两个月，一个下午修好", byline="李敏", section="邻里"
+    )
+    articles.correct_article(
+        uuid=article.uuid, said=corrected_content, correction="最后一句多写了。", based_on=2, by=READER, now=now
+    )
 
 
 @world
 def praised() -> None:
-    """A praise that waits for her yes."""
+    """Create a praise article that waits for the praised resident's consent."""
     now = timezone.now()
-    good = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),))
-    her = Person.objects.get(name="王桂芳")
-    praise.create_praise_article(voice=NUMBERS["running"], person=her, said=good, by=WRITER, now=now)
+    content = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),))
+    resident = Person.objects.get(name="王桂芳")
+    praise.create_praise_article(voice=NUMBERS["running"], person=resident, said=content, by=WRITER, now=now)
 
 
 def of(title: str, **more: Any) -> Callable[[], Mapping[str, Any]]:

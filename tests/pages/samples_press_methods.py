@@ -1,4 +1,4 @@
-"""Pages of 工作法: one that was learnt from, and what another community made of it."""
+"""Sample pages of working methods (工作法): an original, and another community's adaptation of it."""
 
 from __future__ import annotations
 
@@ -31,14 +31,20 @@ NUMBERS: dict[str, str] = {}
 def cards() -> None:
     now = timezone.now()
     by = Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
-    gh, yx = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
-    first = working_methods.create_working_method(card=CARD, place=gh, by=by, now=now).thread.number
-    working_methods.publish_working_method(number=first, by=by, now=now)
-    second = working_methods.copy_working_method(number=first, place=yx, by=by, now=now).thread.number
-    said = replace(CARD, title="党务公开三会", steps=(*CARD.steps[:2], "请能做主的人到场"), why="要有人当场答应")
-    working_methods.update_working_method(number=second, card=said, based_on=1, by=by, now=now)
-    working_methods.publish_working_method(number=second, by=by, now=now)
-    NUMBERS.update(first=first, second=second)
+    guihua, yinxing = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
+
+    original_number = working_methods.create_working_method(card=CARD, place=guihua, by=by, now=now).thread.number
+    working_methods.publish_working_method(number=original_number, by=by, now=now)
+
+    copy_number = working_methods.copy_working_method(
+        number=original_number, place=yinxing, by=by, now=now
+    ).thread.number
+    adapted_card = replace(
+        CARD, title="党务公开三会", steps=(*CARD.steps[:2], "请能做主的人到场"), why="要有人当场答应"
+    )
+    working_methods.update_working_method(number=copy_number, card=adapted_card, based_on=1, by=by, now=now)
+    working_methods.publish_working_method(number=copy_number, by=by, now=now)
+    NUMBERS.update(first=original_number, second=copy_number)
 
 
 def of(which: str) -> Any:

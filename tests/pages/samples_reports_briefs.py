@@ -25,15 +25,16 @@ def as_office(client: Client) -> None:
 
 @world
 def briefs_in_small() -> None:
-    """One that is written, one that is public; both rest on every matter there is."""
+    """Create a draft brief and a published one, both based on the same matters."""
     clerk = Viewer(ref="login:made-up", grants=tuple(Grant(verb, "BG/") for verb in ROLES["office"].verbs))
     now = timezone.now()
-    chosen = list(Matter.objects.values_list("thread__number", flat=True)[:9])
-    for which in ("draft", "public"):
-        asking = BriefText("老小区的楼道灯", "区住房和建设局", "请把没有物业的老小区列入明年的改造。\n先装四楼以上的。")
-        made = brief.create_brief(asking=asking, place=Place.objects.get(path="BG/"), by=clerk, now=now)
-        NUMBERS[which] = made.thread.number
-        brief.add_matters_to_brief(number=made.thread.number, matters=chosen, by=clerk)
+    matter_numbers = list(Matter.objects.values_list("thread__number", flat=True)[:9])
+    for state in ("draft", "public"):
+        text = BriefText("老小区的楼道灯", "区住房和建设局", "请把没有物业的老小区列入明年的改造。\n先装四楼以上的。")
+        new_brief = brief.create_brief(asking=text, place=Place.objects.get(path="BG/"), by=clerk, now=now)
+        NUMBERS[state] = new_brief.thread.number
+        brief.add_matters_to_brief(number=new_brief.thread.number, matters=matter_numbers, by=clerk)
+
     brief.publish_brief(number=NUMBERS["public"], by=clerk, now=now)
 
 

@@ -67,9 +67,9 @@ class StorySteps:
         return self.matter
 
     def _update_matter(self, matter: Matter) -> None:
-        before = self.matter.holder if self.matter else None
-        if before is not None and before.key != matter.holder.key:
-            self.former = before
+        previous_holder = self.matter.holder if self.matter else None
+        if previous_holder is not None and previous_holder.key != matter.holder.key:
+            self.former = previous_holder
         self.matter = matter
         self.stage.done += 1
 
@@ -82,8 +82,8 @@ class StorySteps:
     def _get_assignee_staff(self) -> Viewer:
         return self.cast.get_unit_responder(self.held.holder, self.turn)
 
-    def _get_step_date(self, step: StoryStep, name: str) -> date:
-        return to_local_date(self.now) + timedelta(days=int(step.fact[name]))
+    def _get_step_date(self, step: StoryStep, fact_name: str) -> date:
+        return to_local_date(self.now) + timedelta(days=int(step.fact[fact_name]))
 
     def _step_accept(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible unit accepts the story's matter."""
@@ -183,6 +183,7 @@ class StorySteps:
             matter = matters.decide_extension_request(
                 number=self.number, by=self._get_colleague(), now=self.now, agreed=True
             )
+
         self._update_matter(matter)
 
     def _step_pause(self, step: StoryStep, _beat: StoryEvent) -> None:
@@ -216,11 +217,11 @@ class StorySteps:
 
     def _step_deliver(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible organisation fulfils its open commitment on the story's matter."""
-        open_ones = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
+        open_commitments = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
         self._update_matter(
             unit_actions.deliver_commitment(
                 number=self.number,
-                commitment=open_ones.get().uuid,
+                commitment=open_commitments.get().uuid,
                 text=step.text(),
                 photos=self._build_step_photos(step),
                 by=self._get_assignee_staff(),
@@ -241,30 +242,30 @@ class StorySteps:
             )
         )
 
-    def _choose_who_records_rating(self, who: int, how: str) -> Viewer:
+    def _choose_who_records_rating(self, voice_index: int, channel: str) -> Viewer:
         """Return the user who records a resident's rating of how a matter was handled.
 
         This is the resident if the receipt is used. Otherwise it is the call-back worker if the committee or
         the office held the matter, or else a colleague of the worker who recorded the voice.
         """
-        if how == "slip":
-            return Viewer(slips=frozenset({self.numbers[who]}))
+        if channel == "slip":
+            return Viewer(slips=frozenset({self.numbers[voice_index]}))
         if any(owner.level >= EscalationLevel.COMMUNITY for owner in self.owners):
             return self.cast.viewers[CALLBACK]
-        return self.cast.get_other_colleague(self.community, self.recorders[who])
+        return self.cast.get_other_colleague(self.community, self.recorders[voice_index])
 
     def _step_judge(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record a resident's evaluation of the matter."""
-        who = int(step.fact["who"])
-        how = step.text("how")
+        voice_index = int(step.fact["who"])
+        channel = step.text("how")
         self._update_matter(
             evaluations.record_evaluation(
-                voice=self.numbers[who],
+                voice=self.numbers[voice_index],
                 heard=step.fact["heard"],
                 solved=step.fact["solved"],
                 satisfied=step.fact["satisfied"],
-                how=how,
-                by=self._choose_who_records_rating(who, how),
+                how=channel,
+                by=self._choose_who_records_rating(voice_index, channel),
                 now=self.now,
                 comment=step.text("comment"),
                 for_unit=True,
@@ -273,10 +274,13 @@ class StorySteps:
 
     def _step_reply(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the unit's reply to a resident's evaluation."""
-        speaks = self.former or self.held.holder
+        replying_unit = self.former or self.held.holder
         self._update_matter(
             unit_actions.reply_to_evaluation(
-                number=self.number, text=step.text(), by=self.cast.get_unit_responder(speaks, self.turn), now=self.now
+                number=self.number,
+                text=step.text(),
+                by=self.cast.get_unit_responder(replying_unit, self.turn),
+                now=self.now,
             )
         )
 
@@ -313,6 +317,7 @@ class StorySteps:
         meeting = find_pending_meeting(self.number)
         if meeting is None:
             raise BadStory(f"{self.story.key}: no meeting was asked for")
+
         self.meeting_number = meeting.thread.number
         self.gathering = (beat.meeting_at or self.now + timedelta(days=7)).replace(second=0)
         meetings.call_meeting(
@@ -330,16 +335,19 @@ class StorySteps:
         """Record the meeting's attendance and result, and close the meeting."""
         by = self.cast.get_office_member(self.turn)
         number = self.meeting_number
-        came = self.gathering + timedelta(minutes=3)
+        arrived_at = self.gathering + timedelta(minutes=3)
+
         committee = self.cast.groups[f"{self.community}:committee"]
         for office in list_office_holders(committee, to_local_date(self.now)):
-            meetings.sign_in_attendee(number=number, office=office, at=came, by=by, now=self.now)
-        for said in (self.story.first, *self.story.also):
-            if said.speaker:
+            meetings.sign_in_attendee(number=number, office=office, at=arrived_at, by=by, now=self.now)
+
+        for story_voice in (self.story.first, *self.story.also):
+            if story_voice.speaker:
                 meetings.sign_in_attendee(
-                    number=number, person=self.stage.get_speaker(said), at=came, by=by, now=self.now
+                    number=number, person=self.stage.get_speaker(story_voice), at=arrived_at, by=by, now=self.now
                 )
                 self.stage.done += 1
+
         meetings.record_agenda_item_result(number=number, order=1, text=step.text(), by=by, now=self.now)
         meetings.close_meeting(number=number, summary=step.text(), by=by, now=self.now)
         self.held.refresh_from_db()

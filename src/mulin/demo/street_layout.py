@@ -63,43 +63,48 @@ class NetworkBuilder:
 
 def build_walking_network(town: Town) -> reach.RawWays:
     """Build the demo town's walking network in the form that the walking-distance engine reads from maps."""
-    drawn = NetworkBuilder()
+    network = NetworkBuilder()
     blocks = {area.plan.code: area for area in town.areas}
-    for r, row in enumerate(GRID):
-        for c, plan in enumerate(row):
+    for row_index, row in enumerate(GRID):
+        for column_index, plan in enumerate(row):
             area = blocks[plan.code]
-            _add_pavement(drawn, area, c, r)
+            _add_pavement(network, area, column_index, row_index)
             for course, flags in _generate_lanes(area):
-                drawn.add_way(course, flags=int(flags))
+                network.add_way(course, flags=int(flags))
+
             if plan.code in ALLEY:
                 stops = (PAVEMENT, *(part.middle for part in _compute_house_rows(area)), FAR)
-                drawn.add_way([_get_point_in_town_block(area, stop, 500) for stop in stops], ALLEY[plan.code])
+                network.add_way([_get_point_in_town_block(area, stop, 500) for stop in stops], ALLEY[plan.code])
+
             for wall in _generate_walls(area):
-                drawn.add_way(wall, flags=int(Way.WALL))
-            if c + 1 < len(row):
-                _add_crossings_between_blocks(drawn, area, blocks[row[c + 1].code], east=True)
-            if 0 < r < len(GRID) - 1:
-                _add_crossings_between_blocks(drawn, area, blocks[GRID[r + 1][c].code], east=False)
+                network.add_way(wall, flags=int(Way.WALL))
+
+            if column_index + 1 < len(row):
+                _add_crossings_between_blocks(network, area, blocks[row[column_index + 1].code], east=True)
+            if 0 < row_index < len(GRID) - 1:
+                _add_crossings_between_blocks(network, area, blocks[GRID[row_index + 1][column_index].code], east=False)
+
     for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
         south, north = (blocks[GRID[bank][column].code] for bank in (0, 1))
-        drawn.add_way(
+        network.add_way(
             [_get_point_in_town_block(south, across, FAR), _get_point_in_town_block(north, across, PAVEMENT)],
             name,
             int(Way.FOOTPATH | steps),
         )
-    drawn.add_way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
+
+    network.add_way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
     return reach.from_tables(
         [
             {
                 "id": number,
                 "lon7": compute_longitude_e7(spot),
                 "lat7": compute_latitude_e7(spot),
-                "spot": drawn.spots.get(spot, 0),
+                "spot": network.spots.get(spot, 0),
                 "height_cm": _compute_height_cm(blocks[HILL], spot),
             }
-            for spot, number in drawn.points.items()
+            for spot, number in network.points.items()
         ],
-        drawn.ways,
+        network.ways,
     )
 
 
@@ -130,7 +135,7 @@ def list_compound_gates_closed_at_night(area: CommunityLayout) -> Iterator[tuple
             yield part.name, _get_point_in_town_block(area, rows.middle, 1000 - WALL)
 
 
-def _add_pavement(drawn: NetworkBuilder, area: CommunityLayout, column: int, row: int) -> None:
+def _add_pavement(network: NetworkBuilder, area: CommunityLayout, column: int, row: int) -> None:
     """Add the pavement round a block, with a point wherever another way joins it."""
     village = area.plan.village
     flags = Way.ROUGH if village else Way.FOOTPATH
@@ -140,24 +145,25 @@ def _add_pavement(drawn: NetworkBuilder, area: CommunityLayout, column: int, row
     )
     names = ROADS_ACROSS[row], SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
     for up, stops, name in zip((PAVEMENT, FAR), (south, north), names, strict=True):
-        drawn.add_way([_get_point_in_town_block(area, stop, up) for stop in sorted(stops)], name, int(flags))
+        network.add_way([_get_point_in_town_block(area, stop, up) for stop in sorted(stops)], name, int(flags))
+
     for over, name in ((PAVEMENT, ROADS_UP[column]), (FAR, ROADS_UP[column + 1])):
-        drawn.add_way([_get_point_in_town_block(area, over, up) for up in sorted(across)], name, int(flags))
+        network.add_way([_get_point_in_town_block(area, over, up) for up in sorted(across)], name, int(flags))
 
 
 def _add_crossings_between_blocks(
-    drawn: NetworkBuilder, one: CommunityLayout, other: CommunityLayout, *, east: bool
+    network: NetworkBuilder, block: CommunityLayout, next_block: CommunityLayout, *, east: bool
 ) -> None:
     """Add street crossings between two blocks: corner lights and a zebra, or unmarked ones beside a village."""
-    quiet = one.plan.village or other.plan.village
+    beside_village = block.plan.village or next_block.plan.village
     for stop in (PAVEMENT, 500, FAR):
-        kind = Point.UNMARKED if quiet else Point.MARKED if stop == 500 else Point.SIGNALS
+        kind = Point.UNMARKED if beside_village else Point.MARKED if stop == 500 else Point.SIGNALS
         ends = (
-            (_get_point_in_town_block(one, FAR, stop), _get_point_in_town_block(other, PAVEMENT, stop))
+            (_get_point_in_town_block(block, FAR, stop), _get_point_in_town_block(next_block, PAVEMENT, stop))
             if east
-            else (_get_point_in_town_block(one, stop, FAR), _get_point_in_town_block(other, stop, PAVEMENT))
+            else (_get_point_in_town_block(block, stop, FAR), _get_point_in_town_block(next_block, stop, PAVEMENT))
         )
-        drawn.add_crossing(*ends, kind)
+        network.add_crossing(*ends, kind)
 
 
 @dataclass(frozen=True)
@@ -181,8 +187,9 @@ def _compute_house_rows(area: CommunityLayout) -> Iterator[HouseRows]:
     village = area.plan.village
     low, high = (250, 750) if village else (60, 940)
     columns = 2 if village else 4
+
     for index, (_name, count) in enumerate(area.plan.parts):
-        rows = -(-count // columns)
+        rows = -(-count // columns)  # rounded up
         lanes = tuple(high - (high - low) * (2 * row + 1) // (2 * rows) - LANE_OFFSET for row in reversed(range(rows)))
         yield HouseRows(40 + index * width, 30 + (index + 1) * width, columns, lanes)
 
@@ -192,6 +199,7 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
     found = list(_compute_house_rows(area))
     if area.plan.kind == "estate":
         found = [HouseRows(found[0].left, found[-1].right, 0, ())]
+
     gates = sorted(_list_gate_positions(area))
     for part in found if area.plan.kind in {"city", "estate"} else ():
         left = part.left - 4
@@ -200,6 +208,7 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
             ends = [left, *(at + gap for at, on in gates if on == side and left < at < right for gap in (-6, 6)), right]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
                 yield [_get_point_in_town_block(area, start, up), _get_point_in_town_block(area, end, up)]
+
         for over in (left, right):
             ends = [WALL, *(494, 506) * (area.plan.code in ALLEY), 1000 - WALL]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
@@ -214,6 +223,7 @@ def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
     for index, part in enumerate(found):
         if (area.plan.code, area.parts[index].name) in UNMAPPED:
             continue
+
         houses = {part.left + (part.right - part.left) * (2 * n + 1) // (2 * part.columns) for n in range(part.columns)}
         alleys = (
             set()
@@ -225,6 +235,7 @@ def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
                 [_get_point_in_town_block(area, over, up) for over in sorted({*houses, *alleys, part.middle})],
                 int(plain),
             )
+
         gates = {side for middle, side in _list_gate_positions(area) if middle == part.middle}
         alley = [500] * (area.plan.code in ALLEY)
         spine = [*[PAVEMENT] * (0 in gates), *sorted([*part.lanes, *alley]), *[FAR] * (1 in gates)]
@@ -234,6 +245,7 @@ def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
                 [_get_point_in_town_block(area, part.middle, up) for up in ends],
                 int(plain | (Way.STEPS if steps else 0)),
             )
+
     for one, other in pairwise(found) if not walls else ():
         yield (
             [_get_point_in_town_block(area, one.right + 5, up) for up in sorted({*one.lanes, *other.lanes})],

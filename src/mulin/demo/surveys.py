@@ -90,11 +90,13 @@ def _create_survey(
     days: tuple[int, int],
     counting: str = CountingUnit.HOUSEHOLD,
 ) -> str:
-    first, last = (get_demo_date(stage.today, day) for day in days)
-    plan = SurveyPlan(words[0], words[1], place, first, last, counting=counting, open_door=True)
+    first_day, last_day = (get_demo_date(stage.today, day) for day in days)
+    plan = SurveyPlan(words[0], words[1], place, first_day, last_day, counting=counting, open_door=True)
     number = lifecycle.create_survey(plan=plan, by=by, now=now).thread.number
-    for one in asked:
-        lifecycle.add_survey_question(number=number, asked=one, by=by)
+
+    for question in asked:
+        lifecycle.add_survey_question(number=number, asked=question, by=by)
+
     stage.done += 1 + len(asked)
     return number
 
@@ -107,8 +109,10 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
         old = now.year - born if born else 40
         age = next((age for age, (low, high) in groups.items() if low <= old <= high), "35-59")
         counts[path.split("/")[1], age] += 1
+
     for door in Household.objects.values_list("door__path", flat=True):
         counts[door.split("/")[1], population.HOUSEHOLDS] += 1
+
     rows = "\n".join(f"{code} {group} {count}" for (code, group), count in sorted(counts.items()))
     population.set_population_figures(
         within=stage.ground.street.path,
@@ -121,59 +125,68 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
     stage.done += 1
 
 
-def _generate_answers(questions: Sequence[Question], chance: random.Random, ticking: random.Random) -> FilledForm:
+def _generate_answers(questions: Sequence[Question], chance: random.Random, tick_chance: random.Random) -> FilledForm:
     """Generate one household's survey answers, with preferences that depend on age."""
-    ages = rules.list_age_groups(18, 120)
-    old = chance.choices(range(4), (22, 38, 26, 14))[0]
-    leaning = ((1, 2, 1, 6, 3), (3, 3, 1, 5, 3), (6, 5, 3, 1, 2), (7, 6, 4, 0, 1))[old]
+    age_groups = rules.list_age_groups(18, 120)
+    age_index = chance.choices(range(4), (22, 38, 26, 14))[0]
+    option_weights = ((1, 2, 1, 6, 3), (3, 3, 1, 5, 3), (6, 5, 3, 1, 2), (7, 6, 4, 0, 1))[age_index]
+
     values: dict[str, list[int]] = {}
     words: dict[str, str] = {}
-    for number, one in enumerate(questions, 1):
+    for number, question in enumerate(questions, 1):
         key = f"q{number}"
-        match one.kind:
+        match question.kind:
             case question_types.TEXT:
                 if chance.random() < 0.12:
                     words[key] = chance.choice(FREE_TEXT_ANSWERS)
             case question_types.MANY:
-                values[key] = sorted(chance.sample(range(1, one.top + 1), chance.randint(1, one.most)))
+                values[key] = sorted(chance.sample(range(1, question.top + 1), chance.randint(1, question.most)))
             case question_types.BUDGET:
-                values[key] = [n for n in range(1, one.top + 1) if ticking.randrange(100) < TICKED[old][n - 1]]
+                values[key] = [
+                    option
+                    for option in range(1, question.top + 1)
+                    if tick_chance.randrange(100) < TICKED[age_index][option - 1]
+                ]
             case question_types.AGREE:
-                values[key] = [ticking.choices((1, 2, 3), odds)[0] for odds in AGREED[: one.top]]
+                values[key] = [tick_chance.choices((1, 2, 3), odds)[0] for odds in AGREED[: question.top]]
             case question_types.RANK:
-                values[key] = chance.sample(range(1, one.top + 1), one.top)
+                values[key] = chance.sample(range(1, question.top + 1), question.top)
             case question_types.NUMBER:
                 values[key] = [chance.randint(2, 21)]
             case _:
-                values[key] = chance.choices(range(1, one.top + 1), [*leaning, 1, 1][: one.top])
-    return FilledForm(ages[old], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
+                values[key] = chance.choices(range(1, question.top + 1), [*option_weights, 1, 1][: question.top])
+
+    return FilledForm(age_groups[age_index], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
 
 
 def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[Question], days: range) -> Timeline:
     """Work through a survey's invitations day by day, recording answers, refusals and absences."""
     chance = random.Random(f"survey {number}")  # noqa: S311
-    ticking = random.Random(number)  # noqa: S311
-    rows = list(Invitation.objects.filter(survey__thread__number=number).order_by("pk"))
-    chance.shuffle(rows)
-    each = -(-len(rows) // len(days))
+    tick_chance = random.Random(number)  # noqa: S311
+
+    invitations = list(Invitation.objects.filter(survey__thread__number=number).order_by("pk"))
+    chance.shuffle(invitations)
+    visits_per_day = -(-len(invitations) // len(days))  # rounded up
+
     for turn, day in enumerate(days):
         now = _get_demo_datetime(stage, day, 600)
         yield now
-        for row in rows[turn * each : (turn + 1) * each]:
-            worker = stage.cast.get_worker(row.place_path.split("/")[1], turn)
-            luck = chance.randrange(100)
+        for invitation in invitations[turn * visits_per_day : (turn + 1) * visits_per_day]:
+            worker = stage.cast.get_worker(invitation.place_path.split("/")[1], turn)
+            roll = chance.randrange(100)
             stage.done += 1
-            if luck >= ANSWER_PERCENT:
+            if roll >= ANSWER_PERCENT:
                 outcome = (
-                    Invitation.Outcome.REFUSED if luck < ANSWER_PERCENT + REFUSAL_PERCENT else Invitation.Outcome.AWAY
+                    Invitation.Outcome.REFUSED if roll < ANSWER_PERCENT + REFUSAL_PERCENT else Invitation.Outcome.AWAY
                 )
-                sampling.record_visit_outcome(pk=row.pk, outcome=outcome, by=worker, now=now)
+                sampling.record_visit_outcome(pk=invitation.pk, outcome=outcome, by=worker, now=now)
                 continue
+
             door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE, Door.COUNTER), (36, 44, 12, 8))[0]
             answers.record_survey_answer(
                 number=number,
-                code=get_invitation_code(row),
-                filled=_generate_answers(questions, chance, ticking),
+                code=get_invitation_code(invitation),
+                filled=_generate_answers(questions, chance, tick_chance),
                 door=door,
                 by=ANONYMOUS if door == Door.WEB else worker,
                 now=now,
@@ -188,17 +201,21 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     now = _get_demo_datetime(stage, 249, 545)
     yield now
     _seed_population_figures(stage, office, now)
+
     words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
     number = _create_survey(stage, street, by=office, now=now, words=words, asked=NEEDS_QUESTIONS, days=(250, 264))
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
+
     now = _get_demo_datetime(stage, 250, 541)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
     yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, range(251, 263))
+
     yield _get_demo_datetime(stage, 265, 541)
     stage.done += 5
     lifecycle.close_survey(number=number, by=office, now=_get_demo_datetime(stage, 265, 541))
+
     yield _get_demo_datetime(stage, 265, 570)
     if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
         lifecycle.publish_survey_results(number=number, by=office, now=_get_demo_datetime(stage, 265, 570))
@@ -210,6 +227,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     place = stage.ground.communities["GH"]
     now = _get_demo_datetime(stage, 358, 550)
     yield now
+
     words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")
     number = _create_survey(
         stage,
@@ -223,14 +241,16 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     )
     if not Person.objects.filter(place_path__startswith=place.path).exists():
         return
+
     sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
     now = _get_demo_datetime(stage, 359, 541)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
     stage.done += 3
-    for count, at in enumerate(_seed_survey_responses(stage, number, CANTEEN_QUESTIONS, range(360, 370))):
+
+    for days_done, moment in enumerate(_seed_survey_responses(stage, number, CANTEEN_QUESTIONS, range(360, 370))):
         # Stop after five of the ten days, so that the survey is half done today.
-        if count == 5:
+        if days_done == 5:
             return
-        yield at
+        yield moment

@@ -16,11 +16,11 @@ from mulin.demo.meeting_seeder import NEXT_MORNING, MeetingSeeder, get_demo_even
 from mulin.demo.stories import read_toml_file
 
 FOLDER = Path(__file__).parent / "talks"
-POSTED = timedelta(days=3, hours=2)
-DOORS = timedelta(minutes=12)
-SIGNED = timedelta(days=4, hours=15)
+POSTED = timedelta(days=3, hours=2)  # from the notice to the meeting
+DOORS = timedelta(minutes=12)  # from the sign-in to the start
+SIGNED = timedelta(days=4, hours=15)  # from the meeting to the signing of its minutes
 RECENT = 330  # day of the year; earlier talks were kept on paper, and typed in as they ended
-SETTLING = timedelta(minutes=11)
+SETTLING = timedelta(minutes=11)  # to settle an agenda item after its speeches
 CLOSING = timedelta(minutes=4)
 
 
@@ -29,8 +29,8 @@ class TalkItem:
     """An agenda item of a demo discussion meeting: the story it is about, its speeches and its outcome."""
 
     about: str
-    said: tuple[tuple[str, str], ...]
-    became: str
+    said: tuple[tuple[str, str], ...]  # the side and gist of each speech
+    became: str  # the outcome
 
 
 @dataclass(frozen=True)
@@ -43,10 +43,10 @@ class TalkSpec:
     title: str
     room: str
     notice: str
-    came: int
+    came: int  # how many residents attend
     items: tuple[TalkItem, ...]
     units: tuple[str, ...] = ()
-    away: tuple[str, ...] = ()
+    away: tuple[str, ...] = ()  # the units that decline
 
 
 def _parse_demo_forum_meeting(raw: dict[str, Any]) -> TalkSpec:
@@ -54,8 +54,8 @@ def _parse_demo_forum_meeting(raw: dict[str, Any]) -> TalkSpec:
         TalkItem(item["about"], tuple((side, gist) for side, gist in item["said"]), item["became"])
         for item in raw["item"]
     )
-    plain = {name: value for name, value in raw.items() if name not in {"item", "units", "away"}}
-    return TalkSpec(**plain, items=items, units=tuple(raw.get("units", ())), away=tuple(raw.get("away", ())))
+    plain_fields = {name: value for name, value in raw.items() if name not in {"item", "units", "away"}}
+    return TalkSpec(**plain_fields, items=items, units=tuple(raw.get("units", ())), away=tuple(raw.get("away", ())))
 
 
 @cache
@@ -75,51 +75,57 @@ def _compute_agenda_item_duration(item: TalkItem) -> timedelta:
     return sum((_compute_speech_duration(gist) for _side, gist in item.said), SETTLING)
 
 
-def _record_forum_meeting_session(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
+def _record_forum_meeting_session(seeder: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
     """Record a forum's sign-ins, speeches and outcomes at their own times; return residents' attendance ids."""
-    at = held.begins
-    seats = held.sign_in_attendees(
-        sample_adult_residents(held.stage, talk.community, talk.came, talk.key), now, at - DOORS
+    at = seeder.begins
+    seats = seeder.sign_in_attendees(
+        sample_adult_residents(seeder.stage, talk.community, talk.came, talk.key), now, at - DOORS
     )
-    held.open_meeting_session(now, at)
+    seeder.open_meeting_session(now, at)
+
     for order, item in enumerate(talk.items, 1):
         for seat, (side, gist) in zip(seats, item.said, strict=False):
             at += _compute_speech_duration(gist)
-            held.record_speech(seat, side, gist, now, order, at=at)
+            seeder.record_speech(seat, side, gist, now, order, at=at)
         at += SETTLING
-        held.record_item_outcome(order, item.became, now, at)
-    held.close_meeting(now)
+        seeder.record_item_outcome(order, item.became, now, at)
+
+    seeder.close_meeting(now)
     return seats
 
 
-def _announce_forum_meeting(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> None:
-    held.add_agenda_items([get_story_reference_number(item.about) for item in talk.items], "hear", now)
-    held.invite_units(talk.units, talk.away, now)
-    held.answer_invitations(now)
-    held.announce_meeting(talk.room, talk.notice, now, since=held.begins - POSTED)
+def _announce_forum_meeting(seeder: MeetingSeeder, talk: TalkSpec, now: datetime) -> None:
+    seeder.add_agenda_items([get_story_reference_number(item.about) for item in talk.items], "hear", now)
+    seeder.invite_units(talk.units, talk.away, now)
+    seeder.answer_invitations(now)
+    seeder.announce_meeting(talk.room, talk.notice, now, since=seeder.begins - POSTED)
 
 
 def seed_forum_meeting(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]:
     """Seed one demo residents' forum: its notice three days ahead, invitations, session and signed minutes."""
     begins = get_demo_evening(stage, talk.day)
-    held = MeetingSeeder(stage, talk.community, begins)
+    seeder = MeetingSeeder(stage, talk.community, begins)
     ends = begins + sum(map(_compute_agenda_item_duration, talk.items), CLOSING)
+
     if talk.day < RECENT:  # one transaction in place of five, for a quick first start
         yield ends
-        with write_to_register(by=held.by, now=ends):
-            held.create_meeting("talk", talk.title, ends)
-            with held.batch_writes(ends):
-                _announce_forum_meeting(held, talk, ends)
-                held.post_drafted_minutes(ends, signed=_record_forum_meeting_session(held, talk, ends))
+        with write_to_register(by=seeder.by, now=ends):
+            seeder.create_meeting("talk", talk.title, ends)
+            with seeder.batch_writes(ends):
+                _announce_forum_meeting(seeder, talk, ends)
+                seeder.post_drafted_minutes(ends, signed=_record_forum_meeting_session(seeder, talk, ends))
         return
+
     yield (now := begins - POSTED)
-    held.create_meeting("talk", talk.title, now)
-    with held.batch_writes(now):
-        _announce_forum_meeting(held, talk, now)
+    seeder.create_meeting("talk", talk.title, now)
+    with seeder.batch_writes(now):
+        _announce_forum_meeting(seeder, talk, now)
+
     yield ends
-    with held.batch_writes(ends):
-        seats = _record_forum_meeting_session(held, talk, ends)
+    with seeder.batch_writes(ends):
+        seats = _record_forum_meeting_session(seeder, talk, ends)
+
     yield (now := begins + NEXT_MORNING)
-    held.post_drafted_minutes(now)
+    seeder.post_drafted_minutes(now)
     yield (now := begins + SIGNED)
-    held.sign_minutes(seats, now)
+    seeder.sign_minutes(seats, now)

@@ -48,17 +48,18 @@ class TamperingResult:
     entries: int
     day: Day
     original: ChainCheck
-    clumsy: ChainCheck
-    clever: ChainCheck
+    clumsy: ChainCheck  # the word is changed and the hashes are left
+    clever: ChainCheck  # the later hashes are recomputed too
 
 
-def _copy_register_to_memory(upto: int) -> sqlite3.Connection:
+def _copy_register_to_memory(last_seq: int) -> sqlite3.Connection:
     scratch = sqlite3.connect(":memory:")
     scratch.execute(
         "CREATE TABLE entry (seq INTEGER PRIMARY KEY, number, verb, actor, behalf, at, payload, previous, hash)"
     )
+
     rows = (
-        Entry.objects.filter(seq__lte=upto)
+        Entry.objects.filter(seq__lte=last_seq)
         .order_by("seq")
         .values_list("seq", "thread__number", "verb", "actor", "on_behalf_of", "at", "payload", "previous", "hash")
     )
@@ -87,29 +88,30 @@ def _compute_entry_hash(row: EntryRow, previous: str) -> str:
     return canon.compute_chain_hash(previous, text)
 
 
-def _verify_register_copy(scratch: sqlite3.Connection, day: Day, before: str) -> ChainCheck:
+def _verify_register_copy(scratch: sqlite3.Connection, day: Day, previous_code: str) -> ChainCheck:
     """Check the copy's hash chain, then compute the day's check code from its head."""
     heads = json.loads(day.heads)
-    broken = None
+    broken_at = None
     head = canon.GENESIS
     for row in _read_entry_rows(scratch):
         _seq = row[0]
         previous = row[7]
-        stored = row[8]
-        if broken is None and (previous != head or _compute_entry_hash(row, previous) != stored):
-            broken = row[0]
-        head = stored
+        stored_hash = row[8]
+        if broken_at is None and (previous != head or _compute_entry_hash(row, previous) != stored_hash):
+            broken_at = row[0]
+        head = stored_hash
+
     heads[REGISTER] = {"seq": heads[REGISTER]["seq"], "head": head}
     return ChainCheck(
-        broken,
-        canon.compute_check_code(build_daily_checksum_input(day.date, canon.to_canonical_json(heads), before)),
+        broken_at,
+        canon.compute_check_code(build_daily_checksum_input(day.date, canon.to_canonical_json(heads), previous_code)),
         day.code,
     )
 
 
-def _replace_word_in_copied_entry(scratch: sqlite3.Connection, seq: int, word: str, other: str) -> None:
+def _replace_word_in_copied_entry(scratch: sqlite3.Connection, seq: int, word: str, replacement: str) -> None:
     payload = scratch.execute("SELECT payload FROM entry WHERE seq = ?", (seq,)).fetchone()[0]
-    scratch.execute("UPDATE entry SET payload = ? WHERE seq = ?", (payload.replace(word, other, 1), seq))
+    scratch.execute("UPDATE entry SET payload = ? WHERE seq = ?", (payload.replace(word, replacement, 1), seq))
 
 
 def _recompute_hashes_from_entry(scratch: sqlite3.Connection, since: int) -> None:
@@ -130,20 +132,25 @@ def simulate_tampering(number: str, *, verb: str, field: str, word: str, other: 
     day = Day.objects.order_by("-date").first()
     if day is None:
         return None
-    upto = json.loads(day.heads)[REGISTER]["seq"]
+
+    last_seq = json.loads(day.heads)[REGISTER]["seq"]
     entry = (
-        Entry.objects.filter(thread__number=number, verb=verb, seq__lte=upto, payload__contains=word)
+        Entry.objects.filter(thread__number=number, verb=verb, seq__lte=last_seq, payload__contains=word)
         .order_by("seq")
         .first()
     )
     if entry is None:
         return None
+
     text = str(json.loads(entry.payload)[field])
-    before = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
-    with closing(_copy_register_to_memory(upto)) as scratch:
-        original = _verify_register_copy(scratch, day, before)
+    previous_code = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
+    with closing(_copy_register_to_memory(last_seq)) as scratch:
+        original_check = _verify_register_copy(scratch, day, previous_code)
         _replace_word_in_copied_entry(scratch, entry.seq, word, other)
-        clumsy = _verify_register_copy(scratch, day, before)
+        clumsy_check = _verify_register_copy(scratch, day, previous_code)
         _recompute_hashes_from_entry(scratch, entry.seq)
-        clever = _verify_register_copy(scratch, day, before)
-    return TamperingResult(number, entry.seq, text, text.replace(word, other, 1), upto, day, original, clumsy, clever)
+        clever_check = _verify_register_copy(scratch, day, previous_code)
+
+    return TamperingResult(
+        number, entry.seq, text, text.replace(word, other, 1), last_seq, day, original_check, clumsy_check, clever_check
+    )

@@ -11,23 +11,30 @@ from mulin.demo.things_outdoors import draw_people
 COATS = (GREEN, WARM, BLUE, MOSS, "#7d6b91", "#c9a35a")
 
 
-def _draw_figure(b: Brush, x: float, y: float, height: float) -> None:
+def _draw_figure(brush: Brush, x: float, y: float, height: float) -> None:
     """Draw somebody who faces the audience, without features."""
     head = height * 0.14
-    b.draw_box(x - head * 1.4, y - height + head * 1.9, x + head * 1.4, y, b.chance.choice(COATS), int(head))
-    b.draw_disc(x, y - height + head * 0.8, head * 1.05, b.chance.choice(("#3a3430", "#8c8a86")))
-    b.draw_disc(x, y - height + head * 1.15, head * 0.85, SKIN)
+    brush.draw_box(x - head * 1.4, y - height + head * 1.9, x + head * 1.4, y, brush.chance.choice(COATS), int(head))
+    brush.draw_disc(x, y - height + head * 0.8, head * 1.05, brush.chance.choice(("#3a3430", "#8c8a86")))
+    brush.draw_disc(x, y - height + head * 1.15, head * 0.85, SKIN)
 
 
-def _draw_banner(b: Brush, x: float, y: float, s: float) -> None:
-    b.draw_box(x - s * 1.3, y, x + s * 1.3, y + s * 0.26, RED)
-    for sign in range(-4, 4):
-        b.draw_box(x + s * (sign * 0.26 + 0.06), y + s * 0.06, x + s * (sign * 0.26 + 0.2), y + s * 0.2, YELLOW, 6)
+def _draw_banner(brush: Brush, x: float, y: float, size: float) -> None:
+    brush.draw_box(x - size * 1.3, y, x + size * 1.3, y + size * 0.26, RED)
+    for character in range(-4, 4):
+        brush.draw_box(
+            x + size * (character * 0.26 + 0.06),
+            y + size * 0.06,
+            x + size * (character * 0.26 + 0.2),
+            y + size * 0.2,
+            YELLOW,
+            6,
+        )
 
 
-def _draw_audience(b: Brush, x: float, y: float, s: float) -> None:
+def _draw_audience(brush: Brush, x: float, y: float, size: float) -> None:
     for side in (-0.95, 0.95):
-        draw_people(b, x + side * s, y + s * 0.62, s * 0.85)
+        draw_people(brush, x + side * size, y + size * 0.62, size * 0.85)
 
 
 def draw_meeting(b: Brush, x: float, y: float, s: float) -> None:
@@ -63,11 +70,14 @@ def draw_stall(b: Brush, x: float, y: float, s: float) -> None:
     for side in (-1, 1):
         b.draw_line([(x + side * s, y - s * 1.5), (x + side * s, y - s * 0.1)], WOOD, s * 0.04)
         _draw_figure(b, x + side * s * 0.4, y - s * 0.2, s * 0.95)
+
     awning = b.chance.choice((WARM, GREEN, BLUE))
     for stripe in range(-4, 4):
         left = x + stripe * s * 0.28
         b.draw_box(left, y - s * 1.75, left + s * 0.28, y - s * 1.42, awning if stripe % 2 else SURFACE, 12)
+
     b.draw_box(x - s * 0.9, y - s * 0.5, x + s * 0.9, y - s * 0.1, WOOD, 8)
     for ware in range(-3, 4):
         b.draw_disc(x + ware * s * 0.23, y - s * 0.55, s * 0.07, b.chance.choice((YELLOW, LEAF, RED)))
+
     _draw_audience(b, x, y, s)

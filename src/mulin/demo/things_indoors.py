@@ -56,9 +56,9 @@ def draw_stairs_with_handrail(b: Brush, x: float, y: float, s: float) -> None:
     draw_stairs(b, x, y, s)
     slope = [(x - s * 0.95, y - s * 0.62), (x + s * 0.85, y - s * 1.5), (x + s * 1.12, y - s * 1.5)]
     for step in range(4):
-        px = x - s * 0.8 + step * s * 0.5
+        post_x = x - s * 0.8 + step * s * 0.5
         top = y - s * 0.69 - step * s * 0.245
-        b.draw_line([(px, top), (px, top + s * 0.52)], MOSS, s * 0.04)
+        b.draw_line([(post_x, top), (post_x, top + s * 0.52)], MOSS, s * 0.04)
     b.draw_line([*slope, (x + s * 1.12, y - s * 1.36)], GREEN, s * 0.085)
 
 
@@ -72,13 +72,17 @@ def draw_chalk_marked_stairs(b: Brush, x: float, y: float, s: float) -> None:
     """Draw stairs with chalk circles wherever a handhold is needed."""
     draw_stairs(b, x, y, s)
     for step in range(6):
-        px = x - s * 0.84 + step * s * 0.3
-        py = y - step * s * 0.15 - s * 0.075
+        mark_x = x - s * 0.84 + step * s * 0.3
+        mark_y = y - step * s * 0.15 - s * 0.075
         b.draw.ellipse(
-            (px - s * 0.07, py - s * 0.05, px + s * 0.07, py + s * 0.06), outline="#fffdf8", width=round(s * 0.024)
+            (mark_x - s * 0.07, mark_y - s * 0.05, mark_x + s * 0.07, mark_y + s * 0.06),
+            outline="#fffdf8",
+            width=round(s * 0.024),
         )
         b.draw.ellipse(
-            (px - s * 0.1, py - s * 0.72, px + s * 0.1, py - s * 0.52), outline="#fffdf8", width=round(s * 0.026)
+            (mark_x - s * 0.1, mark_y - s * 0.72, mark_x + s * 0.1, mark_y - s * 0.52),
+            outline="#fffdf8",
+            width=round(s * 0.026),
         )
 
 
@@ -88,9 +92,13 @@ def draw_burnt_lamp_socket(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x, y - s * 0.72, s * 0.38, "#2f2b28")
     b.draw_disc(x, y - s * 0.72, s * 0.2, STEEL)
     b.draw_disc(x, y - s * 0.72, s * 0.11, INK)
-    for turn, colour in ((-0.12, RED), (0.02, "#d9b64a"), (0.16, INK)):
+    for wire_offset, colour in ((-0.12, RED), (0.02, "#d9b64a"), (0.16, INK)):
         b.draw_line(
-            [(x + turn * s, y - s * 0.6), (x + turn * s * 2.2, y - s * 0.2), (x + turn * s * 4, y - s * 0.02)],
+            [
+                (x + wire_offset * s, y - s * 0.6),
+                (x + wire_offset * s * 2.2, y - s * 0.2),
+                (x + wire_offset * s * 4, y - s * 0.02),
+            ],
             colour,
             s * 0.04,
         )
@@ -117,20 +125,25 @@ def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
     left = x - s * 0.5
     top = y - s * 1.4
     width = s
-    high = s * 1.3
-    b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + high + s * 0.12, "#8d6a4a", 14)
-    b.draw_box(left - s * 0.06, top - s * 0.06, left + width + s * 0.06, top + high + s * 0.06, "#d6c09a", 6)
-    b.draw_box(left, top, left + width, top + high, SURFACE)
+    height = s * 1.3
+
+    b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + height + s * 0.12, "#8d6a4a", 14)
+    b.draw_box(left - s * 0.06, top - s * 0.06, left + width + s * 0.06, top + height + s * 0.06, "#d6c09a", 6)
+    b.draw_box(left, top, left + width, top + height, SURFACE)
+
     b.draw_box(left + s * 0.25, top + s * 0.1, left + s * 0.75, top + s * 0.17, INK, 5)
     for row in range(7):
-        end = left + s * b.chance.choice((0.62, 0.78, 0.88))
-        b.draw_box(left + s * 0.12, top + s * (0.28 + row * 0.12), end, top + s * (0.31 + row * 0.12), "#a9b0ab", 4)
+        line_end = left + s * b.chance.choice((0.62, 0.78, 0.88))
+        b.draw_box(
+            left + s * 0.12, top + s * (0.28 + row * 0.12), line_end, top + s * (0.31 + row * 0.12), "#a9b0ab", 4
+        )
+
     b.draw.ellipse(
         (left + s * 0.62, top + s * 0.98, left + s * 0.88, top + s * 1.24), outline=RED, width=round(s * 0.025)
     )
     b.draw_disc(left + s * 0.75, top + s * 1.11, s * 0.035, RED)
-    for px in (0.05, 0.95):
-        b.draw_disc(left + s * px, top + s * 0.05, s * 0.03, WARM)
+    for pin_offset in (0.05, 0.95):
+        b.draw_disc(left + s * pin_offset, top + s * 0.05, s * 0.03, WARM)
 
 
 def draw_books(b: Brush, x: float, y: float, s: float) -> None:
@@ -156,11 +169,11 @@ def draw_hand_on_rail(b: Brush, x: float, y: float, s: float) -> None:
     )
     b.draw_line([(x - s * 1.0, y + s * 0.35), (x - s * 0.1, y - s * 0.38)], BLUE, s * 0.42)
     b.draw_line([(x - s * 0.25, y - s * 0.3), (x + s * 0.02, y - s * 0.52)], SKIN, s * 0.3)
-    for step in range(4):
-        px = x - s * 0.12 + step * s * 0.12
-        py = y - s * 0.63 - step * s * 0.03
-        b.draw_line([(px, py), (px + s * 0.05, py + s * 0.24)], SKIN, s * 0.1)
-        b.draw_disc(px, py, s * 0.05, "#e8c3a4")
+    for finger in range(4):
+        finger_x = x - s * 0.12 + finger * s * 0.12
+        finger_y = y - s * 0.63 - finger * s * 0.03
+        b.draw_line([(finger_x, finger_y), (finger_x + s * 0.05, finger_y + s * 0.24)], SKIN, s * 0.1)
+        b.draw_disc(finger_x, finger_y, s * 0.05, "#e8c3a4")
 
 
 def draw_meter_box(b: Brush, x: float, y: float, s: float) -> None:
@@ -173,8 +186,9 @@ def draw_meter_box(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line(
         [(x, y - s * 0.85), (x + math.cos(angle) * s * 0.22, y - s * 0.85 + math.sin(angle) * s * 0.22)], RED, s * 0.03
     )
-    for step in range(3):
-        b.draw_disc(x - s * 0.2 + step * s * 0.2, y - s * 0.4, s * 0.045, (LEAF, LEAF, WARM)[step])
+    for light in range(3):
+        b.draw_disc(x - s * 0.2 + light * s * 0.2, y - s * 0.4, s * 0.045, (LEAF, LEAF, WARM)[light])
+
     b.draw_line([(x, y - s * 0.2), (x, y)], DARK_STEEL, s * 0.07)
 
 
@@ -190,10 +204,10 @@ def draw_door(b: Brush, x: float, y: float, s: float) -> None:
 def draw_bottles(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a row of bottles whose contents go from brown to clear."""
     b.draw_box(x - s * 1.05, y - s * 0.05, x + s * 1.05, y + s * 0.06, WOOD, 8)
-    for step, colour in enumerate(("#8a6a3c", "#b7995f", "#d8c79a", "#dfe9e4")):
-        px = x - s * 0.72 + step * s * 0.48
-        b.draw_box(px - s * 0.17, y - s * 0.68, px + s * 0.17, y - s * 0.05, colour, 18)
-        b.draw_box(px - s * 0.08, y - s * 0.85, px + s * 0.08, y - s * 0.66, "#cfd8d3", 8)
+    for index, colour in enumerate(("#8a6a3c", "#b7995f", "#d8c79a", "#dfe9e4")):
+        bottle_x = x - s * 0.72 + index * s * 0.48
+        b.draw_box(bottle_x - s * 0.17, y - s * 0.68, bottle_x + s * 0.17, y - s * 0.05, colour, 18)
+        b.draw_box(bottle_x - s * 0.08, y - s * 0.85, bottle_x + s * 0.08, y - s * 0.66, "#cfd8d3", 8)
 
 
 def draw_stacked_boxes(b: Brush, x: float, y: float, s: float) -> None:
@@ -215,7 +229,7 @@ def draw_loudspeaker(b: Brush, x: float, y: float, s: float) -> None:
 def draw_helmets(b: Brush, x: float, y: float, s: float) -> None:
     """Draw three helmets or caps on a shelf."""
     b.draw_box(x - s * 1.1, y - s * 0.05, x + s * 1.1, y + s * 0.05, WOOD, 8)
-    for step, colour in enumerate((YELLOW, BLUE, RED)):
-        px = x - s * 0.68 + step * s * 0.68
-        b.draw.pieslice((px - s * 0.28, y - s * 0.62, px + s * 0.28, y + s * 0.5), 180, 360, fill=colour)
-        b.draw_box(px - s * 0.3, y - s * 0.1, px + s * 0.36, y - s * 0.04, INK, 6)
+    for index, colour in enumerate((YELLOW, BLUE, RED)):
+        helmet_x = x - s * 0.68 + index * s * 0.68
+        b.draw.pieslice((helmet_x - s * 0.28, y - s * 0.62, helmet_x + s * 0.28, y + s * 0.5), 180, 360, fill=colour)
+        b.draw_box(helmet_x - s * 0.3, y - s * 0.1, helmet_x + s * 0.36, y - s * 0.04, INK, 6)

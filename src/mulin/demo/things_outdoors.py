@@ -31,29 +31,29 @@ from mulin.demo.drawing import (
 
 
 def draw_street_lamps(b: Brush, x: float, y: float, s: float) -> None:
-    for step in (-0.75, 0.0, 0.75):
-        at = x + step * s
-        high = s * (1.25 - 0.25 * (step + 0.75))
-        b.draw_glow(at + s * 0.2, y - high + s * 0.08, s * 0.38)
-        b.draw_line([(at, y), (at, y - high), (at + s * 0.2, y - high)], DARK_STEEL, s * 0.045)
-        b.draw_box(at + s * 0.12, y - high, at + s * 0.3, y - high + s * 0.06, SURFACE, 6)
+    for offset in (-0.75, 0.0, 0.75):
+        pole_x = x + offset * s
+        height = s * (1.25 - 0.25 * (offset + 0.75))
+        b.draw_glow(pole_x + s * 0.2, y - height + s * 0.08, s * 0.38)
+        b.draw_line([(pole_x, y), (pole_x, y - height), (pole_x + s * 0.2, y - height)], DARK_STEEL, s * 0.045)
+        b.draw_box(pole_x + s * 0.12, y - height, pole_x + s * 0.3, y - height + s * 0.06, SURFACE, 6)
 
 
 def draw_fence(b: Brush, x: float, y: float, s: float) -> None:
-    for step in range(9):
-        px = x - s + step * s * 0.25
-        b.draw_line([(px, y), (px, y - s * 0.62)], WOOD, s * 0.05)
-    for high in (0.55, 0.3):
-        b.draw_line([(x - s * 1.1, y - s * high), (x + s * 1.1, y - s * high)], "#8c6240", s * 0.06)
+    for post in range(9):
+        post_x = x - s + post * s * 0.25
+        b.draw_line([(post_x, y), (post_x, y - s * 0.62)], WOOD, s * 0.05)
+    for rail_height in (0.55, 0.3):
+        b.draw_line([(x - s * 1.1, y - s * rail_height), (x + s * 1.1, y - s * rail_height)], "#8c6240", s * 0.06)
 
 
 def draw_park_bench(b: Brush, x: float, y: float, s: float) -> None:
-    for px in (-0.7, 0.7):
-        b.draw_line([(x + px * s, y), (x + px * s, y - s * 0.42)], INK, s * 0.07)
+    for offset in (-0.7, 0.7):
+        b.draw_line([(x + offset * s, y), (x + offset * s, y - s * 0.42)], INK, s * 0.07)
     b.draw_box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, 10)
     b.draw_box(x - s * 0.95, y - s * 0.8, x + s * 0.95, y - s * 0.68, "#b98a60", 10)
-    for px in (-0.8, 0.8):
-        b.draw_line([(x + px * s, y - s * 0.4), (x + px * s, y - s * 0.8)], WOOD, s * 0.05)
+    for offset in (-0.8, 0.8):
+        b.draw_line([(x + offset * s, y - s * 0.4), (x + offset * s, y - s * 0.8)], WOOD, s * 0.05)
 
 
 def draw_water(b: Brush, x: float, y: float, s: float) -> None:
@@ -61,9 +61,9 @@ def draw_water(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_box(x - s * 4, y - s * 0.55, x + s * 4, y + s * 2, WATER)
     b.draw_box(x - s * 4, y - s * 0.62, x + s * 4, y - s * 0.53, MOSS)
     for _ in range(16):
-        px = x + b.chance.uniform(-2, 2) * s
-        py = y + b.chance.uniform(-0.4, 0.9) * s
-        b.draw_line([(px, py), (px + s * b.chance.uniform(0.15, 0.5), py)], RIPPLE, s * 0.022)
+        ripple_x = x + b.chance.uniform(-2, 2) * s
+        ripple_y = y + b.chance.uniform(-0.4, 0.9) * s
+        b.draw_line([(ripple_x, ripple_y), (ripple_x + s * b.chance.uniform(0.15, 0.5), ripple_y)], RIPPLE, s * 0.022)
 
 
 def draw_boat(b: Brush, x: float, y: float, s: float) -> None:
@@ -79,24 +79,24 @@ def draw_fruit_tree(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_polygon(
         [(x - s * 0.12, y), (x + s * 0.12, y), (x + s * 0.06, y - s * 0.8), (x - s * 0.06, y - s * 0.8)], "#7b5535"
     )
-    for px, py, r in ((-0.35, -0.9, 0.36), (0.35, -0.9, 0.36), (0, -1.2, 0.45), (0, -0.85, 0.38)):
-        b.draw_disc(x + px * s, y + py * s, r * s, MOSS if r > 0.4 else LEAF)
+    for offset_x, offset_y, radius in ((-0.35, -0.9, 0.36), (0.35, -0.9, 0.36), (0, -1.2, 0.45), (0, -0.85, 0.38)):
+        b.draw_disc(x + offset_x * s, y + offset_y * s, radius * s, MOSS if radius > 0.4 else LEAF)
     for _ in range(9):
         b.draw_disc(x + b.chance.uniform(-0.5, 0.5) * s, y - b.chance.uniform(0.75, 1.4) * s, s * 0.035, YELLOW)
 
 
 def draw_bamboo(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a stand of bamboo or reeds."""
-    for step in range(11):
-        px = x - s + step * s * 0.2 + b.chance.uniform(-0.05, 0.05) * s
-        high = s * b.chance.uniform(1.0, 1.6)
-        b.draw_line([(px, y), (px + s * 0.05, y - high)], (LEAF, MOSS)[step % 2], s * 0.05)
-        for leaf in (0.5, 0.75, 0.95):
+    for stalk in range(11):
+        stalk_x = x - s + stalk * s * 0.2 + b.chance.uniform(-0.05, 0.05) * s
+        height = s * b.chance.uniform(1.0, 1.6)
+        b.draw_line([(stalk_x, y), (stalk_x + s * 0.05, y - height)], (LEAF, MOSS)[stalk % 2], s * 0.05)
+        for leaf_level in (0.5, 0.75, 0.95):
             b.draw_polygon(
                 [
-                    (px, y - high * leaf),
-                    (px + s * 0.22, y - high * leaf - s * 0.1),
-                    (px + s * 0.05, y - high * leaf + s * 0.02),
+                    (stalk_x, y - height * leaf_level),
+                    (stalk_x + s * 0.22, y - height * leaf_level - s * 0.1),
+                    (stalk_x + s * 0.05, y - height * leaf_level + s * 0.02),
                 ],
                 LEAF,
             )
@@ -117,15 +117,15 @@ def draw_repaired_roof(b: Brush, x: float, y: float, s: float) -> None:
     )
     for row in range(4):
         for column in range(9):
-            new = row < 2 and 3 < column < 7
-            px = x - s * 0.86 + column * s * 0.2
-            py = y - s * (0.7 + row * 0.14)
-            b.draw_disc(px + row * s * 0.03, py, s * 0.075, "#d98d63" if new else "#75807f", 0.6)
+            is_new = row < 2 and 3 < column < 7
+            tile_x = x - s * 0.86 + column * s * 0.2
+            tile_y = y - s * (0.7 + row * 0.14)
+            b.draw_disc(tile_x + row * s * 0.03, tile_y, s * 0.075, "#d98d63" if is_new else "#75807f", 0.6)
 
 
 def draw_van(b: Brush, x: float, y: float, s: float) -> None:
-    body = b.chance.choice((SURFACE, "#d7e0dc", "#e2c79a"))
-    b.draw_box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body, 26)
+    body_colour = b.chance.choice((SURFACE, "#d7e0dc", "#e2c79a"))
+    b.draw_box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body_colour, 26)
     b.draw_polygon(
         [
             (x + s * 0.7, y - s * 0.14),
@@ -134,13 +134,13 @@ def draw_van(b: Brush, x: float, y: float, s: float) -> None:
             (x + s, y - s * 0.3),
             (x + s, y - s * 0.14),
         ],
-        body,
+        body_colour,
     )
     b.draw_box(x + s * 0.35, y - s * 0.62, x + s * 0.7, y - s * 0.36, "#a9c4c0", 8)
     b.draw_box(x - s * 0.9, y - s * 0.36, x + s * 0.25, y - s * 0.3, GREEN)
-    for px in (-0.6, 0.6):
-        b.draw_disc(x + px * s, y - s * 0.12, s * 0.17, INK)
-        b.draw_disc(x + px * s, y - s * 0.12, s * 0.07, STEEL)
+    for wheel_offset in (-0.6, 0.6):
+        b.draw_disc(x + wheel_offset * s, y - s * 0.12, s * 0.17, INK)
+        b.draw_disc(x + wheel_offset * s, y - s * 0.12, s * 0.07, STEEL)
 
 
 def draw_ambulance(b: Brush, x: float, y: float, s: float) -> None:
@@ -183,22 +183,22 @@ def draw_people(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def draw_rubbish_bins(b: Brush, x: float, y: float, s: float) -> None:
-    for px, colour, high in ((-0.55, MOSS, 0.75), (0.1, BLUE, 0.7), (0.7, BRICK, 0.5)):
+    for offset, colour, height in ((-0.55, MOSS, 0.75), (0.1, BLUE, 0.7), (0.7, BRICK, 0.5)):
         b.draw_polygon(
             [
-                (x + (px - 0.26) * s, y - high * s),
-                (x + (px + 0.26) * s, y - high * s),
-                (x + (px + 0.2) * s, y),
-                (x + (px - 0.2) * s, y),
+                (x + (offset - 0.26) * s, y - height * s),
+                (x + (offset + 0.26) * s, y - height * s),
+                (x + (offset + 0.2) * s, y),
+                (x + (offset - 0.2) * s, y),
             ],
             colour,
         )
         b.draw_box(
-            x + (px - 0.3) * s,
-            y - (high + 0.08) * s,
-            x + (px + 0.3) * s,
-            y - high * s,
-            INK if high > 0.6 else "#8d5236",
+            x + (offset - 0.3) * s,
+            y - (height + 0.08) * s,
+            x + (offset + 0.3) * s,
+            y - height * s,
+            INK if height > 0.6 else "#8d5236",
             8,
         )
 
@@ -206,10 +206,13 @@ def draw_rubbish_bins(b: Brush, x: float, y: float, s: float) -> None:
 def draw_manhole_cover(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x, y - s * 0.12, s * 0.8, "#4a5552", 0.42)
     b.draw_disc(x, y - s * 0.16, s * 0.74, DARK_STEEL, 0.4)
-    for step in range(-3, 4):
-        width = math.sqrt(1 - (step / 4.2) ** 2) * 0.66
+    for groove in range(-3, 4):
+        half_width = math.sqrt(1 - (groove / 4.2) ** 2) * 0.66
         b.draw_line(
-            [(x - width * s, y - s * 0.16 + step * s * 0.075), (x + width * s, y - s * 0.16 + step * s * 0.075)],
+            [
+                (x - half_width * s, y - s * 0.16 + groove * s * 0.075),
+                (x + half_width * s, y - s * 0.16 + groove * s * 0.075),
+            ],
             "#4a5552",
             s * 0.022,
         )
@@ -228,16 +231,17 @@ def draw_lane(b: Brush, x: float, y: float, s: float) -> None:
     )
     for near, far in ((1.25, 1.0), (0.72, 0.5), (0.3, 0.12), (-0.02, -0.14), (-0.25, -0.34)):
         middle = (near + far) / 2
-        w = 0.05 * (middle + 1)
+        half_width = 0.05 * (middle + 1)
         b.draw_polygon(
             [
-                (x - w * s, y + near * s * 0.55),
-                (x + w * s, y + near * s * 0.55),
-                (x + w * s * 0.8, y + far * s * 0.55),
-                (x - w * s * 0.8, y + far * s * 0.55),
+                (x - half_width * s, y + near * s * 0.55),
+                (x + half_width * s, y + near * s * 0.55),
+                (x + half_width * s * 0.8, y + far * s * 0.55),
+                (x - half_width * s * 0.8, y + far * s * 0.55),
             ],
             PAPER,
         )
+
     b.draw_line([(x - s * 1.35, y + s * 0.7), (x - s * 0.2, y - s * 0.75)], YELLOW, s * 0.05)
 
 
@@ -258,16 +262,18 @@ def draw_sitting_cat(b: Brush, x: float, y: float, s: float) -> None:
             coat,
         )
         b.draw_disc(x + side * s * 0.08, y - s * 0.78, s * 0.03, INK)
+
     b.draw_line([(x + s * 0.3, y - s * 0.1), (x + s * 0.6, y - s * 0.2), (x + s * 0.62, y - s * 0.45)], coat, s * 0.09)
 
 
 def draw_quilts(b: Brush, x: float, y: float, s: float) -> None:
     """Draw flowered quilts on a drying rack."""
-    for px in (-1.0, 1.0):
-        b.draw_line([(x + px * s, y), (x + px * s, y - s * 1.15)], STEEL, s * 0.06)
+    for pole_offset in (-1.0, 1.0):
+        b.draw_line([(x + pole_offset * s, y), (x + pole_offset * s, y - s * 1.15)], STEEL, s * 0.06)
+
     b.draw_line([(x - s, y - s * 1.12), (x + s, y - s * 1.12)], STEEL, s * 0.05)
-    for step, colour in enumerate((WARM, BLUE, "#c9a35a")):
-        left = x - s * 0.9 + step * s * 0.63
+    for index, colour in enumerate((WARM, BLUE, "#c9a35a")):
+        left = x - s * 0.9 + index * s * 0.63
         b.draw_box(left, y - s * 1.14, left + s * 0.52, y - s * 0.3, colour, 14)
         for _ in range(9):
             b.draw_disc(
@@ -276,15 +282,15 @@ def draw_quilts(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def draw_stacked_stones(b: Brush, x: float, y: float, s: float) -> None:
-    for step in range(14):
-        row = step // 5
-        px = x - s * 0.95 + (step % 5) * s * 0.46 + row * s * 0.16
+    for stone in range(14):
+        row = stone // 5
+        stone_x = x - s * 0.95 + (stone % 5) * s * 0.46 + row * s * 0.16
         b.draw_box(
-            px - s * 0.2,
+            stone_x - s * 0.2,
             y - s * (0.24 + row * 0.25),
-            px + s * 0.22,
+            stone_x + s * 0.22,
             y - s * row * 0.25,
-            (STONE, "#a69e8e", "#c7c0b1")[step % 3],
+            (STONE, "#a69e8e", "#c7c0b1")[stone % 3],
             26,
         )
 

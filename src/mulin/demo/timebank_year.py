@@ -40,16 +40,17 @@ class TimebankSeeder:
         self.served = served
         self.turn = turn
         self.path = stage.ground.communities[community].path
-        this = stage.today.year
-        able = [
+
+        this_year = stage.today.year
+        candidates = [
             person
             for person in stage.people.values()
             if person.place_path.startswith(self.path)
             and person.pk != served.pk
             and person.birth_year
-            and this - 70 < person.birth_year < this - 30
+            and this_year - 70 < person.birth_year < this_year - 30
         ]
-        self.helpers = able[turn :: len(able) // 3][:3]
+        self.helpers = candidates[turn :: len(candidates) // 3][:3]
 
     def get_staff_member(self, turn: int) -> Viewer:
         """Return one of the community's staff by index: its workers first, then its secretary."""
@@ -62,10 +63,10 @@ class TimebankSeeder:
         """Arrange a ninety-minute session of help, earlier in the day if the helper is already booked."""
         self.stage.done += 1
         for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
-            said = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
+            plan = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
             with suppress(Refusal):
                 return helping.schedule_help_session(
-                    plan=said, place_path=served.place_path, by=self.get_staff_member(0), now=now
+                    plan=plan, place_path=served.place_path, by=self.get_staff_member(0), now=now
                 )
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
 
@@ -87,56 +88,82 @@ class TimebankSeeder:
         """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
         first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
         for turn, day in enumerate(range(first, YEAR + 3, every)):
-            begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
+            starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
             helper = self.helpers[turn % len(self.helpers)]
             kind = KINDS[turn % len(KINDS)]
-            yield begun - 28 * HOUR
-            row = self.plan_help(helper, self.served, kind, begun, begun - 28 * HOUR)
-            yield begun + 3 * HOUR
-            row = self.record_help_given(row, begun + 3 * HOUR)
+
+            yield starts_at - 28 * HOUR
+            session = self.plan_help(helper, self.served, kind, starts_at, starts_at - 28 * HOUR)
+
+            yield starts_at + 3 * HOUR
+            session = self.record_help_given(session, starts_at + 3 * HOUR)
             if self.turn or day > YEAR - EVERY:
                 continue  # left to the office, or still to be approved this morning
-            yield begun + 20 * HOUR
-            row = self.approve_help(row, begun + 20 * HOUR)
-            if row.state == Help.State.HELD:  # the two help each other
-                yield begun + 21 * HOUR
-                claims.review_help_on_hold(row=row, accept=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
+
+            yield starts_at + 20 * HOUR
+            session = self.approve_help(session, starts_at + 20 * HOUR)
+            if session.state == Help.State.HELD:  # the two help each other
+                yield starts_at + 21 * HOUR
+                claims.review_help_on_hold(
+                    row=session, accept=True, by=self.get_staff_member(2), now=starts_at + 21 * HOUR
+                )
 
     def seed_returned_help(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
-        for day, looked in ((220, True), (YEAR - 4, False)):
-            begun = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
-            yield begun - 20 * HOUR
-            row = self.plan_help(self.served, self.helpers[0], "company", begun, begun - 20 * HOUR)
-            yield begun + 4 * HOUR
-            row = self.record_help_given(row, begun + 4 * HOUR)
-            yield begun + 25 * HOUR
-            row = self.approve_help(row, begun + 25 * HOUR)
-            if looked and row.state == Help.State.HELD:
-                yield begun + 26 * HOUR
-                claims.review_help_on_hold(row=row, accept=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
+        for day, is_reviewed in ((220, True), (YEAR - 4, False)):
+            starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
+            yield starts_at - 20 * HOUR
+            session = self.plan_help(self.served, self.helpers[0], "company", starts_at, starts_at - 20 * HOUR)
+
+            yield starts_at + 4 * HOUR
+            session = self.record_help_given(session, starts_at + 4 * HOUR)
+
+            yield starts_at + 25 * HOUR
+            session = self.approve_help(session, starts_at + 25 * HOUR)
+            if is_reviewed and session.state == Help.State.HELD:
+                yield starts_at + 26 * HOUR
+                claims.review_help_on_hold(
+                    row=session, accept=True, by=self.get_staff_member(2), now=starts_at + 26 * HOUR
+                )
 
     def seed_forged_claim(self) -> Timeline:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
         day = FIRST + (FORGED - FIRST) // EVERY * EVERY
-        begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
+        starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
         helper = self.helpers[(day - FIRST) // EVERY % len(self.helpers)]
-        other = next(person for person in self.helpers if person.pk != helper.pk)
-        yield begun - 7 * HOUR
-        row = self.plan_help(helper, other, "visit", begun + HELP_DURATION, begun - 7 * HOUR)
-        yield begun + 21 * HOUR
-        true = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=begun).latest("planned_from")
-        hours = [at for one in (true, row) for at in (one.planned_from, one.planned_until) if at]
-        row = helping.record_help_given(
-            row=row, began=min(hours), ended=max(hours), signed=True, by=self.get_staff_member(0), now=begun + 21 * HOUR
+        other_recipient = next(person for person in self.helpers if person.pk != helper.pk)
+
+        yield starts_at - 7 * HOUR
+        forged_session = self.plan_help(
+            helper, other_recipient, "visit", starts_at + HELP_DURATION, starts_at - 7 * HOUR
+        )
+
+        yield starts_at + 21 * HOUR
+        real_session = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=starts_at).latest(
+            "planned_from"
+        )
+        planned_times = [
+            at
+            for session in (real_session, forged_session)
+            for at in (session.planned_from, session.planned_until)
+            if at
+        ]
+        forged_session = helping.record_help_given(
+            row=forged_session,
+            began=min(planned_times),
+            ended=max(planned_times),
+            signed=True,
+            by=self.get_staff_member(0),
+            now=starts_at + 21 * HOUR,
         )
         with suppress(Refusal):
-            self.approve_help(row, begun + 21 * HOUR)
+            self.approve_help(forged_session, starts_at + 21 * HOUR)
             # Reached only if the forged claim was accepted, which must stop the demo build.
             raise RuntimeError("hours were made up and credited")
-        yield begun + 22 * HOUR
-        why = "那个时候他在别家帮忙，有签过名的条子。"
-        claims.reject_help(row=row, reason=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
+
+        yield starts_at + 22 * HOUR
+        reason = "那个时候他在别家帮忙，有签过名的条子。"
+        claims.reject_help(row=forged_session, reason=reason, by=self.get_staff_member(2), now=starts_at + 22 * HOUR)
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """File a resident's one-hour time bank application for them, as staff at the service desk."""
@@ -154,17 +181,22 @@ class TimebankSeeder:
         transfers.donate_minutes_to_public_pool(
             holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key
         )
+
         now += 48 * HOUR
         yield now
-        row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
-        applications.approve_card_application(row=row, by=self.get_staff_member(1), now=now + HOUR)
-        begun = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
-        yield begun - 20 * HOUR
-        paid = self.plan_help(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
-        yield begun + 2 * HOUR
-        paid = self.record_help_given(paid, begun + 2 * HOUR)
-        yield begun + 25 * HOUR
-        self.approve_help(paid, begun + 25 * HOUR)
+        application = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
+        applications.approve_card_application(row=application, by=self.get_staff_member(1), now=now + HOUR)
+
+        starts_at = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
+        yield starts_at - 20 * HOUR
+        paid_session = self.plan_help(
+            self.helpers[1], self.served, "errands", starts_at, starts_at - 20 * HOUR, from_card=True
+        )
+        yield starts_at + 2 * HOUR
+        paid_session = self.record_help_given(paid_session, starts_at + 2 * HOUR)
+        yield starts_at + 25 * HOUR
+        self.approve_help(paid_session, starts_at + 25 * HOUR)
+
         now = start_of_day(self.stage.today) - 7 * HOUR
         yield now
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
@@ -177,6 +209,7 @@ class TimebankSeeder:
         by = self.get_staff_member(0)
         words = "星期四上午要去社区医院，想请人陪一下。"
         helping.request_or_offer_help(person=self.served, service="clinic", words=words, is_offer=False, by=by, now=now)
+
         words = "周末有空，水龙头、灯泡都会修。"
         helping.request_or_offer_help(
             person=self.helpers[1], service="repairs", words=words, is_offer=True, by=by, now=now
@@ -188,14 +221,17 @@ def seed_volunteer_team(stage: DemoContext, some: TimebankSeeder, members: list[
     """Create a community's volunteer team with its time bank helpers as members."""
     now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
+
     place = stage.ground.communities[some.community]
     by = stage.cast.get_office_member(0)
     name = f"{place.name.removesuffix('社区')}义工队"
-    english = f"{place.name_en} volunteers" if place.name_en else ""
+    name_en = f"{place.name_en} volunteers" if place.name_en else ""
     key = f"{some.community}:team"
-    row = groups.create_group(key=key, kind="team", name=name, name_en=english, place=place, by=by, now=now)
+
+    team = groups.create_group(key=key, kind="team", name=name, name_en=name_en, place=place, by=by, now=now)
     for person in members:
-        groups.add_group_member(group=row, person=person, by=by, now=now)
+        groups.add_group_member(group=team, person=person, by=by, now=now)
+
     stage.done += 1 + len(members)
 
 
@@ -208,9 +244,9 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
     for day in APPROVED:
         now = start_of_day(get_demo_date(stage.today, day)) + 16 * HOUR
         yield now
-        pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
-        for row, why in claims.approve_help_batch(uuids=list(pile), by=by, now=now):
-            claims.reject_help(row=row, reason=why, by=by, now=now)
+        confirmed_uuids = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
+        for session, reason in claims.approve_help_batch(uuids=list(confirmed_uuids), by=by, now=now):
+            claims.reject_help(row=session, reason=reason, by=by, now=now)
             stage.done += 1
         volunteer_system.mark_hours_reported(before=to_local_date(now), by=by, now=now)
         stage.done += 1
@@ -219,26 +255,28 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
 def seed_cross_community_help(one: TimebankSeeder, other: TimebankSeeder) -> Timeline:
     """Seed help given in another community, once before the settlement and once after it."""
     for day in (YEAR - 100, YEAR - 40):
-        begun = start_of_day(get_demo_date(one.stage.today, day)) + 18 * HOUR
-        yield begun - 20 * HOUR
-        row = other.plan_help(one.helpers[2], other.served, "repairs", begun, begun - 20 * HOUR)
-        yield begun + 15 * HOUR
-        row = other.record_help_given(row, begun + 15 * HOUR)
-        yield begun + 16 * HOUR
-        other.approve_help(row, begun + 16 * HOUR)
+        starts_at = start_of_day(get_demo_date(one.stage.today, day)) + 18 * HOUR
+        yield starts_at - 20 * HOUR
+        session = other.plan_help(one.helpers[2], other.served, "repairs", starts_at, starts_at - 20 * HOUR)
+        yield starts_at + 15 * HOUR
+        session = other.record_help_given(session, starts_at + 15 * HOUR)
+        yield starts_at + 16 * HOUR
+        other.approve_help(session, starts_at + 16 * HOUR)
 
 
 def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
     """Seed one settlement of the time bank hours that the communities owe each other."""
     now = start_of_day(get_demo_date(stage.today, YEAR - 80)) + 15 * HOUR
     yield now
-    if not any(one.open for one in community_balances.compute_community_balances()):
+    if not any(balance.open for balance in community_balances.compute_community_balances()):
         return  # a street of one community
-    row = settlements.create_settlement(by=stage.cast.get_office_member(0), now=now)
+
+    settlement = settlements.create_settlement(by=stage.cast.get_office_member(0), now=now)
     for code, place in stage.ground.communities.items():
-        if place.path in community_balances.parse_settlement_lines(row):
-            settlements.sign_settlement(row=row, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
-    settlements.post_settlement_to_ledger(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
+        if place.path in community_balances.parse_settlement_lines(settlement):
+            settlements.sign_settlement(row=settlement, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
+
+    settlements.post_settlement_to_ledger(row=settlement, by=stage.cast.get_office_member(1), now=now + HOUR)
     stage.done += 2
 
 
@@ -246,36 +284,40 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
     """Yield the time bank timelines of every community in which a story's resident has a neighbour card."""
     yield seed_timebank_batch_approvals(stage)
     yield seed_timebank_hours_settlement(stage)
-    before: TimebankSeeder | None = None
+
+    previous_seeder: TimebankSeeder | None = None
     for (community, name), viewer in stage.cards.items():
         served = next(
             person
-            for (home, known), person in stage.people.items()
-            if known == name and home.startswith(f"{community} ") and str(person.uuid) == viewer.person
+            for (home, person_name), person in stage.people.items()
+            if person_name == name and home.startswith(f"{community} ") and str(person.uuid) == viewer.person
         )
-        some = TimebankSeeder(stage, community, served)
-        yield some.seed_regular_help()
-        yield some.seed_returned_help()
-        yield some.seed_request_and_offer()
-        yield some.seed_hour_spending()
-        if before is not None:
-            yield seed_cross_community_help(before, some)
-        before = some
-        old = [
+        seeder = TimebankSeeder(stage, community, served)
+        yield seeder.seed_regular_help()
+        yield seeder.seed_returned_help()
+        yield seeder.seed_request_and_offer()
+        yield seeder.seed_hour_spending()
+        if previous_seeder is not None:
+            yield seed_cross_community_help(previous_seeder, seeder)
+
+        previous_seeder = seeder
+
+        elderly_residents = [
             person
             for person in stage.people.values()
-            if person.place_path.startswith(some.path)
+            if person.place_path.startswith(seeder.path)
             and person.pk != served.pk
             and person.birth_year
             and person.birth_year < stage.today.year - 75
         ]
-        others = [
+        extra_seeders = [
             TimebankSeeder(stage, community, person, turn)
-            for turn, person in enumerate(old[:EXTRA_RECIPIENTS], start=1)
+            for turn, person in enumerate(elderly_residents[:EXTRA_RECIPIENTS], start=1)
         ]
-        for one in others:
-            yield one.seed_regular_help()
-        helpers = {person.pk: person for one in (some, *others) for person in one.helpers}
-        yield seed_volunteer_team(stage, some, [*helpers.values()])
+        for extra_seeder in extra_seeders:
+            yield extra_seeder.seed_regular_help()
+
+        helpers = {person.pk: person for one in (seeder, *extra_seeders) for person in one.helpers}
+        yield seed_volunteer_team(stage, seeder, [*helpers.values()])
         if community == "GH":
-            yield some.seed_forged_claim()
+            yield seeder.seed_forged_claim()

@@ -32,12 +32,15 @@ def start_demo_form_fill(request: Request) -> HttpResponse:
     """Sign in as the demo's worker and start filling in the form; a GET only redirects to the tour."""
     if request.method != "POST":
         return redirect("tour")
+
     get_built_demo_or_404()
     if (cast := _find_demo_form_and_worker()) is None:
         raise Http404
+
     (form, login, place) = cast
     now = timezone.now()
     sign_in_as_demo_user(request, login)
+
     viewer = build_login_viewer(login, today=to_local_date(now))
-    started = start_form_fill(upload=Upload(form.file_name, bytes(form.blank)), place=place, by=viewer, now=now)
-    return redirect("sheets:fill", started.uuid)
+    fill = start_form_fill(upload=Upload(form.file_name, bytes(form.blank)), place=place, by=viewer, now=now)
+    return redirect("sheets:fill", fill.uuid)

@@ -72,11 +72,12 @@ def seed_report_routing_rules(ground: DemoPlaces, groups: dict[str, Group], *, b
 
     The office handles the rest.
     """
-    lines = [(ground.street, category, groups[key]) for category, key in CATEGORY_ROUTES]
+    routes = [(ground.street, category, groups[key]) for category, key in CATEGORY_ROUTES]
     for plan in COMMUNITIES:
         unit = groups.get(f"{plan.code}:property") or groups[f"{plan.code}:committee"]
-        lines += [(ground.communities[plan.code], category, unit) for category in COMPOUND_CATEGORIES]
-    for place, category, unit in lines:
+        routes += [(ground.communities[plan.code], category, unit) for category in COMPOUND_CATEGORIES]
+
+    for place, category, unit in routes:
         add_assignment_route(
             place=place,
             category=category,
@@ -86,7 +87,8 @@ def seed_report_routing_rules(ground: DemoPlaces, groups: dict[str, Group], *, b
             by=by,
             now=now,
         )
-    return len(lines)
+
+    return len(routes)
 
 
 def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
@@ -113,6 +115,7 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
             by=SYSTEM,
             now=now,
         )
+
     for index, (name, kind, title, title_en) in enumerate(SUBDISTRICT_UNITS):
         key = f"street:{name}"
         groups[key] = create_group(
@@ -126,6 +129,7 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
             parent=groups[OFFICE] if kind == GroupKind.BUREAU else None,
             phone=f"000-0000-{index + 201:04d}",
         )
+
     for plan in COMMUNITIES:
         place = ground.communities[plan.code]
         committee = "村委会" if plan.village else "居委会"
@@ -149,6 +153,7 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
             by=SYSTEM,
             now=now,
         )
+
         if plan.code in PROPERTY_NAMES:
             groups[f"{plan.code}:property"] = create_group(
                 key=f"{plan.code}:property",
@@ -161,4 +166,5 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
                 phone=f"000-0000-{300 + len(groups):04d}",
                 hours="每天 7:30–19:30",
             )
+
     return groups

@@ -11,7 +11,7 @@ from mulin.demo.context import DemoContext, get_story_reference_number
 from mulin.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
 
 NOTICE_PHOTO_CAPTION = "公告栏上新贴的开会通知"
-MEMBERS = 9  # six of them are enough
+MEMBERS = 9  # six of them make the quorum
 REPAIR_BUDGET_TEXT = (
     "街道今年给桂花新村留了八千元零修费，不够都做：\n"
     "一、小花园添两张带靠背的长凳，四千六百元；\n"
@@ -42,6 +42,7 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
             now,
             NOTICE_PHOTO_CAPTION,
         )
+
     stage.done += 2
     yield (now := council.begins - timedelta(days=1))
     council.answer_invitations(now)
@@ -59,4 +60,5 @@ def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
         talk.announce_meeting(
             "银杏里社区议事厅", "爱热闹的、怕吵的、家里有小孩和病人的，都请来。自带茶杯。", now, NOTICE_PHOTO_CAPTION
         )
+
     stage.done += 1

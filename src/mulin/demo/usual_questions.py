@@ -23,13 +23,16 @@ def list_usual_questions() -> list[dict[str, Any]]:
     """Return each asking of a question in the form of `answered.toml`, spread evenly over the year."""
     chance = random.Random("usual questions")  # noqa: S311 - a made-up town
     questions = stories.read_toml_file(FILE)["questions"]
-    others = cycle(plan.code for plan in COMMUNITIES if plan.code != SHOWCASE_COMMUNITY)
+    other_communities = cycle(plan.code for plan in COMMUNITIES if plan.code != SHOWCASE_COMMUNITY)
     quiet_days = [day for day in DAYS if day not in PARKING_DAYS]
 
-    asked = [(SHOWCASE_COMMUNITY, DAYS[turn * len(DAYS) // len(questions)], row) for turn, row in enumerate(questions)]
+    askings = [
+        (SHOWCASE_COMMUNITY, DAYS[turn * len(DAYS) // len(questions)], row) for turn, row in enumerate(questions)
+    ]
     repeated = [row for _turn in range(OTHER_ASKERS) for row in chance.sample(questions, len(questions))]
-    asked += [
-        (next(others), quiet_days[turn * len(quiet_days) // len(repeated)], row) for turn, row in enumerate(repeated)
+    askings += [
+        (next(other_communities), quiet_days[turn * len(quiet_days) // len(repeated)], row)
+        for turn, row in enumerate(repeated)
     ]
 
     return [
@@ -42,5 +45,5 @@ def list_usual_questions() -> list[dict[str, Any]]:
             "words": words,
             "answer": answer,
         }
-        for community, day, (words, _words_en, answer, _answer_en) in asked
+        for community, day, (words, _words_en, answer, _answer_en) in askings
     ]

@@ -19,20 +19,21 @@ DATA = Path(__file__).with_name("facilities.toml")
 def seed_network_and_facilities(ground: DemoPlaces, *, now: datetime) -> None:
     """Store the demo's walking network and bulk-create its facilities."""
     town = ground.town
-    raw = build_walking_network(town)
+    network = build_walking_network(town)
     Survey.objects.create(
         source="编出来的路网",
-        ways=len(raw.flags),
-        data=walking_network.serialize_walking_network(raw),
+        ways=len(network.flags),
+        data=walking_network.serialize_walking_network(network),
         added_by=SYSTEM.ref,
         added_at=now,
     )
-    rows: list[Facility] = []
+
+    facilities: list[Facility] = []
     for code, table in tomllib.loads(DATA.read_text(encoding="utf-8")).items():
         outline = town.get_community_layout(code).outline
         for need, name, name_en, across, up, hours, step_free, capacity in table["facilities"]:
             spot = interpolate_point(outline, across, up)
-            rows.append(
+            facilities.append(
                 Facility(
                     need=need,
                     name=name,
@@ -40,14 +41,15 @@ def seed_network_and_facilities(ground: DemoPlaces, *, now: datetime) -> None:
                     place_path=ground.communities[code].path,
                     lat_e7=compute_latitude_e7(spot),
                     lon_e7=compute_longitude_e7(spot),
-                    phone=f"000-0000-{len(rows) + 301:04d}",
+                    phone=f"000-0000-{len(facilities) + 301:04d}",
                     hours=hours,
                     step_free=step_free,
                     capacity=capacity or None,
                     source="去看过",
-                    checked_on=now.date() if len(rows) % 9 else None,
+                    checked_on=now.date() if len(facilities) % 9 else None,
                     starts_on=date(2000, 1, 1),
                 )
             )
-    Facility.objects.bulk_create(rows)
+
+    Facility.objects.bulk_create(facilities)
     walking_network.invalidate_walking_map()

@@ -54,6 +54,7 @@ def _list_branch_events(today: date) -> list[PastEvent]:
             ),
             PastEvent(Category.PARTY_DAY, title, day, "党群服务中心", notes, counts_as=counts_as),
         ]
+
     return [event for event in events if event.day < today]
 
 
@@ -101,11 +102,11 @@ def _write_up(stage: DemoContext, event: PastEvent, group: Group, attendees: lis
 def _seed_branch_year(stage: DemoContext, branch: Group, now: datetime) -> None:
     """Write up the branch's year; its last member is housebound, and the first brings her the lessons."""
     secretary = stage.cast.viewers[f"{HOME.lower()}-secretary"]
-    *active, housebound = branch.memberships.filter(ends_on=None).select_related("person").order_by("pk")
-    details = MembershipDetails(status=Membership.Status.HOUSEBOUND, lesson_bringer=next(iter(active), None))
-    update_membership(membership=housebound, details=details, by=secretary, now=now)
+    *active_members, housebound_member = branch.memberships.filter(ends_on=None).select_related("person").order_by("pk")
+    details = MembershipDetails(status=Membership.Status.HOUSEBOUND, lesson_bringer=next(iter(active_members), None))
+    update_membership(membership=housebound_member, details=details, by=secretary, now=now)
 
-    attendees = [Attendee(member.person.name, member.person) for member in active]
+    attendees = [Attendee(member.person.name, member.person) for member in active_members]
     for event in _list_branch_events(stage.today):
         is_committee = event.category == Category.PARTY_MEETING
         _write_up(stage, event, branch, attendees[:3] if is_committee else attendees, now)

@@ -83,29 +83,30 @@ class Simulation:
     def add_timeline(self, play: Timeline) -> None:
         """Queue a timeline: a generator that yields the time of its next step and acts when resumed."""
         self.count += 1
-        first = next(play, None)
-        if first is not None:
+        first_step_at = next(play, None)
+        if first_step_at is not None:
             # The counter orders timelines that are due at the same time; generators cannot be compared.
-            heapq.heappush(self.queue, (first, self.count, play))
+            heapq.heappush(self.queue, (first_step_at, self.count, play))
 
     def run_until(self, until: datetime, progress: Callable[[datetime], None]) -> None:
         """Run all timeline steps and nightly jobs that fall before `until`."""
         while self.queue and self.queue[0][0] < until:
-            at, order, play = heapq.heappop(self.queue)
+            at, order, timeline = heapq.heappop(self.queue)
             self._run_nightly_jobs(at, progress)
             self.now = max(self.now, at)
-            following = next(play, None)
-            if following is not None:
+            next_step_at = next(timeline, None)
+            if next_step_at is not None:
                 # A timeline that yields an earlier time is not allowed to turn the clock back.
-                heapq.heappush(self.queue, (max(following, at), order, play))
+                heapq.heappush(self.queue, (max(next_step_at, at), order, timeline))
+
         self._run_nightly_jobs(until, progress)
 
     def _run_nightly_jobs(self, at: datetime, progress: Callable[[datetime], None]) -> None:
         while to_local_date(self.now) < to_local_date(at):
             night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
-            left = (self.today - to_local_date(night)).days
-            if left < FINAL_FULL_TICKS or left % FULL_TICK_INTERVAL == 0 or left == YEAR - 1:
+            days_left = (self.today - to_local_date(night)).days
+            if days_left < FINAL_FULL_TICKS or days_left % FULL_TICK_INTERVAL == 0 or days_left == YEAR - 1:
                 run_minute_tick(night)
             else:
                 run_essential_demo_nightly_jobs(night)
@@ -115,13 +116,16 @@ class Simulation:
 def run_essential_demo_nightly_jobs(now: datetime) -> None:
     """Run only the nightly jobs that leave a dated register entry; the rest wait for the next full run."""
     today = to_local_date(now)
-    running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
-    if any(ends and ends <= now for ends, _paused, _due, _told in running):
+    open_matters = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
+    if any(window_ends and window_ends <= now for window_ends, _paused, _due, _told in open_matters):
         evaluations.close_evaluation_windows(now=now)
-    if any(paused and paused < today for _ends, paused, _due, _told in running):
+    if any(paused_until and paused_until < today for _ends, paused_until, _due, _told in open_matters):
         deadlines.resume_expired_pauses(now=now)
-    if any(due and due <= now and told < len(STEPS) for _ends, _paused, due, told in running):
+    if any(
+        due_at and due_at <= now and steps_taken < len(STEPS) for _ends, _paused, due_at, steps_taken in open_matters
+    ):
         deadlines.escalate_overdue_matters(now=now)
+
     record_daily_checksum(today - timedelta(days=1), now=now)
 
 
@@ -148,27 +152,32 @@ def seed_demo_year(
     issue_demo_neighbour_cards(stage, told, now=clock.now)
     for story in told:
         clock.add_timeline(StoryPlayer(story, stage).run_story())
-    small = EverydayVoiceSeeder(stage, {story.first.community for story in told})
-    associations.seed_associations(stage, small.communities, clock.now)
-    answered = [*load_everyday_voices("answered"), *(usual_questions.list_usual_questions() if showcase else ())]
-    for index, raw in enumerate(answered):
-        if raw["community"] in small.communities:
-            clock.add_timeline(small.seed_handled_voice(index, raw))
-    for index, raw in enumerate(load_everyday_voices("waiting")):
-        if raw["community"] in small.communities:
-            clock.add_timeline(small.seed_unhandled_voice(index, raw))
+
+    voice_seeder = EverydayVoiceSeeder(stage, {story.first.community for story in told})
+    associations.seed_associations(stage, voice_seeder.communities, clock.now)
+    answered_voices = [*load_everyday_voices("answered"), *(usual_questions.list_usual_questions() if showcase else ())]
+    for index, voice_spec in enumerate(answered_voices):
+        if voice_spec["community"] in voice_seeder.communities:
+            clock.add_timeline(voice_seeder.seed_handled_voice(index, voice_spec))
+
+    for index, voice_spec in enumerate(load_everyday_voices("waiting")):
+        if voice_spec["community"] in voice_seeder.communities:
+            clock.add_timeline(voice_seeder.seed_unhandled_voice(index, voice_spec))
+
     clock.add_timeline(seed_weekly_calls_and_visits(stage, clock.now))
-    clock.add_timeline(open311_reports.seed_open311_reports(stage, clock.now, small.communities))
-    for play in (
-        *diaries.seed_diaries(stage, small.communities),
-        *hotline.seed_hotline_tickets(stage, small.communities),
+    clock.add_timeline(open311_reports.seed_open311_reports(stage, clock.now, voice_seeder.communities))
+    for timeline in (
+        *diaries.seed_diaries(stage, voice_seeder.communities),
+        *hotline.seed_hotline_tickets(stage, voice_seeder.communities),
     ):
-        clock.add_timeline(play)
-    for play in (
-        *seed_meetings(stage, told, small.communities),
-        *collective_assets.seed_collective_assets(stage, small.communities),
+        clock.add_timeline(timeline)
+
+    for timeline in (
+        *seed_meetings(stage, told, voice_seeder.communities),
+        *collective_assets.seed_collective_assets(stage, voice_seeder.communities),
     ):
-        clock.add_timeline(play)
+        clock.add_timeline(timeline)
+
     clock.add_timeline(surveys.seed_needs_survey(stage))
     clock.add_timeline(surveys.seed_canteen_survey(stage))
     clock.add_timeline(briefs.seed_briefings_on_matters(stage))
@@ -178,20 +187,22 @@ def seed_demo_year(
     clock.add_timeline(event_photos.seed_event_photos(stage))
     clock.add_timeline(elections.seed_village_election(stage))
     clock.add_timeline(methods.seed_demo_working_methods(stage))
-    clock.add_timeline(circle.seed_facility_events(stage, small.communities))
-    clock.add_timeline(borrowing.seed_lending(stage, small.communities))
-    clock.add_timeline(community_branding.seed_branding_and_signs(stage, small.communities))
-    for play in (
-        *care_pairs.seed_care_pairs(stage, small.communities),
+    clock.add_timeline(circle.seed_facility_events(stage, voice_seeder.communities))
+    clock.add_timeline(borrowing.seed_lending(stage, voice_seeder.communities))
+    clock.add_timeline(community_branding.seed_branding_and_signs(stage, voice_seeder.communities))
+    for timeline in (
+        *care_pairs.seed_care_pairs(stage, voice_seeder.communities),
         *timebank_year.seed_timebank(stage),
-        *articles.seed_articles(stage, small.communities),
+        *articles.seed_articles(stage, voice_seeder.communities),
     ):
-        clock.add_timeline(play)
-    for play in (
-        *associations.seed_year_of_association_events(stage, small.communities),
-        *activities.seed_activities(stage, small.communities),
+        clock.add_timeline(timeline)
+
+    for timeline in (
+        *associations.seed_year_of_association_events(stage, voice_seeder.communities),
+        *activities.seed_activities(stage, voice_seeder.communities),
     ):
-        clock.add_timeline(play)
+        clock.add_timeline(timeline)
+
     clock.run_until(start_of_day(today) + MORNING, progress)
     governance.seed_self_government(stage, start_of_day(today) + MORNING)
     elections.seed_election_today(stage, start_of_day(today) + MORNING)
@@ -203,11 +214,13 @@ def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[st
     for talk in talks.load_demo_forum_meetings():
         if talk.community in communities:
             yield talks.seed_forum_meeting(stage, talk)
+
     if "GH" in communities:
         yield upcoming_meetings.seed_todays_council_meeting(stage)
     if "YX" in communities:
         yield upcoming_meetings.seed_upcoming_forum_meeting(stage)
         yield repair_budget.seed_repair_budget_council(stage)
+
     for story in told:
         if story.key == parking.STORY:
             yield parking.seed_parking_story(stage, story)
@@ -219,22 +232,25 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
     """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
     friday = to_local_date(start) + timedelta(days=(4 - to_local_date(start).weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
-    oldest = [one for one in stage.people.values() if one.birth_year and one.birth_year < friday.year - 90]
-    for worker in workers:  # those over ninety like it better when somebody comes
-        for person in oldest:
+    oldest_residents = [
+        person for person in stage.people.values() if person.birth_year and person.birth_year < friday.year - 90
+    ]
+    for worker in workers:  # residents over ninety prefer a visit to a call
+        for person in oldest_residents:
             if worker.can("people.edit", person.place_path):
                 notifications.set_notification_preference(
                     person=person, way=Channel.VISIT, address="", pace=Pace.ONCE, by=worker, now=start
                 )
                 stage.done += 1
+
     for now in _list_calling_times(friday, stage.today):
         yield now
-        waiting = Notification.objects.filter(
+        pending_notifications = Notification.objects.filter(
             RECIPIENT_NOT_DEPARTED, done_at=None, way__in=notifications.MANUAL_CHANNELS
         )
-        homes = dict(waiting.values_list("number", "place_path"))
+        paths_by_number = dict(pending_notifications.values_list("number", "place_path"))
         for worker in workers:
-            if numbers := [number for number, path in homes.items() if worker.can("people.edit", path)]:
+            if numbers := [number for number, path in paths_by_number.items() if worker.can("people.edit", path)]:
                 notifications.record_contact_attempt(numbers=numbers, reached=True, by=worker, now=now)
                 stage.done += 1
 
@@ -251,15 +267,15 @@ def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
 def issue_demo_neighbour_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
     """Issue a neighbour card to the first resident who writes online in each of three communities."""
     for story in told:
-        said = story.first
-        if said.channel == "web" and said.speaker and said.community in CARD_PINS:
-            name = (said.community, said.speaker)
-            if any(community == said.community for community, _ in stage.cards):
+        voice = story.first
+        if voice.channel == "web" and voice.speaker and voice.community in CARD_PINS:
+            card_key = (voice.community, voice.speaker)
+            if any(community == voice.community for community, _ in stage.cards):
                 continue
-            worker = stage.cast.get_worker(said.community, 0)
-            issue_neighbour_card(stage.get_speaker(said), by=worker, now=now, pin=CARD_PINS[said.community])
-            login = get_or_create_resident_login(stage.get_speaker(said), now=now)
-            stage.cards[name] = build_login_viewer(login, today=to_local_date(now))
+            worker = stage.cast.get_worker(voice.community, 0)
+            issue_neighbour_card(stage.get_speaker(voice), by=worker, now=now, pin=CARD_PINS[voice.community])
+            login = get_or_create_resident_login(stage.get_speaker(voice), now=now)
+            stage.cards[card_key] = build_login_viewer(login, today=to_local_date(now))
             stage.done += 1
 
 
@@ -269,42 +285,48 @@ class EverydayVoiceSeeder:
     def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage = stage
         self.neighbours: dict[str, list[Person]] = {}
-        this = stage.today.year
+        this_year = stage.today.year
         for (home, _name), person in stage.people.items():
-            if person.birth_year and this - 85 < person.birth_year < this - 25:
+            if person.birth_year and this_year - 85 < person.birth_year < this_year - 25:
                 self.neighbours.setdefault(home.partition(" ")[0], []).append(person)
         self.communities = set(self.neighbours) & communities
 
     def _pick_speaker(self, raw: dict[str, Any], index: int) -> Person:
         chance = random.Random(f"{raw['community']} {index} {raw['words']}")  # noqa: S311
-        known = self.neighbours[raw["community"]]
+        candidates = self.neighbours[raw["community"]]
         if "door" in raw:
-            wanted = f"{raw['community']}/"
+            community_segment = f"{raw['community']}/"
             building, _, code = raw["door"].partition("-")
-            at_door = [
-                row for row in known if wanted in row.place_path and row.place_path.endswith(f"/{building}/{code}/")
+            residents_at_door = [
+                person
+                for person in candidates
+                if community_segment in person.place_path and person.place_path.endswith(f"/{building}/{code}/")
             ]
-            known = at_door or known
-        return chance.choice(known)
+            candidates = residents_at_door or candidates
+
+        return chance.choice(candidates)
 
     def _record_voice(self, raw: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None) -> str:
         person = self._pick_speaker(raw, index)
         worker = self.stage.cast.get_worker(raw["community"], index)
-        web = raw["channel"] == "web"
-        box = raw["channel"] == "box"
-        speaker = intake.ANONYMOUS if box else Speaker(name=person.name, phone=person.phone) if web else Speaker(person)
+        is_web = raw["channel"] == "web"
+        is_box = raw["channel"] == "box"
+        speaker = (
+            intake.ANONYMOUS if is_box else Speaker(name=person.name, phone=person.phone) if is_web else Speaker(person)
+        )
         if stack is not None:
             worker = self.stage.cast.get_worker(raw["community"], 0)
+
         slip = intake.record_voice(
-            by=ANONYMOUS if web else worker,
+            by=ANONYMOUS if is_web else worker,
             now=now,
             words=raw["words"],
             channel=raw["channel"],
             kind=raw.get("kind", "complaint"),
-            place=self.stage.ground.communities[raw["community"]] if box else person.place,
+            place=self.stage.ground.communities[raw["community"]] if is_box else person.place,
             speaker=speaker,
             heard_at=now - timedelta(hours=5) if stack else now,
-            with_slip=not box and stack is None,
+            with_slip=not is_box and stack is None,
             stack=stack,
             key=build_story_form_token(key),
         )
@@ -319,15 +341,17 @@ class EverydayVoiceSeeder:
         )
         yield at
         number = self._record_voice(raw, f"small-{index}", index, at, None)
-        then = at + timedelta(minutes=raw["after"])
-        yield then
+
+        handled_at = at + timedelta(minutes=raw["after"])
+        yield handled_at
         worker = self.stage.cast.get_worker(raw["community"], index)
         if "answer" in raw:
-            intake.answer_voice_directly(number=number, text=raw["answer"], by=worker, now=then)
+            intake.answer_voice_directly(number=number, text=raw["answer"], by=worker, now=handled_at)
         elif "refer" in raw:
-            intake.refer_voice_elsewhere(number=number, where=raw["refer"], by=worker, now=then)
+            intake.refer_voice_elsewhere(number=number, where=raw["refer"], by=worker, now=handled_at)
         else:
-            intake.withdraw_voice(number=number, by=worker, now=then, forget=raw.get("forget", False))
+            intake.withdraw_voice(number=number, by=worker, now=handled_at, forget=raw.get("forget", False))
+
         self.stage.done += 1
 
     def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:

@@ -48,15 +48,17 @@ def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
 
 
 def _require_unused_street_url(address: str, street: Street | None) -> None:
-    other = Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
-    require(other is None, _("该地址已登记给%(name)s。请先更改其地址或将其移除。") % {"name": other})
+    other_street = (
+        Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
+    )
+    require(other_street is None, _("该地址已登记给%(name)s。请先更改其地址或将其移除。") % {"name": other_street})
 
 
 def _reload_active_street(street: Street) -> Street:
     """Reload a sub-district's row, refusing if it was removed; the caller holds the district lock."""
-    found = Street.objects.get(pk=street.pk)
-    require(found.removed_at is None, _("该街道已移除。"))
-    return found
+    fresh_street = Street.objects.get(pk=street.pk)
+    require(fresh_street.removed_at is None, _("该街道已移除。"))
+    return fresh_street
 
 
 def _save_street_and_increment_revision(street: Street) -> None:
@@ -67,9 +69,9 @@ def _save_street_and_increment_revision(street: Street) -> None:
 
 def _find_previously_connected_street(status: dict[str, Any], address: str) -> Street | None:
     """Find a sub-district by register identity, else by name, so a new register cannot escape old check codes."""
-    named = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
-    latest = named.order_by(F("removed_at").desc(nulls_first=True))
-    return Street.objects.filter(identity=status["identity"]).first() or latest.first()
+    same_name = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
+    latest_first = same_name.order_by(F("removed_at").desc(nulls_first=True))
+    return Street.objects.filter(identity=status["identity"]).first() or latest_first.first()
 
 
 def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime) -> Street:
@@ -82,6 +84,7 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
     address = parse_street_url(address)
     token = parse_api_token(token)
     status = _fetch_street_identity(address, token)
+
     with district_transaction(by, now) as acts:
         street = _find_previously_connected_street(status, address)
         _require_unused_street_url(address, street)
@@ -96,10 +99,12 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
             )
         elif polling.decrypt_token(street) != token:
             acts.add_entry("district.rekeyed", street=str(street.uuid))
+
         street.address = address
         street.token = polling.encrypt_token(token)
         street.removed_at = None
         _save_street_and_increment_revision(street)
+
     polling.poll_streets([street], now)
     return Street.objects.get(pk=street.pk)
 
@@ -113,6 +118,7 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
     require(token, Problem.KEY_LOST.label)
     _require_unused_street_url(address, street)  # before asking: another street is not sent this one's token
     status = _fetch_street_identity(address, token)
+
     with district_transaction(by, now) as acts:
         street = _reload_active_street(street)
         require(
@@ -120,10 +126,12 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
             _("该地址对应%(name)s，其台账与当前街道的不一致。") % {"name": status["name"]},
         )
         _require_unused_street_url(address, street)
+
         street.address = address
         street.token = polling.encrypt_token(token)
         _save_street_and_increment_revision(street)
         acts.add_entry("district.moved", street=str(street.uuid))
+
     polling.poll_streets([street], now)
 
 
@@ -133,14 +141,17 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
     token = parse_api_token(token)
     require(street.removed_at is None, _("该街道已移除。"))
     status = _fetch_street_identity(street.address, token)
+
     with district_transaction(by, now) as acts:
         street = _reload_active_street(street)
         require(
             not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
         )
+
         street.token = polling.encrypt_token(token)
         _save_street_and_increment_revision(street)
         acts.add_entry("district.rekeyed", street=str(street.uuid))
+
     polling.poll_streets([street], now)
 
 
@@ -163,11 +174,12 @@ def change_street_display_position(*, street: Street, position: int, by: Viewer)
     with transaction.atomic():
         lock_district()
         street = _reload_active_street(street)
-        others = list(Street.objects.filter(removed_at=None).exclude(pk=street.pk).order_by("position", "pk"))
-        others.insert(max(position, 1) - 1, street)
-        for number, one in enumerate(others, 1):
-            one.position = number
-        Street.objects.bulk_update(others, ["position"])
+
+        ordered_streets = list(Street.objects.filter(removed_at=None).exclude(pk=street.pk).order_by("position", "pk"))
+        ordered_streets.insert(max(position, 1) - 1, street)
+        for number, ordered_street in enumerate(ordered_streets, 1):
+            ordered_street.position = number
+        Street.objects.bulk_update(ordered_streets, ["position"])
 
 
 def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) -> Job:
@@ -184,10 +196,12 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
     require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
     reason = require_max_length(reason.strip(), MAX_REASON_LENGTH)
     require(reason, _("请填写核查结果。"))
+
     with district_transaction(by, now) as acts:
         alarm = Alarm.objects.get(pk=alarm.pk)
         if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
             return
+
         require(alarm.acknowledged_at is None, _("该告警已确认，核查结果不可修改。"))
         alarm.acknowledged_at = now
         alarm.acknowledged_by = by.ref
@@ -202,15 +216,18 @@ def forward_working_method_card(*, card: MethodCard, streets: Sequence[Street], 
     """Queue a working-method card for other sub-districts, skipping those already sent this revision."""
     require_sitewide_permission(by, VIEW_PERMISSION)
     require(streets, _("请选择至少一个街道。"))
-    require(all(one.pk != card.street_id for one in streets), _("该工作法来自此街道，无需推荐。"))
+    require(all(street.pk != card.street_id for street in streets), _("该工作法来自此街道，无需推荐。"))
+
     with transaction.atomic():
         lock_district()
         require(MethodCard.objects.filter(pk=card.pk).exists(), _("该工作法已被街道撤回。"))
-        sent = card.deliveries.filter(revision__gte=card.revision).exclude(state=OfferState.UNREADABLE)
-        done = set(sent.values_list("street", flat=True))
-        wanted = [_reload_active_street(one) for one in streets if one.pk not in done]
-        for street in wanted:
-            fresh = {"revision": card.revision, "state": OfferState.QUEUED, "asked_at": now}
-            Delivery.objects.update_or_create(card=card, street=street, defaults=fresh)
-        if wanted:
-            queue_street_poll(streets=wanted, by=by, now=now)
+
+        current_deliveries = card.deliveries.filter(revision__gte=card.revision).exclude(state=OfferState.UNREADABLE)
+        served_street_ids = set(current_deliveries.values_list("street", flat=True))
+        recipients = [_reload_active_street(street) for street in streets if street.pk not in served_street_ids]
+        for street in recipients:
+            defaults = {"revision": card.revision, "state": OfferState.QUEUED, "asked_at": now}
+            Delivery.objects.update_or_create(card=card, street=street, defaults=defaults)
+
+        if recipients:
+            queue_street_poll(streets=recipients, by=by, now=now)

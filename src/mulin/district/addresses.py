@@ -29,18 +29,19 @@ def parse_street_url(typed: str) -> str:
     >>> parse_street_url(" HTTPS://Baiguo.example:443/desk/?x=1 "), parse_street_url("http://[::1]:8001")
     ('https://baiguo.example', 'http://[::1]:8001')
     """
-    unreadable = _("地址格式不正确。请从浏览器地址栏完整复制，以 https:// 开头。")
+    invalid_message = _("地址格式不正确。请从浏览器地址栏完整复制，以 https:// 开头。")
     try:
         parts = urlsplit(normalize_input(typed).strip())
         host = (parts.hostname or "").removesuffix(".").encode("idna").decode()
         port = parts.port
     except ValueError as error:
-        raise Refusal(unreadable) from error
-    require(parts.scheme in DEFAULT_PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)
+        raise Refusal(invalid_message) from error
+
+    require(parts.scheme in DEFAULT_PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, invalid_message)
     require("@" not in parts.netloc, _("地址中不能包含账号和密码。"))
     require(parts.scheme == "https" or is_loopback(host), _("非本机的街道必须使用 https://，以免密钥在传输中泄露。"))
     address = f"{parts.scheme}://{f'[{host}]' if ':' in host else host}"
-    require(len(address) <= MAX_ADDRESS_LENGTH - len(":65535"), unreadable)
+    require(len(address) <= MAX_ADDRESS_LENGTH - len(":65535"), invalid_message)
     return address if port in {None, DEFAULT_PORTS[parts.scheme]} else f"{address}:{port}"
 
 

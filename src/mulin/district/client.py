@@ -44,39 +44,40 @@ def _build_http_connection(address: str) -> HTTPConnection:
     return HTTPConnection(parts.netloc, timeout=CONNECT_SECONDS)
 
 
-def _send_request(line: HTTPConnection, path: str, token: str, body: bytes | None) -> bytes:
+def _send_request(connection: HTTPConnection, path: str, token: str, body: bytes | None) -> bytes:
     """Send one API request and read the response, with a timer because a socket timeout restarts at each byte."""
-    plug = line.sock
+    sock = connection.sock
     overdue = threading.Event()
 
     def abort_connection() -> None:
         overdue.set()
         with suppress(OSError):
-            plug.shutdown(socket.SHUT_RDWR)
+            sock.shutdown(socket.SHUT_RDWR)
 
     headers = {"Authorization": f"Bearer {token}", "Accept": "application/json"}
     timer = threading.Timer(ANSWER_SECONDS, abort_connection)
-    plug.settimeout(2 * ANSWER_SECONDS)
+    sock.settimeout(2 * ANSWER_SECONDS)
     timer.start()
     try:
         if body is None:
-            line.request("GET", ROOT + path, headers=headers)
+            connection.request("GET", ROOT + path, headers=headers)
         else:
-            line.request("POST", ROOT + path, body, {**headers, "Content-Type": "application/json"})
-        with line.getresponse() as response:
+            connection.request("POST", ROOT + path, body, {**headers, "Content-Type": "application/json"})
+        with connection.getresponse() as response:
             status = response.status
-            data = response.read(MAX_RESPONSE_BYTES + 1) if status == HTTPStatus.OK else b""
+            content = response.read(MAX_RESPONSE_BYTES + 1) if status == HTTPStatus.OK else b""
     except (OSError, HTTPException, ValueError) as error:
         raise NoAnswerError(Problem.SLOW if overdue.is_set() else Problem.UNREACHABLE) from error
     finally:
         timer.cancel()
+
     if overdue.is_set():
         raise NoAnswerError(Problem.SLOW)
     if status != HTTPStatus.OK:
         raise NoAnswerError(PROBLEMS.get(status) or PROBLEM_OF_CLASS.get(status // 100, Problem.INVALID))
-    if len(data) > MAX_RESPONSE_BYTES:
+    if len(content) > MAX_RESPONSE_BYTES:
         raise NoAnswerError(Problem.TOO_LARGE)
-    return data
+    return content
 
 
 def request_street_api(address: str, token: str, path: str, sent: object = None) -> Any:
@@ -85,14 +86,15 @@ def request_street_api(address: str, token: str, path: str, sent: object = None)
     `address` must have been normalised by `parse_street_url`.
     """
     try:
-        with closing(_build_http_connection(address)) as line:
-            line.connect()
-            data = _send_request(line, path, token, None if sent is None else json.dumps(sent).encode())
+        with closing(_build_http_connection(address)) as connection:
+            connection.connect()
+            content = _send_request(connection, path, token, None if sent is None else json.dumps(sent).encode())
     except ssl.SSLCertVerificationError as error:
         raise NoAnswerError(Problem.CERTIFICATE) from error
     except (OSError, HTTPException) as error:
         raise NoAnswerError(Problem.UNREACHABLE) from error
+
     try:
-        return json.loads(data)
+        return json.loads(content)
     except (ValueError, RecursionError) as error:
         raise NoAnswerError(Problem.INVALID) from error

@@ -38,6 +38,7 @@ def run_district_command(args: argparse.Namespace) -> int:
     if count_pending_migrations():
         sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
         return 2
+
     try:
         sys.stdout.write(f"{args.step(args)}\n")
     except Refusal as refusal:
@@ -82,13 +83,14 @@ def _connect_street_with_retry(args: argparse.Namespace) -> str:
 
     # The token is read from standard input, never from the command line.
     token = getpass.getpass("密钥 key: ") if sys.stdin.isatty() else sys.stdin.read(1000)
-    until = time.monotonic() + args.wait
-    starting = {Problem.UNREACHABLE, Problem.BUSY, Problem.SLOW, Problem.CERTIFICATE}
+
+    deadline = time.monotonic() + args.wait
+    startup_problems = {Problem.UNREACHABLE, Problem.BUSY, Problem.SLOW, Problem.CERTIFICATE}
     while True:
         try:
             street = actions.connect_street_server(address=args.address, token=token, by=SYSTEM, now=timezone.now())
-        except actions.NoAnswer as silence:
-            if silence.problem not in starting or time.monotonic() >= until:
+        except actions.NoAnswer as error:
+            if error.problem not in startup_problems or time.monotonic() >= deadline:
                 raise
             time.sleep(RETRY_SECONDS)
         else:

@@ -52,38 +52,40 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
 
 def fetch_street_poll_data(question: PollRequest) -> PollResult:
     """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
-    reading = PollResult()
+    poll_result = PollResult()
     address = question.address
     token = question.token
     months = question.months
     if not token:
         return PollResult(Problem.KEY_LOST)
+
     try:
-        reading.status = fetch_street_status(address, token)
-        reading.history = validation.validate_register_history_response(
+        poll_result.status = fetch_street_status(address, token)
+        poll_result.history = validation.validate_register_history_response(
             client.request_street_api(address, token, f"/history?entry={question.entry}")
         )
-        counted = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
-        reading.figures = validation.validate_case_statistics_response(counted, months)
-        measured = client.request_street_api(address, token, f"/distances?month={months[-2]}")
-        reading.distances = validation.validate_indicators_response(measured, months[-2])
+        figures_answer = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
+        poll_result.figures = validation.validate_case_statistics_response(figures_answer, months)
+        distances_answer = client.request_street_api(address, token, f"/distances?month={months[-2]}")
+        poll_result.distances = validation.validate_indicators_response(distances_answer, months[-2])
     except NoAnswerError as error:
-        reading.problem = error.problem
+        poll_result.problem = error.problem
     except InvalidAnswerError:
-        reading.problem = Problem.INVALID
+        poll_result.problem = Problem.INVALID
     else:
         with suppress(NoAnswerError, InvalidAnswerError):  # the figures are fresh all the same; the next round retries
-            for delivery, file in question.cards.items():
-                reading.delivered[delivery] = _send_working_method_card_to_street(question, file)
-            reading.methods = validation.conform_to_schema(
+            for delivery_id, file in question.cards.items():
+                poll_result.delivered[delivery_id] = _send_working_method_card_to_street(question, file)
+            poll_result.methods = validation.conform_to_schema(
                 client.request_street_api(address, token, "/methods"), api_schemas.METHODS
             )
-    return reading
+
+    return poll_result
 
 
-def _send_working_method_card_to_street(question: PollRequest, file: str) -> str:
+def _send_working_method_card_to_street(poll: PollRequest, file: str) -> str:
     try:
-        answer = client.request_street_api(question.address, question.token, "/offers", {"file": file})
+        answer = client.request_street_api(poll.address, poll.token, "/offers", {"file": file})
     except NoAnswerError as error:
         if error.problem in UNREADABLE:
             return OfferState.UNREADABLE

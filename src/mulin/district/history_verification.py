@@ -27,23 +27,25 @@ def compare_daily_check_codes(witnessed: Iterable[tuple[date, str]], sent: Mappi
     Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
     that turns up before the last witnessed one was put in afterwards.
     """
-    last_row = dict[date, str]()
-    last_code = dict[date, str]()
+    last_answers = dict[date, str]()
+    last_codes = dict[date, str]()
     for day, code in witnessed:
-        last_row[day] = code
-        last_code[day] = code or last_code.get(day, "")
-    found = CodeComparison()
-    latest = max(last_row, default=date.min)
-    for day in sorted(last_row.keys() | sent.keys()):
+        last_answers[day] = code
+        last_codes[day] = code or last_codes.get(day, "")
+
+    comparison = CodeComparison()
+    latest_day = max(last_answers, default=date.min)
+    for day in sorted(last_answers.keys() | sent.keys()):
         code = sent.get(day, "")
-        if code == last_row.get(day):
+        if code == last_answers.get(day):
             continue
-        found.rows[day] = code
+        comparison.rows[day] = code
         if not code:
-            found.gone.append(day)
-        elif day <= latest and code != last_code.get(day):
-            found.changed.append(day)
-    return found
+            comparison.gone.append(day)
+        elif day <= latest_day and code != last_codes.get(day):
+            comparison.changed.append(day)
+
+    return comparison
 
 
 def record_register_history_alarm(street: Street, kind: Alarm.Kind, now: datetime, **facts: Any) -> None:
@@ -61,27 +63,29 @@ def record_and_compare_check_codes(
     The caller has locked `street` and saves it. The head covers what was written since the last sealed
     day: the entry that was last before must still have its hash.
     """
-    sent = {date.fromisoformat(row["day"]): row["code"] for row in history["days"]}
-    found = compare_daily_check_codes(street.codes.order_by("pk").values_list("day", "code"), sent)
+    sent_codes = {date.fromisoformat(row["day"]): row["code"] for row in history["days"]}
+    comparison = compare_daily_check_codes(street.codes.order_by("pk").values_list("day", "code"), sent_codes)
     WitnessedCode.objects.bulk_create(
-        WitnessedCode(street=street, day=day, code=code, seen_at=now) for day, code in found.rows.items()
+        WitnessedCode(street=street, day=day, code=code, seen_at=now) for day, code in comparison.rows.items()
     )
+
     head = history["head"]
-    days = sorted([*found.changed, *found.gone])
-    shorter = head["seq"] < street.head_seq
-    same_head = head["seq"] != street.head_seq or head["hash"] == street.head_hash
-    rewritten = street.head_seq and not (same_head and history["entry_hash"] == street.head_hash)
-    if replaced or shorter or rewritten or days:
-        kind = Alarm.Kind.SHORTENED if shorter or found.gone else Alarm.Kind.CHANGED
+    differing_days = sorted([*comparison.changed, *comparison.gone])
+    is_shorter = head["seq"] < street.head_seq
+    head_is_consistent = head["seq"] != street.head_seq or head["hash"] == street.head_hash
+    is_rewritten = street.head_seq and not (head_is_consistent and history["entry_hash"] == street.head_hash)
+    if replaced or is_shorter or is_rewritten or differing_days:
+        kind = Alarm.Kind.SHORTENED if is_shorter or comparison.gone else Alarm.Kind.CHANGED
         record_register_history_alarm(
             street,
             Alarm.Kind.REPLACED if replaced else kind,
             now,
-            first_day=days[0] if days else None,
-            days=len(days),
+            first_day=differing_days[0] if differing_days else None,
+            days=len(differing_days),
             entries_before=street.head_seq,
             entries_after=head["seq"],
         )
+
     street.head_seq = head["seq"]
     street.head_hash = head["hash"]
 

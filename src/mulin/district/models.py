@@ -52,7 +52,7 @@ class Street(models.Model):
     position = models.PositiveIntegerField(default=0)
     added_at = models.DateTimeField()
     removed_at = models.DateTimeField(null=True)
-    revision = models.PositiveIntegerField(default=0)  # a reading that began under an earlier one is dropped
+    revision = models.PositiveIntegerField(default=0)  # a poll that began under an earlier revision is discarded
     tried_at = models.DateTimeField(null=True)
     answered_at = models.DateTimeField(null=True)
     problem = models.CharField(max_length=20, choices=Problem.choices, blank=True)
@@ -140,10 +140,10 @@ class MethodCard(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     street = models.ForeignKey(Street, on_delete=models.PROTECT, related_name="cards")
-    card = models.UUIDField()
+    card = models.UUIDField()  # the card's uuid in its sub-district
     revision = models.PositiveSmallIntegerField()
     title = models.CharField(max_length=40)
-    home = models.CharField(max_length=120)
+    home = models.CharField(max_length=120)  # the name of the place where the method originated
     file = models.TextField()
 
     class Meta:
@@ -184,7 +184,7 @@ class Offer(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place_path = models.CharField(max_length=120)
-    card = models.UUIDField(unique=True)
+    card = models.UUIDField(unique=True)  # the card's uuid in the sub-district that published it
     revision = models.PositiveSmallIntegerField()
     title = models.CharField(max_length=40)
     file = models.TextField()

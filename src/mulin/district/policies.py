@@ -19,7 +19,9 @@ PUBLISH_PERMISSION = "press.publish"
 
 def has_sitewide_permission(viewer: Viewer, *verbs: str) -> bool:
     """Return whether the viewer has one of the permissions for the whole installation, not just a community."""
-    return viewer.ref == SYSTEM.ref or any(one.verb in verbs and one.path.count("/") <= 1 for one in viewer.grants)
+    return viewer.ref == SYSTEM.ref or any(
+        grant.verb in verbs and grant.path.count("/") <= 1 for grant in viewer.grants
+    )
 
 
 def require_sitewide_permission(viewer: Viewer, *verbs: str) -> None:

@@ -46,9 +46,9 @@ def decrypt_token(street: Street) -> str:
 
 
 def _build_poll_request(street: Street, now: datetime) -> PollRequest:
-    queued = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
+    queued_deliveries = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
     months = [month.text for month in Period.ending_this_month(now, TREND_MONTHS).months]
-    cards = dict(queued.values_list("pk", "card__file")[:MAX_CARDS_PER_POLL])
+    cards = dict(queued_deliveries.values_list("pk", "card__file")[:MAX_CARDS_PER_POLL])
     return PollRequest(street.address, decrypt_token(street), months, street.head_seq, cards)
 
 
@@ -57,11 +57,17 @@ def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
         with catch_refusal():
-            sent = working_method_file.parse_working_method_file(file.encode())[0]
-            cards[sent.uuid] = {"revision": sent.revision, "title": sent.card.title, "home": sent.home, "file": file}
+            sent_card = working_method_file.parse_working_method_file(file.encode())[0]
+            cards[sent_card.uuid] = {
+                "revision": sent_card.revision,
+                "title": sent_card.card.title,
+                "home": sent_card.home,
+                "file": file,
+            }
+
     street.cards.exclude(card__in=list(cards)).delete()
     MethodCard.objects.bulk_create(
-        [MethodCard(street=street, card=card, **columns) for card, columns in cards.items()],
+        [MethodCard(street=street, card=card_uuid, **columns) for card_uuid, columns in cards.items()],
         update_conflicts=True,
         unique_fields=["street", "card"],
         update_fields=["revision", "title", "home", "file"],
@@ -79,24 +85,29 @@ def _update_method_card_delivery_states(
             Delivery.objects.filter(pk=pk).update(state=state)
 
 
-def _apply_poll_result(street: Street, reading: PollResult, status: Mapping[str, Any], now: datetime) -> None:
-    if reading.history is not None:
+def _apply_poll_result(street: Street, poll_result: PollResult, status: Mapping[str, Any], now: datetime) -> None:
+    if poll_result.history is not None:
         history_verification.record_and_compare_check_codes(
-            street, reading.history, now, replaced=status["identity"] != street.identity
+            street, poll_result.history, now, replaced=status["identity"] != street.identity
         )
         street.identity = status["identity"]
+
     history_verification.raise_alarm_on_new_findings(street, status, now)
     street.status = canon.to_canonical_json(status)
     street.name = status["name"]
     street.name_en = status["name_en"]
     street.token = encrypt_token(decrypt_token(street))  # under the present secret key, should that have changed
-    if not reading.problem:
-        street.figures = canon.to_canonical_json(reading.figures)
-        street.distances = canon.to_canonical_json(reading.distances)
+    if not poll_result.problem:
+        street.figures = canon.to_canonical_json(poll_result.figures)
+        street.distances = canon.to_canonical_json(poll_result.distances)
         street.answered_at = now
-    if reading.methods is not None:
-        _replace_stored_working_method_cards(street, reading.methods["files"])
-    _update_method_card_delivery_states(street, reading.delivered, reading.methods["offers"] if reading.methods else [])
+
+    if poll_result.methods is not None:
+        _replace_stored_working_method_cards(street, poll_result.methods["files"])
+
+    _update_method_card_delivery_states(
+        street, poll_result.delivered, poll_result.methods["offers"] if poll_result.methods else []
+    )
 
 
 def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None:
@@ -109,6 +120,7 @@ def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None
         street = Street.objects.filter(pk=asked.pk, revision=asked.revision).first()
         if street is None:
             return
+
         street.revision = street.revision + 1
         street.tried_at = now
         street.problem = reading.problem
@@ -117,21 +129,23 @@ def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None
                 street.problem = Problem.OTHER
             else:
                 _apply_poll_result(street, reading, reading.status, now)
+
         street.save()
 
 
 def poll_streets(streets: Sequence[Street], now: datetime) -> None:
     """Poll sub-districts in parallel and store the responses; no transaction stays open while waiting."""
-    questions = [_build_poll_request(street, now) for street in streets]
+    poll_requests = [_build_poll_request(street, now) for street in streets]
     with ThreadPoolExecutor(CONCURRENT_POLLS) as pool:
-        for street, reading in zip(streets, pool.map(fetch_street_poll_data, questions), strict=True):
-            store_poll_result(street, reading, now)
+        for street, poll_result in zip(streets, pool.map(fetch_street_poll_data, poll_requests), strict=True):
+            store_poll_result(street, poll_result, now)
 
 
 def _run_poll_job(work: JobRun) -> None:
     streets = Street.objects.filter(removed_at=None).order_by("pk")
     if "streets" in work.facts:
         streets = streets.filter(pk__in=work.facts["streets"])
+
     while settings.MULIN_DISTRICT and (
         some := list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
     ):
@@ -139,6 +153,7 @@ def _run_poll_job(work: JobRun) -> None:
             poll_streets(some, work.now())
         with work.step(done=work.job.done + len(some), size=streets.count(), after=some[-1].pk):
             pass
+
     work.report_counters(answered=streets.filter(problem="").count(), silent=streets.exclude(problem="").count())
 
 

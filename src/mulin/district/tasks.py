@@ -20,8 +20,8 @@ TIME_TO_DECIDE = timedelta(days=30)
 
 
 def _list_open_alarms(viewer: Viewer, _now: datetime) -> QuerySet[Alarm]:
-    rows = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), viewer, "list")
-    return rows if settings.MULIN_DISTRICT else rows.none()
+    alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), viewer, "list")
+    return alarms if settings.MULIN_DISTRICT else alarms.none()
 
 
 def _list_undecided_method_card_offers(viewer: Viewer, _now: datetime) -> QuerySet[Offer]:

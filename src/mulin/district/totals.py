@@ -50,34 +50,38 @@ class DistrictTotals:
 
     def sum_month(self, month: str, name: str) -> int | None:
         """Sum one figure for one month; return None if no sub-district has sent that month."""
-        sent = [row.months[month][name] for row in self.rows if month in row.months]
-        return sum(sent) if sent else None
+        counts = [row.months[month][name] for row in self.rows if month in row.months]
+        return sum(counts) if counts else None
 
 
 def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: datetime) -> DistrictTotals:
     """Sum the sub-districts' figures for some months, matching standard categories by code and others by name."""
-    found = DistrictTotals()
+    totals = DistrictTotals()
     for street in streets:
-        row = StreetFigures(street, street.is_stale(now))
-        found.rows.append(row)
+        street_figures = StreetFigures(street, street.is_stale(now))
+        totals.rows.append(street_figures)
         if not street.figures:
             continue
-        sent = json.loads(street.figures)
-        row.least = sent["least"]
-        row.months = {month: Counter() for month in sent["months"]}
-        for line in sent["monthly"]:
-            row.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
-        if not row.months.keys() & set(period):
+
+        figures = json.loads(street.figures)
+        street_figures.least = figures["least"]
+        street_figures.months = {month: Counter() for month in figures["months"]}
+        for line in figures["monthly"]:
+            street_figures.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
+
+        if not street_figures.months.keys() & set(period):
             continue
-        row.old = row.old or period[-1] not in row.months
-        row.counts = Counter()
-        names = {one["code"]: (one["name"], one["name_en"]) for one in sent["categories"]} | STANDARD_CATEGORY_NAMES
-        lines = [(line, MONTHLY_COUNTS) for line in sent["monthly"] if line["month"] in period]
-        for line, columns in [*lines, *((line, CURRENT_COUNTS) for line in sent["standing"])]:
+
+        street_figures.old = street_figures.old or period[-1] not in street_figures.months
+        street_figures.counts = Counter()
+        names = {one["code"]: (one["name"], one["name_en"]) for one in figures["categories"]} | STANDARD_CATEGORY_NAMES
+        lines = [(line, MONTHLY_COUNTS) for line in figures["monthly"] if line["month"] in period]
+        for line, columns in [*lines, *((line, CURRENT_COUNTS) for line in figures["standing"])]:
             category = choose_localized_name(*names.get(line["category"], (line["category"], "")))
-            for counts in (row.counts, found.counts, found.categories[category]):
+            for counts in (street_figures.counts, totals.counts, totals.categories[category]):
                 counts.update({name: line[name] for name in columns})
-    return found
+
+    return totals
 
 
 def compute_histogram_median(amounts: Mapping[int, int]) -> int | None:
@@ -86,10 +90,10 @@ def compute_histogram_median(amounts: Mapping[int, int]) -> int | None:
     >>> compute_histogram_median({2: 3, 9: 1}), compute_histogram_median({2: 1, 9: 1}), compute_histogram_median({})
     (2, 9, None)
     """
-    before = sum(amounts.values()) // 2
+    values_to_skip = sum(amounts.values()) // 2
     for amount, times in sorted(amounts.items()):
-        before -= times
-        if before < 0:
+        values_to_skip -= times
+        if values_to_skip < 0:
             return amount
     return None
 
@@ -116,16 +120,22 @@ class DistrictIndicator:
 def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[date | None, list[DistrictIndicator]]:
     """Return the latest month any sub-district stored, with its indicators; other months and versions are ignored."""
     answers = {street: json.loads(street.distances) for street in streets if street.distances}
-    latest = max((one["month"] for one in answers.values() if one["month"]), default=None)
-    if latest is None:
+    latest_month = max((answer["month"] for answer in answers.values() if answer["month"]), default=None)
+    if latest_month is None:
         return None, []
-    month = date.fromisoformat(f"{latest}-01")
-    lines = [(street, line) for street, one in answers.items() if one["month"] == latest for line in one["figures"]]
+
+    month = date.fromisoformat(f"{latest_month}-01")
+    lines = [
+        (street, line)
+        for street, answer in answers.items()
+        if answer["month"] == latest_month
+        for line in answer["figures"]
+    ]
     return month, [
         DistrictIndicator(
-            one, {street: it for street, it in lines if (it["key"], it["version"]) == (one.key, one.version)}
+            answer, {street: it for street, it in lines if (it["key"], it["version"]) == (answer.key, answer.version)}
         )
         for heading in DISTANCES
-        for one in indicator_definitions.list_indicators_in_force(month)
-        if one.heading == heading
+        for answer in indicator_definitions.list_indicators_in_force(month)
+        if answer.heading == heading
     ]

@@ -31,16 +31,21 @@ def conform_to_schema(value: Any, schema: Mapping[str, Any]) -> Any:
     """
     if "anyOf" in schema:
         return None if value is None else conform_to_schema(value, schema["anyOf"][0])
+
     _require_valid_api_response(type(value) is TYPES[schema["type"]])
     if isinstance(value, dict):
         _require_valid_api_response(value.keys() >= schema["properties"].keys())
-        return {name: conform_to_schema(value[name], part) for name, part in schema["properties"].items()}
+        return {
+            name: conform_to_schema(value[name], field_schema) for name, field_schema in schema["properties"].items()
+        }
     if isinstance(value, list):
         return [conform_to_schema(item, schema["items"]) for item in value]
+
     if isinstance(value, str):
         _validate_string(value, schema)
     elif schema["type"] == "integer":
         _require_valid_api_response(schema["minimum"] <= value <= schema["maximum"])
+
     return value
 
 
@@ -95,5 +100,5 @@ def validate_indicators_response(answer: Any, latest: str) -> dict[str, Any]:
     _require_valid_api_response(distances["month"] is None or distances["month"] <= latest)
     _require_distinct_rows(distances["figures"], "key")
     sums = [row[name] for row in distances["figures"] for name in ("kept", "recounted") if row[name]]
-    _require_valid_api_response(all(one["good"] <= one["n"] for one in sums))
+    _require_valid_api_response(all(counts["good"] <= counts["n"] for counts in sums))
     return distances

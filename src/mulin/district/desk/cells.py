@@ -27,15 +27,17 @@ def build_connection_status_cell(street: Street, now: datetime) -> Cell:
 
 def build_nightly_job_cell(street: Street, name: str) -> Cell:
     """Build a table cell with a sub-district's last backup or verification time, flagged if overdue or failed."""
-    done = street.last_status.get(name)
-    if not done:
-        never = _("暂无备份") if name == "backup" else _("尚未校验")
-        return Cell(never, style="late") if street.last_status else Cell(UNKNOWN)
-    at = datetime.fromisoformat(done["at"])
-    note = _("%(n)s 处异常") % {"n": done["findings"]} if done.get("findings") else ""
-    if not note and datetime.fromisoformat(street.last_status["made_at"]) - at > NIGHTLY_INTERVAL:
+    last_run = street.last_status.get(name)
+    if not last_run:
+        never_text = _("暂无备份") if name == "backup" else _("尚未校验")
+        return Cell(never_text, style="late") if street.last_status else Cell(UNKNOWN)
+
+    ran_at = datetime.fromisoformat(last_run["at"])
+    note = _("%(n)s 处异常") % {"n": last_run["findings"]} if last_run.get("findings") else ""
+    if not note and datetime.fromisoformat(street.last_status["made_at"]) - ran_at > NIGHTLY_INTERVAL:
         note = _("已超过一天")
-    return Cell(at, note=note, style="late" if note else "")
+
+    return Cell(ran_at, note=note, style="late" if note else "")
 
 
 def build_indicator_cell(

@@ -28,20 +28,20 @@ from mulin.district.street import offers
 TITLE = pgettext_lazy("menu", "各街道工作法")
 
 
-def _build_working_method_card_context(file: str, **more: Any) -> dict[str, Any]:
-    sent, *ancestors = working_method_file.parse_working_method_file(file.encode())
-    texts = [(label, getattr(sent.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
-    return {"sent": sent, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **more}
+def _build_working_method_card_context(file: str, **extra_context: Any) -> dict[str, Any]:
+    sent_card, *ancestors = working_method_file.parse_working_method_file(file.encode())
+    texts = [(label, getattr(sent_card.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
+    return {"sent": sent_card, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **extra_context}
 
 
 @declare_page_access(verb=VIEW_PERMISSION)
 def list_district_working_method_cards(request: Request) -> HttpResponse:
     """List the cards describing working practices (method cards) that the sub-districts have published."""
     require_district_access(request.viewer)
-    rows = gate.filter_visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
+    cards = gate.filter_visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
     listing = Listing(
         title=TITLE,
-        rows=rows.defer("file").order_by("street__position", "pk"),
+        rows=cards.defer("file").order_by("street__position", "pk"),
         columns=[
             Column(gettext_lazy("名称"), lambda card: Cell(card.title, reverse("district:card", args=[card.uuid]))),
             Column(gettext_lazy("来源"), "home"),
@@ -57,6 +57,7 @@ def show_district_working_method_card(request: Request, uuid: UUID) -> HttpRespo
     """Show a card describing a working practice, with the action that forwards it to other sub-districts."""
     by = request.viewer
     card = gate.get_visible_or_404(MethodCard.objects.filter(street__removed_at=None), by, "read", uuid=uuid)
+
     send = Action(
         _("推荐给其他街道"),
         lambda form: actions.forward_working_method_card(
@@ -65,6 +66,7 @@ def show_district_working_method_card(request: Request, uuid: UUID) -> HttpRespo
         partial(forms.ForwardCardForm, streets=list_active_streets(by).exclude(pk=card.street_id)),
         note=_("街道将收到待办，导入后才会公开，并注明来源。"),
     )
+
     deliveries = card.deliveries.select_related("street").order_by("street__position")
     record = Record(
         title=card.title,
@@ -83,13 +85,13 @@ def show_offered_working_method_card(request: Request, uuid: UUID) -> HttpRespon
     offer = gate.get_visible_or_404(Offer.objects.all(), by, "read", uuid=uuid)
 
     def accept_and_redirect(form: forms.AcceptOfferForm) -> str:
-        said = form.cleaned_data
+        cleaned = form.cleaned_data
         method = offers.accept_working_method_card_offer(
-            offer=offer, based_on=said["revision"], place=said["place"], by=by, now=timezone.now()
+            offer=offer, based_on=cleaned["revision"], place=cleaned["place"], by=by, now=timezone.now()
         )
         return reverse("press:method", args=[method.thread.number])
 
-    offered = {
+    page_actions = {
         "accept": Action(
             _("导入工作法"),
             accept_and_redirect,
@@ -109,6 +111,7 @@ def show_offered_working_method_card(request: Request, uuid: UUID) -> HttpRespon
             note=_("区级将看到“未采用”。"),
         ),
     }
+
     record = Record(
         title=offer.title,
         url=request.path,
@@ -116,4 +119,4 @@ def show_offered_working_method_card(request: Request, uuid: UUID) -> HttpRespon
         template="district/card.html",
         context=lambda: _build_working_method_card_context(offer.file, offer=offer),
     )
-    return serve_record(request, record, offered, next_step="accept")
+    return serve_record(request, record, page_actions, next_step="accept")

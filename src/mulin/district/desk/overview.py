@@ -1,4 +1,4 @@
-"""The district overview (全区概览): case figures and the "four distances" indicators of all sub-districts."""
+"""The district overview (全区概览): matter figures and the "four distances" indicators of all sub-districts."""
 
 from __future__ import annotations
 
@@ -81,6 +81,7 @@ EXPORT_INDICATOR_HEADINGS = {
 def _build_case_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
     if counts is None:
         return [Cell(UNKNOWN, style="soft")] * 5
+
     return [
         Cell(counts["opened"]),
         Cell(counts["running"]),
@@ -92,12 +93,12 @@ def _build_case_statistics_cells(counts: Counter[str] | None, least: int) -> lis
     ]
 
 
-def _render_monthly_sparkline(row: StreetFigures, year: Period) -> str:
-    """Render a sub-district's monthly cases as a sparkline, or a dash if a missing month would misalign it."""
-    if any(month.text not in row.months for month in year.months):
+def _render_monthly_sparkline(figures: StreetFigures, year: Period) -> str:
+    """Render a sub-district's monthly matters as a sparkline, or a dash if a missing month would misalign it."""
+    if any(month.text not in figures.months for month in year.months):
         return UNKNOWN
-    opened = [row.months[month.text]["opened"] for month in year.months]
-    return render_sparkline(row.street.title, opened, says=", ".join(map(str, opened)))
+    opened_counts = [figures.months[month.text]["opened"] for month in year.months]
+    return render_sparkline(figures.street.title, opened_counts, says=", ".join(map(str, opened_counts)))
 
 
 def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]:
@@ -105,13 +106,14 @@ def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]
     months = [month for month in year.months if totals.sum_month(month.text, "opened") is not None]
     if not months:
         return {}
+
     series = [[totals.sum_month(month.text, name) or 0 for month in months] for name in TREND]
     labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
-    lacking = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
+    missing_streets = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
     return {
         "chart": render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2]),
-        "rows": list(zip((month.text for month in months), zip(*series, strict=True), lacking, strict=True)),
+        "rows": list(zip((month.text for month in months), zip(*series, strict=True), missing_streets, strict=True)),
     }
 
 
@@ -140,16 +142,22 @@ def _build_indicator_tables(
 
 def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
     streets = [row.street for row in totals.rows]
-    month, figures = combine_resident_closeness_indicators(streets)
+    month, indicators = combine_resident_closeness_indicators(streets)
     days = f"{period.first_day}–{period.last_day}"
-    parts = {"good": "分子", "n": "分母", "median": "中位数"}
+
+    part_labels = {"good": "分子", "n": "分母", "median": "中位数"}
     columns = [
-        (one, part)
-        for one in figures
-        for part in (("median", "n") if one.definition.shape.name == "MEDIAN" else ("good", "n"))
+        (indicator, part)
+        for indicator in indicators
+        for part in (("median", "n") if indicator.definition.shape.name == "MEDIAN" else ("good", "n"))
     ]
-    titles = {one.definition.key: one.definition.title for one in figures} | EXPORT_INDICATOR_HEADINGS
-    heads = [f"{month:%Y-%m} {titles[one.definition.key]}（{parts[part]}）" for one, part in columns]
+    titles = {
+        indicator.definition.key: indicator.definition.title for indicator in indicators
+    } | EXPORT_INDICATOR_HEADINGS
+    indicator_headings = [
+        f"{month:%Y-%m} {titles[indicator.definition.key]}（{part_labels[part]}）" for indicator, part in columns
+    ]
+
     yield [
         "街道",
         "统计期间",
@@ -159,21 +167,25 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         "版本",
         "最近备份",
         "最近核对",
-        *heads,
+        *indicator_headings,
     ]
 
     def list_case_count_values(counts: Counter[str] | None) -> list[object]:
         return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
 
     def list_indicator_values(sums: Iterator[dict[str, Any] | None]) -> list[object]:
-        values = (one[part] if one else None for one, (_figure, part) in zip(sums, columns, strict=True))
+        values = (
+            indicator[part] if indicator else None for indicator, (_figure, part) in zip(sums, columns, strict=True)
+        )
         return ["" if value is None else value for value in values]
 
     for row in totals.rows:
         street = row.street
         state = "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
-        upkeep = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
-        kept = list_indicator_values(one.sent.get(street, {}).get("kept") for one, _part in columns)
+        job_times = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
+        indicator_values = list_indicator_values(
+            indicator.sent.get(street, {}).get("kept") for indicator, _part in columns
+        )
         version = street.last_status.get("version", "")
         yield [
             street.name,
@@ -182,32 +194,36 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
             street.answered_at or "",
             *list_case_count_values(row.counts),
             version,
-            *upkeep,
-            *kept,
+            *job_times,
+            *indicator_values,
         ]
     gaps = {
         "缺": totals.lacking,
         "旧数据": totals.old,
-        "四个距离缺": [it for it in streets if any(one.sent and it not in one.sent for one in figures)],
+        "四个距离缺": [
+            it for it in streets if any(indicator.sent and it not in indicator.sent for indicator in indicators)
+        ],
     }
-    said = "；".join(f"{word}：{'、'.join(it.name for it in some)}" for word, some in gaps.items() if some)
-    counts = list_case_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
+    gap_summary = "；".join(f"{word}：{'、'.join(it.name for it in some)}" for word, some in gaps.items() if some)
+    total_counts = list_case_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
     yield [
         "合计",
         days,
-        said or "齐全",
+        gap_summary or "齐全",
         "",
-        *counts,
+        *total_counts,
         "",
         "",
         "",
-        *list_indicator_values(one.compute_total() for one, _part in columns),
+        *list_indicator_values(indicator.compute_total() for indicator, _part in columns),
     ]
 
 
 def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> str:
-    fresh = sum(not street.is_stale(now) for street in streets)
-    return _("共 %(n)s 个街道，%(fresh)s 个应答正常") % {"n": len(streets), "fresh": fresh} if streets else ""
+    responding_count = sum(not street.is_stale(now) for street in streets)
+    return (
+        _("共 %(n)s 个街道，%(fresh)s 个应答正常") % {"n": len(streets), "fresh": responding_count} if streets else ""
+    )
 
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION)
@@ -218,20 +234,24 @@ def show_district_overview(request: Request) -> HttpResponse:
     streets = list(list_active_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
     period = Period.ending_this_month(now, span)
-    least = get_minimum_sample_size(to_local_date(now))
+    min_sample_size = get_minimum_sample_size(to_local_date(now))
+
     totals = sum_street_figures(streets, [month.text for month in period.months], now)
     if file := build_spreadsheet_response(
         request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY
     ):
         return file
-    heads = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
+
+    headings = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
     # If no sub-district has sent figures, the total is shown as unknown, not as zero.
-    total = _build_case_statistics_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
-    month, figures = combine_resident_closeness_indicators(streets)
+    total_cells = _build_case_statistics_cells(
+        totals.counts if len(totals.lacking) < len(streets) else None, min_sample_size
+    )
+    month, indicators = combine_resident_closeness_indicators(streets)
     alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
     year = Period.ending_this_month(now, TREND_MONTHS)
     categories = [
-        (name or UNKNOWN, _build_case_statistics_cells(counts, least))
+        (name or UNKNOWN, _build_case_statistics_cells(counts, min_sample_size))
         for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))
     ]
     context = {
@@ -241,9 +261,9 @@ def show_district_overview(request: Request) -> HttpResponse:
         "spans": SPANS,
         "totals": totals,
         "alarms": alarms.select_related("street").order_by("pk"),
-        "heads": heads,
-        "headline": list(zip(heads, total, strict=True)),
-        "total": total,
+        "heads": headings,
+        "headline": list(zip(headings, total_cells, strict=True)),
+        "total": total_cells,
         "trend": _build_trend_context(totals, year),
         "categories": categories[:CATEGORIES_SHOWN],
         "more_categories": categories[CATEGORIES_SHOWN:],
@@ -260,6 +280,6 @@ def show_district_overview(request: Request) -> HttpResponse:
             for row in totals.rows
         ],
         "month": month,
-        "distances": list(_build_indicator_tables(figures, streets, least, now)),
+        "distances": list(_build_indicator_tables(indicators, streets, min_sample_size, now)),
     }
     return render(request, "district/overview.html", context)

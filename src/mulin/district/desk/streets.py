@@ -48,7 +48,8 @@ def list_connected_streets(request: Request) -> HttpResponse:
     by = request.viewer
     now = timezone.now()
     require_district_access(by)
-    offered = {
+
+    page_actions = {
         "read": Action(
             _("立即读取"),
             lambda _form: reverse("jobs:progress", args=[actions.queue_street_poll(by=by, now=now).uuid]),
@@ -58,17 +59,18 @@ def list_connected_streets(request: Request) -> HttpResponse:
         )
     }
     if has_sitewide_permission(by, ADMIN_PERMISSION):
-        offered["add"] = Action(
+        page_actions["add"] = Action(
             _("接入街道"),
             lambda form: actions.connect_street_server(by=by, now=now, **form.cleaned_data).url,
             forms.StreetForm,
             note=_("区级仅读取件数、当日校验码、备份情况和公开的工作法，无法读取居民姓名和诉求内容。"),
             icon="plus",
         )
-    rows = gate.filter_visible(Street.objects.order_by("position", "pk"), by, "list").defer("figures", "distances")
+
+    streets = gate.filter_visible(Street.objects.order_by("position", "pk"), by, "list").defer("figures", "distances")
     listing = Listing(
         title=TITLE,
-        rows=sorted(rows, key=lambda street: street.removed_at is not None),
+        rows=sorted(streets, key=lambda street: street.removed_at is not None),
         columns=[
             Column(gettext_lazy("街道"), lambda street: Cell(street.title, street.url, street.address)),
             Column(gettext_lazy("状态"), lambda street: build_connection_status_cell(street, now), wraps=True),
@@ -78,19 +80,20 @@ def list_connected_streets(request: Request) -> HttpResponse:
             Column(gettext_lazy("最近核对"), lambda street: build_nightly_job_cell(street, "verification")),
         ],
         export=Export(NOBODY),
-        actions=offered,
-        primary="add" if "add" in offered else "",
+        actions=page_actions,
+        primary="add" if "add" in page_actions else "",
         empty=_("暂无接入的街道"),
     )
     return serve_list(request, listing)
 
 
 def _build_street_context(street: Street) -> dict[str, Any]:
-    days: dict[date, list[WitnessedCode]] = defaultdict(list)
-    for row in street.codes.order_by("-day", "pk"):
-        days[row.day].append(row)
-    differing = [day for day, rows in days.items() if len(rows) > 1]
-    shown = sorted({*list(days)[:RECENT_DAYS], *differing[-DIFFERING_DAYS:]}, reverse=True)
+    codes_by_day: dict[date, list[WitnessedCode]] = defaultdict(list)
+    for code in street.codes.order_by("-day", "pk"):
+        codes_by_day[code.day].append(code)
+
+    differing_days = [day for day, codes in codes_by_day.items() if len(codes) > 1]
+    shown_days = sorted({*list(codes_by_day)[:RECENT_DAYS], *differing_days[-DIFFERING_DAYS:]}, reverse=True)
     return {
         "street": street,
         "state": build_connection_status_cell(street, timezone.now()),
@@ -98,8 +101,8 @@ def _build_street_context(street: Street) -> dict[str, Any]:
             (_("最近备份"), build_nightly_job_cell(street, "backup")),
             (_("最近核对"), build_nightly_job_cell(street, "verification")),
         ],
-        "witnessed": len(days),
-        "codes": [(days[day][0], days[day][1:]) for day in shown],
+        "witnessed": len(codes_by_day),
+        "codes": [(codes_by_day[day][0], codes_by_day[day][1:]) for day in shown_days],
         "alarms": street.alarms.order_by("-pk"),
     }
 
@@ -108,37 +111,39 @@ def _build_street_context(street: Street) -> dict[str, Any]:
 def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
     """Show one sub-district with its alarms and the daily check codes that the district recorded from it."""
     street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
-    how: dict[str, Any] = {"street": street, "by": request.viewer}
+    common_kwargs: dict[str, Any] = {"street": street, "by": request.viewer}
     now = timezone.now()
-    listed = street.removed_at is None
-    offered = {
+    is_connected = street.removed_at is None
+
+    page_actions = {
         "move": Action(
             _("更改地址"),
-            lambda form: actions.change_street_server_url(now=now, **how, **form.cleaned_data),
+            lambda form: actions.change_street_server_url(now=now, **common_kwargs, **form.cleaned_data),
             forms.AddressForm,
-            offered=listed,
+            offered=is_connected,
             note=_("现有密钥将发送至新地址，以确认是同一街道。"),
         ),
         "token": Action(
             _("更换密钥"),
-            lambda form: actions.replace_street_token(now=now, **how, **form.cleaned_data),
+            lambda form: actions.replace_street_token(now=now, **common_kwargs, **form.cleaned_data),
             forms.TokenForm,
-            offered=listed,
+            offered=is_connected,
             note=_("新密钥通过街道验证后才会保存。"),
         ),
         "position": Action(
             _("调整顺序"),
-            lambda form: actions.change_street_display_position(**how, **form.cleaned_data),
+            lambda form: actions.change_street_display_position(**common_kwargs, **form.cleaned_data),
             forms.PositionForm,
-            offered=listed,
+            offered=is_connected,
         ),
         "remove": Action(
             _("移除街道"),
-            lambda _form: actions.disconnect_street_server(now=now, **how),
-            offered=listed,
+            lambda _form: actions.disconnect_street_server(now=now, **common_kwargs),
+            offered=is_connected,
             note=_("移除后不再读取数据，也不计入合计。已留存的校验码和告警保留，重新接入后继续比对。"),
         ),
     }
+
     record = Record(
         title=street.title,
         url=street.url,
@@ -147,7 +152,9 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
         facts="district/street_facts.html",
         context=lambda: _build_street_context(street),
     )
-    return serve_record(request, record, offered if has_sitewide_permission(request.viewer, ADMIN_PERMISSION) else {})
+    return serve_record(
+        request, record, page_actions if has_sitewide_permission(request.viewer, ADMIN_PERMISSION) else {}
+    )
 
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)

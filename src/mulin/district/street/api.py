@@ -46,24 +46,26 @@ def _find_entry_hash(seq: int) -> str | None:
 )
 def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
-    top = get_top_place()
-    facts = collect_system_status(now)
-    backup = facts.backup
-    drill = facts.drill
-    verified = facts.verified
+    subdistrict = get_top_place()
+    system_status = collect_system_status(now)
+    backup = system_status.backup
+    drill = system_status.drill
+    verification = system_status.verified
+
     return ApiResult(
         {
             "format": api_schemas.FORMAT,
             "made_at": format_local_timestamp(now),
             # A first entry always exists here, because issuing the API key wrote one.
             "identity": Entry.objects.order_by("seq").values_list("hash", flat=True).first(),
-            "name": top.name,
-            "name_en": top.name_en,
-            "version": facts.mulin,
-            "backups_on": facts.backups_on,
+            "name": subdistrict.name,
+            "name_en": subdistrict.name_en,
+            "version": system_status.mulin,
+            "backups_on": system_status.backups_on,
             "backup": backup and {"at": format_local_timestamp(backup.at), "missing_files": backup.missing},
             "drill": drill and {"at": format_local_timestamp(drill.at), "passed": drill.good},
-            "verification": verified and {"at": format_local_timestamp(verified.at), "findings": verified.found},
+            "verification": verification
+            and {"at": format_local_timestamp(verification.at), "findings": verification.found},
         }
     )
 
@@ -101,7 +103,7 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
     ),
 )
 def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
-    """Return case counts by month and category, as numerators and denominators, however small."""
+    """Return matter counts by month and category, as numerators and denominators, however small."""
     period = Period.ending_this_month(_parse_month_parameter(given, "last", now).start, given["months"])
     return ApiResult(counting.compute_monthly_case_statistics(period, now))
 

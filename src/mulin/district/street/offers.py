@@ -24,29 +24,34 @@ MAX_WAITING_OFFERS = 50
 
 def _find_local_working_method_card(card: object, revision: int) -> Method | None:
     """Return the local working-method card if it originated here or this revision is already imported."""
-    found = Method.objects.select_related("thread").filter(uuid=str(card)).first()
-    return found if found and (not found.home or found.revision >= revision) else None
+    method = Method.objects.select_related("thread").filter(uuid=str(card)).first()
+    return method if method and (not method.home or method.revision >= revision) else None
 
 
 def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
     """Store an offered working-method card; a newer revision replaces the offer, even a decided one."""
-    sent = working_method_file.parse_working_method_file(file.encode())[0]
+    sent_card = working_method_file.parse_working_method_file(file.encode())[0]
     with transaction.atomic():
         lock_district()
-        offer = Offer.objects.filter(card=sent.uuid).first() or Offer(card=sent.uuid, revision=0)
-        if offer.revision >= sent.revision:
+        offer = Offer.objects.filter(card=sent_card.uuid).first() or Offer(card=sent_card.uuid, revision=0)
+        if offer.revision >= sent_card.revision:
             return offer
-        waiting = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent.uuid)
-        require(waiting.count() < MAX_WAITING_OFFERS, _("该街道待处理的工作法过多，请稍后再推荐。"))
+
+        waiting_offers = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent_card.uuid)
+        require(waiting_offers.count() < MAX_WAITING_OFFERS, _("该街道待处理的工作法过多，请稍后再推荐。"))
+
         offer.place_path = get_top_place().path
         offer.received_at = now
-        offer.revision = sent.revision
-        offer.title = sent.card.title
+        offer.revision = sent_card.revision
+        offer.title = sent_card.card.title
         offer.file = file
         offer.state = (
-            OfferState.TAKEN if _find_local_working_method_card(sent.uuid, sent.revision) else OfferState.WAITING
+            OfferState.TAKEN
+            if _find_local_working_method_card(sent_card.uuid, sent_card.revision)
+            else OfferState.WAITING
         )
         offer.save()
+
     return offer
 
 
@@ -57,12 +62,14 @@ def accept_working_method_card_offer(*, offer: Offer, based_on: int, place: Plac
         gate.require_permission(by, PUBLISH_PERMISSION, offer)
         if offer.revision != based_on:
             raise Changed(_("区级刚发来该工作法的新版本，请返回查看后再导入。"))
+
         method = _find_local_working_method_card(offer.card, offer.revision)
         method = method or working_methods.import_working_method_file(
             data=offer.file.encode(), place=place, by=by, now=now
         )
         offer.state = OfferState.TAKEN
         offer.save(update_fields=["state"])
+
     return method
 
 

@@ -36,6 +36,7 @@ class _EqualSharesRun:
         self.parts = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
         while self._fund_next_budget_option():
             pass
+
         self.spent = sum(poll.costs[key] for key in self.chosen)
 
     def _compute_cost_share_of_backers(self, key: str) -> tuple[int, int] | None:
@@ -49,35 +50,41 @@ class _EqualSharesRun:
                 return due, payers
             due -= purses[group] * sizes[group]
             payers -= sizes[group]
+
         return None
 
     def _fund_next_budget_option(self) -> bool:
         """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
-        best: Fraction | None = None
+        best_part: Fraction | None = None
         prices = {}
         for key in sorted(self.parts, key=self.parts.__getitem__):
             # A stored part is a lower bound, so no later option can beat the best one and none needs pricing.
-            if best is not None and self.parts[key] > best:
+            if best_part is not None and self.parts[key] > best_part:
                 break
+
             price = self._compute_cost_share_of_backers(key)
             if price is None:
                 del self.parts[key]
                 continue
+
             prices[key] = price
             self.parts[key] = Fraction(price[0], price[1] * self.scale * self.poll.costs[key])
-            best = self.parts[key] if best is None else min(best, self.parts[key])
-        if best is None:
+            best_part = self.parts[key] if best_part is None else min(best_part, self.parts[key])
+
+        if best_part is None:
             return False
-        level = [key for key in self.parts if key in prices and self.parts[key] == best]
-        due, payers = prices[level[0]]
+
+        tied_keys = [key for key in self.parts if key in prices and self.parts[key] == best_part]
+        due, payers = prices[tied_keys[0]]
         # Scale the common denominator instead of dividing the price, so that every purse stays an integer.
         self.scale *= payers
         self.purses = [purse * payers for purse in self.purses]
-        for group in self.poll.backers[level[0]]:
+        for group in self.poll.backers[tied_keys[0]]:
             self.purses[group] = max(0, self.purses[group] - due)
-        self.chosen.append(level[0])
-        self.level.append(level)
-        del self.parts[level[0]]
+
+        self.chosen.append(tied_keys[0])
+        self.level.append(tied_keys)
+        del self.parts[tied_keys[0]]
         return True
 
     def sum_backer_funds(self, key: str) -> int:
@@ -88,14 +95,17 @@ class _EqualSharesRun:
 
 def _rerun_with_rising_voter_shares(poll: _GroupedVotes, money: int, step: int | None) -> _EqualSharesRun:
     """Rerun Equal Shares with rising shares until nothing more fits or the next step would overspend."""
-    last = _EqualSharesRun(poll, money)
-    while step != 0 and any(key not in last.chosen and poll.costs[key] <= money - last.spent for key in poll.backers):
-        more = -(-last.total // 100) if step is None else step * sum(poll.sizes)
-        raised = _EqualSharesRun(poll, last.total + more)
-        if raised.spent > money:
+    last_run = _EqualSharesRun(poll, money)
+    while step != 0 and any(
+        key not in last_run.chosen and poll.costs[key] <= money - last_run.spent for key in poll.backers
+    ):
+        # By default one percent, rounded up.
+        increase = -(-last_run.total // 100) if step is None else step * sum(poll.sizes)
+        next_run = _EqualSharesRun(poll, last_run.total + increase)
+        if next_run.spent > money:
             break
-        last = raised
-    return last
+        last_run = next_run
+    return last_run
 
 
 def equal_shares(
@@ -132,20 +142,23 @@ def equal_shares(
     if step is not None and step < 0:
         message = "a step cannot be negative"
         raise ValueError(message)
+
     backers = {
         key: [group for group, ballot in enumerate(groups) if key in ballot]
         for key in costs
         if ticks[key] and costs[key] <= money
     }
     voters = groups.total()
-    last = _rerun_with_rising_voter_shares(_GroupedVotes(costs, ticks, list(groups.values()), backers), money, step)
-    lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last.chosen]
-    for key in sorted((key for key in costs if key not in last.chosen), key=lambda key: -ticks[key]):
-        short = costs[key] - (last.sum_backer_funds(key) if voters else 0)
-        missing = max(0, costs[key] - money + last.spent)
-        lines.append(Line(key, costs[key], ticks[key], State.OUT, missing, shares_missing=short))
+    last_run = _rerun_with_rising_voter_shares(_GroupedVotes(costs, ticks, list(groups.values()), backers), money, step)
+    lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last_run.chosen]
+    for key in sorted((key for key in costs if key not in last_run.chosen), key=lambda key: -ticks[key]):
+        shares_missing = costs[key] - (last_run.sum_backer_funds(key) if voters else 0)
+        money_missing = max(0, costs[key] - money + last_run.spent)
+        lines.append(Line(key, costs[key], ticks[key], State.OUT, money_missing, shares_missing=shares_missing))
+
     ties: list[tuple[str, ...]] = []
-    for level in last.level:
-        if not set(level) <= set(last.chosen) and not any(set(level) <= set(tie) for tie in ties):
-            ties.append(tuple(level))
-    return Outcome(money, voters, tuple(lines), tuple(ties), last.total // voters if voters else 0)
+    for tied_keys in last_run.level:
+        if not set(tied_keys) <= set(last_run.chosen) and not any(set(tied_keys) <= set(tie) for tie in ties):
+            ties.append(tuple(tied_keys))
+
+    return Outcome(money, voters, tuple(lines), tuple(ties), last_run.total // voters if voters else 0)

@@ -14,13 +14,14 @@ def _choose_options_by_most_votes(
 ) -> tuple[list[str], list[str]]:
     """Return the budget options chosen in order of votes, and any tied options at which choosing stopped."""
     chosen: list[str] = []
-    ranked = sorted((key for key in costs if ticks[key]), key=lambda key: -ticks[key])
-    for _ticks, level in groupby(ranked, key=ticks.__getitem__):
-        fitting = [key for key in level if costs[key] <= money]
-        money -= sum(costs[key] for key in fitting)
+    ranked_keys = sorted((key for key in costs if ticks[key]), key=lambda key: -ticks[key])
+    for _ticks, tied_keys in groupby(ranked_keys, key=ticks.__getitem__):
+        affordable_keys = [key for key in tied_keys if costs[key] <= money]
+        money -= sum(costs[key] for key in affordable_keys)
         if money < 0:
-            return chosen, fitting
-        chosen += fitting
+            return chosen, affordable_keys
+        chosen += affordable_keys
+
     return chosen, []
 
 
@@ -62,10 +63,12 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
     """
     groups, ticks = group_identical_ballots(costs, ballots, money)
     chosen, tied = _choose_options_by_most_votes(costs, ticks, money)
-    left = money - sum(costs[key] for key in chosen)
+    money_left = money - sum(costs[key] for key in chosen)
+
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in chosen]
     for key in sorted((key for key in costs if key not in chosen), key=lambda key: -ticks[key]):
-        state = State.TIED if key in tied else State.WAITING if ticks[key] and costs[key] <= left else State.OUT
-        missing = _count_votes_needed_to_win(key, costs, ticks, money)
-        lines.append(Line(key, costs[key], ticks[key], state, max(0, costs[key] - left), missing))
+        state = State.TIED if key in tied else State.WAITING if ticks[key] and costs[key] <= money_left else State.OUT
+        ticks_missing = _count_votes_needed_to_win(key, costs, ticks, money)
+        lines.append(Line(key, costs[key], ticks[key], state, max(0, costs[key] - money_left), ticks_missing))
+
     return Outcome(money, groups.total(), tuple(lines), (tuple(tied),) if tied else ())

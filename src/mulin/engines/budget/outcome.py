@@ -88,6 +88,7 @@ def group_identical_ballots(
     if money < 0 or any(cost <= 0 for cost in costs.values()):
         message = "costs must be positive, and the money not negative"
         raise ValueError(message)
+
     groups = Counter(map(frozenset, ballots))
     ticks = dict.fromkeys(costs, 0)
     for ballot, voters in groups.items():
@@ -96,4 +97,5 @@ def group_identical_ballots(
                 message = f"{key!r} is ticked but is no option"
                 raise ValueError(message)
             ticks[key] += voters
+
     return groups, ticks

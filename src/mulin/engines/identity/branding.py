@@ -99,18 +99,21 @@ def _render_logo_mark(face: Face, at: Point, side: float, look: Look, *, ring: b
         tones = {"light": WHITE, "gold": WHITE, "soft": WHITE, "ground": BLACK}
     else:
         tones = {"light": PAPER, "gold": colours.gold, "soft": colours.line, "ground": colours.main}
-    right = at[0] + side / 2
-    down = at[1] + side / 2
+
+    centre_x = at[0] + side / 2
+    centre_y = at[1] + side / 2
     if look != "reversed":
-        drawing.fill(build_circle(50 * scale, right, down), tones["ground"])
+        drawing.fill(build_circle(50 * scale, centre_x, centre_y), tones["ground"])
     if ring:
         radius, pen = (49.0, 2.0) if look == "reversed" else (45.4, 1.4)
-        drawing.stroke(build_circle(radius * scale, right, down), tones["gold"], pen * scale)
-    larger = scale * (1 if ring else 1.16)
+        drawing.stroke(build_circle(radius * scale, centre_x, centre_y), tones["gold"], pen * scale)
+
+    motif_scale = scale * (1 if ring else 1.16)
     for shape in _get_motif_shapes(face.motif):
-        outline = shape.outline.scaled(larger).moved(right, down)
+        outline = shape.outline.scaled(motif_scale).moved(centre_x, centre_y)
         if shape.pen:
-            drawing.stroke(outline, tones[shape.tone], shape.pen * larger)
+            drawing.stroke(outline, tones[shape.tone], shape.pen * motif_scale)
         else:
             drawing.fill(outline, tones[shape.tone])
+
     return drawing.inner

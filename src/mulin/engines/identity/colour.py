@@ -13,8 +13,8 @@ def _srgb_to_linear(value: int) -> float:
 
 
 def _linear_to_srgb(light: float) -> int:
-    held = min(1.0, max(0.0, light))
-    return round(255 * (held * 12.92 if held <= 0.0031308 else 1.055 * held ** (1 / 2.4) - 0.055))
+    clamped = min(1.0, max(0.0, light))
+    return round(255 * (clamped * 12.92 if clamped <= 0.0031308 else 1.055 * clamped ** (1 / 2.4) - 0.055))
 
 
 def oklch_to_rgb(lightness: float, chroma: float, hue: float) -> Rgb:
@@ -48,8 +48,9 @@ def oklch_to_rgb(lightness: float, chroma: float, hue: float) -> Rgb:
             -1.2684380046 * long + 2.6097574011 * middle - 0.3413193965 * short,
             -0.0041960863 * long - 0.7034186147 * middle + 1.7076147010 * short,
         )
-        if chroma <= 0 or all(-0.0005 <= each <= 1.0005 for each in light):
+        if chroma <= 0 or all(-0.0005 <= channel <= 1.0005 for channel in light):
             return _linear_to_srgb(light[0]), _linear_to_srgb(light[1]), _linear_to_srgb(light[2])
+
         # Outside the sRGB gamut: give up chroma, so that lightness and hue stay as requested.
         chroma = max(0.0, chroma - 0.004)
 
@@ -66,8 +67,8 @@ def compute_contrast(one: Rgb, other: Rgb) -> float:
     >>> round(compute_contrast((0, 0, 0), (255, 255, 255)), 2)
     21.0
     """
-    low, high = sorted((compute_luminance(one), compute_luminance(other)))
-    return (high + 0.05) / (low + 0.05)
+    darker, lighter = sorted((compute_luminance(one), compute_luminance(other)))
+    return (lighter + 0.05) / (darker + 0.05)
 
 
 def format_hex_colour(colour: Rgb) -> str:

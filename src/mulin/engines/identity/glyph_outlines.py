@@ -111,9 +111,9 @@ class Letters:
         parts = []
         right = 0.0
         for char in text:
-            drawn = self._drawn(char)
-            parts.append(drawn.outline.scaled(size).moved(right, 0))
-            right += size * (drawn.wide + spacing)
+            glyph = self._drawn(char)
+            parts.append(glyph.outline.scaled(size).moved(right, 0))
+            right += size * (glyph.wide + spacing)
         return Line(join_outlines(parts), right - size * spacing if text else 0)
 
 

@@ -49,7 +49,7 @@ def kit(
         Drawings by the names of their files, without an ending.
 
     """
-    drawn = {
+    drawings = {
         f"logo/{name}-{look}": draw(face, type_, look)
         for name, draw in (
             ("lying", lockups.lying),
@@ -58,22 +58,24 @@ def kit(
         )
         for look in lockups.LOOKS
     }
-    drawn |= {
+
+    drawings |= {
         "logo/mark": lockups.draw_logo_without_text(face),
         "paper/letterhead": stationery.draw_letterhead(face, type_, contact),
         "paper/badge": stationery.badge(face, type_, Bearer()),
         "paper/card": stationery.card(face, type_, Bearer(), contact),
         "wall/board": stationery.draw_notice_board_header(face, type_, contact, board),
     }
-    drawn |= {f"wall/door-{number:02}": plates.door(face, type_, room) for number, room in enumerate(rooms, 1)}
-    drawn |= {f"house/{number:03}": plates.house(face, type_, each) for number, each in enumerate(houses, 1)}
-    return drawn | {f"stairs/{floor.number:02}": plates.storey(face, type_, floor) for floor in floors}
+
+    drawings |= {f"wall/door-{number:02}": plates.door(face, type_, room) for number, room in enumerate(rooms, 1)}
+    drawings |= {f"house/{number:03}": plates.house(face, type_, house) for number, house in enumerate(houses, 1)}
+    return drawings | {f"stairs/{floor.number:02}": plates.storey(face, type_, floor) for floor in floors}
 
 
 def told(face: Face, drawn: Mapping[str, Drawing]) -> str:
     """Return the instructions for the print shop: the kit's colours and the size of each drawing."""
     colours = face.palette
-    named = (
+    named_colours = (
         ("主色", colours.main),
         ("深色", colours.deep),
         ("暖色", colours.gold),
@@ -84,7 +86,10 @@ def told(face: Face, drawn: Mapping[str, Drawing]) -> str:
         f"{face.name}　{face.name_en}".strip(),
         "",
         "颜色（sRGB；印刷前请打样核对）",
-        *(f"  {name}  {format_hex_colour(colour)}  {colour[0]} {colour[1]} {colour[2]}" for name, colour in named),
+        *(
+            f"  {name}  {format_hex_colour(colour)}  {colour[0]} {colour[1]} {colour[2]}"
+            for name, colour in named_colours
+        ),
         f"  主色在纸上的对比度 {compute_contrast(colours.main, colours.paper):.1f} : 1",
         "",
         f"尺寸（毫米）。PDF 四边各多印 {BLEED:.0f} 毫米，带裁切线；SVG 是成品尺寸。字已转成轮廓，不用装字体。",
@@ -100,12 +105,13 @@ def parcel(files: Mapping[str, bytes]) -> bytes:
     >>> zipfile.ZipFile(io.BytesIO(parcel({"a.txt": b"1"}))).namelist()
     ['a.txt']
     """
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w") as box:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as archive:
         for name, data in files.items():
             entry = zipfile.ZipInfo(name, FIXED_ZIP_DATE)
             entry.external_attr = 0o644 << 16
             # A PDF is compressed already.
-            packed = zipfile.ZIP_STORED if name.endswith(".pdf") else zipfile.ZIP_DEFLATED
-            box.writestr(entry, data, packed, 6)
-    return out.getvalue()
+            compression = zipfile.ZIP_STORED if name.endswith(".pdf") else zipfile.ZIP_DEFLATED
+            archive.writestr(entry, data, compression, 6)
+
+    return buffer.getvalue()

@@ -22,8 +22,8 @@ def _get_logo_text_colours(face: Face, look: Look) -> tuple[Rgb, Rgb]:
     return (PAPER, face.palette.soft) if look == "reversed" else (face.palette.main, face.palette.quiet)
 
 
-def _create_blank_logo_drawing(face: Face, look: Look, wide: float, high: float) -> Drawing:
-    drawing = Drawing(wide + 2 * CLEAR_SPACE, high + 2 * CLEAR_SPACE, face.name)
+def _create_blank_logo_drawing(face: Face, look: Look, width: float, height: float) -> Drawing:
+    drawing = Drawing(width + 2 * CLEAR_SPACE, height + 2 * CLEAR_SPACE, face.name)
     if look == "reversed":
         drawing.ground(face.palette.main)
     return drawing
@@ -31,37 +31,45 @@ def _create_blank_logo_drawing(face: Face, look: Look, wide: float, high: float)
 
 def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the horizontal logo, 30 mm high: the mark on the left and both names on the right."""
-    size, small = (17.0, 5.6) if face.name_en else (19.0, 0.0)
-    name = type_.serif.wide(face.name, size, 0.04)
-    english = type_.plain.wide(face.name_en, small, 0.03)
-    drawing = _create_blank_logo_drawing(face, look, 30 + 6 + max(name, english), 30)
+    size, english_size = (17.0, 5.6) if face.name_en else (19.0, 0.0)
+    name_width = type_.serif.wide(face.name, size, 0.04)
+    english_width = type_.plain.wide(face.name_en, english_size, 0.03)
+
+    drawing = _create_blank_logo_drawing(face, look, 30 + 6 + max(name_width, english_width), 30)
     inks = _get_logo_text_colours(face, look)
     draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 30, look)
+
     left = CLEAR_SPACE + 36
-    drawing.words(face.name, (left, CLEAR_SPACE + (17.6 if small else 22)), size, type_.serif, inks[0], spacing=0.04)
-    if small:
-        drawing.words(face.name_en, (left + 0.6, CLEAR_SPACE + 26.6), small, type_.plain, inks[1], spacing=0.03)
+    drawing.words(
+        face.name, (left, CLEAR_SPACE + (17.6 if english_size else 22)), size, type_.serif, inks[0], spacing=0.04
+    )
+    if english_size:
+        drawing.words(face.name_en, (left + 0.6, CLEAR_SPACE + 26.6), english_size, type_.plain, inks[1], spacing=0.03)
+
     return drawing
 
 
 def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the vertical logo: the mark above and the names centred below."""
     size = 13.0
-    small = 4.8
-    wide = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, small, 0.03))
-    drawing = _create_blank_logo_drawing(face, look, wide, 66 if face.name_en else 59)
+    english_size = 4.8
+    width = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, english_size, 0.03))
+    drawing = _create_blank_logo_drawing(face, look, width, 66 if face.name_en else 59)
     inks = _get_logo_text_colours(face, look)
-    middle = CLEAR_SPACE + wide / 2
+
+    middle = CLEAR_SPACE + width / 2
     draw_logo_mark(drawing, face, (middle - 20, CLEAR_SPACE), 40, look)
     drawing.words(face.name, (middle, CLEAR_SPACE + 56), size, type_.serif, inks[0], anchor="middle", spacing=0.04)
-    drawing.words(face.name_en, (middle, CLEAR_SPACE + 64), small, type_.plain, inks[1], anchor="middle", spacing=0.03)
+    drawing.words(
+        face.name_en, (middle, CLEAR_SPACE + 64), english_size, type_.plain, inks[1], anchor="middle", spacing=0.03
+    )
     return drawing
 
 
 def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the compact logo: the mark and the Chinese name on one line."""
-    wide = type_.serif.wide(face.name, 9, 0.03)
-    drawing = _create_blank_logo_drawing(face, look, 12 + 3 + wide, 12)
+    name_width = type_.serif.wide(face.name, 9, 0.03)
+    drawing = _create_blank_logo_drawing(face, look, 12 + 3 + name_width, 12)
     draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 12, look, ring=False)
     drawing.words(
         face.name,

@@ -23,7 +23,7 @@ PANEL_WIDTH = 600.0
 PANEL_HEIGHT = 900.0
 HEADER_HEIGHT = 84.0
 LIST_HEIGHT = 216.0
-READER_POSITION: Final = (300.0, 400.0)  # below the middle: one mostly goes on, not back
+READER_POSITION: Final = (300.0, 400.0)  # below the middle, because most readers walk on rather than turn back
 TILE: Final = 27.0
 MAX_GOALS: Final = 8  # goals in the list
 STREET_NAME_HEIGHT: Final = 13.5  # height of a street's name
@@ -80,7 +80,7 @@ def project_to_panel(at: Metres, heading: int, scale: float) -> tuple[float, flo
 
 
 def _build_polyline(points: Sequence[tuple[float, float]]) -> Outline:
-    return Outline(tuple(("L" if n else "M", (point,)) for n, point in enumerate(points)))
+    return Outline(tuple(("L" if index else "M", (point,)) for index, point in enumerate(points)))
 
 
 def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
@@ -95,22 +95,24 @@ def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
 
 
 def _find_free_map_icon_position(
-    spot: tuple[float, float], taken: Sequence[tuple[float, float]]
+    spot: tuple[float, float], icon_positions: Sequence[tuple[float, float]]
 ) -> tuple[float, float]:
     """Return the nearest position on the map where a destination's icon covers no other icon."""
     half = TILE / 2 + 3
-    low = HEADER_HEIGHT + half
+    top = HEADER_HEIGHT + half
     right = PANEL_WIDTH - half
-    high = PANEL_HEIGHT - LIST_HEIGHT - half
+    bottom = PANEL_HEIGHT - LIST_HEIGHT - half
+
     for ring in range(12):
         for step in range(max(1, ring * 6)):
             angle = 2 * math.pi * step / max(1, ring * 6)
             x = spot[0] + ring * 11 * math.cos(angle)
             y = spot[1] + ring * 11 * math.sin(angle)
             x = min(max(x, half), right)
-            y = min(max(y, low), high)
-            if all(max(abs(x - a), abs(y - b)) >= TILE + 4 for a, b in taken):
+            y = min(max(y, top), bottom)
+            if all(max(abs(x - icon_x), abs(y - icon_y)) >= TILE + 4 for icon_x, icon_y in icon_positions):
                 return x, y
+
     return spot
 
 
@@ -122,7 +124,7 @@ class _MapProjection:
     scale: float
 
     def project_points(self, metres: Sequence[Metres]) -> list[tuple[float, float]]:
-        return [project_to_panel(each, self.heading, self.scale) for each in metres]
+        return [project_to_panel(point, self.heading, self.scale) for point in metres]
 
 
 def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> None:
@@ -132,6 +134,7 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
         rim = _build_polyline(view.project_points(ring)) + parse_svg_path("Z")
         drawing.fill(rim, colours.tint)
         drawing.stroke(rim, colours.line, 1.6)
+
     courses = [
         (line.kind, points) for line in around.lines if _overlaps_map_area(points := view.project_points(line.points))
     ]
@@ -150,6 +153,7 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
                 drawing.stroke(join_outlines(those), colour, pen, dashes)
             elif those and kind in {"way", "path"}:
                 drawing.stroke(join_outlines(those), EDGE, pen + 1.6)
+
     half = max(2.0, 8 * view.scale)
     spots = [spot for spot in view.project_points(around.houses) if _overlaps_map_area([spot])]
     drawing.fill(
@@ -162,13 +166,14 @@ def _draw_street_names(
 ) -> None:
     """Label each street once, along its longest straight segment that is clear of destination icons."""
     letters, ink = inks
-    pieces: dict[str, list[tuple[float, Metres, Metres]]] = {}
+    segments_by_name: dict[str, list[tuple[float, Metres, Metres]]] = {}
     for line in around.lines:
         if line.name and line.kind in {"way", "path"}:
-            pieces.setdefault(line.name, []).extend(
-                (math.dist(a, b), a, b) for a, b in pairwise(view.project_points(line.points))
+            segments_by_name.setdefault(line.name, []).extend(
+                (math.dist(start, end), start, end) for start, end in pairwise(view.project_points(line.points))
             )
-    for name, found in pieces.items():
+
+    for name, found in segments_by_name.items():
         wide = letters.wide(name, STREET_NAME_HEIGHT, 0.1)
         for long, (ax, ay), (bx, by) in sorted(found, reverse=True)[:4]:
             for share in (0.5, 0.3, 0.7) if long > wide else ():
@@ -182,6 +187,7 @@ def _draw_street_names(
                     break
             else:
                 continue
+
             # Keep the angle within 90 degrees of horizontal, so that no name is upside down.
             angle = (math.degrees(math.atan2(by - ay, bx - ax)) + 90) % 180 - 90
             written = (
@@ -209,9 +215,11 @@ def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, 
         if math.dist((x, y), spot) > TILE / 2:
             drawing.stroke(_build_polyline([spot, (x, y)]), colours.main, 1.2)
             drawing.fill(build_circle(2.4, *spot), colours.main)
+
         drawing.fill(build_rectangle(x - TILE / 2 - 1.2, y - TILE / 2 - 1.2, TILE + 2.4, TILE + 2.4, 5), WHITE)
         drawing.fill(build_rectangle(x - TILE / 2, y - TILE / 2, TILE, TILE, 4), colours.main)
         draw_pictogram(drawing, goal.symbol, (x, y), TILE * 0.72, (WHITE, colours.main))
+
     drawing.fill(parse_svg_path("M-15 2L0 -34L15 2Z").moved(*READER_POSITION), colours.gold)
     drawing.fill(build_circle(13, *READER_POSITION), WHITE)
     drawing.fill(build_circle(10.5, *READER_POSITION), HERE_RED)
@@ -221,16 +229,16 @@ def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, 
 def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Surroundings) -> None:
     """List the destinations with their minutes in two columns, in the size that the longest name allows."""
     colours = face.palette
-    shown = around.goals[:MAX_GOALS]
+    goals = around.goals[:MAX_GOALS]
     drawing.fill(build_rectangle(-3, PANEL_HEIGHT - LIST_HEIGHT, PANEL_WIDTH + 6, LIST_HEIGHT + 3), PAPER)
     drawing.stroke(
         parse_svg_path(f"M0 {PANEL_HEIGHT - LIST_HEIGHT}L{PANEL_WIDTH} {PANEL_HEIGHT - LIST_HEIGHT}"), colours.main, 1.6
     )
-    row = min(58.0, (LIST_HEIGHT - 36) / max(1, -(-len(shown) // 2)))
-    size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in shown)) if shown else 0
-    for number, goal in enumerate(shown):
+    row_height = min(58.0, (LIST_HEIGHT - 36) / max(1, -(-len(goals) // 2)))
+    size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in goals)) if goals else 0
+    for number, goal in enumerate(goals):
         left = 24 + 286 * (number % 2)
-        top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row * (number // 2)
+        top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row_height * (number // 2)
         drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
         draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
         drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=162)
@@ -238,9 +246,9 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
         drawing.words("分钟", (left + 266, top + 18), 12, type_.bold, colours.main, anchor="end")
         drawing.words(str(goal.minutes), (left + 239, top + 18), 26, type_.bold, colours.main, anchor="end")
         if goal.step_free is not None:
-            sign, said, _english = STEP_FREE_LABEL if goal.step_free else STEPS_LABEL
-            wide = drawing.words(said, (left + 266, top + 32), 11, type_.plain, colours.ink, anchor="end")
-            draw_pictogram(drawing, sign, (left + 256 - wide, top + 28), 14, (colours.main, PAPER))
+            symbol, label, _english = STEP_FREE_LABEL if goal.step_free else STEPS_LABEL
+            label_width = drawing.words(label, (left + 266, top + 32), 11, type_.plain, colours.ink, anchor="end")
+            draw_pictogram(drawing, symbol, (left + 256 - label_width, top + 28), 14, (colours.main, PAPER))
 
 
 def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> None:
@@ -278,6 +286,7 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
         drawing, around, view, (type_.plain, colours.quiet), [*taken, (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)]
     )
     _draw_destination_list(drawing, face, type_, around)
+
     drawing.fill(build_rectangle(-3, -3, PANEL_WIDTH + 6, HEADER_HEIGHT + 3), colours.main)
     draw_logo_mark(drawing, face, (22, 14), 56, "reversed")
     drawing.words(face.name, (94, 52), 30, type_.serif, PAPER, most=290, spacing=0.04)
@@ -285,10 +294,14 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     drawing.words("You are here", (PANEL_WIDTH - 24, 68), 12, type_.plain, colours.soft, anchor="end")
     drawing.fill(build_circle(9, PANEL_WIDTH - 150, 40), WHITE)
     drawing.fill(build_circle(7, PANEL_WIDTH - 150, 40), HERE_RED)
-    north = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(PANEL_WIDTH - 34, HEADER_HEIGHT + 34)
+
+    north_arrow = (
+        parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(PANEL_WIDTH - 34, HEADER_HEIGHT + 34)
+    )
     drawing.fill(build_circle(21, PANEL_WIDTH - 34, HEADER_HEIGHT + 34), WHITE)
-    drawing.fill(north, colours.main)
+    drawing.fill(north_arrow, colours.main)
     drawing.words("北", (PANEL_WIDTH - 34, HEADER_HEIGHT + 69), 12, type_.bold, colours.main, anchor="middle")
+
     drawing.words(
         note, (24, PANEL_HEIGHT - 13), 10.5, type_.plain, colours.quiet, most=PANEL_WIDTH - 72 - 100 * view.scale
     )

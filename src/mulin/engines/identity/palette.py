@@ -9,7 +9,7 @@ from typing import Final
 
 from mulin.engines.identity.colour import Rgb, compute_contrast, oklch_to_rgb
 
-PAPER: Final[Rgb] = (250, 246, 239)  # the same warm paper for everybody: neighbours on one board
+PAPER: Final[Rgb] = (250, 246, 239)  # one paper colour for all communities, whose notices share a board
 WHITE: Final[Rgb] = (255, 255, 255)
 MIN_TEXT_CONTRAST: Final = 7.0  # WCAG AAA for text of any size
 MIN_ACCENT_CONTRAST: Final = (
@@ -51,10 +51,15 @@ class Palette:
     paper: Rgb = PAPER
 
 
-def _darken_until_legible(chroma: float, hue: float, grounds: tuple[Rgb, ...], wanted: float, start: float) -> Rgb:
+def _darken_until_legible(
+    chroma: float, hue: float, grounds: tuple[Rgb, ...], min_contrast: float, start: float
+) -> Rgb:
     """Return the lightest colour of a hue that has the wanted contrast to every background."""
     lightness = start
-    while min(compute_contrast(found := oklch_to_rgb(lightness, chroma, hue), ground) for ground in grounds) < wanted:
+    while (
+        min(compute_contrast(found := oklch_to_rgb(lightness, chroma, hue), ground) for ground in grounds)
+        < min_contrast
+    ):
         lightness -= 0.004
     return found
 
@@ -82,23 +87,26 @@ def palette(hue: int) -> Palette:
     ('#00574a', True, True)
 
     """
-    turn = hue % 360
-    if turn != hue:
-        return palette(turn)
-    tint = oklch_to_rgb(0.952, 0.018, turn)
-    soft = oklch_to_rgb(0.93, 0.03, turn)
-    main = _darken_until_legible(0.115, turn, (PAPER, WHITE, tint, soft), MIN_TEXT_CONTRAST, 0.56)
-    gold_hue = 78 + 18 * math.cos(math.radians(turn - 130))
+    degrees = hue % 360
+    if degrees != hue:
+        return palette(degrees)
+
+    tint = oklch_to_rgb(0.952, 0.018, degrees)
+    soft = oklch_to_rgb(0.93, 0.03, degrees)
+    main = _darken_until_legible(0.115, degrees, (PAPER, WHITE, tint, soft), MIN_TEXT_CONTRAST, 0.56)
+
+    gold_hue = 78 + 18 * math.cos(math.radians(degrees - 130))
     lightness = 0.84
     while compute_contrast(gold := oklch_to_rgb(lightness, 0.105, gold_hue), main) < MIN_ACCENT_CONTRAST:
         lightness += 0.004
+
     return Palette(
         main=main,
-        deep=_darken_until_legible(0.09, turn, (PAPER,), 10.5, 0.45),
+        deep=_darken_until_legible(0.09, degrees, (PAPER,), 10.5, 0.45),
         tint=tint,
-        line=oklch_to_rgb(0.86, 0.04, turn),
+        line=oklch_to_rgb(0.86, 0.04, degrees),
         soft=soft,
         gold=gold,
-        ink=oklch_to_rgb(0.27, 0.02, turn),
-        quiet=_darken_until_legible(0.02, turn, (PAPER, tint), MIN_TEXT_CONTRAST, 0.5),
+        ink=oklch_to_rgb(0.27, 0.02, degrees),
+        quiet=_darken_until_legible(0.02, degrees, (PAPER, tint), MIN_TEXT_CONTRAST, 0.5),
     )

@@ -21,7 +21,7 @@ class Room(NamedTuple):
     symbol: str = ""
     hours: str = ""
     phone: str = ""
-    link: str = ""  # read by a camera
+    link: str = ""  # drawn as a QR code
 
 
 class House(NamedTuple):
@@ -62,10 +62,12 @@ def door(face: Face, type_: Type, room: Room) -> Drawing:
     drawing.ground(PAPER)
     drawing.fill(build_rectangle(-3, -3, 117, 146), colours.main)
     draw_pictogram(drawing, room.symbol, (57, 70), 78, (WHITE, colours.main))
+
     drawing.words(room.name, (130, 48), 33, type_.bold, colours.main, most=176)
     drawing.words(room.name_en, (130.8, 66), 13.5, type_.plain, colours.quiet, most=176)
-    said = "　".join(filter(None, (room.hours, room.phone)))
-    drawing.words(said, (130.6, 88), 12, type_.plain, colours.ink, most=176)
+    hours_and_phone = "　".join(filter(None, (room.hours, room.phone)))
+    drawing.words(hours_and_phone, (130.6, 88), 12, type_.plain, colours.ink, most=176)
+
     drawing.stroke(parse_svg_path("M131 101L306 101"), colours.gold, 0.8)
     draw_logo_mark(drawing, face, (131, 108), 21, ring=False)
     drawing.words(
@@ -73,6 +75,7 @@ def door(face: Face, type_: Type, room: Room) -> Drawing:
     )
     if room.link:
         drawing.code(room.link, (283, 107), 23, colours.ink)
+
     return drawing
 
 
@@ -81,20 +84,25 @@ def house(face: Face, type_: Type, plate: House) -> Drawing:
     colours = face.palette
     drawing = Drawing(400, 300, f"{plate.estate}{plate.number}{plate.kind}")
     drawing.ground(colours.main)
-    kind = 8 + type_.bold.wide(plate.kind, 50)
-    size = min(196.0, (328 - kind) / type_.bold.wide(plate.number, 1))
-    wide = type_.bold.wide(plate.number, size)
-    left = (400 - wide - kind) / 2
-    line = 110 + 0.36 * size  # however long the number is, it stands in the middle
-    drawing.words(plate.number, (left, line), size, type_.bold, PAPER)
-    drawing.words(plate.kind, (left + wide + 8, line), 50, type_.bold, colours.gold)
+
+    kind_width = 8 + type_.bold.wide(plate.kind, 50)
+    size = min(196.0, (328 - kind_width) / type_.bold.wide(plate.number, 1))
+    number_width = type_.bold.wide(plate.number, size)
+    left = (400 - number_width - kind_width) / 2
+    baseline = 110 + 0.36 * size  # however long the number is, it stands in the middle
+    drawing.words(plate.number, (left, baseline), size, type_.bold, PAPER)
+    drawing.words(plate.kind, (left + number_width + 8, baseline), 50, type_.bold, colours.gold)
+
     drawing.stroke(parse_svg_path("M34 216L366 216"), colours.gold, 0.9)
     draw_logo_mark(drawing, face, (34, 230), 46, "reversed")
-    used = drawing.words(plate.estate or face.name, (92, 251), 25, type_.bold, PAPER, most=272, spacing=0.03)
-    if plate.estate and used < 200:
-        drawing.words(face.name, (366, 250), 15, type_.serif, colours.soft, most=252 - used, anchor="end", spacing=0.03)
-    used = drawing.words(plate.estate_en or face.name_en, (92.6, 273), 14, type_.plain, colours.soft, most=180)
-    drawing.words(plate.english, (366, 273), 14, type_.plain, colours.soft, most=260 - used, anchor="end")
+    used_width = drawing.words(plate.estate or face.name, (92, 251), 25, type_.bold, PAPER, most=272, spacing=0.03)
+    if plate.estate and used_width < 200:
+        drawing.words(
+            face.name, (366, 250), 15, type_.serif, colours.soft, most=252 - used_width, anchor="end", spacing=0.03
+        )
+
+    used_width = drawing.words(plate.estate_en or face.name_en, (92.6, 273), 14, type_.plain, colours.soft, most=180)
+    drawing.words(plate.english, (366, 273), 14, type_.plain, colours.soft, most=260 - used_width, anchor="end")
     return drawing
 
 
@@ -109,13 +117,15 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
         drawing.words(floor.house, (44, 25.6), 18, type_.bold, PAPER, most=144)
     else:
         drawing.words(face.name, (44, 25), 16, type_.serif, PAPER, most=144, spacing=0.04)
+
     text = str(floor.number)
     size = min(138.0, 126 / type_.bold.wide(text, 1))
-    wide = type_.bold.wide(text, size)
-    left = (200 - wide - 36) / 2
-    line = 102 + 0.36 * size
-    drawing.words(text, (left, line), size, type_.bold, colours.main)
-    drawing.words("层", (left + wide + 6, line), 30, type_.bold, colours.main)
+    number_width = type_.bold.wide(text, size)
+    left = (200 - number_width - 36) / 2
+    baseline = 102 + 0.36 * size
+    drawing.words(text, (left, baseline), size, type_.bold, colours.main)
+    drawing.words("层", (left + number_width + 6, baseline), 30, type_.bold, colours.main)
+
     drawing.words(
         floor.doors or f"Floor {floor.number}", (100, 183), 20, type_.plain, colours.ink, most=172, anchor="middle"
     )
@@ -123,4 +133,5 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
     if floor.phone:
         drawing.words("服务电话", (14, 219), 12, type_.plain, colours.ink)
         drawing.words(floor.phone, (186, 220.5), 20, type_.bold, colours.main, most=116, anchor="end")
+
     return drawing

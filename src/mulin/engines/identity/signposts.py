@@ -14,7 +14,7 @@ from mulin.engines.identity.palette import PAPER
 from mulin.engines.identity.plates import draw_pictogram
 from mulin.engines.identity.symbols import build_arrow
 
-MAX_POINTERS: Final = 7  # lines that somebody takes in while walking
+MAX_POINTERS: Final = 7  # as many lines as somebody can read while walking
 PANEL_WIDTH = 700.0
 HEADER_HEIGHT = 96.0
 ROW_HEIGHT = 118.0
@@ -56,16 +56,17 @@ def bearing(metres: Sequence[tuple[float, float]], along: float = 25) -> int | N
 
     """
     start = metres[0]
-    gone = 0.0
+    distance_walked = 0.0
     at = metres[0]
     for point in metres[1:]:
-        step = math.dist(at, point)
-        if step and gone + step >= along:
-            share = (along - gone) / step
+        step_length = math.dist(at, point)
+        if step_length and distance_walked + step_length >= along:
+            share = (along - distance_walked) / step_length
             at = (at[0] + (point[0] - at[0]) * share, at[1] + (point[1] - at[1]) * share)
             break
-        gone = gone + step
+        distance_walked = distance_walked + step_length
         at = point
+
     east = at[0] - start[0]
     north = at[1] - start[1]
     return None if math.hypot(east, north) < NO_DIRECTION else round(math.degrees(math.atan2(east, north))) % 360
@@ -86,7 +87,10 @@ def in_order(pointers: Sequence[Pointer]) -> list[Pointer]:
     >>> [one.turn for one in in_order([Pointer(t, "", "", "", 1) for t in (180, 270, 90, 0, 45)])]
     [0, 45, 90, 270, 180]
     """
-    return sorted(pointers, key=lambda one: (min(one.turn, 360 - one.turn), one.turn, one.minutes, one.name))
+    return sorted(
+        pointers,
+        key=lambda pointer: (min(pointer.turn, 360 - pointer.turn), pointer.turn, pointer.minutes, pointer.name),
+    )
 
 
 def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -> Drawing:
@@ -103,30 +107,40 @@ def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -
 
     """
     colours = face.palette
-    shown = pointers[:MAX_POINTERS]
-    drawing = Drawing(PANEL_WIDTH, HEADER_HEIGHT + ROW_HEIGHT * len(shown) + FOOTER_HEIGHT, f"{face.name} 指路牌")
+    shown_pointers = pointers[:MAX_POINTERS]
+    drawing = Drawing(
+        PANEL_WIDTH, HEADER_HEIGHT + ROW_HEIGHT * len(shown_pointers) + FOOTER_HEIGHT, f"{face.name} 指路牌"
+    )
     drawing.ground(colours.main)
+
     draw_logo_mark(drawing, face, (30, 17), 62, "reversed")
     drawing.words(face.name, (110, 59), 33, type_.serif, PAPER, most=320, spacing=0.04)
     drawing.words(face.name_en, (PANEL_WIDTH - 30, 57), 15, type_.plain, colours.soft, most=214, anchor="end")
-    for row, one in enumerate(shown):
+
+    for row, pointer in enumerate(shown_pointers):
         top = HEADER_HEIGHT + row * ROW_HEIGHT
         middle = top + ROW_HEIGHT / 2
         drawing.stroke(parse_svg_path(f"M30 {top}L{PANEL_WIDTH - 30} {top}"), colours.gold, 0.8)
-        drawing.fill(build_arrow(one.turn).scaled(1.62).moved(68, middle), colours.gold)
-        draw_pictogram(drawing, one.symbol, (152, middle), 58, (PAPER, colours.main))
-        drawing.words(one.name, (204, top + 60), 44, type_.bold, PAPER, most=318)
-        drawing.words(one.name_en, (205, top + 91), 18, type_.plain, colours.soft, most=296)
+        drawing.fill(build_arrow(pointer.turn).scaled(1.62).moved(68, middle), colours.gold)
+        draw_pictogram(drawing, pointer.symbol, (152, middle), 58, (PAPER, colours.main))
+        drawing.words(pointer.name, (204, top + 60), 44, type_.bold, PAPER, most=318)
+        drawing.words(pointer.name_en, (205, top + 91), 18, type_.plain, colours.soft, most=296)
+
         drawing.words("分钟", (PANEL_WIDTH - 30, top + 45), 19, type_.bold, PAPER, anchor="end")
         drawing.words("min", (PANEL_WIDTH - 68, top + 62), 15, type_.plain, colours.soft)
-        drawing.words(str(one.minutes), (PANEL_WIDTH - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
-        if one.step_free is not None:
-            sign, said, english = STEP_FREE_LABEL if one.step_free else STEPS_LABEL
-            wide = drawing.words(english, (PANEL_WIDTH - 30, top + 94), 15, type_.plain, colours.soft, anchor="end")
-            wide += drawing.words(
-                said, (PANEL_WIDTH - 38 - wide, top + 94.6), 19, type_.bold, colours.gold, anchor="end"
+        drawing.words(str(pointer.minutes), (PANEL_WIDTH - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
+        if pointer.step_free is not None:
+            symbol, label, english = STEP_FREE_LABEL if pointer.step_free else STEPS_LABEL
+            labels_width = drawing.words(
+                english, (PANEL_WIDTH - 30, top + 94), 15, type_.plain, colours.soft, anchor="end"
             )
-            draw_pictogram(drawing, sign, (PANEL_WIDTH - 57 - wide, top + 87.4), 25, (colours.gold, colours.main))
+            labels_width += drawing.words(
+                label, (PANEL_WIDTH - 38 - labels_width, top + 94.6), 19, type_.bold, colours.gold, anchor="end"
+            )
+            draw_pictogram(
+                drawing, symbol, (PANEL_WIDTH - 57 - labels_width, top + 87.4), 25, (colours.gold, colours.main)
+            )
+
     drawing.stroke(
         parse_svg_path(f"M30 {drawing.high - FOOTER_HEIGHT}L{PANEL_WIDTH - 30} {drawing.high - FOOTER_HEIGHT}"),
         colours.gold,

@@ -49,11 +49,13 @@ def draw_letterhead(face: Face, type_: Type, contact: Contact) -> Drawing:
     _draw_community_names(drawing, face, type_, (46, 21.5), 9, inks=(colours.main, colours.quiet), most=139)
     drawing.fill(build_rectangle(25, 34, 160, 0.9), colours.main)
     drawing.fill(build_rectangle(25, 35.7, 160, 0.25), colours.main)
+
     drawing.fill(build_rectangle(25, 277, 160, 0.25), colours.main)
     drawing.words(contact.address, (25, 283.4), 3.4, type_.plain, colours.quiet, most=100)
     if contact.phone:
         line = f"{_get_phone_label(contact.phone)} {contact.phone}"
         drawing.words(line, (185, 283.4), 3.4, type_.plain, colours.quiet, most=55, anchor="end")
+
     return drawing
 
 
@@ -65,11 +67,13 @@ def draw_notice_board_header(face: Face, type_: Type, contact: Contact, parts: s
     drawing.fill(build_rectangle(-3, 190, 1206, 13), colours.gold)
     draw_logo_mark(drawing, face, (40, 25), 140, "reversed")
     _draw_community_names(drawing, face, type_, (208, 95), 66, inks=(PAPER, colours.soft), most=424)
+
     right = 1160.0
     if contact.link:
         drawing.fill(build_rectangle(1022, 26, 138, 138, 6), WHITE)
         drawing.code(contact.link, (1036, 40), 110, colours.ink)
         right = 992
+
     drawing.words("公告栏", (right, 94), 72, type_.bold, colours.gold, anchor="end", spacing=0.12)
     drawing.words("Notice Board", (right, 121), 18, type_.plain, colours.soft, anchor="end", spacing=0.03)
     drawing.words(parts, (right, 158), 23, type_.plain, PAPER, most=330, anchor="end")
@@ -84,6 +88,7 @@ def badge(face: Face, type_: Type, bearer: Bearer) -> Drawing:
     drawing.fill(build_rectangle(-3, -3, 96, 20), colours.main)
     draw_logo_mark(drawing, face, (6, 3.4), 10.4, "reversed")
     _draw_community_names(drawing, face, type_, (20, 8.6), 6.6, inks=(PAPER, colours.soft), most=64)
+
     if bearer.name:
         drawing.words(bearer.name, (6, 39), 17, type_.bold, colours.main, most=78, spacing=0.04)
         drawing.words(bearer.role, (6.4, 51.4), 6.8, type_.plain, colours.ink, most=78)
@@ -91,6 +96,7 @@ def badge(face: Face, type_: Type, bearer: Bearer) -> Drawing:
         for title, y in (("姓名", 35), ("岗位", 51)):
             drawing.words(title, (6, y), 5, type_.plain, colours.quiet)
             drawing.stroke(parse_svg_path(f"M19 {y + 1.4}L84 {y + 1.4}"), colours.line, 0.4)
+
     return drawing
 
 
@@ -101,8 +107,12 @@ def card(face: Face, type_: Type, bearer: Bearer, contact: Contact) -> Drawing:
     drawing.ground(PAPER)
     draw_logo_mark(drawing, face, (6, 5), 10)
     _draw_community_names(drawing, face, type_, (19, 10), 6, inks=(colours.main, colours.quiet), most=65)
-    wide = drawing.words(bearer.name or "有事找我们", (6, 27.6), 7.8, type_.bold, colours.ink, most=50, spacing=0.03)
-    drawing.words(bearer.role, (9 + wide, 27.2), 4, type_.plain, colours.quiet, most=75 - wide)
+
+    name_width = drawing.words(
+        bearer.name or "有事找我们", (6, 27.6), 7.8, type_.bold, colours.ink, most=50, spacing=0.03
+    )
+    drawing.words(bearer.role, (9 + name_width, 27.2), 4, type_.plain, colours.quiet, most=75 - name_width)
+
     drawing.fill(build_rectangle(-3, 33, 96, 24), colours.main)
     drawing.words(_get_phone_label(bearer.phone or contact.phone), (6, 39.6), 3.4, type_.plain, colours.soft)
     drawing.words(contact.address, (84, 39.6), 3.4, type_.plain, colours.soft, most=62, anchor="end")

@@ -11,13 +11,13 @@ from mulin.engines.identity.motifs.shape import Shape
 from mulin.engines.identity.outline import Outline, build_circle, build_petal, build_rectangle, parse_svg_path
 
 
-def _build_person_outline(x: float, head: float, *, skirt: bool = False) -> Outline:
+def _build_person_outline(x: float, head_radius: float, *, skirt: bool = False) -> Outline:
     """Build the outline of a standing person."""
     if skirt:
         body = parse_svg_path("M-4 -8L4 -8L9.5 9L4.6 9L4.6 21L0.8 21L0.8 11L-0.8 11L-0.8 21L-4.6 21L-4.6 9L-9.5 9Z")
     else:
         body = parse_svg_path("M-6.5 -8L6.5 -8L7.5 7L4.8 7L4.8 21L0.8 21L0.8 8L-0.8 8L-0.8 21L-4.8 21L-4.8 7L-7.5 7Z")
-    return build_circle(head, 0, -15.6).moved(x, 0) + body.moved(x, 0)
+    return build_circle(head_radius, 0, -15.6).moved(x, 0) + body.moved(x, 0)
 
 
 SYMBOLS: Final[dict[str, tuple[Shape, ...]]] = {

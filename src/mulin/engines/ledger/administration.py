@@ -20,13 +20,16 @@ def _validate_account_settings(draft: LedgerDraft, command: Command, settings: S
         return Refused("malformed")
     if settings.kind in UNBOUNDED_KINDS:
         return None if settings[2:] == (None, None, None) else Refused("malformed")
+
     if settings.pool is not None:
         pool = draft.accounts.get(settings.pool)
         if pool is None or pool.kind != "pool" or settings.kind != "person":
             return Refused("no_account", f"account={settings.pool}")
+
     # An account that may be overdrawn needs the approval of a second person.
     if (settings.floor is None or settings.floor < 0) and command.approved_by in {"", command.made_by}:
         return Refused("not_approved")
+
     return None
 
 
@@ -42,6 +45,7 @@ def _validate_account_opening(draft: LedgerDraft, command: Command) -> Refused |
         return Refused("floor")
     if settings.ceiling is not None and settings.ceiling < 0:
         return Refused("ceiling")
+
     return _validate_account_settings(draft, command, settings)
 
 
@@ -55,19 +59,22 @@ def _validate_account_limit_change(draft: LedgerDraft, command: Command, account
         return Refused("not_approved")
     if settings.floor is not None and account.posted - account.held_out < settings.floor:
         return Refused("floor")
+
     if settings.ceiling is not None and (
         account.posted + account.held_in > settings.ceiling
         or (settings.floor is not None and account.held_out > settings.ceiling - settings.floor)
     ):
         return Refused("ceiling")
+
     return _validate_account_settings(draft, command, settings)
 
 
 def _validate_account_status_change(command: Command, account: Account) -> Refused | None:
     if account.kind in UNBOUNDED_KINDS:
         return Refused("wrong_accounts")
-    allowed = {"freeze": {"open"}, "thaw": {"frozen", "closed"}, "close": {"open", "frozen"}}[command.kind]
-    if account.status not in allowed:
+
+    allowed_statuses = {"freeze": {"open"}, "thaw": {"frozen", "closed"}, "close": {"open", "frozen"}}[command.kind]
+    if account.status not in allowed_statuses:
         return Refused("status", f"status={account.status}")
     if command.kind == "close" and (account.posted or account.held_in or account.held_out or account.owed):
         return Refused("not_empty", f"posted={account.posted} owed={account.owed}")
@@ -78,15 +85,17 @@ def apply_account_command(draft: LedgerDraft, command: Command) -> Result:
     """Validate and apply a command that opens, limits, freezes, thaws or closes an account."""
     account = draft.accounts.get(command.src)
     if command.kind == "open":
-        refused = _validate_account_opening(draft, command)
+        refusal = _validate_account_opening(draft, command)
     elif account is None:
-        refused = Refused("no_account", f"account={command.src}")
+        refusal = Refused("no_account", f"account={command.src}")
     elif command.kind == "limits":
-        refused = _validate_account_limit_change(draft, command, account)
+        refusal = _validate_account_limit_change(draft, command, account)
     else:
-        refused = _validate_account_status_change(command, account)
-    if refused:
-        return refused
+        refusal = _validate_account_status_change(command, account)
+
+    if refusal:
+        return refusal
+
     writer = CommandRowWriter(draft, command, None, serialize_account_settings(command))
     writer.write_account_row(command.kind)
     return Posted(tuple(writer.rows))

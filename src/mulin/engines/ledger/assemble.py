@@ -51,7 +51,7 @@ def build_state_from_rows(
         Helper, then the fields of `CreditedService`; by number.
 
     """
-    entered = {row[0]: Row(*row) for row in rows}
+    rows_by_number = {row[0]: Row(*row) for row in rows}
     reversed_by: dict[int, int] = {}
     settled_by: dict[int, int] = {}
     for reverses, settles, number in answers:
@@ -59,18 +59,20 @@ def build_state_from_rows(
             reversed_by[reverses] = number
         if settles is not None:
             settled_by[settles] = number
-    standing: dict[str, tuple[CreditedService, ...]] = {}
+
+    services_by_helper: dict[str, tuple[CreditedService, ...]] = {}
     for helper, *values in services:
-        standing[helper] = (*standing.get(helper, ()), CreditedService(*values))
+        services_by_helper[helper] = (*services_by_helper.get(helper, ()), CreditedService(*values))
+
     return State(
         policies=policies,
         accounts={values[0]: Account._make(values) for values in accounts},
-        rows=entered,
-        keys={row.key: number for number, row in entered.items()},
+        rows=rows_by_number,
+        keys={row.key: number for number, row in rows_by_number.items()},
         reversed_by=reversed_by,
         settled_by=settled_by,
         visits={visit: VisitUsage(turn, bool(live)) for visit, turn, live in uses},
-        services=standing,
+        services=services_by_helper,
         number=head[0],
         head=head[1],
     )

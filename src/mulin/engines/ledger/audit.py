@@ -55,8 +55,10 @@ class _Audit:
         """Return whether a visit's journal row still counts, judging only by reversals and settlements."""
         if row.number in self.reversed_by:
             return False
-        answer = self.settled_by.get(row.number)
-        return answer is None or (self.rows[answer].phase == "settled" and answer not in self.reversed_by)
+        settling_number = self.settled_by.get(row.number)
+        return settling_number is None or (
+            self.rows[settling_number].phase == "settled" and settling_number not in self.reversed_by
+        )
 
     def check_row(self, row: Row) -> None:
         """Audit one journal row and replay it, recording each inconsistency."""
@@ -64,6 +66,7 @@ class _Audit:
         self._check_references_and_approval(row)
         if row.first != self.first:
             self._check_maximum_balances()
+
         self.first = row.first
         try:
             replay_row(self.accounts, row)
@@ -71,56 +74,68 @@ class _Audit:
             self.add_finding("account", row.number, f"src={row.src} dst={row.dst}")
         else:
             self._check_account_balances(row)
+
         if row.visit is not None:
             self._check_visit_reuse_and_overlap(row)
+
         self.rows[row.number] = row
 
     def _check_hash_chain(self, row: Row) -> None:
         if row.number != self.number + 1:
             self.add_finding("gap", row.number, f"after={self.number}")
+
         try:
             expected = compute_chain_hash(self.head, serialize_row_for_hash(row))
         except NotCanonical:
             expected = ""
+
         if row.hash != expected:
             self.add_finding("hash", row.number)
         if row.key in self.keys:
             self.add_finding("key", row.number, row.key)
+
         self.keys.add(row.key)
         self.number = row.number
         self.head = row.hash
 
     def _check_references_and_approval(self, row: Row) -> None:
-        for name, table in (("reverses", self.reversed_by), ("settles", self.settled_by)):
+        for name, references in (("reverses", self.reversed_by), ("settles", self.settled_by)):
             target = row.reverses if name == "reverses" else row.settles
             if target is None:
                 continue
-            there = self.rows.get(target)
-            if there is None or target in table or there.minutes != row.minutes:
+            target_row = self.rows.get(target)
+            if target_row is None or target in references or target_row.minutes != row.minutes:
                 self.add_finding("reference", row.number, f"{name}={target}")
-            table[target] = row.number
+            references[target] = row.number
+
         if row.kind == "reversal" and row.reverses is None:
             self.add_finding("reference", row.number, "reverses=None")
+
         kind = TRANSFERS.get(row.kind)
         if kind is not None and kind.approval and row.phase in {"posted", "settled"}:
-            first = self.rows.get(row.settles) if row.settles is not None else row
+            original_row = self.rows.get(row.settles) if row.settles is not None else row
             # A key with "#" marks a row that the engine added to a command; only the command's own row needs
             # approval.
-            if "#" not in row.key and (first is None or first.approved_by in {"", first.made_by, first.helper}):
+            if "#" not in row.key and (
+                original_row is None or original_row.approved_by in {"", original_row.made_by, original_row.helper}
+            ):
                 self.add_finding("approval", row.number)
             if kind.evidence and row.phase == "posted" and row.visit is None:
                 self.add_finding("visit", row.number, "none")
 
     def _check_account_balances(self, row: Row) -> None:
-        stated = [(row.src, row.src_seq, row.src_after), (row.dst, row.dst_seq, row.dst_after)]
-        for number, seq, after in stated:
+        stated_balances = [(row.src, row.src_seq, row.src_after), (row.dst, row.dst_seq, row.dst_after)]
+        for number, seq, balance_after in stated_balances:
             if number is None:
                 continue
+
             account = self.accounts[number]
             if account.seq != seq:
                 self.add_finding("sequence", row.number, f"account={number} stated={seq} counted={account.seq}")
-            if account.posted != after:
-                self.add_finding("balance", row.number, f"account={number} stated={after} counted={account.posted}")
+            if account.posted != balance_after:
+                self.add_finding(
+                    "balance", row.number, f"account={number} stated={balance_after} counted={account.posted}"
+                )
             if account.room is not None and account.room < 0:
                 self.add_finding("floor", row.number, f"account={number} room={account.room}")
 
@@ -133,31 +148,37 @@ class _Audit:
                 self.add_finding("ceiling", self.number - 1, f"account={number}")
 
     def _check_visit_reuse_and_overlap(self, row: Row) -> None:
-        earlier = self.visits.get(row.visit or "")
-        if earlier is not None and self.is_row_in_effect(earlier):
-            self.add_finding("visit", row.number, f"row={earlier.number}")
+        earlier_row = self.visits.get(row.visit or "")
+        if earlier_row is not None and self.is_row_in_effect(earlier_row):
+            self.add_finding("visit", row.number, f"row={earlier_row.number}")
+
         self.visits[row.visit or ""] = row
+
         began = row.began or 0
         ended = row.ended or 0
-        others = self.services.setdefault(row.helper or "", [])
-        for other in others:
-            if (other.began or 0) < ended and began < (other.ended or 0) and self.is_row_in_effect(other):
-                self.add_finding("overlap", row.number, f"row={other.number}")
-        others.append(row)
+        helper_rows = self.services.setdefault(row.helper or "", [])
+        for other_row in helper_rows:
+            if (other_row.began or 0) < ended and began < (other_row.ended or 0) and self.is_row_in_effect(other_row):
+                self.add_finding("overlap", row.number, f"row={other_row.number}")
+
+        helper_rows.append(row)
 
     def check_final_balances(self, balances: Iterable[Account]) -> None:
         self.number += 1
         self._check_maximum_balances()
+
         accounts = self.accounts.values()
         total = sum(account.posted for account in accounts)
         if total:
             self.add_finding("sum", self.number, f"sum={total}")
         if sum(account.held_in - account.held_out for account in accounts):
             self.add_finding("held", self.number)
+
         owed = sum(account.owed for account in accounts)
         lent = -sum(account.posted for account in accounts if account.kind == "debt")
         if owed != lent:
             self.add_finding("owed", self.number, f"owed={owed} lent={lent}")
+
         stored = {account.id: account for account in balances}
         for number in sorted(stored.keys() | self.accounts.keys()):
             if stored.get(number) != self.accounts.get(number):
@@ -187,10 +208,10 @@ def audit(rows: Iterable[Row], balances: Sequence[Account], head: tuple[int, str
     []
 
     """
-    work = _Audit()
+    auditor = _Audit()
     for row in rows:
-        work.check_row(row)
-    if head is not None and head != (work.number, work.head):
-        work.add_finding("hash", work.number, f"head={head}")
-    work.check_final_balances(balances)
-    return work.found
+        auditor.check_row(row)
+    if head is not None and head != (auditor.number, auditor.head):
+        auditor.add_finding("hash", auditor.number, f"head={head}")
+    auditor.check_final_balances(balances)
+    return auditor.found

@@ -21,11 +21,11 @@ def compute_balances_after(src: Account, dst: Account, phase: str, minutes: int)
     [(90, 60, 0, 1), (0, 0, 60, 1)]
 
     """
-    moved = minutes if phase in {"posted", "settled"} else 0
-    held = minutes if phase == "held" else 0 if phase == "posted" else -minutes
+    moved_minutes = minutes if phase in {"posted", "settled"} else 0
+    held_change = minutes if phase == "held" else 0 if phase == "posted" else -minutes
     return (
-        Account(*src[:7], src.seq + 1, src.posted - moved, src.held_out + held, src.held_in, src.owed),
-        Account(*dst[:7], dst.seq + 1, dst.posted + moved, dst.held_out, dst.held_in + held, dst.owed),
+        Account(*src[:7], src.seq + 1, src.posted - moved_minutes, src.held_out + held_change, src.held_in, src.owed),
+        Account(*dst[:7], dst.seq + 1, dst.posted + moved_minutes, dst.held_out, dst.held_in + held_change, dst.owed),
     )
 
 
@@ -47,11 +47,14 @@ def parse_account_settings(row: Row) -> dict[str, Any]:
 def apply_journal_row_to_account(account: Account | None, row: Row) -> Account:
     """Return the account as changed by an `open`, `limits`, `freeze`, `thaw` or `close` row."""
     if account is None:
-        values = parse_account_settings(row)
-        account = Account(row.src, values["kind"], values["owner"], values["floor"], values["ceiling"], values["pool"])
+        settings = parse_account_settings(row)
+        account = Account(
+            row.src, settings["kind"], settings["owner"], settings["floor"], settings["ceiling"], settings["pool"]
+        )
     elif row.kind == "limits":
-        values = parse_account_settings(row)
-        account = account._replace(floor=values["floor"], ceiling=values["ceiling"])
+        settings = parse_account_settings(row)
+        account = account._replace(floor=settings["floor"], ceiling=settings["ceiling"])
+
     status = {"freeze": "frozen", "thaw": "open", "close": "closed"}.get(row.kind, account.status)
     return account._replace(status=status, seq=account.seq + 1)
 
@@ -95,8 +98,10 @@ class CommandRowWriter:
         src_after, dst_after = compute_balances_after(draft.accounts[src], draft.accounts[dst], phase, minutes)
         if phase in {"posted", "settled"}:
             src_after, dst_after = adjust_owed_minutes(kind, src_after, dst_after, minutes)
+
         draft.set_with_undo(draft.accounts, src, src_after)
         draft.set_with_undo(draft.accounts, dst, dst_after)
+
         visit = command.visit if turn is not None else None
         visit_columns = (
             (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout) if visit else (None,) * 6
@@ -133,19 +138,20 @@ class CommandRowWriter:
         """Write the journal row of an account command and update the account."""
         draft = self.draft
         command = self.command
-        before = draft.accounts.get(command.src)
+        account = draft.accounts.get(command.src)
         row = draft.append(
             (
                 *(draft.number + 1, command.key, kind, "account", command.src, None, 0),
-                *(1 if before is None else before.seq + 1, None, 0 if before is None else before.posted, None),
+                *(1 if account is None else account.seq + 1, None, 0 if account is None else account.posted, None),
                 *((None,) * 8),
                 *(self.first, None, command.made_by, command.approved_by, command.at, None, self.basis),
             )
         )
-        draft.set_with_undo(draft.accounts, command.src, apply_journal_row_to_account(before, row))
+        draft.set_with_undo(draft.accounts, command.src, apply_journal_row_to_account(account, row))
         if row.kind == "open":
-            opened = draft.accounts[command.src]
-            if opened.kind in {"issue", "debt"}:
-                draft.set_with_undo(draft.roles, opened.kind, opened.id)
+            opened_account = draft.accounts[command.src]
+            if opened_account.kind in {"issue", "debt"}:
+                draft.set_with_undo(draft.roles, opened_account.kind, opened_account.id)
+
         self.rows.append(row)
         return row

@@ -166,13 +166,20 @@ def is_command_well_formed(command: Command) -> bool:
     """
     if type(command) is not Command:
         return False
-    # Taken apart at once: asking for one field after the other costs twice as much.
-    key, kind, src, dst, minutes, at, made_by, approved_by, visit, *others = command
-    reverses, settles, pending, policy, relation, age, reason, settings = others
-    named = [key, kind, made_by, *[text for text in (reverses, settles, policy, relation) if text is not None]]
+
+    # Unpacked at once, because reading the fields one by one takes twice as long.
+    key, kind, src, dst, minutes, at, made_by, approved_by, visit, *other_fields = command
+    reverses, settles, pending, policy, relation, age, reason, settings = other_fields
+    non_empty_texts = [
+        key,
+        kind,
+        made_by,
+        *[text for text in (reverses, settles, policy, relation) if text is not None],
+    ]
+
     return (
-        _are_storable_strings([*named, approved_by, reason])
-        and "" not in named
+        _are_storable_strings([*non_empty_texts, approved_by, reason])
+        and "" not in non_empty_texts
         and "#" not in key
         and len(kind) <= LONGEST_KIND
         and type(src) is type(dst) is type(minutes) is type(at) is int

@@ -44,6 +44,7 @@ def _validate_visit_participants(command: Command, visit: Visit, src: Account, d
         return Refused("not_confirmed")
     if command.kind == "earn" and command.approved_by in {visit.helper, visit.recorder, visit.confirmer}:
         return Refused("not_approved")
+
     return None
 
 
@@ -56,6 +57,7 @@ def _validate_visit_times(command: Command, visit: Visit, policy: Policy) -> Ref
         return Refused("not_over")
     if command.at - visit.checkout > policy.late_days * DAY:
         return Refused("too_late", f"days={policy.late_days}")
+
     return None
 
 
@@ -72,12 +74,14 @@ def _validate_visit_overlap_and_daily_cap(
     for service in services:
         if service.began < visit.checkout and visit.checkin < service.ended:
             return Refused("overlap", f"row={service.number}")
+
     day = local_day(visit.checkin)
     credited_that_day = sum(service.minutes for service in services if local_day(service.began) == day)
     # Without a cap in the policy, a day still has only 1,440 minutes.
     cap = 1440 if policy.day_cap is None else policy.day_cap
     if credited_that_day + command.minutes > cap:
         return Refused("day_cap", f"cap={cap} credited={credited_that_day}")
+
     return None
 
 
@@ -88,9 +92,11 @@ def validate_earning_visit(
     visit = command.visit
     if visit is None:
         return Refused("no_evidence")
+
     usage = draft.visits.get(visit.id)
     if usage is not None and usage.in_effect:
         return Refused("visit_used")
+
     return (
         _validate_visit_participants(command, visit, src, dst)
         or _validate_visit_times(command, visit, policy)
@@ -104,6 +110,7 @@ def find_reason_to_review_earning(draft: LedgerDraft, command: Command, policy: 
     visit = command.visit
     if visit is None:
         return None
+
     # A circle: the recipient has recently helped this helper in turn.
     if policy.circle_days:
         since = visit.checkin - policy.circle_days * DAY
@@ -112,10 +119,12 @@ def find_reason_to_review_earning(draft: LedgerDraft, command: Command, policy: 
             for service in draft.services.get(visit.beneficiary, ())
         ):
             return "circle"
+
     # A burst: many earnings of one helper were recorded within a short time.
     if policy.burst_count:
         since = command.at - policy.burst_seconds
-        recent = sum(since <= service.at <= command.at for service in draft.services.get(visit.helper, ()))
-        if recent >= policy.burst_count:
+        recent_count = sum(since <= service.at <= command.at for service in draft.services.get(visit.helper, ()))
+        if recent_count >= policy.burst_count:
             return "burst"
+
     return None

@@ -39,30 +39,34 @@ class MemoryStore:
 
     def load_locked(self, wanted: Needs) -> State:
         """Return the part of the ledger (accounts, rows, visits) that some commands need."""
-        whole = self._whole
-        named = {whole.rows[whole.keys[key]].first for key in wanted.keys if key in whole.keys}
-        members = [row for first in named for row in iter_command_rows(whole.rows, first)]
-        numbers = {row.number for row in members} | {row.settles for row in members if row.settles is not None}
-        rows = {number: whole.rows[number] for number in sorted(numbers)}
-        ids = {*wanted.accounts}
-        ids |= {account for row in rows.values() for account in (row.src, row.dst) if account is not None}
+        ledger = self._whole
+        first_numbers = {ledger.rows[ledger.keys[key]].first for key in wanted.keys if key in ledger.keys}
+        command_rows = [row for first in first_numbers for row in iter_command_rows(ledger.rows, first)]
+        row_numbers = {row.number for row in command_rows} | {
+            row.settles for row in command_rows if row.settles is not None
+        }
+        rows = {number: ledger.rows[number] for number in sorted(row_numbers)}
+
+        account_ids = {*wanted.accounts}
+        account_ids |= {account for row in rows.values() for account in (row.src, row.dst) if account is not None}
         if wanted.roles:
-            ids |= set(whole.roles.values())
-        ids |= {whole.accounts[number].pool or 0 for number in ids if number in whole.accounts}
+            account_ids |= set(ledger.roles.values())
+
+        account_ids |= {ledger.accounts[number].pool or 0 for number in account_ids if number in ledger.accounts}
         return State(
             policies=self.policies,
-            accounts={number: whole.accounts[number] for number in sorted(ids) if number in whole.accounts},
+            accounts={number: ledger.accounts[number] for number in sorted(account_ids) if number in ledger.accounts},
             rows=rows,
             keys={row.key: number for number, row in rows.items()},
-            reversed_by={number: whole.reversed_by[number] for number in rows if number in whole.reversed_by},
-            settled_by={number: whole.settled_by[number] for number in rows if number in whole.settled_by},
-            visits={visit: whole.visits[visit] for visit in wanted.visits if visit in whole.visits},
+            reversed_by={number: ledger.reversed_by[number] for number in rows if number in ledger.reversed_by},
+            settled_by={number: ledger.settled_by[number] for number in rows if number in ledger.settled_by},
+            visits={visit: ledger.visits[visit] for visit in wanted.visits if visit in ledger.visits},
             services={
-                helper: tuple(service for service in whole.services.get(helper, ()) if service.began >= wanted.since)
+                helper: tuple(service for service in ledger.services.get(helper, ()) if service.began >= wanted.since)
                 for helper in wanted.helpers
             },
-            number=whole.number,
-            head=whole.head,
+            number=ledger.number,
+            head=ledger.head,
         )
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
@@ -76,8 +80,8 @@ class MemoryStore:
 
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""
-        whole = self._whole
-        return {key: whole.rows[whole.keys[key]] for key in keys if key in whole.keys}
+        ledger = self._whole
+        return {key: ledger.rows[ledger.keys[key]] for key in keys if key in ledger.keys}
 
     def rows(self, after: int = 0) -> Iterator[Row]:
         """Iterate over the journal's rows in order, starting after row number `after`."""

@@ -28,8 +28,8 @@ def _hash_subtree(leaves: Sequence[bytes]) -> bytes:
         return hashlib.sha256(b"").digest()
     level = list(leaves)
     while len(level) > 1:  # pairing upward and lifting the odd one gives the same tree as cutting downward
-        paired = [_hash_inner_node(level[place], level[place + 1]) for place in range(0, len(level) - 1, 2)]
-        level = paired + level[len(paired) * 2 :]
+        parents = [_hash_inner_node(level[index], level[index + 1]) for index in range(0, len(level) - 1, 2)]
+        level = parents + level[len(parents) * 2 :]
     return level[0]
 
 
@@ -76,17 +76,21 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
     """
     if not 0 <= place < size:
         return False
-    sisters = [bytes.fromhex(node) for node in proof]
+
+    siblings = [bytes.fromhex(node) for node in proof]
     node = _hash_leaf(text)
     low = 0
     high = size
-    turns: list[bool] = []
+    left_turns: list[bool] = []
     while high - low > 1:
         middle = low + _largest_power_of_two_below(high - low)
-        turns.append(place < middle)
+        left_turns.append(place < middle)
         low, high = (low, middle) if place < middle else (middle, high)
-    if len(turns) != len(sisters):
+
+    if len(left_turns) != len(siblings):
         return False
-    for left, sister in zip(reversed(turns), sisters, strict=True):
-        node = _hash_inner_node(node, sister) if left else _hash_inner_node(sister, node)
+
+    for is_left_child, sibling in zip(reversed(left_turns), siblings, strict=True):
+        node = _hash_inner_node(node, sibling) if is_left_child else _hash_inner_node(sibling, node)
+
     return node.hex() == expected

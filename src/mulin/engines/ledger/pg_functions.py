@@ -83,10 +83,10 @@ def build_pg_function_sql(prefix: str = "ledger") -> list[str]:
     ['bank_load', 'bank_flush']
 
     """
-    load = _LOAD.format(
+    load_sql = _LOAD.format(
         p=prefix,
         accounts=", ".join(f"array_agg({name})" for name in Account._fields),
         row=f"json_build_array({ROW_COLUMNS})",
         dead=build_cancelled_row_sql(prefix),
     )
-    return [load, _FLUSH.format(p=prefix)]
+    return [load_sql, _FLUSH.format(p=prefix)]

@@ -118,28 +118,30 @@ def flaws(policies: Iterable[Policy]) -> list[Flaw]:
     'gap'
 
     """
-    found: list[Flaw] = []
-    seen: set[str] = set()
-    ordered = sorted(policies, key=lambda policy: (policy.valid_from, policy.id))
-    for policy in ordered:
-        if policy.id in seen:
-            found.append(Flaw("twice", policy.id, policy.valid_from, policy.valid_until))
-        seen.add(policy.id)
+    policy_flaws: list[Flaw] = []
+    seen_ids: set[str] = set()
+    ordered_policies = sorted(policies, key=lambda policy: (policy.valid_from, policy.id))
+    for policy in ordered_policies:
+        if policy.id in seen_ids:
+            policy_flaws.append(Flaw("twice", policy.id, policy.valid_from, policy.valid_until))
+        seen_ids.add(policy.id)
         if policy.valid_until is not None and policy.valid_until < policy.valid_from:
-            found.append(Flaw("empty", policy.id, policy.valid_from, policy.valid_until))
-        if any(top < 0 or bottom <= 0 for top, bottom in policy.rates.values()):
-            found.append(Flaw("rate", policy.id, policy.valid_from, policy.valid_until))
-    for earlier, later in itertools.pairwise(ordered):
+            policy_flaws.append(Flaw("empty", policy.id, policy.valid_from, policy.valid_until))
+        if any(numerator < 0 or denominator <= 0 for numerator, denominator in policy.rates.values()):
+            policy_flaws.append(Flaw("rate", policy.id, policy.valid_from, policy.valid_until))
+
+    for earlier, later in itertools.pairwise(ordered_policies):
         if earlier.valid_until is None or earlier.valid_until >= later.valid_from:
-            found.append(Flaw("overlap", later.id, later.valid_from, earlier.valid_until))
+            policy_flaws.append(Flaw("overlap", later.id, later.valid_from, earlier.valid_until))
         elif earlier.valid_until + timedelta(days=1) < later.valid_from:
-            first = earlier.valid_until + timedelta(days=1)
-            last = later.valid_from - timedelta(days=1)
-            found.append(Flaw("gap", later.id, first, last))
-    return found
+            gap_start = earlier.valid_until + timedelta(days=1)
+            gap_end = later.valid_from - timedelta(days=1)
+            policy_flaws.append(Flaw("gap", later.id, gap_start, gap_end))
+
+    return policy_flaws
 
 
 def compute_lookback_seconds(policies: Iterable[Policy]) -> int:
     """Return how many seconds of a helper's history any rule of these policies may need."""
-    longest = max((max(policy.circle_days, policy.late_days) for policy in policies), default=0)
-    return (longest + 2) * DAY + max((policy.burst_seconds for policy in policies), default=0)
+    longest_days = max((max(policy.circle_days, policy.late_days) for policy in policies), default=0)
+    return (longest_days + 2) * DAY + max((policy.burst_seconds for policy in policies), default=0)

@@ -49,8 +49,8 @@ class PostgresStore:
         self.connection = connection
         self.policies = policies
         self._prefix = prefix
-        self._own = False
-        self._ahead = ExitStack()
+        self._own = False  # whether this store began the transaction
+        self._ahead = ExitStack()  # holds an open COPY until the last flush
         self._copy: psycopg.Copy | None = None
         self._loaded = State()
 
@@ -73,24 +73,25 @@ class PostgresStore:
             with self._ahead:
                 yield
         finally:
-            own = self._own
+            began_transaction = self._own
             self._own = False
             self._copy = None
-            if own and not connection.closed and connection.info.transaction_status != _IDLE:
+            if began_transaction and not connection.closed and connection.info.transaction_status != _IDLE:
                 connection.rollback()  # nothing was written, or something went wrong
 
     def load_locked(self, wanted: Needs) -> State:
         """Lock the ledger's head row, which serialises all writers, and load the part that the commands need."""
         begin = "BEGIN; " if self._own and self.connection.autocommit else ""
-        answer = self._execute_in_one_round_trip(
+        cursor = self._execute_in_one_round_trip(
             f"{begin}SELECT {self._prefix}_load(%s::bigint[], %s::text[], %s::text[], %s::text[], %s, %s)",
             *map(list, (wanted.accounts, wanted.keys, wanted.visits, wanted.helpers)),
             wanted.since,
             wanted.roles,
         )
         if begin:
-            answer.nextset()
-        head, columns, *others = json.loads(answer.fetchall()[0][0])
+            cursor.nextset()
+
+        head, columns, *others = json.loads(cursor.fetchall()[0][0])
         parts = zip(("rows", "answers", "uses", "services"), others, strict=True)
         accounts = zip(*(column or () for column in columns), strict=True)
         state = build_state_from_rows(
@@ -105,57 +106,61 @@ class PostgresStore:
         Without accounts more will follow: the server copies the rows while the next ones are computed.
         """
         prefix = self._prefix
-        last = rows[-1]
+        last_row = rows[-1]
         if not accounts and self._copy is None:
             self._copy = self._ahead.enter_context(self.connection.cursor().copy(_COPY.format(prefix).encode()))
+
         if self._copy is not None:
             for row in rows:
                 self._copy.write_row(row)
             rows = ()
+
         if not accounts:
             return
+
         before = self._loaded.accounts
         moved = list[Account]()
         others = list[Account]()
         for account in accounts:  # most have the settings they had: their figures are enough, which costs half as much
             (moved if account[:7] == before.get(account.id, ())[:7] else others).append(account)
-        columns = [[account[place] for account in moved] for place in (0, 7, 8, 9, 10, 11)]
-        text = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {'%s::bigint[], ' * 6}%s, %s, %s)"
-        values = list(rows), others, *columns, self._loaded.number, last.number, last.hash
-        self._ahead.close()
-        self._execute_in_one_round_trip(f"{text}; {_COMMIT}" if self._own else text, *values)
 
-    def _execute_in_one_round_trip(self, text: str, *values: Any) -> psycopg.Cursor[Any]:
+        columns = [[account[place] for account in moved] for place in (0, 7, 8, 9, 10, 11)]
+        sql = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {'%s::bigint[], ' * 6}%s, %s, %s)"
+        values = list(rows), others, *columns, self._loaded.number, last_row.number, last_row.hash
+        self._ahead.close()
+        self._execute_in_one_round_trip(f"{sql}; {_COMMIT}" if self._own else sql, *values)
+
+    def _execute_in_one_round_trip(self, sql: str, *values: Any) -> psycopg.Cursor[Any]:
         """Send several SQL statements in one round trip, which requires binding their values on the client."""
         from psycopg import ClientCursor  # noqa: PLC0415 - a ledger on SQLite needs no driver
 
-        return self.connection.execute(ClientCursor(self.connection).mogrify(text, values).encode())
+        return self.connection.execute(ClientCursor(self.connection).mogrify(sql, values).encode())
 
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""
-        text = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE key = ANY(%s::text[])"  # noqa: S608 - table name
-        return {row[1]: Row(*row) for row in self._run_read_query(text, list(keys))}
+        sql = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE key = ANY(%s::text[])"  # noqa: S608 - table name
+        return {row[1]: Row(*row) for row in self._run_read_query(sql, list(keys))}
 
     def rows(self, after: int = 0) -> Iterator[Row]:
         """Iterate over the journal's rows in order, starting after row number `after`."""
-        text = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE number > %s ORDER BY number"  # noqa: S608
-        return (Row(*row) for row in self._run_read_query(text, after))
+        sql = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE number > %s ORDER BY number"  # noqa: S608
+        return (Row(*row) for row in self._run_read_query(sql, after))
 
     def accounts(self) -> list[Account]:
         """Return all ledger accounts, ordered by number."""
-        text = f"SELECT {ACCOUNT_COLUMNS} FROM {self._prefix}_account ORDER BY id"  # noqa: S608
-        return [Account(*values) for values in self._run_read_query(text)]
+        sql = f"SELECT {ACCOUNT_COLUMNS} FROM {self._prefix}_account ORDER BY id"  # noqa: S608
+        return [Account(*values) for values in self._run_read_query(sql)]
 
     def head(self) -> tuple[int, str]:
         """Return the number and hash of the journal's last row."""
-        text = f"SELECT number, hash FROM {self._prefix}_head"  # noqa: S608
-        number, last = self._run_read_query(text)[0]
-        return number, last
+        sql = f"SELECT number, hash FROM {self._prefix}_head"  # noqa: S608
+        number, head_hash = self._run_read_query(sql)[0]
+        return number, head_hash
 
-    def _run_read_query(self, text: str, *values: Any) -> list[tuple[Any, ...]]:
+    def _run_read_query(self, sql: str, *values: Any) -> list[tuple[Any, ...]]:
         """Run a query and fetch its rows without leaving a transaction open."""
-        idle = self.connection.info.transaction_status == _IDLE
-        answer = self.connection.execute(text.encode(), values).fetchall()
-        if idle and not self.connection.autocommit:
+        was_idle = self.connection.info.transaction_status == _IDLE
+        rows = self.connection.execute(sql.encode(), values).fetchall()
+        if was_idle and not self.connection.autocommit:
             self.connection.commit()
-        return answer
+        return rows

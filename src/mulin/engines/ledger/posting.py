@@ -18,6 +18,7 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
     """Return whether a command asks for what an existing row recorded, ignoring its author and time."""
     if command.kind in ACCOUNT_COMMANDS:
         return (row.kind, row.src, row.basis) == (command.kind, command.src, serialize_account_settings(command))
+
     if command.kind == "reversal":
         target = None if row.reverses is None else draft.rows.get(row.reverses)
         return (
@@ -25,6 +26,7 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
             and target.key == command.reverses
             and matches_referenced_row(command, target.dst, target.src, target.minutes)
         )
+
     if command.kind in PENDING_RESOLUTIONS:
         target = None if row.settles is None else draft.rows.get(row.settles)
         return (
@@ -33,11 +35,12 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
             and target.key == command.settles
             and matches_referenced_row(command, row.src, row.dst, row.minutes)
         )
-    visit = command.visit.id if command.visit is not None and TRANSFERS[command.kind].evidence else None
+
+    visit_id = command.visit.id if command.visit is not None and TRANSFERS[command.kind].evidence else None
     return (
         row.phase in {"posted", "held"}
         and (row.kind, row.src, row.dst, row.minutes) == (command.kind, command.src, command.dst, command.minutes)
-        and row.visit == visit
+        and row.visit == visit_id
     )
 
 
@@ -45,11 +48,13 @@ def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Resul
     """Apply one command (None if malformed) to a draft ledger; a refusal leaves the draft unchanged."""
     if command is None:
         return Refused("malformed")
+
     is_account_command = command.kind in ACCOUNT_COMMANDS
     is_resolution = command.kind in PENDING_RESOLUTIONS
     is_transfer = command.kind in TRANSFERS
     if not (is_account_command or is_resolution or is_transfer or command.kind == "reversal"):
         return Refused("unknown_kind")
+
     # Idempotency: a repeated command gets its first row back, and other content under that key is refused.
     existing_number = draft.keys.get(command.key)
     if existing_number is not None:
@@ -59,6 +64,7 @@ def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Resul
             if _is_command_repeat_of_row(draft, command, row)
             else Refused("key_reused", f"row={row.number}")
         )
+
     savepoint = draft.create_savepoint()
     if is_transfer:
         result = apply_transfer(draft, command)
@@ -68,8 +74,10 @@ def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Resul
         result = apply_account_command(draft, command)
     else:
         result = apply_reversal(draft, command)
+
     if isinstance(result, Refused):
         draft.roll_back_to(savepoint)
+
     return result
 
 
@@ -115,11 +123,13 @@ def _apply_linked_commands(draft: LedgerDraft, commands: Sequence[Command | None
             refusals[position] = result
             return refusals
         results.append(result)
-    repeated = sum(isinstance(result, Exists) for result in results)
+
+    repeat_count = sum(isinstance(result, Exists) for result in results)
     # A chain is either wholly new or wholly a repeat; a mixture would post only a part of it.
-    if 0 < repeated < len(results):
+    if 0 < repeat_count < len(results):
         draft.roll_back_to(savepoint)
-        return [Refused("linked_partly_known", f"known={repeated}") for _ in commands]
+        return [Refused("linked_partly_known", f"known={repeat_count}") for _ in commands]
+
     return results
 
 
@@ -132,6 +142,7 @@ def apply_commands_to_draft(
         if not position <= start < stop <= len(commands):
             raise ValueError(f"linked range {start}:{stop} is out of order")
         position = stop
+
     position = 0
     # The empty range at the end picks up the unlinked commands after the last chain.
     for start, stop in (*linked, (len(commands), len(commands))):

@@ -59,20 +59,22 @@ def seal(rows: Sequence[Row]) -> Seal:
 
 def _find_effective_earning_rows(rows: Iterable[Row]) -> set[int]:
     """Return the numbers of the earning rows that were posted or settled and not reversed."""
-    numbers: set[int] = set()
-    held: set[int] = set()
-    origin: dict[int, int] = {}
+    effective_numbers: set[int] = set()
+    held_numbers: set[int] = set()
+    held_number_by_settlement: dict[int, int] = {}
     for row in rows:
         if row.visit is not None and row.phase == "posted":
-            numbers.add(row.number)
+            effective_numbers.add(row.number)
         elif row.visit is not None and row.phase == "held":
-            held.add(row.number)
-        elif row.phase == "settled" and row.settles in held:
-            numbers.add(row.settles)
-            origin[row.number] = row.settles
+            held_numbers.add(row.number)
+        elif row.phase == "settled" and row.settles in held_numbers:
+            effective_numbers.add(row.settles)
+            held_number_by_settlement[row.number] = row.settles
+
         if row.reverses is not None:
-            numbers.discard(origin.get(row.reverses, row.reverses))
-    return numbers
+            effective_numbers.discard(held_number_by_settlement.get(row.reverses, row.reverses))
+
+    return effective_numbers
 
 
 def certificate(rows: Sequence[Row], person: str, since: int, until: int) -> HoursProof:

@@ -27,11 +27,12 @@ def replay_row(accounts: dict[int, Account], row: Row) -> None:
     if row.dst is None:
         accounts[row.src] = apply_journal_row_to_account(accounts[row.src] if row.kind != "open" else None, row)
         return
-    left, right = compute_balances_after(accounts[row.src], accounts[row.dst], row.phase, row.minutes)
+
+    src, dst = compute_balances_after(accounts[row.src], accounts[row.dst], row.phase, row.minutes)
     if row.phase in {"posted", "settled"}:
-        left, right = adjust_owed_minutes(row.kind, left, right, row.minutes)
-    accounts[row.src] = left
-    accounts[row.dst] = right
+        src, dst = adjust_owed_minutes(row.kind, src, dst, row.minutes)
+    accounts[row.src] = src
+    accounts[row.dst] = dst
 
 
 def replay(rows: Iterable[Row], policies: tuple[Policy, ...] = ()) -> State:

@@ -26,9 +26,13 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
         return Refused("differs")
     if command.approved_by in {"", command.made_by}:
         return Refused("not_approved")
-    members = iter_command_rows(draft.rows, row.first)
-    if any(account not in draft.accounts for member in members for account in (member.src, member.dst)):
+
+    command_rows = iter_command_rows(draft.rows, row.first)
+    if any(
+        account not in draft.accounts for command_row in command_rows for account in (command_row.src, command_row.dst)
+    ):
         return Refused("no_transfer")  # it was not there yet when the locks were taken
+
     return None
 
 
@@ -39,14 +43,16 @@ def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     receiver = row.src
     minutes = row.minutes
     # Rows that the engine added to a command, such as surplus, have keys of the form key#1.
-    main = "#" not in row.key
+    is_main_row = "#" not in row.key
+
     room = draft.accounts[payer].room
     if room is not None and room < minutes:
         if "debt" not in draft.roles:
             return Refused("no_account", "kind=debt")
         writer.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
-    writer.write_transfer_row("reversal", payer, receiver, minutes, main=main, reverses=row.number)
-    return move_excess_balance_to_pool(writer, receiver, minutes, None) if main else None
+
+    writer.write_transfer_row("reversal", payer, receiver, minutes, main=is_main_row, reverses=row.number)
+    return move_excess_balance_to_pool(writer, receiver, minutes, None) if is_main_row else None
 
 
 def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
@@ -54,16 +60,19 @@ def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
     number = draft.keys.get(command.reverses or "")
     if number is None:
         return Refused("no_transfer")
+
     row = draft.rows[number]
-    refused = _validate_reversal(draft, command, row)
-    if refused:
-        return refused
+    refusal = _validate_reversal(draft, command, row)
+    if refusal:
+        return refusal
+
     policy = in_force(draft.policies, command.at)
     writer = CommandRowWriter(
         draft, command, None if policy is None else policy.id, serialize_command_evidence(command)
     )
-    for member in reversed([*iter_command_rows(draft.rows, row.first)]):
-        refused = _reverse_journal_row(writer, member)
-        if refused:
-            return refused
+    for command_row in reversed([*iter_command_rows(draft.rows, row.first)]):
+        refusal = _reverse_journal_row(writer, command_row)
+        if refusal:
+            return refusal
+
     return Posted(tuple(writer.rows))

@@ -46,7 +46,7 @@ _RULES = (
     "CHECK (kind <> 'earn' OR phase NOT IN ('posted', 'held') OR visit IS NOT NULL)",
     "CHECK ((kind = 'reversal') = (reverses IS NOT NULL))",
 )
-# Unique where there is one: most rows have none, and an index of empties costs as much as any other.
+# Partial indexes, because most rows have no value and indexing nulls costs as much as any other value.
 _PARTIAL_UNIQUE_INDEXES = (("reverses", "reverses"), ("settles", "settles"), ("visit", "visit, turn"))
 _ACCOUNT = """CREATE TABLE {p}_account (
  id {big} PRIMARY KEY, kind {text} NOT NULL, owner {text} NOT NULL, floor {big}, ceiling {big}, pool {big},
@@ -81,16 +81,17 @@ def build_create_tables_sql(dialect: str, prefix: str = "ledger") -> list[str]:
     9
 
     """
-    sqlite = dialect == "sqlite"
-    words = {
+    is_sqlite = dialect == "sqlite"
+    placeholders = {
         "p": prefix,
-        "big": "integer" if sqlite else "bigint",
-        "text": "text" if sqlite else 'text COLLATE "C"',
-        "storage": "" if sqlite else " WITH (fillfactor = 70)",
+        "big": "integer" if is_sqlite else "bigint",
+        "text": "text" if is_sqlite else 'text COLLATE "C"',
+        "storage": "" if is_sqlite else " WITH (fillfactor = 70)",
     }
-    columns = [f"{name} {kind.format(**words)}" for name, kind in _COLUMNS]
+
+    columns = [f"{name} {kind.format(**placeholders)}" for name, kind in _COLUMNS]
     return [
-        _ACCOUNT.format(**words),
+        _ACCOUNT.format(**placeholders),
         f"CREATE TABLE {prefix}_row ({', '.join((*columns, *_RULES))})",
         *(
             f"CREATE UNIQUE INDEX {prefix}_row_{name} ON {prefix}_row ({columns}) WHERE {name} IS NOT NULL"
@@ -98,7 +99,7 @@ def build_create_tables_sql(dialect: str, prefix: str = "ledger") -> list[str]:
         ),
         f"CREATE INDEX {prefix}_row_helper ON {prefix}_row (helper, began) WHERE helper IS NOT NULL",
         f"CREATE INDEX {prefix}_row_first ON {prefix}_row (first) WHERE first <> number",
-        _HEAD.format(**words),
+        _HEAD.format(**placeholders),
         f"INSERT INTO {prefix}_head (id, number, hash) VALUES (1, 0, '{GENESIS}')",  # noqa: S608 - no outside text
     ]
 
@@ -114,16 +115,18 @@ def build_create_triggers_sql(dialect: str, prefix: str = "ledger") -> list[str]
                 f"CREATE TRIGGER {prefix}_{name} {text.format(p=prefix)}",
             )
         ]
-    refuse = "$$ BEGIN RAISE EXCEPTION '% is append-only', TG_TABLE_NAME; END $$"
-    made = [f"CREATE OR REPLACE FUNCTION {prefix}_refuse() RETURNS trigger LANGUAGE plpgsql AS {refuse}"]
+
+    function_body = "$$ BEGIN RAISE EXCEPTION '% is append-only', TG_TABLE_NAME; END $$"
+    statements = [f"CREATE OR REPLACE FUNCTION {prefix}_refuse() RETURNS trigger LANGUAGE plpgsql AS {function_body}"]
     for table, events in (("row", "UPDATE OR DELETE"), ("account", "DELETE"), ("head", "DELETE")):
         for name, when in (("change", events), ("truncate", "TRUNCATE")):
             trigger = f"{prefix}_{table}_{name}"
-            made += [
+            statements += [
                 f"DROP TRIGGER IF EXISTS {trigger} ON {prefix}_{table}",
                 f"CREATE TRIGGER {trigger} BEFORE {when} ON {prefix}_{table} EXECUTE FUNCTION {prefix}_refuse()",
             ]
-    return made
+
+    return statements
 
 
 def build_drop_triggers_sql(dialect: str, prefix: str = "ledger") -> list[str]:

@@ -6,13 +6,16 @@ from collections.abc import Sequence
 
 
 def _split_by_largest_remainder(total: int, weights: Sequence[int]) -> list[int]:
-    whole = sum(weights)
-    if whole == 0:
+    total_weight = sum(weights)
+    if total_weight == 0:
         return [0] * len(weights)
-    parts = [total * weight // whole for weight in weights]
-    order = sorted(range(len(weights)), key=lambda place: (-(total * weights[place] % whole), place))
-    for place in order[: total - sum(parts)]:
-        parts[place] += 1
+
+    parts = [total * weight // total_weight for weight in weights]
+    largest_remainder_first = sorted(
+        range(len(weights)), key=lambda index: (-(total * weights[index] % total_weight), index)
+    )
+    for index in largest_remainder_first[: total - sum(parts)]:
+        parts[index] += 1
     return parts
 
 
@@ -22,10 +25,12 @@ def _split_equally(total: int, claims: Sequence[int]) -> list[int]:
     while low < high:  # highest level that can be given to all who ask for it
         level = (low + high + 1) // 2
         low, high = (level, high) if sum(min(claim, level) for claim in claims) <= total else (low, level - 1)
+
     parts = [min(claim, low) for claim in claims]
-    rest = total - sum(parts)
-    for place in [place for place, claim in enumerate(claims) if claim > low][:rest]:
+    leftover = total - sum(parts)
+    for place in [place for place, claim in enumerate(claims) if claim > low][:leftover]:
         parts[place] += 1
+
     return parts
 
 

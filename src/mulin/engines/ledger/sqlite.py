@@ -85,6 +85,7 @@ class SqliteStore:
         if self.connection.in_transaction:
             yield
             return
+
         self.connection.execute("BEGIN IMMEDIATE")
         try:
             yield
@@ -100,18 +101,20 @@ class SqliteStore:
     def load_locked(self, wanted: Needs) -> State:
         """Load the part of the ledger that the commands need; the immediate transaction serves as the lock."""
         rows = self._run_named_query("rows", json.dumps(wanted.keys))
-        numbers = json.dumps([row[0] for row in rows])
-        ids = {*wanted.accounts} | {account for row in rows for account in row[4:6] if account is not None}
+        row_numbers = json.dumps([row[0] for row in rows])
+        # Columns 4 and 5 are src and dst.
+        account_ids = {*wanted.accounts} | {account for row in rows for account in row[4:6] if account is not None}
         if wanted.roles:
-            ids |= {account for (account,) in self._run_named_query("roles")}
-        ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(ids)))}
+            account_ids |= {account for (account,) in self._run_named_query("roles")}
+
+        account_ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(account_ids)))}
         helpers = json.dumps(wanted.helpers)
         return build_state_from_rows(
             self.policies,
             head=self._run_named_query("head")[0],
-            accounts=self._run_named_query("accounts", json.dumps(sorted(ids))),
+            accounts=self._run_named_query("accounts", json.dumps(sorted(account_ids))),
             rows=rows,
-            answers=self._run_named_query("answers", numbers, numbers) if rows else (),
+            answers=self._run_named_query("answers", row_numbers, row_numbers) if rows else (),
             uses=self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else (),
             services=self._run_named_query("services", helpers, wanted.since) if wanted.helpers else (),
         )
@@ -119,11 +122,11 @@ class SqliteStore:
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
         """Write journal rows, accounts and the head, raising TornError if a row count is wrong."""
         connection = self.connection
-        last = rows[-1]
+        last_row = rows[-1]
         counts = (
             connection.executemany(self._sql["insert"], rows).rowcount,
             connection.executemany(self._sql["account"], accounts).rowcount,
-            connection.execute(self._sql["move_head"], (last.number, last.hash, rows[0].number - 1)).rowcount,
+            connection.execute(self._sql["move_head"], (last_row.number, last_row.hash, rows[0].number - 1)).rowcount,
         )
         if counts != (len(rows), len(accounts), 1):
             raise TornError(f"wrote {counts}, expected {(len(rows), len(accounts), 1)}")
@@ -142,5 +145,5 @@ class SqliteStore:
 
     def head(self) -> tuple[int, str]:
         """Return the number and hash of the journal's last row."""
-        number, last = self._run_named_query("head")[0]
-        return number, last
+        number, head_hash = self._run_named_query("head")[0]
+        return number, head_hash

@@ -121,13 +121,14 @@ class LedgerDraft:
         undo_length, number, self.head = savepoint
         for written in range(number + 1, self.number + 1):
             del self.keys[self.rows.pop(written).key]
+
         self.number = number
         while len(self._undo) > undo_length:
-            table, key, old = self._undo.pop()
-            if old is _ABSENT:
+            table, key, old_value = self._undo.pop()
+            if old_value is _ABSENT:
                 del table[key]
             else:
-                table[key] = old
+                table[key] = old_value
 
     def clear_undo_log(self) -> None:
         """Drop the undo log, making the changes so far permanent."""
@@ -174,10 +175,12 @@ class LedgerDraft:
         if row.reverses is not None:
             self.set_with_undo(self.reversed_by, row.reverses, row.number)
             self._allow_visit_to_earn_again(self.rows[row.reverses])
+
         if row.settles is not None:
             self.set_with_undo(self.settled_by, row.settles, row.number)
             if row.phase != "settled":
                 self._allow_visit_to_earn_again(self.rows[row.settles])
+
         if row.visit is not None:
             self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, in_effect=True))
             service = CreditedService(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
@@ -188,10 +191,12 @@ class LedgerDraft:
         origin = row if row.settles is None else self.rows[row.settles]
         if origin.visit is None:
             return
+
         usage = self.visits.get(origin.visit)
         if usage is not None and usage.turn == origin.turn:
             self.set_with_undo(self.visits, origin.visit, VisitUsage(usage.turn, in_effect=False))
+
         helper = origin.helper or ""
         if helper in self.services:
-            remaining = tuple(service for service in self.services[helper] if service.number != origin.number)
-            self.set_with_undo(self.services, helper, remaining)
+            remaining_services = tuple(service for service in self.services[helper] if service.number != origin.number)
+            self.set_with_undo(self.services, helper, remaining_services)

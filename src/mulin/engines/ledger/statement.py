@@ -60,6 +60,7 @@ def statement(rows: Iterable[Row], account: int, as_of: int) -> Statement:
     for row in rows:
         if account not in {row.src, row.dst} or row.at > as_of:
             continue
+
         outward = row.src == account
         sign = -1 if outward else 1
         after = row.src_after if outward else row.dst_after
@@ -69,6 +70,7 @@ def statement(rows: Iterable[Row], account: int, as_of: int) -> Statement:
         balance += sign * row.minutes if moved else 0
         other = row.dst if outward else row.src
         lines.append(StatementLine(row.number, row.at, row.kind, row.phase, other, sign * row.minutes, after or 0))
+
     return Statement(account, as_of, tuple(lines), balance, held_out, held_in)
 
 
@@ -94,10 +96,12 @@ def lapsing(rows: Iterable[Row], account: int, at: int, policy: Policy) -> int:
     """
     if policy.expiry_days is None:
         return 0
+
     stock: deque[list[int]] = deque()
     for row in rows:
         if row.phase not in {"posted", "settled"} or row.at > at:
             continue
+
         if row.dst == account:
             stock.append([row.at, row.minutes])
         elif row.src == account:
@@ -108,4 +112,5 @@ def lapsing(rows: Iterable[Row], account: int, at: int, policy: Policy) -> int:
                 left -= used
                 if not stock[0][1]:
                     stock.popleft()
+
     return sum(minutes for came, minutes in stock if at - came > policy.expiry_days * DAY)

@@ -58,26 +58,29 @@ def needs(commands: Iterable[Command | None], policies: tuple[Policy, ...]) -> N
     visits: set[str] = set()
     helpers: set[str] = set()
     since = 2**62
-    roles = False
+    needs_roles = False
     for command in commands:
         if command is None:
             continue
+
         accounts.update((command.src, command.dst))
         keys.update((command.key, command.reverses or command.key, command.settles or command.key))
-        roles = roles or command.kind in {"open", "reversal", "writeoff"}
+        needs_roles = needs_roles or command.kind in {"open", "reversal", "writeoff"}
         if command.settings is not None and command.settings.pool is not None:
             accounts.add(command.settings.pool)
+
         if command.visit is not None:
             visits.add(command.visit.id)
             helpers |= {command.visit.helper, command.visit.beneficiary}
             since = min(since, command.visit.checkin, command.at)
+
     return Needs(
         tuple(sorted(accounts - {0})),
         tuple(sorted(keys)),
         tuple(sorted(visits)),
         tuple(sorted(helpers)),
         since - compute_lookback_seconds(policies) if helpers else 0,
-        roles,
+        needs_roles,
     )
 
 
@@ -153,9 +156,11 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
                     draft.list_rows_between(last_flushed_row, last_flushed_row + FLUSH_BATCH_ROWS), (), draft.texts
                 )
                 last_flushed_row += FLUSH_BATCH_ROWS
+
         if draft.number > last_flushed_row:
             new_rows = draft.list_rows_between(last_old_row, draft.number)
-            touched = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
-            changed = [draft.accounts[number] for number in sorted(touched)]
-            store.flush(new_rows[last_flushed_row - last_old_row :], changed, draft.texts)
+            touched_ids = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
+            changed_accounts = [draft.accounts[number] for number in sorted(touched_ids)]
+            store.flush(new_rows[last_flushed_row - last_old_row :], changed_accounts, draft.texts)
+
     return results

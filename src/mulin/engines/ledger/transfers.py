@@ -38,10 +38,12 @@ def move_excess_balance_to_pool(
     limits = [] if holder.ceiling is None else [holder.ceiling - holder.held_in]
     if store_cap is not None:
         limits.append(store_cap)
+
     if not limits or holder.posted <= min(limits):
         return None
     if holder.pool is None:
         return Refused("ceiling" if store_cap is None or min(limits) < store_cap else "store_cap")
+
     pool = draft.accounts[holder.pool]
     excess = min(minutes, holder.posted - min(limits), minutes if holder.room is None else holder.room)
     if pool.status == "closed":
@@ -50,19 +52,23 @@ def move_excess_balance_to_pool(
         return Refused("ceiling", f"account={pool.id} space={pool.space}")
     if excess > 0:
         writer.write_transfer_row("surplus", account, holder.pool, excess, main=False)
+
     return None
 
 
 def _validate_transfer_accounts(command: Command, kind: TransferKind, src: Account, dst: Account) -> Refused | None:
     if src.kind not in kind.src or dst.kind not in kind.dst or (command.kind == "clear" and src.kind == dst.kind):
         return Refused("wrong_accounts", f"src={src.kind} dst={dst.kind}")
+
     for account in (src, dst):
         if account.status == "closed":
             return Refused("account_closed", f"account={account.id}")
+
     if src.status == "frozen" and command.kind not in {"repay", "lapse"}:
         return Refused("account_frozen", f"account={src.id}")
     if command.minutes <= 0:
         return Refused("no_minutes")
+
     return None
 
 
@@ -80,25 +86,26 @@ def _validate_debt_payment(command: Command, debtor: Account) -> Refused | None:
 
 def _validate_rules_of_transfer_kind(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
     """Check the rules that apply to only one kind of transfer, such as the minimum age for redeeming."""
-    refused = None
+    refusal = None
     match command.kind:
         case "gift" if command.relation not in policy.relatives:
-            refused = Refused("relation")
+            refusal = Refused("relation")
         case "redeem" if policy.redeem_age is not None and (command.age is None or command.age < policy.redeem_age):
-            refused = Refused("age", f"from={policy.redeem_age}")
+            refusal = Refused("age", f"from={policy.redeem_age}")
         case "lapse" if policy.expiry_days is None:
-            refused = Refused("not_allowed")
+            refusal = Refused("not_allowed")
         case "issue":
-            refused = _validate_minutes_within_cap(command.minutes, policy.issue_cap)
+            refusal = _validate_minutes_within_cap(command.minutes, policy.issue_cap)
         case "carry":
-            refused = (
+            refusal = (
                 Refused("not_new") if dst.seq != 1 else _validate_minutes_within_cap(command.minutes, policy.carry_cap)
             )
         case "repay":
-            refused = _validate_debt_payment(command, src)
+            refusal = _validate_debt_payment(command, src)
         case "writeoff":
-            refused = _validate_debt_payment(command, dst)
-    return refused
+            refusal = _validate_debt_payment(command, dst)
+
+    return refusal
 
 
 def _validate_balance_limits(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
@@ -108,10 +115,12 @@ def _validate_balance_limits(command: Command, policy: Policy, src: Account, dst
         return None
     if dst.space is not None and command.minutes > dst.space:
         return Refused("ceiling", f"account={dst.id} space={max(0, dst.space)}")
+
     if dst.kind == "person" and policy.store_cap is not None:
         space = policy.store_cap - dst.posted - dst.held_in
         if command.minutes > space:
             return Refused("store_cap", f"account={dst.id} space={max(0, space)}")
+
     return None
 
 
@@ -130,14 +139,17 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
     kind = TRANSFERS[command.kind]
     if command.src == command.dst:
         return Refused("same_account")
+
     src = draft.accounts.get(command.src)
     dst = draft.accounts.get(command.dst)
     if src is None or dst is None:
         return Refused("no_account", f"account={command.src if src is None else command.dst}")
+
     # A visit is judged by the policy in force on the day of the service, not on the day it is posted.
     policy = in_force(draft.policies, command.visit.checkin if kind.evidence and command.visit else command.at)
     if policy is None:
         return _validate_transfer_accounts(command, kind, src, dst) or Refused("no_policy")
+
     # Each check returns a refusal or None, so the rows are written only if all of them pass.
     return (
         _validate_transfer_accounts(command, kind, src, dst)
@@ -156,20 +168,24 @@ def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, s
     if review_reason:
         # An earning under review is held, not posted, until someone else settles it or the review period ends.
         held_until = max(held_until or 0, command.at + policy.review_days * DAY)
+
     turn = None  # counts the postings of this visit: after a reversal it may earn again
     if TRANSFERS[command.kind].evidence and command.visit is not None:
         usage = draft.visits.get(command.visit.id)
         turn = 1 if usage is None else usage.turn + 1
+
     phase = "posted" if held_until is None else "held"
     writer.write_transfer_row(
         command.kind, src.id, command.dst, command.minutes, main=True, phase=phase, turn=turn, until=held_until
     )
     if command.kind == "writeoff":
         writer.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
+
     if phase == "posted" and command.kind in CREDITS_WITH_SURPLUS:
-        refused = move_excess_balance_to_pool(writer, command.dst, command.minutes, policy.store_cap)
-        if refused:
-            return refused
+        refusal = move_excess_balance_to_pool(writer, command.dst, command.minutes, policy.store_cap)
+        if refusal:
+            return refusal
+
     soft_floor = policy.soft_floor
     below_soft_floor = soft_floor is not None and src.kind == "person" and draft.accounts[src.id].posted < soft_floor
     return Posted(tuple(writer.rows), ("soft_floor",) if below_soft_floor else (), review_reason)
@@ -197,11 +213,13 @@ def _validate_resolving_pending_transfer(draft: LedgerDraft, command: Command, r
         return Refused("settled", f"row={draft.settled_by[row.number]}")
     if not matches_referenced_row(command, row.src, row.dst, row.minutes):
         return Refused("differs")
-    lapsed = command.at >= (row.until or 0)
-    if command.kind in {"settle", "expire"} and lapsed == (command.kind == "settle"):
-        return Refused("lapsed" if lapsed else "not_lapsed")
+
+    has_lapsed = command.at >= (row.until or 0)
+    if command.kind in {"settle", "expire"} and has_lapsed == (command.kind == "settle"):
+        return Refused("lapsed" if has_lapsed else "not_lapsed")
     if command.kind == "settle" and not _is_settlement_approval_valid(command, row):
         return Refused("not_approved")
+
     return None
 
 
@@ -210,20 +228,24 @@ def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:
     number = draft.keys.get(command.settles or "")
     if number is None:
         return Refused("no_transfer")
+
     row = draft.rows[number]
     if row.phase != "held" or row.dst is None:
         return Refused("not_pending")
-    refused = _validate_resolving_pending_transfer(draft, command, row)
-    if refused:
-        return refused
+
+    refusal = _validate_resolving_pending_transfer(draft, command, row)
+    if refusal:
+        return refusal
+
     writer = CommandRowWriter(draft, command, row.policy, serialize_command_evidence(command))
     phase = PENDING_RESOLUTIONS[command.kind]
     writer.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
     if phase == "settled" and row.kind in CREDITS_WITH_SURPLUS:
         policy = next((policy for policy in draft.policies if policy.id == row.policy), None)
-        refused = move_excess_balance_to_pool(
+        refusal = move_excess_balance_to_pool(
             writer, row.dst, row.minutes, None if policy is None else policy.store_cap
         )
-        if refused:
-            return refused
+        if refusal:
+            return refusal
+
     return Posted(tuple(writer.rows))

@@ -38,7 +38,7 @@ class Turnstile:
     @contextmanager
     def turn(self) -> Iterator[None]:
         """Wait for the lock and hold it during the block; a process that dies releases it."""
-        with ExitStack() as place:
+        with ExitStack() as locks:
             with lock_file(self._gate, poll_seconds=POLL_SECONDS):
-                place.enter_context(lock_file(self._place, poll_seconds=POLL_SECONDS))
+                locks.enter_context(lock_file(self._place, poll_seconds=POLL_SECONDS))
             yield

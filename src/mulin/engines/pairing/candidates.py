@@ -139,8 +139,10 @@ class Candidates:
 
     def nobody(self) -> list[str]:
         """Return the households that have no candidate helper; `counts` says why."""
-        there = set(self.problem.rows.tolist())
-        return [name for place, name in enumerate(self.problem.households) if place not in there]
+        rows_with_candidates = set(self.problem.rows.tolist())
+        return [
+            household_id for row, household_id in enumerate(self.problem.households) if row not in rows_with_candidates
+        ]
 
 
 def find_broken_pairing_rule(
@@ -164,6 +166,7 @@ def find_broken_pairing_rule(
         return "skill"
     if helper.slots and household.slots and helper.slots.isdisjoint(household.slots):
         return "slots"
+
     return None
 
 
@@ -196,8 +199,8 @@ def _find_reason_to_exclude_helper(helper: Helper, day: date) -> str | None:
 def _find_reason_to_exclude_household(household: Household, day: date) -> str | None:
     if not household.consent:
         return "no_consent"
-    lapsed = household.assessed_until is not None and household.assessed_until < day
-    return "not_assessed" if lapsed else None
+    has_lapsed = household.assessed_until is not None and household.assessed_until < day
+    return "not_assessed" if has_lapsed else None
 
 
 def candidates(
@@ -258,9 +261,11 @@ def candidates(
                 allowed.append(
                     (helper.id != household.helper, compute_pair_cost(helper, household, away, weights), col)
                 )
+
         allowed.sort()
         counts[household.id]["beyond_nearest"] = max(0, len(allowed) - k)
         edges += sorted([(row, col, cost, not other) for other, cost, col in allowed[:k]])
+
     table = np.array(edges, np.int64).reshape(-1, 4)
     problem = Problem(
         [one.id for one in fit],

@@ -49,16 +49,16 @@ class Certificate:
 
 
 def _count_household_and_helper_pairs(problem: Problem, plan: Plan) -> tuple[Ints, Ints]:
-    household = np.bincount(problem.rows[plan.edges], minlength=len(problem.households)).astype(np.int64)
-    helper = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers)).astype(np.int64)
-    return household, helper
+    per_household = np.bincount(problem.rows[plan.edges], minlength=len(problem.households)).astype(np.int64)
+    per_helper = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers)).astype(np.int64)
+    return per_household, per_helper
 
 
 def _compute_missing_helper_penalties(problem: Problem) -> tuple[Ints, Ints]:
     """Return each household's penalty for missing one of several helpers, and for having no helper at all."""
-    base = problem.risk * problem.unmet
-    several = problem.wanted is not None and bool((problem.demand > 1).any())
-    return base, base + (RISK_CLASSES * problem.unmet if several else 0)
+    base_penalty = problem.risk * problem.unmet
+    any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
+    return base_penalty, base_penalty + (RISK_CLASSES * problem.unmet if any_wants_several else 0)
 
 
 def compute_dual_bound(problem: Problem, plan: Plan) -> int:
@@ -72,12 +72,17 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     u = plan.household_price
     p = plan.helper_price
     cost = discount_costs_of_current_pairs(problem, plan.stability)
-    base, last = _compute_missing_helper_penalties(problem)
-    wants = problem.demand > 0
-    left_out = np.maximum(0, u - base) * np.maximum(problem.demand - 1, 0) + np.maximum(0, u - last) * wants
+    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
+
+    wants_helper = problem.demand > 0
+    left_out = (
+        np.maximum(0, u - base_penalty) * np.maximum(problem.demand - 1, 0)
+        + np.maximum(0, u - last_penalty) * wants_helper
+    )
     total = int((problem.demand * u - left_out).sum())
     for slot, load in enumerate(problem.load_cost):
         total -= int(np.maximum(0, p - load)[problem.capacity > slot].sum())
+
     return total - int(np.maximum(0, u[problem.rows] - cost - p[problem.cols]).sum())
 
 
@@ -104,22 +109,25 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=("an edge is not there",))
     if len(np.unique(edges)) != len(edges):
         problems.append("an edge is used twice")
+
     served, load = _count_household_and_helper_pairs(problem, plan)
     problems += [
-        f"helper {problem.helpers[place]} above capacity" for place in np.flatnonzero(load > problem.capacity).tolist()
+        f"helper {problem.helpers[index]} above capacity" for index in np.flatnonzero(load > problem.capacity).tolist()
     ]
     problems += [
-        f"household {problem.households[place]} above what it wants"
-        for place in np.flatnonzero(served > problem.demand).tolist()
+        f"household {problem.households[index]} above what it wants"
+        for index in np.flatnonzero(served > problem.demand).tolist()
     ]
     if problems:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=tuple(problems))
-    steps = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
-    cost = int(discount_costs_of_current_pairs(problem, plan.stability)[edges].sum() + steps[load].sum())
-    base, last = _compute_missing_helper_penalties(problem)
+
+    total_load_costs = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
+    cost = int(discount_costs_of_current_pairs(problem, plan.stability)[edges].sum() + total_load_costs[load].sum())
+
+    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
     missing = problem.demand - served
-    nobody = (served == 0) & (problem.demand > 0)
-    out = int((base * (missing - nobody) + last * nobody).sum())
+    is_unserved = (served == 0) & (problem.demand > 0)
+    penalty = int((base_penalty * (missing - is_unserved) + last_penalty * is_unserved).sum())
     cover = {
         risk: (
             int(((problem.risk == risk) & (served > 0)).sum()),
@@ -128,5 +136,5 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
         for risk in range(RISK_CLASSES, 0, -1)
     }
     return Certificate(
-        feasible=True, cost=cost, objective=cost + out, bound=compute_dual_bound(problem, plan), cover=cover
+        feasible=True, cost=cost, objective=cost + penalty, bound=compute_dual_bound(problem, plan), cover=cover
     )

@@ -17,22 +17,22 @@ FAR = np.int64(2**62)
 
 def _compute_extra_household_costs(problem: Problem, load: Ints) -> Ints:
     """Return each helper's cost of taking one more household, or FAR if the helper is full."""
-    steps = np.append(np.array(problem.load_cost, np.int64), FAR)
-    return np.where(load < problem.capacity, steps[np.minimum(load, len(steps) - 1)], FAR)
+    load_costs = np.append(np.array(problem.load_cost, np.int64), FAR)
+    return np.where(load < problem.capacity, load_costs[np.minimum(load, len(load_costs) - 1)], FAR)
 
 
 def _compute_helper_loss_costs(problem: Problem, served: Ints) -> Ints:
     """Return each household's cost of losing one helper, or FAR if it has none."""
-    several = problem.wanted is not None and bool((problem.demand > 1).any())
-    last = (served == 1) & several
-    cost = (problem.risk + np.where(last, RISK_CLASSES, 0)) * problem.unmet
+    any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
+    is_last_helper = (served == 1) & any_wants_several
+    cost = (problem.risk + np.where(is_last_helper, RISK_CLASSES, 0)) * problem.unmet
     return np.where(served > 0, cost, FAR)
 
 
 def _compute_extra_helper_gains(problem: Problem, served: Ints) -> Ints:
     """Return each household's saving from one more helper, or -FAR if it lacks none."""
-    several = problem.wanted is not None and bool((problem.demand > 1).any())
-    cost = (problem.risk + np.where((served == 0) & several, RISK_CLASSES, 0)) * problem.unmet
+    any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
+    cost = (problem.risk + np.where((served == 0) & any_wants_several, RISK_CLASSES, 0)) * problem.unmet
     return np.where(served < problem.demand, cost, -FAR)
 
 
@@ -67,36 +67,43 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     edges = np.flatnonzero(used)
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
-    helper = _compute_extra_household_costs(problem, load)
-    household = _compute_helper_loss_costs(problem, served)
-    unused = np.flatnonzero(~used & (helper[cols] < FAR))
-    np.minimum.at(household, rows[unused], cost[unused] + helper[cols[unused]])
+
+    helper_price = _compute_extra_household_costs(problem, load)
+    household_price = _compute_helper_loss_costs(problem, served)
+    unused = np.flatnonzero(~used & (helper_price[cols] < FAR))
+    np.minimum.at(household_price, rows[unused], cost[unused] + helper_price[cols[unused]])
+
     pair_row = rows[edges]
     pair_col = cols[edges]
     pair_cost = cost[edges]
-    by_helper = np.zeros(0, np.int64)
+    edges_by_helper = np.zeros(0, np.int64)
     starts = np.zeros(0, np.int64)
     for _ in range(most_rounds):
-        offered = np.where(household[pair_row] < FAR, household[pair_row] - pair_cost, FAR)
-        better = offered < helper[pair_col]
-        if not better.any():
+        offered_price = np.where(household_price[pair_row] < FAR, household_price[pair_row] - pair_cost, FAR)
+        is_better = offered_price < helper_price[pair_col]
+        if not is_better.any():
             break
-        np.minimum.at(helper, pair_col[better], offered[better])
-        changed = np.unique(pair_col[better])
+
+        np.minimum.at(helper_price, pair_col[is_better], offered_price[is_better])
+        changed_helpers = np.unique(pair_col[is_better])
         if not len(starts):
-            by_helper = np.argsort(cols, kind="stable")
-            starts = np.searchsorted(cols[by_helper], np.arange(len(problem.helpers) + 1))
-        sizes = starts[changed + 1] - starts[changed]
-        places = np.repeat(starts[changed] - np.cumsum(sizes) + sizes, sizes) + np.arange(sizes.sum())
-        touched = by_helper[places]
-        touched = touched[~used[touched]]
-        np.minimum.at(household, rows[touched], cost[touched] + helper[cols[touched]])
+            edges_by_helper = np.argsort(cols, kind="stable")
+            starts = np.searchsorted(cols[edges_by_helper], np.arange(len(problem.helpers) + 1))
+
+        # Gather the edges of all changed helpers without a Python loop.
+        sizes = starts[changed_helpers + 1] - starts[changed_helpers]
+        positions = np.repeat(starts[changed_helpers] - np.cumsum(sizes) + sizes, sizes) + np.arange(sizes.sum())
+        touched_edges = edges_by_helper[positions]
+        touched_edges = touched_edges[~used[touched_edges]]
+        np.minimum.at(household_price, rows[touched_edges], cost[touched_edges] + helper_price[cols[touched_edges]])
     else:
         return None
-    if problem.wanted is None:  # served by one: what serving it costs is price enough
-        np.minimum.at(household, pair_row, pair_cost + helper[pair_col])
-    highest = compute_prohibitive_helper_price(problem, cost)
-    return np.minimum(household, 2 * RISK_CLASSES * problem.unmet), np.minimum(helper, highest)
+
+    if problem.wanted is None:  # with one helper each, a household's price need not exceed the cost of its pair
+        np.minimum.at(household_price, pair_row, pair_cost + helper_price[pair_col])
+
+    max_helper_price = compute_prohibitive_helper_price(problem, cost)
+    return np.minimum(household_price, 2 * RISK_CLASSES * problem.unmet), np.minimum(helper_price, max_helper_price)
 
 
 def compute_prohibitive_helper_price(problem: Problem, cost: Ints) -> int:
@@ -123,15 +130,17 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
     unused = np.flatnonzero(~used)
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
-    steps = np.array((0, *problem.load_cost), np.int64)
-    household = _compute_extra_helper_gains(problem, served)
-    helper = np.where(load > 0, steps[load], -FAR)
+
+    load_costs = np.array((0, *problem.load_cost), np.int64)
+    household_saving = _compute_extra_helper_gains(problem, served)
+    helper_saving = np.where(load > 0, load_costs[load], -FAR)
     for _ in range(most_rounds):
-        before = helper.copy()
-        known = edges[helper[cols[edges]] > -FAR]
-        np.maximum.at(household, rows[known], cost[known] + helper[cols[known]])
-        known = unused[household[rows[unused]] > -FAR]
-        np.maximum.at(helper, cols[known], household[rows[known]] - cost[known])
-        if (before == helper).all():
-            return np.maximum(household, 0), np.maximum(helper, 0)
+        previous_saving = helper_saving.copy()
+        reached_edges = edges[helper_saving[cols[edges]] > -FAR]
+        np.maximum.at(household_saving, rows[reached_edges], cost[reached_edges] + helper_saving[cols[reached_edges]])
+        reached_edges = unused[household_saving[rows[unused]] > -FAR]
+        np.maximum.at(helper_saving, cols[reached_edges], household_saving[rows[reached_edges]] - cost[reached_edges])
+        if (previous_saving == helper_saving).all():
+            return np.maximum(household_saving, 0), np.maximum(helper_saving, 0)
+
     raise ValueError("the plan is not optimal: its savings do not settle")

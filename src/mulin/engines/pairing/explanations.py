@@ -77,31 +77,33 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
 
     """
     problem = problem.without(plan.left)
-    place = list(problem.households).index(household)
-    edges = np.arange(problem.start[place], problem.start[place + 1])
+    row = list(problem.households).index(household)
+    edges = np.arange(problem.start[row], problem.start[row + 1])
     edges = edges[problem.capacity[problem.cols[edges]] > 0]
     cost = discount_costs_of_current_pairs(problem, plan.stability)[edges]
     price = plan.helper_price[problem.cols[edges]]
     used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)  # `isin` is slower
+
     load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))
     freed = [int(cost[rank]) + problem.load_cost[load[problem.cols[edges[rank]]] - 1] for rank in np.flatnonzero(used)]
-    saved = max(freed) if freed else problem.unmet_cost(place, 0)
-    more = np.where(used, 0, np.maximum(0, cost + price - saved))
+    saved = max(freed) if freed else problem.unmet_cost(row, 0)
+    extra_costs = np.where(used, 0, np.maximum(0, cost + price - saved))
     names = [problem.helpers[col] for col in problem.cols[edges].tolist()]
-    ranked = sorted(zip(more.tolist(), cost.tolist(), names, price.tolist(), used.tolist(), strict=True))
+    ranked = sorted(zip(extra_costs.tolist(), cost.tolist(), names, price.tolist(), used.tolist(), strict=True))
     chosen = tuple(Option(name, own, paid, extra) for extra, own, name, paid, taken in ranked if taken)
     free = [one for one in ranked if not one[-1]][:most]
     others = tuple(Option(name, own, paid, extra) for extra, own, name, paid, _taken in free)
-    blocked: tuple[str, ...] = ()
+    blocked_by: tuple[str, ...] = ()
     reason = "paired"
-    if len(chosen) < int(problem.demand[place]):
+    if len(chosen) < int(problem.demand[row]):
         reason = "short" if chosen else "taken" if len(edges) else "no_candidates"
-        rivals = plan.edges[np.isin(problem.cols[plan.edges], problem.cols[edges])]
+        rival_edges = plan.edges[np.isin(problem.cols[plan.edges], problem.cols[edges])]
         who = sorted(
-            {int(problem.rows[edge]) for edge in rivals} - {place}, key=lambda one: (-int(problem.risk[one]), one)
+            {int(problem.rows[edge]) for edge in rival_edges} - {row}, key=lambda one: (-int(problem.risk[one]), one)
         )
-        blocked = tuple(problem.households[one] for one in who)
-    return Why(household, chosen, others, reason, blocked)
+        blocked_by = tuple(problem.households[one] for one in who)
+
+    return Why(household, chosen, others, reason, blocked_by)
 
 
 def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
@@ -125,15 +127,19 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     """
     if problem.nodes is None:
         raise ValueError("the helpers have no nodes")
+
     nodes = problem.nodes
     problem = problem.without(plan.left)
     cost = discount_costs_of_current_pairs(problem, plan.stability)
     used = np.zeros(len(problem.rows), bool)
     used[plan.edges] = True
-    household, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
+
+    household_saving, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
     gain = np.zeros(len(problem.helpers), np.int64)
-    np.maximum.at(gain, problem.cols, household[problem.rows] - cost - problem.load_cost[0])
-    best: dict[int, int] = {}
-    for node, saved in zip(nodes, gain.tolist(), strict=True):
-        best[node] = max(best.get(node, 0), saved)
-    return best
+    np.maximum.at(gain, problem.cols, household_saving[problem.rows] - cost - problem.load_cost[0])
+
+    saving_by_node: dict[int, int] = {}
+    for node, saving in zip(nodes, gain.tolist(), strict=True):
+        saving_by_node[node] = max(saving_by_node.get(node, 0), saving)
+
+    return saving_by_node

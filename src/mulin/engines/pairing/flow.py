@@ -27,10 +27,10 @@ class MinCostFlow:
     def add_arc(self, tail: int, head: int, capacity: int, cost: int) -> int:
         """Add an arc to the flow network and return its number."""
         number = len(self._to)
-        for start, end, room, price in ((tail, head, capacity, cost), (head, tail, 0, -cost)):
+        for start, end, free_capacity, price in ((tail, head, capacity, cost), (head, tail, 0, -cost)):
             self._out[start].append(len(self._to))
             self._to.append(end)
-            self._left.append(room)
+            self._left.append(free_capacity)
             self._cost.append(price)
         return number
 
@@ -41,36 +41,45 @@ class MinCostFlow:
 
     def send(self, source: int, sink: int, most: int) -> tuple[int, int]:
         """Send up to `most` units from source to sink at least cost; return the units sent and their cost."""
-        sent = total = 0
-        while sent < most:
+        units_sent = total_cost = 0
+        while units_sent < most:
             distance: list[int | None] = [None] * len(self._out)
-            came = [-1] * len(self._out)
+            incoming_arc = [-1] * len(self._out)
             distance[source] = 0
             queue = deque([source])
-            waiting = {source}
+            queued_nodes = {source}
             while queue:
                 node = queue.popleft()
-                waiting.discard(node)
-                base = distance[node]
+                queued_nodes.discard(node)
+                node_distance = distance[node]
                 for arc in self._out[node]:
                     target = self._to[arc]
-                    known = distance[target]
-                    if base is None or not self._left[arc] or (known is not None and known <= base + self._cost[arc]):
+                    target_distance = distance[target]
+                    if (
+                        node_distance is None
+                        or not self._left[arc]
+                        or (target_distance is not None and target_distance <= node_distance + self._cost[arc])
+                    ):
                         continue
-                    distance[target] = base + self._cost[arc]
-                    came[target] = arc
-                    if target not in waiting:
-                        waiting.add(target)
+
+                    distance[target] = node_distance + self._cost[arc]
+                    incoming_arc[target] = arc
+                    if target not in queued_nodes:
+                        queued_nodes.add(target)
                         queue.append(target)
-            reached = distance[sink]
-            if reached is None:
+
+            path_cost = distance[sink]
+            if path_cost is None:
                 break
+
             node = sink
             while node != source:
-                arc = came[node]
+                arc = incoming_arc[node]
                 self._left[arc] -= 1
                 self._left[arc ^ 1] += 1
                 node = self._to[arc ^ 1]
-            sent = sent + 1
-            total = total + reached
-        return sent, total
+
+            units_sent = units_sent + 1
+            total_cost = total_cost + path_cost
+
+        return units_sent, total_cost

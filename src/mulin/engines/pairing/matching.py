@@ -15,30 +15,41 @@ def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
     Fewer edges do not help: on 50,000 helpers and 20,000 households the 14 nearest edges of each household took
     as long as all 42, and with fewer the prices asked for more edges and a second matching.
     """
-    households = len(problem.households)
-    loads = np.array(problem.load_cost, np.int64)
+    household_count = len(problem.households)
+    load_costs = np.array(problem.load_cost, np.int64)
     slots = np.minimum(problem.capacity, np.bincount(problem.cols, minlength=len(problem.helpers)))
     first_slot = np.concatenate(([0], np.cumsum(slots)))
+
+    # Each edge is repeated once for every slot of its helper.
     copies = slots[problem.cols]
     edge = np.repeat(np.arange(len(problem.rows)), copies)
     slot = np.arange(len(edge)) - np.repeat(np.cumsum(copies) - copies, copies)
-    lowest = min(0, int(cost.min())) if len(cost) else 0
-    nobody = np.arange(households)
-    row = np.concatenate((problem.rows[edge], nobody))
-    column = np.concatenate((first_slot[problem.cols[edge]] + slot, first_slot[-1] + nobody))
+
+    lowest_cost = min(0, int(cost.min())) if len(cost) else 0
+    household_rows = np.arange(household_count)
+    row = np.concatenate((problem.rows[edge], household_rows))
+    column = np.concatenate((first_slot[problem.cols[edge]] + slot, first_slot[-1] + household_rows))
     # The matching wants weights above 0: one second and the lowest cost more on every edge, which moves no optimum.
-    weight = np.concatenate((cost[edge] + loads[slot] - lowest + 1, problem.risk * problem.unmet - lowest + 1))
+    weight = np.concatenate(
+        (cost[edge] + load_costs[slot] - lowest_cost + 1, problem.risk * problem.unmet - lowest_cost + 1)
+    )
+
     matrix = scipy.sparse.csr_array(
-        (weight.astype(np.float64), (row, column)), shape=(households, int(first_slot[-1]) + households)
+        (weight.astype(np.float64), (row, column)), shape=(household_count, int(first_slot[-1]) + household_count)
     )
     matched_row, matched_column = scipy.sparse.csgraph.min_weight_full_bipartite_matching(matrix)
-    owner = np.repeat(np.arange(len(problem.helpers)), slots)
-    real = matched_column < first_slot[-1]
+
+    # Turn the matched slots back into edges, looked up by a key made of household and helper.
+    slot_helper = np.repeat(np.arange(len(problem.helpers)), slots)
+    is_real_slot = matched_column < first_slot[-1]
     keys = problem.rows * max(1, len(problem.helpers)) + problem.cols
-    wanted = matched_row[real].astype(np.int64) * max(1, len(problem.helpers)) + owner[matched_column[real]]
+    matched_keys = (
+        matched_row[is_real_slot].astype(np.int64) * max(1, len(problem.helpers))
+        + slot_helper[matched_column[is_real_slot]]
+    )
     order = np.arange(len(keys)) if (np.diff(keys) > 0).all() else np.argsort(keys)
-    found: Ints = order[np.searchsorted(keys[order], wanted)].astype(np.int64)
-    return found
+    matched_edges: Ints = order[np.searchsorted(keys[order], matched_keys)].astype(np.int64)
+    return matched_edges
 
 
 def solve_matching(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
@@ -52,7 +63,7 @@ def solve_matching(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
     """
     used = np.zeros(len(problem.rows), bool)
     used[_match_households_to_slots(problem, cost)] = True
-    found = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
-    if found is None:
+    prices = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
+    if prices is None:
         raise ArithmeticError("the matching is not optimal")
-    return np.flatnonzero(used).astype(np.int64), *found
+    return np.flatnonzero(used).astype(np.int64), *prices

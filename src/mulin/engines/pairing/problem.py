@@ -60,37 +60,42 @@ class Problem:
     nodes: Sequence[int] | None = None
 
     def __post_init__(self) -> None:
-        for wrong, what in self._list_validation_checks():
-            if wrong:
-                raise ValueError(what)
+        for has_failed, message in self._list_validation_checks():
+            if has_failed:
+                raise ValueError(message)
 
     def _list_validation_checks(self) -> list[tuple[bool, str]]:
-        edges = len(self.rows)
-        helpers = len(self.helpers)
-        households = len(self.households)
-        integers = (self.rows, self.cols, self.cost, self.capacity, self.risk)
-        if any(array.dtype != np.int64 or array.ndim != 1 for array in integers):
+        edge_count = len(self.rows)
+        helper_count = len(self.helpers)
+        household_count = len(self.households)
+        integer_arrays = (self.rows, self.cols, self.cost, self.capacity, self.risk)
+        if any(array.dtype != np.int64 or array.ndim != 1 for array in integer_arrays):
             return [(True, "arrays must be one-dimensional int64")]
-        if not (len(self.cols) == len(self.cost) == edges and len(self.capacity) == helpers):
+        if not (len(self.cols) == len(self.cost) == edge_count and len(self.capacity) == helper_count):
             return [(True, "edges or capacities have different lengths")]
-        if len(self.risk) != households or (self.wanted is not None and len(self.wanted) != households):
+        if len(self.risk) != household_count or (self.wanted is not None and len(self.wanted) != household_count):
             return [(True, "risk or wanted have another length than the households")]
+
         loads = self.load_cost
-        inside = edges == 0 or (
-            self.rows.min() >= 0 and self.rows.max() < households and self.cols.min() >= 0 and self.cols.max() < helpers
+        indexes_in_range = edge_count == 0 or (
+            self.rows.min() >= 0
+            and self.rows.max() < household_count
+            and self.cols.min() >= 0
+            and self.cols.max() < helper_count
         )
-        if not inside:
+        if not indexes_in_range:
             return [(True, "an edge names somebody who is not there")]
-        step = np.diff(self.rows) * max(1, helpers) + np.diff(self.cols)
+
+        key_steps = np.diff(self.rows) * max(1, helper_count) + np.diff(self.cols)
         return [
             (bool((np.diff(self.rows) < 0).any()), "edges must ascend by household"),
-            (bool((step == 0).any()) or not self._are_edges_distinct(), "two edges join the same two"),
+            (bool((key_steps == 0).any()) or not self._are_edges_distinct(), "two edges join the same two"),
             (not loads or loads[0] < 0 or list(loads) != sorted(loads), "load_cost must ascend from 0 or more"),
             (bool(((self.capacity < 0) | (self.capacity > len(loads))).any()), "capacity outside load_cost"),
             (bool(((self.risk < 1) | (self.risk > RISK_CLASSES)).any()), f"risk outside 1 to {RISK_CLASSES}"),
             (self.wanted is not None and bool((self.wanted < 0).any()), "wanted must not be negative"),
-            (self.current is not None and len(self.current) != edges, "current has another length than the edges"),
-            (self.nodes is not None and len(self.nodes) != helpers, "nodes has another length than the helpers"),
+            (self.current is not None and len(self.current) != edge_count, "current has another length than the edges"),
+            (self.nodes is not None and len(self.nodes) != helper_count, "nodes has another length than the helpers"),
             (2 * RISK_CLASSES * self.unmet * max(1, self.units) >= 2**62, "costs too large for 64 bits"),
         ]
 
@@ -99,11 +104,11 @@ class Problem:
         if not gone:
             return self
         capacity = self.capacity.copy()
-        who = set(gone)
-        capacity[[place for place, name in enumerate(self.helpers) if name in who]] = 0
-        other = copy(self)  # what was checked once holds for it too, so it is not checked again
-        object.__setattr__(other, "capacity", capacity)
-        return other
+        gone_ids = set(gone)
+        capacity[[index for index, helper_id in enumerate(self.helpers) if helper_id in gone_ids]] = 0
+        reduced_problem = copy(self)  # what was checked once holds for it too, so it is not checked again
+        object.__setattr__(reduced_problem, "capacity", capacity)
+        return reduced_problem
 
     def _are_edges_distinct(self) -> bool:
         keys = self.rows * max(1, len(self.helpers)) + self.cols
@@ -140,9 +145,9 @@ class Problem:
         """Return the penalty for a household's `unit`-th missing helper (from 0); losing the last costs most."""
         risk = int(self.risk[household])
         wanted = int(self.demand[household])
-        several = self.wanted is not None and bool((self.demand > 1).any())
-        none_at_all = unit == wanted - 1 and several
-        return (risk + (RISK_CLASSES if none_at_all else 0)) * self.unmet
+        any_wants_several = self.wanted is not None and bool((self.demand > 1).any())
+        is_last_helper = unit == wanted - 1 and any_wants_several
+        return (risk + (RISK_CLASSES if is_last_helper else 0)) * self.unmet
 
 
 @dataclass(frozen=True)

@@ -17,26 +17,27 @@ def _get_helper_id_by_index(problem: Problem, helper: int | None) -> str | None:
 
 def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
     """Convert an augmenting path into the households' changes of helper."""
-    joined: dict[int, int] = {}
-    parted: dict[int, int] = dict(orphans)
+    new_helper_of: dict[int, int] = {}
+    old_helper_of: dict[int, int] = dict(orphans)
     total = 0
     for position, edge in enumerate(path):
         household = int(problem.rows[edge])
         helper = int(problem.cols[edge])
         if position % 2:
-            parted[household] = helper
+            old_helper_of[household] = helper
             total -= int(cost[edge])
         else:
-            joined[household] = helper
+            new_helper_of[household] = helper
             total += int(cost[edge])
-    order = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(orphans)
+
+    households = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(orphans)
     moves = tuple(
         Move(
-            problem.households[who],
-            _get_helper_id_by_index(problem, parted.get(who)),
-            _get_helper_id_by_index(problem, joined.get(who)),
+            problem.households[household],
+            _get_helper_id_by_index(problem, old_helper_of.get(household)),
+            _get_helper_id_by_index(problem, new_helper_of.get(household)),
         )
-        for who in order
+        for household in households
     )
     return Chain(moves, total)
 
@@ -76,54 +77,62 @@ def repair(
         another.
 
     """
-    left = tuple(sorted({*plan.left, *leave} - {*join}))
-    problem = problem.without(left)
+    departed_ids = tuple(sorted({*plan.left, *leave} - {*join}))
+    problem = problem.without(departed_ids)
     cost = discount_costs_of_current_pairs(problem, plan.stability)
     helper_price = np.where(problem.capacity == 0, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
-    work = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
-    again = {place for place, name in enumerate(problem.households) if name in change} if change else set()
+    network = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
+
+    changed_households = {index for index, name in enumerate(problem.households) if name in change} if change else set()
     served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))
-    work.unmet = np.maximum(0, problem.demand - served)
-    gone = problem.capacity[problem.cols[plan.edges]] == 0
-    if again:
-        gone |= np.isin(problem.rows[plan.edges], list(again))
-    orphans = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[gone].tolist()]
-    work.set_initial_pairs(plan.edges[~gone])
-    freed = {helper for household, helper in orphans if household in again}
-    waiting = _reset_changed_households(work, again)
-    joined = [place for place, name in enumerate(problem.helpers) if name in join] if join else []
+    network.unmet = np.maximum(0, problem.demand - served)
+
+    is_dissolved = problem.capacity[problem.cols[plan.edges]] == 0
+    if changed_households:
+        is_dissolved |= np.isin(problem.rows[plan.edges], list(changed_households))
+
+    orphans = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[is_dissolved].tolist()]
+    network.set_initial_pairs(plan.edges[~is_dissolved])
+    freed_helpers = {helper for household, helper in orphans if household in changed_households}
+    waiting_households = _reset_changed_households(network, changed_households)
+    joined_helpers = [index for index, name in enumerate(problem.helpers) if name in join] if join else []
     chains = [
         chain
         for household, helper in sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
         if (
             chain := _convert_path_to_helper_changes(
-                problem, cost, work.assign_helper_to(household), {household: helper}
+                problem, cost, network.assign_helper_to(household), {household: helper}
             )
         ).moves
     ]
-    for household in waiting:
-        path = work.assign_helper_to(household)
+    for household in waiting_households:
+        path = network.assign_helper_to(household)
         chains += [_convert_path_to_helper_changes(problem, cost, path, {})] if path else []
-    for helper in joined:
-        work.raise_helper_price(helper)
-    for helper in dict.fromkeys((*joined, *sorted(freed))):
-        while (better := work.fill_free_slot(helper)) is not None:
-            chains.append(_convert_path_to_helper_changes(problem, cost, better, {}))
-    prices = (work.price[HOUSEHOLD], work.price[HELPER])
-    return Plan(work.list_paired_edges(), *prices, "repair", plan.stability, tuple(chains), left)
+
+    for helper in joined_helpers:
+        network.raise_helper_price(helper)
+
+    for helper in dict.fromkeys((*joined_helpers, *sorted(freed_helpers))):
+        while (saving_path := network.fill_free_slot(helper)) is not None:
+            chains.append(_convert_path_to_helper_changes(problem, cost, saving_path, {}))
+
+    prices = (network.price[HOUSEHOLD], network.price[HELPER])
+    return Plan(network.list_paired_edges(), *prices, "repair", plan.stability, tuple(chains), departed_ids)
 
 
-def _reset_changed_households(work: ResidualNetwork, again: set[int]) -> list[int]:
+def _reset_changed_households(network: ResidualNetwork, changed_households: set[int]) -> list[int]:
     """Reset changed households' dual prices and shortfalls; return one entry per helper still to assign."""
-    waiting: list[int] = []
-    problem = work.problem
-    cost = work.cost
-    for place in sorted(again):
-        begin = int(problem.start[place])
-        end = int(problem.start[place + 1])
-        offers = cost[begin:end] + work.price[HELPER][problem.cols[begin:end]]
-        lowest = problem.unmet_cost(place, 0) if problem.demand[place] else 0
-        work.price[HOUSEHOLD][place] = min(lowest, int(offers.min())) if len(offers) else lowest
-        waiting += [place] * int(work.unmet[place])
-        work.unmet[place] = 0
-    return waiting
+    waiting_households: list[int] = []
+    problem = network.problem
+    cost = network.cost
+    for household in sorted(changed_households):
+        begin = int(problem.start[household])
+        end = int(problem.start[household + 1])
+        offers = cost[begin:end] + network.price[HELPER][problem.cols[begin:end]]
+        penalty = problem.unmet_cost(household, 0) if problem.demand[household] else 0
+        network.price[HOUSEHOLD][household] = min(penalty, int(offers.min())) if len(offers) else penalty
+
+        waiting_households += [household] * int(network.unmet[household])
+        network.unmet[household] = 0
+
+    return waiting_households

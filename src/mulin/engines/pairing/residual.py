@@ -95,9 +95,9 @@ class ResidualNetwork:
 
     def list_paired_edges(self) -> Ints:
         """Return the edges that are currently pairs, in ascending order."""
-        gone = np.array([edge for edge, there in self._changed.items() if not there], np.int64)
-        new = np.array([edge for edge, there in self._changed.items() if there], np.int64)
-        return np.union1d(np.setdiff1d(self._given, gone), new).astype(np.int64)
+        removed_edges = np.array([edge for edge, is_paired in self._changed.items() if not is_paired], np.int64)
+        added_edges = np.array([edge for edge, is_paired in self._changed.items() if is_paired], np.int64)
+        return np.union1d(np.setdiff1d(self._given, removed_edges), added_edges).astype(np.int64)
 
     def count_households_of(self, helper: int) -> int:
         """Return the number of households a helper has."""
@@ -109,95 +109,105 @@ class ResidualNetwork:
 
     def _iter_outgoing_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs out of a node, with their reduced costs."""
-        kind, place = node
-        price = int(self.price[kind][place])
+        kind, index = node
+        price = int(self.price[kind][index])
         if kind == HELPER:
-            load = self._get_extra_household_cost(place)
-            if load is not None:
-                yield GOAL, load - price, -1
-            for household, edge in self.get_households_of(place).items():
-                back = int(self.price[HOUSEHOLD][household]) - int(self.cost[edge]) - price
-                yield (HOUSEHOLD, household), back + self.toll, edge
+            load_cost = self._get_extra_household_cost(index)
+            if load_cost is not None:
+                yield GOAL, load_cost - price, -1
+            for household, edge in self.get_households_of(index).items():
+                reverse_cost = int(self.price[HOUSEHOLD][household]) - int(self.cost[edge]) - price
+                yield (HOUSEHOLD, household), reverse_cost + self.toll, edge
             return
-        begin = int(self.problem.start[place])
-        end = int(self.problem.start[place + 1])
+
+        begin = int(self.problem.start[index])
+        end = int(self.problem.start[index + 1])
         cols = self.problem.cols[begin:end]
-        reduced = (self.cost[begin:end] + self.price[HELPER][cols] - price).tolist()
-        mine = self.get_helpers_of(place)
+        reduced_costs = (self.cost[begin:end] + self.price[HELPER][cols] - price).tolist()
+        own_helpers = self.get_helpers_of(index)
         for offset, helper in enumerate(cols.tolist()):
-            if helper not in mine and self.problem.capacity[helper]:
-                yield (HELPER, helper), reduced[offset], begin + offset
-        left_out = int(self.unmet[place])
-        if left_out < int(self.problem.demand[place]):
-            yield GOAL, self.problem.unmet_cost(place, left_out) - price, -1
+            if helper not in own_helpers and self.problem.capacity[helper]:
+                yield (HELPER, helper), reduced_costs[offset], begin + offset
+
+        left_out = int(self.unmet[index])
+        if left_out < int(self.problem.demand[index]):
+            yield GOAL, self.problem.unmet_cost(index, left_out) - price, -1
 
     def _iter_incoming_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs into a node; an arc from the sink unloads a helper or serves an unmet need."""
-        kind, place = node
-        price = int(self.price[kind][place])
+        kind, index = node
+        price = int(self.price[kind][index])
         if kind == HELPER:
-            if place not in self._edges_of:
-                self._edges_of[place] = np.flatnonzero(self.problem.cols == place)
-            mine = self.get_households_of(place)
-            for edge in self._edges_of[place].tolist():
+            if index not in self._edges_of:
+                self._edges_of[index] = np.flatnonzero(self.problem.cols == index)
+
+            own_households = self.get_households_of(index)
+            for edge in self._edges_of[index].tolist():
                 household = int(self.problem.rows[edge])
-                if household not in mine:
-                    reduced = int(self.cost[edge]) + price - int(self.price[HOUSEHOLD][household])
-                    yield (HOUSEHOLD, household), reduced, edge
-            load = self.count_households_of(place)
+                if household not in own_households:
+                    reduced_cost = int(self.cost[edge]) + price - int(self.price[HOUSEHOLD][household])
+                    yield (HOUSEHOLD, household), reduced_cost, edge
+
+            load = self.count_households_of(index)
             if load:
                 yield GOAL, price - self.problem.load_cost[load - 1], -1
+
             return
-        for helper, edge in self.get_helpers_of(place).items():
-            reduced = price - int(self.cost[edge]) - int(self.price[HELPER][helper])
-            yield (HELPER, helper), reduced + self.toll, edge
-        left_out = int(self.unmet[place])
+
+        for helper, edge in self.get_helpers_of(index).items():
+            reduced_cost = price - int(self.cost[edge]) - int(self.price[HELPER][helper])
+            yield (HELPER, helper), reduced_cost + self.toll, edge
+
+        left_out = int(self.unmet[index])
         if left_out:
-            yield GOAL, price - self.problem.unmet_cost(place, left_out - 1), -1
+            yield GOAL, price - self.problem.unmet_cost(index, left_out - 1), -1
 
     def _run_dijkstra(
         self, origin: Node, arcs: Callable[[Node], Iterator[Arc]]
     ) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
-        best = {origin: 0}
-        done = dict[Node, int]()
-        came: dict[Node, tuple[Node, int]] = {}
+        tentative_distances = {origin: 0}
+        distances = dict[Node, int]()
+        predecessors: dict[Node, tuple[Node, int]] = {}
         heap = [(0, origin)]
         while heap:
             distance, node = heappop(heap)
-            if node in done:
+            if node in distances:
                 continue
-            done[node] = distance
+
+            distances[node] = distance
             if node == GOAL:
                 break
-            for target, reduced, edge in arcs(node):
+
+            for target, reduced_cost, edge in arcs(node):
                 if node == origin and target == GOAL and arcs == self._iter_incoming_arcs:
-                    continue  # out of the sink into the free slot and back is no move
+                    continue  # the direct arc between the free slot and the sink moves nobody
                 # A toll may have left prices a little off; a cost below 0 then counts as 0.
-                reach = distance + max(0, reduced)
-                if target not in done and reach < best.get(target, reach + 1):
-                    best[target] = reach
-                    came[target] = (node, edge)
-                    heappush(heap, (reach, target))
-        return done, came
+                new_distance = distance + max(0, reduced_cost)
+                if target not in distances and new_distance < tentative_distances.get(target, new_distance + 1):
+                    tentative_distances[target] = new_distance
+                    predecessors[target] = (node, edge)
+                    heappush(heap, (new_distance, target))
+
+        return distances, predecessors
 
     @staticmethod
-    def _trace_augmenting_path(origin: Node, came: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
+    def _trace_augmenting_path(origin: Node, predecessors: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
         """Return the edges of the path from the sink back to the origin, and the node next to the sink."""
-        node, edge = came[GOAL]
-        beside = node
+        node, edge = predecessors[GOAL]
+        last_node = node
         path = []
         while node != origin:
-            node, edge = came[node]
+            node, edge = predecessors[node]
             path.append(edge)
-        return path, beside
+        return path, last_node
 
     def _augment_along_path(self, path: list[int]) -> None:
         """Swap the paired and unpaired edges along an augmenting path."""
-        pairs = [edge for edge in path if self._is_edge_currently_paired(edge)]
-        others = [edge for edge in path if edge not in set(pairs)]
-        for edge in pairs:
+        paired_edges = [edge for edge in path if self._is_edge_currently_paired(edge)]
+        unpaired_edges = [edge for edge in path if edge not in set(paired_edges)]
+        for edge in paired_edges:
             self.remove_pair(edge)
-        for edge in others:
+        for edge in unpaired_edges:
             self.add_pair(edge)
 
     def _is_edge_currently_paired(self, edge: int) -> bool:
@@ -213,14 +223,16 @@ class ResidualNetwork:
 
         """
         origin = (HOUSEHOLD, household)
-        done, came = self._run_dijkstra(origin, self._iter_outgoing_arcs)
-        total = done[GOAL]
-        for (kind, place), distance in done.items():
+        distances, predecessors = self._run_dijkstra(origin, self._iter_outgoing_arcs)
+        path_cost = distances[GOAL]
+        for (kind, index), distance in distances.items():
             if kind != SINK:
-                self.price[kind][place] += total - distance
-        path, (kind, place) = self._trace_augmenting_path(origin, came)
+                self.price[kind][index] += path_cost - distance
+
+        path, (kind, index) = self._trace_augmenting_path(origin, predecessors)
         if kind == HOUSEHOLD:
-            self.unmet[place] += 1
+            self.unmet[index] += 1
+
         path.reverse()
         self._augment_along_path(path)
         return path
@@ -234,22 +246,26 @@ class ResidualNetwork:
             Edges along the chain from the helper on, joined and parted in turn; None when nothing is saved.
 
         """
-        load = self._get_extra_household_cost(helper)
+        load_cost = self._get_extra_household_cost(helper)
         price = int(self.price[HELPER][helper])
-        if load is None or load >= price:
+        if load_cost is None or load_cost >= price:
             return None
+
         origin = (HELPER, helper)
-        done, came = self._run_dijkstra(origin, self._iter_incoming_arcs)
-        wanted = price - load
-        total = min(done.get(GOAL, wanted), wanted)
-        for (kind, place), distance in done.items():
+        distances, predecessors = self._run_dijkstra(origin, self._iter_incoming_arcs)
+        surplus = price - load_cost
+        path_cost = min(distances.get(GOAL, surplus), surplus)
+        for (kind, index), distance in distances.items():
             if kind != SINK:
-                self.price[kind][place] -= max(0, total - distance)
-        if total == wanted:
+                self.price[kind][index] -= max(0, path_cost - distance)
+
+        if path_cost == surplus:
             return None
-        path, (kind, place) = self._trace_augmenting_path(origin, came)
+
+        path, (kind, index) = self._trace_augmenting_path(origin, predecessors)
         if kind == HOUSEHOLD:
-            self.unmet[place] -= 1
+            self.unmet[index] -= 1
+
         path.reverse()
         self._augment_along_path(path)
         return path
@@ -260,5 +276,5 @@ class ResidualNetwork:
             self._edges_of[helper] = np.flatnonzero(self.problem.cols == helper)
         edges = self._edges_of[helper]
         if len(edges):
-            paid = int((self.price[HOUSEHOLD][self.problem.rows[edges]] - self.cost[edges]).max())
-            self.price[HELPER][helper] = max(int(self.price[HELPER][helper]), paid)
+            highest_offer = int((self.price[HOUSEHOLD][self.problem.rows[edges]] - self.cost[edges]).max())
+            self.price[HELPER][helper] = max(int(self.price[HELPER][helper]), highest_offer)

@@ -80,6 +80,7 @@ def _group_simultaneous_slots(slots: Sequence[Slot]) -> dict[str, int]:
     for slot in sorted(slots, key=lambda one: (one.day, one.begin, one.end)):
         if slot.end <= slot.begin:
             raise ValueError(f"slot {slot.id} ends before it begins")
+
         if (
             ends is not None
             and ends[0] == slot.day
@@ -87,11 +88,13 @@ def _group_simultaneous_slots(slots: Sequence[Slot]) -> dict[str, int]:
             and ends != (slot.day, slot.end, slot.begin)
         ):
             raise ValueError(f"slot {slot.id} overlaps another in part")
+
         if ends is None or ends != (slot.day, slot.end, slot.begin):
             ends = (slot.day, slot.end, slot.begin)
             block[slot.id] = len(set(block.values()))
         else:
             block[slot.id] = max(block.values())
+
     return block
 
 
@@ -127,57 +130,67 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
     ([('a', 'mon'), ('a', 'tue')], (('h', 'b', 1),))
 
     """
-    known = {slot.id: slot for slot in slots}
-    block = _group_simultaneous_slots(slots)
+    slots_by_id = {slot.id: slot for slot in slots}
+    block_of = _group_simultaneous_slots(slots)
     duties: list[Duty] = []
     missing: list[tuple[str, str, int]] = []
     for helper in sorted({wish.helper for wish in wishes}):
-        mine = sorted((wish for wish in wishes if wish.helper == helper), key=lambda wish: wish.household)
-        free = {slot for slot in known if (helper, slot) not in away}
-        placed, short = _schedule_helper_week(mine, known, block, free)
-        duties += placed
-        missing += short
-    order = {slot.id: (slot.day, slot.begin) for slot in slots}
-    duties.sort(key=lambda duty: (duty.helper, order[duty.slot], duty.household))
+        helper_wishes = sorted((wish for wish in wishes if wish.helper == helper), key=lambda wish: wish.household)
+        free_slot_ids = {slot_id for slot_id in slots_by_id if (helper, slot_id) not in away}
+        helper_duties, shortfalls = _schedule_helper_week(helper_wishes, slots_by_id, block_of, free_slot_ids)
+        duties += helper_duties
+        missing += shortfalls
+
+    slot_starts = {slot.id: (slot.day, slot.begin) for slot in slots}
+    duties.sort(key=lambda duty: (duty.helper, slot_starts[duty.slot], duty.household))
     return Rota(tuple(duties), tuple(missing))
 
 
 def _schedule_helper_week(
-    wishes: Sequence[Wish], known: dict[str, Slot], block: dict[str, int], free: set[str]
+    wishes: Sequence[Wish], slots_by_id: dict[str, Slot], block_of: dict[str, int], free_slot_ids: set[str]
 ) -> tuple[list[Duty], list[tuple[str, str, int]]]:
     """Schedule one helper's week as a network flow from wanted visits through days to blocks of time."""
     source = 0
     sink = 1
-    count = 2
-    days: dict[tuple[int, int], int] = {}
-    blocks: dict[int, int] = {}
-    for place, wish in enumerate(wishes):
-        for slot in sorted(wish.slots & free):
-            days.setdefault((place, known[slot].day), 0)
-            blocks.setdefault(block[slot], 0)
-    first_day = count + len(wishes)
-    days = {key: first_day + rank for rank, key in enumerate(days)}
-    blocks = {key: first_day + len(days) + rank for rank, key in enumerate(blocks)}
-    net = MinCostFlow(first_day + len(days) + len(blocks))
-    for node in blocks.values():
+    first_wish = 2
+    day_nodes: dict[tuple[int, int], int] = {}
+    block_nodes: dict[int, int] = {}
+    for index, wish in enumerate(wishes):
+        for slot_id in sorted(wish.slots & free_slot_ids):
+            day_nodes.setdefault((index, slots_by_id[slot_id].day), 0)
+            block_nodes.setdefault(block_of[slot_id], 0)
+
+    first_day = first_wish + len(wishes)
+    day_nodes = {key: first_day + rank for rank, key in enumerate(day_nodes)}
+    block_nodes = {key: first_day + len(day_nodes) + rank for rank, key in enumerate(block_nodes)}
+    net = MinCostFlow(first_day + len(day_nodes) + len(block_nodes))
+    for node in block_nodes.values():
         net.add_arc(node, sink, 1, 0)
+
     arcs: list[tuple[int, Duty]] = []
-    for place, wish in enumerate(wishes):
-        net.add_arc(source, count + place, max(0, wish.visits), 0)
+    for index, wish in enumerate(wishes):
+        net.add_arc(source, first_wish + index, max(0, wish.visits), 0)
         # This costly bypass takes the visits that find no time, so that the lowest risks are left out first.
-        net.add_arc(count + place, sink, max(0, wish.visits), LEFT_OUT * wish.risk)
-        for slot in sorted(wish.slots & free, key=lambda one: (known[one].day, known[one].begin, one)):
-            node = days[place, known[slot].day]
-            cost = 0 if slot in wish.usual else CHANGED_TIME
-            arcs.append((net.add_arc(node, blocks[block[slot]], 1, cost), Duty(wish.helper, wish.household, slot)))
-        for (owner, _), node in days.items():
-            if owner == place:
-                net.add_arc(count + place, node, 1, 0)
+        net.add_arc(first_wish + index, sink, max(0, wish.visits), LEFT_OUT * wish.risk)
+        for slot_id in sorted(
+            wish.slots & free_slot_ids,
+            key=lambda slot_id: (slots_by_id[slot_id].day, slots_by_id[slot_id].begin, slot_id),
+        ):
+            node = day_nodes[index, slots_by_id[slot_id].day]
+            cost = 0 if slot_id in wish.usual else CHANGED_TIME
+            arcs.append(
+                (net.add_arc(node, block_nodes[block_of[slot_id]], 1, cost), Duty(wish.helper, wish.household, slot_id))
+            )
+
+        for (wish_index, _), node in day_nodes.items():
+            if wish_index == index:
+                net.add_arc(first_wish + index, node, 1, 0)
+
     net.send(source, sink, sum(max(0, wish.visits) for wish in wishes))
-    placed = [duty for arc, duty in arcs if net.get_arc_flow(arc)]
+    duties = [duty for arc, duty in arcs if net.get_arc_flow(arc)]
     short = [
         (wish.helper, wish.household, left)
         for wish in wishes
-        if (left := max(0, wish.visits) - sum(duty.household == wish.household for duty in placed))
+        if (left := max(0, wish.visits) - sum(duty.household == wish.household for duty in duties))
     ]
-    return placed, short
+    return duties, short

@@ -14,20 +14,23 @@ FLOAT64_EXACT_LIMIT = 2**53
 
 def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
     """Assign helpers one at a time by shortest augmenting paths, the highest-risk households first."""
-    helper = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
-    household = problem.risk * problem.unmet
-    np.minimum.at(household, problem.rows, cost + helper[problem.cols])
-    work = ResidualNetwork(problem, cost, household, helper)
-    for place in np.argsort(-problem.risk, kind="stable").tolist():
-        for _ in range(int(problem.demand[place])):
-            work.assign_helper_to(place)
-    edges = work.list_paired_edges()
+    helper_price = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
+    household_price = problem.risk * problem.unmet
+    np.minimum.at(household_price, problem.rows, cost + helper_price[problem.cols])
+
+    network = ResidualNetwork(problem, cost, household_price, helper_price)
+    for household in np.argsort(-problem.risk, kind="stable").tolist():
+        for _ in range(int(problem.demand[household])):
+            network.assign_helper_to(household)
+
+    edges = network.list_paired_edges()
     used = np.zeros(len(problem.rows), bool)
     used[edges] = True
-    found = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
-    if found is None:
+    prices = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
+    if prices is None:
         raise ArithmeticError("the paths are not shortest")
-    return edges, *found
+
+    return edges, *prices
 
 
 def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Plan:
@@ -71,14 +74,16 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     """
     if backend not in {"auto", "csgraph", "pure"}:
         raise ValueError(f"unknown backend {backend}")
+
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
-    several = problem.wanted is not None and bool((problem.demand != 1).any())
+    has_other_demand = problem.wanted is not None and bool((problem.demand != 1).any())
     cost = discount_costs_of_current_pairs(problem, stability)
-    inexact = (
+    exceeds_float64 = (
         2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
     )  # SciPy reckons in float64
-    if backend == "csgraph" and (several or inexact):
+    if backend == "csgraph" and (has_other_demand or exceeds_float64):
         raise ValueError("csgraph pairs each household with one helper, and sums below 2**53 seconds")
-    if backend == "pure" or several or not problem.households or (backend == "auto" and inexact):
+    if backend == "pure" or has_other_demand or not problem.households or (backend == "auto" and exceeds_float64):
         return Plan(*_solve_by_augmenting_paths(problem, cost), "pure", stability)
+
     return Plan(*solve_matching(problem, cost), "csgraph", stability)

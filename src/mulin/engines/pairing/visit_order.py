@@ -73,15 +73,16 @@ def route(
         raise ValueError("windows must have one entry for each stop")
     if count == 0:
         return Route((), (), 0)
+
     spans = windows if windows is not None else [(0, 2**62)] * count
-    done = _compute_earliest_finish_times(stops, walk, spans)
-    everything = (1 << count) - 1
+    table = _compute_earliest_finish_times(stops, walk, spans)
+    all_stops = (1 << count) - 1
     ends = [
-        (done[everything, last][0] + walk[last][count], last)
+        (table[all_stops, last][0] + walk[last][count], last)
         for last in range(count)
-        if (everything, last) in done and walk[last][count] >= 0
+        if (all_stops, last) in table and walk[last][count] >= 0
     ]
-    return _trace_route(done, everything, *min(ends)) if ends else None
+    return _trace_route(table, all_stops, *min(ends)) if ends else None
 
 
 def _compute_earliest_finish_times(
@@ -89,33 +90,34 @@ def _compute_earliest_finish_times(
 ) -> HeldKarpTable:
     """Return the earliest finishing time for each set of stops and last stop."""
     home = len(stops)
-    done: HeldKarpTable = {}
+    table: HeldKarpTable = {}
 
     def try_next_stop(chosen: int, left: int, start: int, stop: int) -> None:
         if chosen >> stop & 1 or walk[start][stop] < 0:
             return
         begin = max(left + walk[start][stop], spans[stop][0])
         key = (chosen | 1 << stop, stop)
-        if begin <= spans[stop][1] and (key not in done or begin + stops[stop] < done[key][0]):
-            done[key] = (begin + stops[stop], begin, start if start != home else -1)
+        if begin <= spans[stop][1] and (key not in table or begin + stops[stop] < table[key][0]):
+            table[key] = (begin + stops[stop], begin, start if start != home else -1)
 
     for stop in range(home):
         try_next_stop(0, 0, home, stop)
-    for chosen in range(1, 1 << home):
+    for visited in range(1, 1 << home):
         for last in range(home):
-            if (chosen, last) in done:
+            if (visited, last) in table:
                 for stop in range(home):
-                    try_next_stop(chosen, done[chosen, last][0], last, stop)
-    return done
+                    try_next_stop(visited, table[visited, last][0], last, stop)
+    return table
 
 
-def _trace_route(done: HeldKarpTable, chosen: int, end: int, last: int) -> Route:
+def _trace_route(table: HeldKarpTable, visited: int, end: int, last: int) -> Route:
     order: list[int] = []
     arrivals: list[int] = []
     while last >= 0:
-        _, begin, before = done[chosen, last]
+        _, begin, previous = table[visited, last]
         order.append(last)
         arrivals.append(begin)
-        chosen = chosen & ~(1 << last)
-        last = before
+        visited = visited & ~(1 << last)
+        last = previous
+
     return Route(tuple(reversed(order)), tuple(reversed(arrivals)), end)

@@ -59,42 +59,47 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     size = len(a)
     tail = np.stack([a, b], axis=1).ravel()
     successor = np.arange(2 * size)
-    through = np.flatnonzero((np.bincount(tail, minlength=len(keep)) == 2) & ~keep)
+    through_points = np.flatnonzero((np.bincount(tail, minlength=len(keep)) == 2) & ~keep)
+
     # Of two half-edges at a point one is written last; their sum gives the other.
     at_point = np.zeros(len(keep), np.int64)
     at_point[tail] = successor
-    both = np.bincount(tail, weights=successor, minlength=len(keep))
-    one = at_point[through]
-    two = both[through].astype(np.int64) - one
-    successor[one ^ 1] = two
-    successor[two ^ 1] = one
+    half_edge_sums = np.bincount(tail, weights=successor, minlength=len(keep))
+    first_half = at_point[through_points]
+    second_half = half_edge_sums[through_points].astype(np.int64) - first_half
+    successor[first_half ^ 1] = second_half
+    successor[second_half ^ 1] = first_half
+
     last, rank, rings = _compute_half_edge_chain_positions(successor)
     # A ring has no junction at which an edge could end: keep one of its points and contract again.
     if len(rings):
         keep = keep.copy()
         keep[_pick_one_point_per_closed_loop(a, b, np.unique(rings >> 1), len(keep))] = True
         return contract_segments(a, b, keep)
+
     pairs = last.reshape(size, 2)
     forward = pairs[:, 0] < pairs[:, 1]
-    chosen = 2 * np.arange(size) + ~forward
-    key = last[chosen]
-    order = np.lexsort((-rank[chosen], key))
-    start = np.concatenate([np.flatnonzero(np.diff(key[order], prepend=-1)), [size]])
-    half = chosen[order]
-    return Chains(order, forward[order], start, tail[half[start[:-1]]], tail[half[start[1:] - 1] ^ 1])
+    chosen_halves = 2 * np.arange(size) + ~forward
+    chain_end = last[chosen_halves]
+    order = np.lexsort((-rank[chosen_halves], chain_end))
+    start = np.concatenate([np.flatnonzero(np.diff(chain_end[order], prepend=-1)), [size]])
+    ordered_halves = chosen_halves[order]
+    return Chains(
+        order, forward[order], start, tail[ordered_halves[start[:-1]]], tail[ordered_halves[start[1:] - 1] ^ 1]
+    )
 
 
 def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Ints]:
     """Return each half-edge's chain end and its steps to that end, and the half-edges on closed loops."""
     jump = successor.copy()
     rank = (successor != np.arange(len(successor))).astype(np.int64)
-    open_before = -1
+    previous_unfinished_count = -1
     while True:
         unfinished = np.flatnonzero(successor[jump] != jump)
         # A chain with a far half-edge has all the nearer ones too: no progress means only rings are left.
-        if len(unfinished) in {0, open_before}:
+        if len(unfinished) in {0, previous_unfinished_count}:
             return jump, rank, unfinished
-        open_before = len(unfinished)
+        previous_unfinished_count = len(unfinished)
         rank += rank[jump]
         jump = jump[jump]
 
@@ -103,5 +108,5 @@ def _pick_one_point_per_closed_loop(a: Ints, b: Ints, segments: Ints, points: in
     graph = scipy.sparse.coo_array((np.ones(len(segments)), (a[segments], b[segments])), shape=(points, points))
     _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
     ends = np.unique(np.concatenate([a[segments], b[segments]]))
-    _, where = np.unique(label[ends], return_index=True)
-    return ends[where]
+    _, first_of_each_loop = np.unique(label[ends], return_index=True)
+    return ends[first_of_each_loop]

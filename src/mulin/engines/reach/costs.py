@@ -63,8 +63,8 @@ class Costs:
         net = self.net
         start = self.net.seg_start
         total = np.concatenate([np.diff(self.sum_ahead[start]), np.diff(self.sum_back[start])])
-        shut = self.shut[net.u] | self.shut[net.v]
-        total[np.concatenate([shut, shut])] = BLOCKED
+        is_edge_shut = self.shut[net.u] | self.shut[net.v]
+        total[np.concatenate([is_edge_shut, is_edge_shut])] = BLOCKED
         return np.where(total < UNREACHED, np.maximum(total, 1), UNREACHED).astype(np.int32)
 
     @cached_property
@@ -75,8 +75,8 @@ class Costs:
     @cached_property
     def from_start(self) -> Times:
         """Return the arc weights for searching forwards from a starting point, shape (slots,)."""
-        edges = len(self.net.u)
-        return self._min_over_parallel_arcs(np.concatenate([self.arc_ms[edges:], self.arc_ms[:edges]]))
+        edge_count = len(self.net.u)
+        return self._min_over_parallel_arcs(np.concatenate([self.arc_ms[edge_count:], self.arc_ms[:edge_count]]))
 
     def _min_over_parallel_arcs(self, arc_ms: Times) -> Times:
         topology = self.net.topology
@@ -97,8 +97,8 @@ class Costs:
     def _build_sparse_graph(self, weights: Times) -> scipy.sparse.csr_array:
         topology = self.net.topology
         size = self.net.size
-        data = np.where(weights < UNREACHED, weights.astype(np.float64), np.inf)
-        return scipy.sparse.csr_array((data, topology.indices, topology.indptr), shape=(size, size))
+        float_weights = np.where(weights < UNREACHED, weights.astype(np.float64), np.inf)
+        return scipy.sparse.csr_array((float_weights, topology.indices, topology.indptr), shape=(size, size))
 
     def part(self, segment: Ints, along_mm: Ints) -> tuple[Ints, Ints]:
         """Return the milliseconds from a segment's start to a point on it, and from that point back."""
@@ -135,12 +135,14 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
     """
     if minute is not None and not 0 <= minute < WEEK:
         raise BadQuestion(f"一周只有 {WEEK} 分钟，没有第 {minute} 分钟")
+
     flags = net.raw.flags[net.seg_way]
-    flat, blocked = compute_flat_ground_walking_times(net.length_mm, flags, walker)
-    waits = _compute_crossing_delays(net, walker, flags)
+    flat_ms, blocked = compute_flat_ground_walking_times(net.length_mm, flags, walker)
+    delay_ms = _compute_crossing_delays(net, walker, flags)
     pieces = []
     for factor, too_steep in _compute_slope_factors(net, walker, (flags & Way.STEPS) > 0):
-        pieces.append(np.where(blocked | too_steep, BLOCKED, np.rint(flat * factor).astype(np.int64) + waits))
+        pieces.append(np.where(blocked | too_steep, BLOCKED, np.rint(flat_ms * factor).astype(np.int64) + delay_ms))
+
     return Costs(net, walker, pieces[0], pieces[1], _find_impassable_junctions(net, walker, minute))
 
 
@@ -148,20 +150,23 @@ def compute_flat_ground_walking_times(
     length_mm: Ints, flags: Ints, walker: Walker
 ) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
     """Return the walking milliseconds on flat ground for ways with these flags, and which are always blocked."""
-    flat = length_mm * 1000.0 / walker.speed_mm_s
+    flat_ms = length_mm * 1000.0 / walker.speed_mm_s
     steps = (flags & Way.STEPS) > 0
     ramp = (flags & Way.RAMP) > 0
     on_ramp = steps & ramp & walker.wheels
-    flat = np.where(((flags & Way.ROUGH) > 0) | on_ramp, flat * (walker.rough_permille / 1000), flat)
+    flat_ms = np.where(((flags & Way.ROUGH) > 0) | on_ramp, flat_ms * (walker.rough_permille / 1000), flat_ms)
+
     climbed = steps & ~on_ramp
     blocked = (flags & Way.CLOSED) > 0
     if walker.stairs_ms_per_m is None:
         blocked |= climbed
     else:
-        flat = np.where(climbed, length_mm * (walker.stairs_ms_per_m / 1000), flat)
+        flat_ms = np.where(climbed, length_mm * (walker.stairs_ms_per_m / 1000), flat_ms)
+
     if walker.kerb_ms is None:
         blocked |= (flags & Way.NO_WHEELS) > 0
-    return flat, blocked
+
+    return flat_ms, blocked
 
 
 def _compute_crossing_delays(net: Network, walker: Walker, flags: Ints) -> Ints:
@@ -177,17 +182,19 @@ def _compute_slope_factors(
     net: Network, walker: Walker, steps: NDArray[np.bool_]
 ) -> list[tuple[NDArray[np.float64], NDArray[np.bool_]]]:
     """Return each segment's slope factor and whether it is too steep, in both directions; stairs are exempt."""
-    low = net.raw.height_cm[net.seg_a]
-    high = net.raw.height_cm[net.seg_b]
-    known = (low != NO_HEIGHT) & (high != NO_HEIGHT) & ~steps
+    height_a = net.raw.height_cm[net.seg_a]
+    height_b = net.raw.height_cm[net.seg_b]
+    has_grade = (height_a != NO_HEIGHT) & (height_b != NO_HEIGHT) & ~steps
     # 1 cm over 1 mm is a survey error, not a wall: grades are taken over at least a metre.
-    grade = np.where(known, (high - low) * 10.0 / np.maximum(net.length_mm, 1000), 0.0)
+    grade = np.where(has_grade, (height_b - height_a) * 10.0 / np.maximum(net.length_mm, 1000), 0.0)
     limit = np.inf if walker.max_grade_permille is None else walker.max_grade_permille / 1000
-    found = []
-    for s in (grade, -grade):
-        tobler = np.exp(3.5 * np.abs(s + 0.05) - 0.175) if walker.slope == "tobler" else np.ones(len(s))
-        found.append((np.where(known, tobler, 1.0), known & (np.abs(s) > limit)))
-    return found
+
+    factors = []
+    for slope in (grade, -grade):
+        tobler = np.exp(3.5 * np.abs(slope + 0.05) - 0.175) if walker.slope == "tobler" else np.ones(len(slope))
+        factors.append((np.where(has_grade, tobler, 1.0), has_grade & (np.abs(slope) > limit)))
+
+    return factors
 
 
 def _find_impassable_junctions(net: Network, walker: Walker, minute: int | None) -> NDArray[np.bool_]:
@@ -195,10 +202,12 @@ def _find_impassable_junctions(net: Network, walker: Walker, minute: int | None)
     shut = (spot & Spot.SHUT) > 0
     if walker.kerb_ms is None:
         shut |= (spot & (Spot.KERB | Spot.NARROW)) > 0
+
     if minute is not None:
         for node, hours in gates(net).items():
             if hours and not any(start <= minute < end for start, end in hours):
                 shut[node] = True
+
     return shut
 
 
@@ -207,8 +216,8 @@ def closed(cost: Costs, edges: Iterable[int]) -> Costs:
     ahead = cost.ahead.copy()
     back = cost.back.copy()
     for edge in edges:
-        run = slice(int(cost.net.seg_start[edge]), int(cost.net.seg_start[edge + 1]))
-        ahead[run] = back[run] = BLOCKED
+        segments = slice(int(cost.net.seg_start[edge]), int(cost.net.seg_start[edge + 1]))
+        ahead[segments] = back[segments] = BLOCKED
     return replace(cost, ahead=ahead, back=back)
 
 

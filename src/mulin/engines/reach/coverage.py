@@ -35,8 +35,8 @@ class Circle:
 
     def gaps(self, need: int) -> list[int]:
         """Return the homes that cannot reach a type of facility in time, those with most residents first."""
-        lacking = np.flatnonzero(~self.served[:, need] & (self.weights > 0))
-        return lacking[np.lexsort((lacking, -self.weights[lacking]))].tolist()  # type: ignore[no-any-return]
+        unserved_doors = np.flatnonzero(~self.served[:, need] & (self.weights > 0))
+        return unserved_doors[np.lexsort((unserved_doors, -self.weights[unserved_doors]))].tolist()  # type: ignore[no-any-return]
 
     def worst(self, count: int = 10) -> list[int]:
         """Return the homes with the fewest facility types in reach, those with most residents first among equals."""
@@ -69,12 +69,13 @@ def circle(seconds: ArrayLike, weights: ArrayLike, limit_s: int = 600) -> Circle
     ([7, 0], 7, [1, 0])
 
     """
-    time = np.asarray(seconds)
+    times = np.asarray(seconds)
     people = np.asarray(weights, np.int64)
-    if time.ndim != 2 or len(people) != len(time):
-        raise BadQuestion(f"有 {len(time)} 个门的步行时间，却有 {len(people)} 个门的人数")
+    if times.ndim != 2 or len(people) != len(times):
+        raise BadQuestion(f"有 {len(times)} 个门的步行时间，却有 {len(people)} 个门的人数")
     if (people < 0).any():
         raise BadQuestion("有的门人数是负数")
-    served = (time >= 0) & (time <= limit_s)
+
+    served = (times >= 0) & (times <= limit_s)
     total = int(people.sum())
     return Circle(served, people @ served, total, int(people[served.all(axis=1)].sum()), people)

@@ -90,25 +90,30 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
         return _add_drawn_path(raw, edit, reach_m)
     if isinstance(edit, Gate) and not all(0 <= start < end <= WEEK for start, end in edit.hours):
         return False, raw, "小区门的开放时间写错了：每段要从早到晚，且在一周之内"
+
     # A ramp belongs to stairs even where a level path lies nearer.
-    only = int(Way.STEPS) if isinstance(edit, Ramp) else 0
-    found = _find_nearest_segment(raw, edit.at, only)
-    if found is None or found[0] > reach_m:
-        what = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
-        where = "台阶" if only else "路"
-        far = f"附近 {reach_m:.0f} 米内没有{where}" if found is None else f"离最近的{where} {found[0]:.0f} 米"
-        return False, raw, f"{what}没有放上路网：{far}"
+    required_flags = int(Way.STEPS) if isinstance(edit, Ramp) else 0
+    nearest = _find_nearest_segment(raw, edit.at, required_flags)
+    if nearest is None or nearest[0] > reach_m:
+        edit_label = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
+        way_label = "台阶" if required_flags else "路"
+        reason = (
+            f"附近 {reach_m:.0f} 米内没有{way_label}" if nearest is None else f"离最近的{way_label} {nearest[0]:.0f} 米"
+        )
+        return False, raw, f"{edit_label}没有放上路网：{reason}"
+
     if isinstance(edit, Gate):
-        raw, point = _insert_gate_point_off_junction(raw, edit.at, found)
+        raw, point = _insert_gate_point_off_junction(raw, edit.at, nearest)
         spot = raw.spot.copy()
         spot[point] |= int(Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE)
         return True, replace(raw, spot=spot, hours={**(raw.hours or {}), point: edit.hours}), "已加小区门"
-    raw, way = _split_way_at_junctions(raw, found[1])
+
+    raw, way = _split_way_at_junctions(raw, nearest[1])
     flags = raw.flags.copy()
     flags[way] |= int(Way.RAMP if isinstance(edit, Ramp) else Way.CLOSED)
     name = raw.names[int(raw.name[way])] or "无名路"
-    word = "坡道已标在" if isinstance(edit, Ramp) else "已封闭"
-    return True, replace(raw, flags=flags), f"{word}{name}"
+    message_start = "坡道已标在" if isinstance(edit, Ramp) else "已封闭"
+    return True, replace(raw, flags=flags), f"{message_start}{name}"
 
 
 def _find_junction_points(raw: RawWays) -> NDArray[np.bool_]:
@@ -120,11 +125,12 @@ def _find_junction_points(raw: RawWays) -> NDArray[np.bool_]:
 def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     """Make the stretch between the junctions around a segment a way of its own, and return its index."""
     way = int(np.searchsorted(raw.start, step, side="right")) - 1
-    inner = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
-    crossings = inner[_find_junction_points(raw)[raw.refs[inner]]]
-    before = crossings[crossings <= step][-1:]
-    after = crossings[crossings > step][:1]
-    for at in (*after, *before):  # the later cut first, so that the earlier position still holds
+    inner_positions = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
+    crossings = inner_positions[_find_junction_points(raw)[raw.refs[inner_positions]]]
+
+    cut_before = crossings[crossings <= step][-1:]
+    cut_after = crossings[crossings > step][:1]
+    for at in (*cut_after, *cut_before):  # the later cut first, so that the earlier position still holds
         raw = replace(
             raw,
             refs=np.insert(raw.refs, at, raw.refs[at]),
@@ -134,7 +140,8 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
             way_id=np.insert(raw.way_id, way, raw.way_id[way]),
             name=np.insert(raw.name, way, raw.name[way]),
         )
-    return raw, way + len(before)
+
+    return raw, way + len(cut_before)
 
 
 def _insert_gate_point_off_junction(raw: RawWays, at: Point, found: tuple[float, int, float]) -> tuple[RawWays, int]:
@@ -147,50 +154,59 @@ def _insert_gate_point_off_junction(raw: RawWays, at: Point, found: tuple[float,
 
 
 def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> tuple[float, int, float] | None:
-    """Return the nearest segment's distance in metres, its index in `refs`, and the fraction along it."""
+    """Return the segment nearest to a point, or None if no way has the flags in `only`."""
     steps = raw.steps(only)
     if not len(steps):
         return None
+
     east, north = metres_per_degree(np.array(at[1] / 1e7))
     ax = (raw.lon7[raw.refs[steps]] - at[0]) * east / 1e7
     ay = (raw.lat7[raw.refs[steps]] - at[1]) * north / 1e7
     bx = (raw.lon7[raw.refs[steps + 1]] - at[0]) * east / 1e7
     by = (raw.lat7[raw.refs[steps + 1]] - at[1]) * north / 1e7
-    square = (bx - ax) ** 2 + (by - ay) ** 2
-    share = np.clip(-(ax * (bx - ax) + ay * (by - ay)) / np.where(square > 0, square, 1.0), 0.0, 1.0)
+
+    squared_length = (bx - ax) ** 2 + (by - ay) ** 2
+    share = np.clip(-(ax * (bx - ax) + ay * (by - ay)) / np.where(squared_length > 0, squared_length, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * (bx - ax), ay + share * (by - ay))
-    best = int(np.argmin(metres))
-    return float(metres[best]), int(steps[best]), float(share[best])
+    index = int(np.argmin(metres))
+    return float(metres[index]), int(steps[index]), float(share[index])
 
 
 def _insert_point_on_segment(
-    raw: RawWays, at: Point, found: tuple[float, int, float], within_m: int = 1
+    raw: RawWays, at: Point, nearest: tuple[float, int, float], within_m: int = 1
 ) -> tuple[RawWays, int]:
     """Return a network point at a projected position: a nearby end of the segment, or a newly inserted point."""
-    _, step, share = found
+    _, step, share = nearest
     a = int(raw.refs[step])
     b = int(raw.refs[step + 1])
     lon7 = raw.lon7[a] + round(share * int(raw.lon7[b] - raw.lon7[a]))
     lat7 = raw.lat7[a] + round(share * int(raw.lat7[b] - raw.lat7[a]))
+
     east, north = metres_per_degree(np.array(at[1] / 1e7))
     for end in (a, b):
         if np.hypot((raw.lon7[end] - lon7) * east, (raw.lat7[end] - lat7) * north) < within_m * 1e7:
             return raw, end
+
     heights = int(raw.height_cm[a]), int(raw.height_cm[b])
     height = NO_HEIGHT if NO_HEIGHT in heights else round(heights[0] + share * (heights[1] - heights[0]))
     raw, point = _append_point(raw, (int(lon7), int(lat7)), height)
-    given = int(raw.length_mm[step])
-    length = raw.length_mm.copy()
-    later = np.arange(len(raw.start)) > np.searchsorted(raw.start, step, side="right") - 1
+
+    given_length = int(raw.length_mm[step])
+    lengths = raw.length_mm.copy()
+    is_later_way = np.arange(len(raw.start)) > np.searchsorted(raw.start, step, side="right") - 1
     # A split step of given length keeps at least 1 mm on each side, for 0 means "straight line".
-    parts = (max(1, round(given * share)), max(1, given - round(given * share))) if given else (0, 0)
-    length[step] = parts[0]
+    parts = (
+        (max(1, round(given_length * share)), max(1, given_length - round(given_length * share)))
+        if given_length
+        else (0, 0)
+    )
+    lengths[step] = parts[0]
     return (
         replace(
             raw,
             refs=np.insert(raw.refs, step + 1, point),
-            length_mm=np.insert(length, step + 1, parts[1]),
-            start=raw.start + later,
+            length_mm=np.insert(lengths, step + 1, parts[1]),
+            start=raw.start + is_later_way,
         ),
         point,
     )
@@ -213,24 +229,28 @@ def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[Raw
 def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]:
     if len(edit.points) < 2:
         return False, raw, "手画的路至少要有两个点"
-    before = raw
-    ends = {}
-    joined = []
-    wall = edit.flags & BARRIERS
-    for place in () if wall else (0, len(edit.points) - 1):
-        found = _find_nearest_segment(raw, edit.points[place])
+
+    original_ways = raw
+    joined_points = {}
+    joined_ends = []
+    is_wall = edit.flags & BARRIERS
+    for position in () if is_wall else (0, len(edit.points) - 1):
+        found = _find_nearest_segment(raw, edit.points[position])
         if found is not None and found[0] <= reach_m:
-            raw, ends[place] = _insert_point_on_segment(raw, edit.points[place], found)
-            joined.append(place)
-    if not joined and not wall:
-        return False, before, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
+            raw, joined_points[position] = _insert_point_on_segment(raw, edit.points[position], found)
+            joined_ends.append(position)
+
+    if not joined_ends and not is_wall:
+        return False, original_ways, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
+
     refs = []
-    for place, point in enumerate(edit.points):
-        if place in ends:
-            refs.append(ends[place])
+    for position, point in enumerate(edit.points):
+        if position in joined_points:
+            refs.append(joined_points[position])
         else:
             raw, index = _append_point(raw, point)
             refs.append(index)
+
     names = raw.names if edit.name in raw.names else (*raw.names, edit.name)
     raw = replace(
         raw,
@@ -242,6 +262,7 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
         name=np.append(raw.name, names.index(edit.name)),
         names=names,
     )
-    if wall:
+    if is_wall:
         return True, raw, "已画上围墙"
-    return True, raw, "手画的路两头都接上了" if len(joined) == 2 else "手画的路只接上了一头"
+
+    return True, raw, "手画的路两头都接上了" if len(joined_ends) == 2 else "手画的路只接上了一头"

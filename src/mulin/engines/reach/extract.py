@@ -75,7 +75,7 @@ def detect_map_file_format(file: IO[bytes]) -> str:
         head = _open_decompressed_file(file).read(HEADER_BYTES)
     except _DECOMPRESSION_ERRORS:
         return "cut"
-    return next((name for name, sign in _FILE_SIGNATURES if re.match(sign, head)), "unknown")
+    return next((name for name, signature in _FILE_SIGNATURES if re.match(signature, head)), "unknown")
 
 
 def unpack_osm_extract(file: IO[bytes], folder: Path) -> Path:
@@ -90,14 +90,16 @@ def unpack_osm_extract(file: IO[bytes], folder: Path) -> Path:
     kind = detect_map_file_format(file)
     if kind not in READABLE_FORMATS:
         raise BadExtract("不是 OSM 数据")
+
     path = folder / f"map.{kind}"
     source = _open_decompressed_file(file)
-    with path.open("wb") as out:
+    with path.open("wb") as target:
         while chunk := _read_chunk(source):
             # Check while unpacking: a small compressed file can expand to any size.
-            if out.tell() + len(chunk) > MOST_BYTES:
+            if target.tell() + len(chunk) > MOST_BYTES:
                 raise BadExtract("解压以后太大")
-            out.write(chunk)
+            target.write(chunk)
+
     return path
 
 
@@ -117,13 +119,14 @@ def read_town_and_village_names(path: Path) -> list[Settlement]:
         The file is cut off or not an extract.
 
     """
-    found = []
+    settlements = []
     try:
         for node in osmium.FileProcessor(str(path), osmium.osm.NODE).with_filter(osmium.filter.KeyFilter("place")):
             names = dict.fromkeys(node.tags.get(key) for key in ("name:zh", "name"))
-            settled = node.tags.get("place") in _SETTLEMENTS
-            if settled and isinstance(node, osmium.osm.Node) and node.location.valid():
-                found += [Settlement(name, node.location.x, node.location.y) for name in names if name]
+            is_settlement = node.tags.get("place") in _SETTLEMENTS
+            if is_settlement and isinstance(node, osmium.osm.Node) and node.location.valid():
+                settlements += [Settlement(name, node.location.x, node.location.y) for name in names if name]
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
         raise BadExtract(f"{path.name} 读不完整：{error}") from error
-    return found
+
+    return settlements

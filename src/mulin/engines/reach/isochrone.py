@@ -73,11 +73,12 @@ def isochrone(cost: Costs, origin: Snap, limits_s: Sequence[int], width_m: float
     """
     if len(origin) != 1 or origin.edge[0] < 0:
         raise BadPlace("起点没有接上路网，画不出能走到的范围")
+
     foot = compute_times_to_edge_ends(cost, origin)
     _, node, ms = find_network_entry_junctions(cost, origin, foot, towards=False)
-    longest = max(convert_limit_to_ms(limit) for limit in limits_s)
-    time = compute_junction_times(cost, [(node, ms)], longest, towards=False)[0]
-    return [_build_reachable_area(cost, origin, time, limit, width_m) for limit in limits_s]
+    longest_ms = max(convert_limit_to_ms(limit) for limit in limits_s)
+    junction_times = compute_junction_times(cost, [(node, ms)], longest_ms, towards=False)[0]
+    return [_build_reachable_area(cost, origin, junction_times, limit, width_m) for limit in limits_s]
 
 
 def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], limit_s: int, width_m: float) -> Area:
@@ -89,9 +90,10 @@ def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], li
     begin = a + (b - a) * (low[:, None] / length)
     end = a + (b - a) * (high[:, None] / length)
     lines = shapely.linestrings(np.stack([begin, end], axis=1))
-    here = net.project(origin.lon7, origin.lat7)
+
+    origin_xy = net.project(origin.lon7, origin.lat7)
     shape = shapely.union_all(
-        [shapely.buffer(shapely.union_all(lines), width_m), shapely.buffer(shapely.Point(here[0]), width_m)]
+        [shapely.buffer(shapely.union_all(lines), width_m), shapely.buffer(shapely.Point(origin_xy[0]), width_m)]
     )
     east, north = metres_per_degree(np.array(net.origin[1] / 1e7))
 
@@ -108,31 +110,34 @@ def _find_reachable_segment_parts(
     net = cost.net
     edge = net.seg_edge
     size = len(net.seg_a)
-    wide = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
+    time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
+
     first = net.seg_start[edge]
     last = net.seg_start[edge + 1]
-    numbers = np.arange(size)
-    from_a = wide[net.u[edge]] + cost.sum_ahead[numbers] - cost.sum_ahead[first]
-    from_b = wide[net.v[edge]] + cost.sum_back[last] - cost.sum_back[numbers + 1]
+    segments = np.arange(size)
+    from_a = time64[net.u[edge]] + cost.sum_ahead[segments] - cost.sum_ahead[first]
+    from_b = time64[net.v[edge]] + cost.sum_back[last] - cost.sum_back[segments + 1]
+
     length = net.length_mm
     ahead = _compute_distance_walked(limit - from_a, cost.ahead, length)
     back = _compute_distance_walked(limit - from_b, cost.back, length)
-    both = ahead + back >= length
+    is_fully_reached = ahead + back >= length
     pieces = [
-        (numbers, np.zeros(size, np.int64), np.where(both, length, ahead)),
-        (numbers, np.where(both, length, length - back), length),
+        (segments, np.zeros(size, np.int64), np.where(is_fully_reached, length, ahead)),
+        (segments, np.where(is_fully_reached, length, length - back), length),
     ]
     if origin.edge[0] >= 0:
         pieces = _add_reachable_parts_of_start_edge(cost, origin, limit, pieces)
+
     segment, low, high = (np.concatenate([piece[column] for piece in pieces]) for column in range(3))
-    some = high > low
-    return segment[some], low[some], high[some]
+    is_non_empty = high > low
+    return segment[is_non_empty], low[is_non_empty], high[is_non_empty]
 
 
-def _compute_distance_walked(left: Ints, whole: Ints, length: Ints) -> Ints:
+def _compute_distance_walked(remaining_ms: Ints, segment_ms: Ints, length: Ints) -> Ints:
     """Return the millimetres of each segment that can be walked in the remaining time."""
-    passable = (left > 0) & (whole < BLOCKED)
-    share = np.minimum(np.where(passable, left, 0), np.maximum(whole, 1)) / np.maximum(whole, 1)
+    passable = (remaining_ms > 0) & (segment_ms < BLOCKED)
+    share = np.minimum(np.where(passable, remaining_ms, 0), np.maximum(segment_ms, 1)) / np.maximum(segment_ms, 1)
     return np.where(passable, np.floor(length * share).astype(np.int64), 0)
 
 
@@ -142,33 +147,41 @@ def _add_reachable_parts_of_start_edge(
     """Add the stretches walked outwards from the origin along its own edge, merging those that overlap."""
     net = cost.net
     edge = int(origin.edge[0])
-    at = int(origin.segment[0])
-    run = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
-    offset = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])
-    own: list[tuple[int, int, int]] = []
-    spent = offset
-    place = int(origin.along_mm[0])
-    for seg in range(at, run.stop):
-        part = int(cost.part(np.array([seg]), np.array([place]))[0][0])
+    origin_segment = int(origin.segment[0])
+    edge_segments = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
+    offset_ms = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])
+
+    own_parts: list[tuple[int, int, int]] = []
+    spent_ms = offset_ms
+    begin_mm = int(origin.along_mm[0])
+    for seg in range(origin_segment, edge_segments.stop):
+        part = int(cost.part(np.array([seg]), np.array([begin_mm]))[0][0])
         rest = int(cost.ahead[seg]) - part
         stretch = int(
-            _compute_distance_walked(np.array([limit - spent]), np.array([rest]), net.length_mm[[seg]] - place)[0]
+            _compute_distance_walked(np.array([limit - spent_ms]), np.array([rest]), net.length_mm[[seg]] - begin_mm)[0]
         )
-        own.append((seg, place, place + stretch))
-        spent = spent + rest
-        place = 0
-    spent = offset
-    for seg in range(at, run.start - 1, -1):
-        end = int(origin.along_mm[0]) if seg == at else int(net.length_mm[seg])
+        own_parts.append((seg, begin_mm, begin_mm + stretch))
+        spent_ms = spent_ms + rest
+        begin_mm = 0
+
+    spent_ms = offset_ms
+    for seg in range(origin_segment, edge_segments.start - 1, -1):
+        end = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
         part = int(cost.part(np.array([seg]), np.array([end]))[1][0])
-        stretch = int(_compute_distance_walked(np.array([limit - spent]), np.array([part]), np.array([end]))[0])
-        own.append((seg, end - stretch, end))
-        spent += part
+        stretch = int(_compute_distance_walked(np.array([limit - spent_ms]), np.array([part]), np.array([end]))[0])
+        own_parts.append((seg, end - stretch, end))
+        spent_ms += part
+
     kept = [(s[outside], lo[outside], hi[outside]) for s, lo, hi in pieces for outside in [net.seg_edge[s] != edge]]
     for s, lo, hi in pieces:
         inside = net.seg_edge[s] == edge
-        own += list(zip(s[inside].tolist(), lo[inside].tolist(), hi[inside].tolist(), strict=True))
-    merged = [(seg, lo, hi) for seg in run for lo, hi in _merge_intervals([(lo, hi) for s, lo, hi in own if s == seg])]
+        own_parts += list(zip(s[inside].tolist(), lo[inside].tolist(), hi[inside].tolist(), strict=True))
+
+    merged = [
+        (seg, lo, hi)
+        for seg in edge_segments
+        for lo, hi in _merge_intervals([(lo, hi) for s, lo, hi in own_parts if s == seg])
+    ]
     columns = zip(*merged, strict=True) if merged else [(), (), ()]
     segment, low, high = (np.array(column, np.int64) for column in columns)
     return [*kept, (segment, low, high)]

@@ -29,8 +29,8 @@ class _AddedEdges:
         self.u.append(u)
         self.v.append(v)
         self.counts.append(len(columns[0]))
-        for kept, new in zip(self.columns, columns, strict=True):
-            kept.append(new)
+        for column, new_values in zip(self.columns, columns, strict=True):
+            column.append(new_values)
 
 
 def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: int = int(Way.FOOTPATH)) -> Costs:
@@ -60,74 +60,89 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
     """
     if len(a) != 1 or len(b) != 1:
         raise BadPlace("新通道要有一个起点和一个终点")
-    for end, word in ((a, "起点"), (b, "终点")):
+
+    for end, end_label in ((a, "起点"), (b, "终点")):
         if end.edge[0] < 0:
-            raise BadPlace(f"新通道的{word}离最近的路 {int(end.offset_mm[0]) // 1000:,} 米，没有接上路网")
+            raise BadPlace(f"新通道的{end_label}离最近的路 {int(end.offset_mm[0]) // 1000:,} 米，没有接上路网")
+
     net = cost.net
     stations = list(net.stations)
-    growth = _AddedEdges([], [], [], [[] for _ in range(6)])
+    added_edges = _AddedEdges([], [], [], [[] for _ in range(6)])
     lon7: list[int] = []
     lat7: list[int] = []
-    nodes: list[int] = []
+    new_points: list[int] = []
     for end in (a, b):
-        station = MidEdgeJunction(net.size + len(nodes), int(end.edge[0]), int(end.segment[0]), int(end.along_mm[0]))
-        point = len(net.raw.lon7) + len(nodes)
-        p = net.seg_a[station.segment]
-        q = net.seg_b[station.segment]
+        station = MidEdgeJunction(
+            net.size + len(new_points), int(end.edge[0]), int(end.segment[0]), int(end.along_mm[0])
+        )
+        point = len(net.raw.lon7) + len(new_points)
+        point_a = net.seg_a[station.segment]
+        point_b = net.seg_b[station.segment]
         share = station.along_mm / max(int(net.length_mm[station.segment]), 1)
-        lon7.append(int(net.raw.lon7[p]) + round(share * int(net.raw.lon7[q] - net.raw.lon7[p])))
-        lat7.append(int(net.raw.lat7[p]) + round(share * int(net.raw.lat7[q] - net.raw.lat7[p])))
-        nodes.append(point)
-        _connect_new_junction(cost, growth, station, stations, nodes)
+        lon7.append(int(net.raw.lon7[point_a]) + round(share * int(net.raw.lon7[point_b] - net.raw.lon7[point_a])))
+        lat7.append(int(net.raw.lat7[point_a]) + round(share * int(net.raw.lat7[point_b] - net.raw.lat7[point_a])))
+        new_points.append(point)
+        _connect_new_junction(cost, added_edges, station, stations, new_points)
         stations.append(station)
+
     length = length_mm
     if length is None:
         length = int(compute_distance_mm(*(np.array([axis]) for axis in (lon7[0], lat7[0], lon7[1], lat7[1])))[0])
-    one = np.array([max(length, 1)])
-    flat, blocked = compute_flat_ground_walking_times(one, np.array([flags]), cost.walker)
-    ms = np.where(blocked, BLOCKED, np.rint(flat).astype(np.int64))
+
+    lengths = np.array([max(length, 1)])
+    flat_ms, blocked = compute_flat_ground_walking_times(lengths, np.array([flags]), cost.walker)
+    ms = np.where(blocked, BLOCKED, np.rint(flat_ms).astype(np.int64))
     way = np.array([len(net.raw.flags)])
-    growth.add_edge(net.size, net.size + 1, [np.array([nodes[0]]), np.array([nodes[1]]), way, one, ms, ms])
-    return _build_costs_with_added_edges(cost, growth, stations, (nodes, lon7, lat7), flags)
+    added_edges.add_edge(
+        net.size, net.size + 1, [np.array([new_points[0]]), np.array([new_points[1]]), way, lengths, ms, ms]
+    )
+    return _build_costs_with_added_edges(cost, added_edges, stations, (new_points, lon7, lat7), flags)
 
 
 def _connect_new_junction(
-    cost: Costs, growth: _AddedEdges, station: MidEdgeJunction, stations: list[MidEdgeJunction], nodes: list[int]
+    cost: Costs,
+    added_edges: _AddedEdges,
+    station: MidEdgeJunction,
+    stations: list[MidEdgeJunction],
+    new_points: list[int],
 ) -> None:
     """Add edges from a new mid-edge junction to both ends of its edge and to other new junctions on it."""
     net = cost.net
 
     def get_junction_point(node: int) -> int:
-        return int(net.node_point[node]) if node < net.size else nodes[node - net.size]
+        return int(net.node_point[node]) if node < net.size else new_points[node - net.size]
 
     first = int(net.seg_start[station.edge])
     last = int(net.seg_start[station.edge + 1])
     u = int(net.u[station.edge])
     v = int(net.v[station.edge])
-    here = (station.segment, station.along_mm)
-    growth.add_edge(
+    position = (station.segment, station.along_mm)
+    added_edges.add_edge(
         u,
         station.node,
-        _copy_segments_between(cost, (first, 0), here, (get_junction_point(u), get_junction_point(station.node))),
+        _copy_segments_between(cost, (first, 0), position, (get_junction_point(u), get_junction_point(station.node))),
     )
-    growth.add_edge(
+    added_edges.add_edge(
         station.node,
         v,
         _copy_segments_between(
             cost,
-            here,
+            position,
             (last - 1, int(net.length_mm[last - 1])),
             (get_junction_point(station.node), get_junction_point(v)),
         ),
     )
     for other in stations:
         if other.edge == station.edge:
-            there = (other.segment, other.along_mm)
-            ends = (station.node, other.node) if here <= there else (other.node, station.node)
-            run = _copy_segments_between(
-                cost, min(here, there), max(here, there), (get_junction_point(ends[0]), get_junction_point(ends[1]))
+            other_position = (other.segment, other.along_mm)
+            ends = (station.node, other.node) if position <= other_position else (other.node, station.node)
+            segments = _copy_segments_between(
+                cost,
+                min(position, other_position),
+                max(position, other_position),
+                (get_junction_point(ends[0]), get_junction_point(ends[1])),
             )
-            growth.add_edge(*ends, run)
+            added_edges.add_edge(*ends, segments)
 
 
 def _copy_segments_between(
@@ -138,55 +153,59 @@ def _copy_segments_between(
     run = np.arange(begin[0], end[0] + 1)
     low = np.where(run == begin[0], begin[1], 0)
     high = np.where(run == end[0], end[1], net.length_mm[run])
+
     a = net.seg_a[run].copy()
     b = net.seg_b[run].copy()
     a[0], b[-1] = points
+
     ahead_low, back_low = cost.part(run, low)
     ahead_high, back_high = cost.part(run, high)
     # Running totals keep the rounding of the whole edge: the parts add up to it.
-    whole = high >= net.length_mm[run]
-    ahead_high = np.where(whole, cost.ahead[run], ahead_high)
-    back_high = np.where(whole, cost.back[run], back_high)
+    reaches_end = high >= net.length_mm[run]
+    ahead_high = np.where(reaches_end, cost.ahead[run], ahead_high)
+    back_high = np.where(reaches_end, cost.back[run], back_high)
     return [a, b, net.seg_way[run], high - low, ahead_high - ahead_low, back_high - back_low]
 
 
 def _build_costs_with_added_edges(
     cost: Costs,
-    growth: _AddedEdges,
+    added_edges: _AddedEdges,
     stations: list[MidEdgeJunction],
     feet: tuple[list[int], list[int], list[int]],
     flags: int,
 ) -> Costs:
     net = cost.net
     raw = cost.net.raw
-    nodes, lon7, lat7 = feet
-    two = np.zeros(2, np.int64)
+    new_points, lon7, lat7 = feet
+    two_zeros = np.zeros(2, np.int64)
     raw = replace(
         raw,
         lon7=np.concatenate([raw.lon7, lon7]),
         lat7=np.concatenate([raw.lat7, lat7]),
-        height_cm=np.concatenate([raw.height_cm, two + NO_HEIGHT]),
-        spot=np.concatenate([raw.spot, two]),
-        point_id=np.concatenate([raw.point_id, two]),
-        refs=np.concatenate([raw.refs, nodes]),
-        length_mm=np.concatenate([raw.length_mm, two]),
+        height_cm=np.concatenate([raw.height_cm, two_zeros + NO_HEIGHT]),
+        spot=np.concatenate([raw.spot, two_zeros]),
+        point_id=np.concatenate([raw.point_id, two_zeros]),
+        refs=np.concatenate([raw.refs, new_points]),
+        length_mm=np.concatenate([raw.length_mm, two_zeros]),
         start=np.append(raw.start, raw.start[-1] + 2),
         flags=np.append(raw.flags, flags | int(Way.DRAWN)),
         way_id=np.append(raw.way_id, 0),
         name=np.append(raw.name, 0),
     )
-    u = np.concatenate([net.u, growth.u])
-    v = np.concatenate([net.v, growth.v])
-    old = (net.seg_a, net.seg_b, net.seg_way, net.length_mm, cost.ahead, cost.back)
+
+    u = np.concatenate([net.u, added_edges.u])
+    v = np.concatenate([net.v, added_edges.v])
+    old_columns = (net.seg_a, net.seg_b, net.seg_way, net.length_mm, cost.ahead, cost.back)
     a, b, way, length, ahead, back = (
-        np.concatenate([kept, *new]) for kept, new in zip(old, growth.columns, strict=True)
+        np.concatenate([old_column, *new_values])
+        for old_column, new_values in zip(old_columns, added_edges.columns, strict=True)
     )
-    grown = Network(
+    extended_net = Network(
         raw,
-        np.concatenate([net.node_point, nodes]),
+        np.concatenate([net.node_point, new_points]),
         u,
         v,
-        np.concatenate([net.seg_start, net.seg_start[-1] + np.cumsum(growth.counts)]),
+        np.concatenate([net.seg_start, net.seg_start[-1] + np.cumsum(added_edges.counts)]),
         a,
         b,
         way,
@@ -196,4 +215,4 @@ def _build_costs_with_added_edges(
         tuple(stations),
         net.surveyed,
     )
-    return Costs(grown, cost.walker, ahead, back, np.concatenate([cost.shut, two > 0]))
+    return Costs(extended_net, cost.walker, ahead, back, np.concatenate([cost.shut, two_zeros > 0]))

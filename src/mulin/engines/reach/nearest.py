@@ -61,28 +61,30 @@ def find_network_entry_junctions(
 
     """
     net = cost.net
-    on = np.flatnonzero(points.edge >= 0)
-    edge = points.edge[on]
+    attached = np.flatnonzero(points.edge >= 0)
+    edge = points.edge[attached]
     ends = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
-    who = [on, on]
-    node = [net.u[edge], net.v[edge]]
-    ms = [ends[0][on], ends[1][on]]
+    point_parts = [attached, attached]
+    node_parts = [net.u[edge], net.v[edge]]
+    ms_parts = [ends[0][attached], ends[1][attached]]
     if net.stations:
         stations = snap_mid_edge_junctions(net)
-        base = compute_times_to_edge_ends(cost, stations)
+        station_costs = compute_times_to_edge_ends(cost, stations)
         if towards:
-            at, point = find_pairs_on_same_edge(stations, points)
-            ms.append(compute_same_edge_times(stations, base, points, foot, (at, point)))
+            station_index, point = find_pairs_on_same_edge(stations, points)
+            ms_parts.append(compute_same_edge_times(stations, station_costs, points, foot, (station_index, point)))
         else:
-            point, at = find_pairs_on_same_edge(points, stations)
-            ms.append(compute_same_edge_times(points, foot, stations, base, (point, at)))
-        who.append(point)
-        node.append(np.array([station.node for station in net.stations], np.int64)[at])
-    who_all = np.concatenate(who)
-    node_all = np.concatenate(node)
-    ms_all = np.concatenate(ms)
-    good = (ms_all < UNREACHED) & ~cost.shut[node_all]
-    return who_all[good], node_all[good], ms_all[good]
+            point, station_index = find_pairs_on_same_edge(points, stations)
+            ms_parts.append(compute_same_edge_times(points, foot, stations, station_costs, (point, station_index)))
+
+        point_parts.append(point)
+        node_parts.append(np.array([station.node for station in net.stations], np.int64)[station_index])
+
+    all_points = np.concatenate(point_parts)
+    all_nodes = np.concatenate(node_parts)
+    all_ms = np.concatenate(ms_parts)
+    is_passable = (all_ms < UNREACHED) & ~cost.shut[all_nodes]
+    return all_points[is_passable], all_nodes[is_passable], all_ms[is_passable]
 
 
 @dataclass(frozen=True)
@@ -148,10 +150,10 @@ class Reach:
         """
         foot = compute_times_to_edge_ends(self.cost, doors)
         time = np.empty((len(doors), len(self.needs)), np.int32)
-        which = np.empty_like(time)
+        facilities = np.empty_like(time)
         for number in range(len(self.needs)):
-            time[:, number], which[:, number], _ = compute_home_to_facility_times(self, number, doors, foot)
-        return time, which
+            time[:, number], facilities[:, number], _ = compute_home_to_facility_times(self, number, doors, foot)
+        return time, facilities
 
     def seconds(self, doors: Snap) -> Times:
         """Return the walking seconds for every home and facility type, shape (D, C); -1 is out of reach."""
@@ -175,52 +177,62 @@ def compute_home_to_facility_times(
     """
     net = reach.cost.net
     labels_ms = reach.time_ms[number]
-    who, node, ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
+    entry_door, node, ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
     total = ms + np.where(labels_ms[node] < UNREACHED, labels_ms[node].astype(np.int64), BLOCKED)
+
     points = reach.places[number]
     pairs = find_pairs_on_same_edge(doors, points)
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
-    direct = compute_same_edge_times(doors, foot, points, compute_times_to_edge_ends(reach.cost, points), pairs)
+    direct_ms = compute_same_edge_times(doors, foot, points, compute_times_to_edge_ends(reach.cost, points), pairs)
     if facility:
         _, root = reach.tree(number)
-        item = np.concatenate([root[node], pairs[1]])
+        facility_index = np.concatenate([root[node], pairs[1]])
     else:
-        item = np.zeros(len(node) + len(pairs[1]), np.int64)
-    first = np.concatenate([node, np.full(len(pairs[0]), -1)])
-    door = np.concatenate([who, pairs[0]])
-    total = np.concatenate([total, direct])
-    order = np.lexsort((first, item, total, door))
+        facility_index = np.zeros(len(node) + len(pairs[1]), np.int64)
+
+    first_junction = np.concatenate([node, np.full(len(pairs[0]), -1)])
+    door = np.concatenate([entry_door, pairs[0]])
+    total = np.concatenate([total, direct_ms])
+
+    # Keep the fastest way of each door.
+    order = np.lexsort((first_junction, facility_index, total, door))
     best = order[np.flatnonzero(np.diff(door[order], prepend=-1))]
     best = best[total[best] <= reach.limit_ms]
+
     time = np.full(len(doors), UNREACHED, np.int32)
-    which = np.full(len(doors), -1, np.int32)
-    ahead = np.full(len(doors), -1, np.int64)
+    nearest_facility = np.full(len(doors), -1, np.int32)
+    next_junction = np.full(len(doors), -1, np.int64)
     time[door[best]] = total[best]
-    which[door[best]] = item[best]
-    ahead[door[best]] = first[best]
+    nearest_facility[door[best]] = facility_index[best]
+    next_junction[door[best]] = first_junction[best]
     assert net.size == len(labels_ms)  # noqa: S101  an answer of another network would be read without an error
-    return time, which, ahead
+    return time, nearest_facility, next_junction
 
 
 def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
     topology = cost.net.topology
-    wide = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
-    tight = np.flatnonzero(wide[topology.rows] + cost.to_goal == wide[topology.indices])
+    time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
+    tight_arcs = np.flatnonzero(time64[topology.rows] + cost.to_goal == time64[topology.indices])
     parent = np.full(cost.net.size, -1, np.int64)
     # Slots ascend by row; assigned backwards, the lowest row is written last and stays.
-    parent[topology.indices[tight][::-1]] = topology.rows[tight][::-1]
+    parent[topology.indices[tight_arcs][::-1]] = topology.rows[tight_arcs][::-1]
     parent[time == UNREACHED] = -1
-    who, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
-    order = np.lexsort((who, ms, node))
-    first = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
-    first = first[ms[first] == wide[node[first]]]
+
+    entry_facility, node, ms = find_network_entry_junctions(
+        cost, points, compute_times_to_edge_ends(cost, points), towards=True
+    )
+    order = np.lexsort((entry_facility, ms, node))
+    fastest_entries = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
+    fastest_entries = fastest_entries[ms[fastest_entries] == time64[node[fastest_entries]]]
     facility = np.full(cost.net.size, -1, np.int64)
-    parent[node[first]] = -1
-    facility[node[first]] = who[first]
+    parent[node[fastest_entries]] = -1
+    facility[node[fastest_entries]] = entry_facility[fastest_entries]
+
     root = np.where(parent < 0, np.arange(cost.net.size), parent)
     # Pointer jumping: each round doubles how far every junction has looked towards its root.
     while (root[root] != root).any():
         root = root[root]
+
     return parent, facility[root]
 
 
@@ -266,13 +278,14 @@ def select_k_nearest_per_group(group: Ints, time: Ints, item: Ints, k: int) -> I
     [1, 2, 3]
     """
     order = np.lexsort((time, item, group))
-    fresh = (np.diff(group[order], prepend=-1) != 0) | (np.diff(item[order], prepend=-1) != 0)
-    order = order[fresh]
+    is_first_of_item = (np.diff(group[order], prepend=-1) != 0) | (np.diff(item[order], prepend=-1) != 0)
+    order = order[is_first_of_item]
+
     order = order[np.lexsort((item[order], time[order], group[order]))]
-    begins = np.flatnonzero(np.diff(group[order], prepend=-1))
-    rank = np.arange(len(order)) - np.repeat(begins, np.diff(np.append(begins, len(order))))
-    chosen: Ints = order[rank < k]
-    return chosen
+    group_starts = np.flatnonzero(np.diff(group[order], prepend=-1))
+    rank = np.arange(len(order)) - np.repeat(group_starts, np.diff(np.append(group_starts, len(order))))
+    nearest_rows: Ints = order[rank < k]
+    return nearest_rows
 
 
 @dataclass(frozen=True)
@@ -299,24 +312,27 @@ class Several:
     def at(self, doors: Snap) -> tuple[Times, Times]:
         """Return each home's k nearest times (ms) and facilities, shape (D, k), padded with `UNREACHED` and -1."""
         foot = compute_times_to_edge_ends(self.cost, doors)
-        who, node, ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
+        entry_door, node, ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
         count = np.diff(self.indptr)[node]
         row = np.repeat(self.indptr[node] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
         pairs = find_pairs_on_same_edge(doors, self.places)
-        direct = compute_same_edge_times(
+        direct_ms = compute_same_edge_times(
             doors, foot, self.places, compute_times_to_edge_ends(self.cost, self.places), pairs
         )
-        door = np.concatenate([np.repeat(who, count), pairs[0]])
-        total = np.concatenate([np.repeat(ms, count) + self.time_ms[row], direct])
-        item = np.concatenate([self.facility[row], pairs[1]])
-        near = np.flatnonzero(total <= self.limit_ms)
-        chosen = near[select_k_nearest_per_group(door[near], total[near], item[near], self.k)]
+        door = np.concatenate([np.repeat(entry_door, count), pairs[0]])
+        total = np.concatenate([np.repeat(ms, count) + self.time_ms[row], direct_ms])
+        facility = np.concatenate([self.facility[row], pairs[1]])
+        within_limit = np.flatnonzero(total <= self.limit_ms)
+        nearest_rows = within_limit[
+            select_k_nearest_per_group(door[within_limit], total[within_limit], facility[within_limit], self.k)
+        ]
+
         time = np.full((len(doors), self.k), UNREACHED, np.int32)
-        which = np.full((len(doors), self.k), -1, np.int32)
-        rank = np.arange(len(chosen)) - np.searchsorted(door[chosen], door[chosen])
-        time[door[chosen], rank] = total[chosen]
-        which[door[chosen], rank] = item[chosen]
-        return time, which
+        facilities = np.full((len(doors), self.k), -1, np.int32)
+        rank = np.arange(len(nearest_rows)) - np.searchsorted(door[nearest_rows], door[nearest_rows])
+        time[door[nearest_rows], rank] = total[nearest_rows]
+        facilities[door[nearest_rows], rank] = facility[nearest_rows]
+        return time, facilities
 
 
 def several(
@@ -337,25 +353,27 @@ def several(
     """
     if k < 1:
         raise BadQuestion(f"要找最近的 {k} 个设施，至少要一个")
+
     limit_ms = convert_limit_to_ms(limit_s)
     starts = list_search_start_junctions(cost, points, towards=True)
     rows: list[tuple[Ints, Ints, Ints]] = []
     for number, node, ms in search_from_each_start(cost, starts, limit_ms):
         rows.append((node, ms.astype(np.int64), np.full(len(node), number)))
+
     empty = np.empty(0, np.int64)
-    node, ms_all, item = (
+    node, ms_all, facility = (
         np.concatenate([empty, *column]) for column in (zip(*rows, strict=True) if rows else [()] * 3)
     )
-    chosen = select_k_nearest_per_group(node, ms_all, item, k)
-    indptr = np.searchsorted(node[chosen], np.arange(cost.net.size + 1))
-    return Several(cost, limit_ms, k, points, indptr, ms_all[chosen], item[chosen])
+    nearest_rows = select_k_nearest_per_group(node, ms_all, facility, k)
+    indptr = np.searchsorted(node[nearest_rows], np.arange(cost.net.size + 1))
+    return Several(cost, limit_ms, k, points, indptr, ms_all[nearest_rows], facility[nearest_rows])
 
 
 def list_search_start_junctions(cost: Costs, points: Snap, *, towards: bool) -> list[SearchStarts]:
     """Return the starting junctions and times of one search for each snapped point."""
-    who, node, ms = find_network_entry_junctions(
+    point, node, ms = find_network_entry_junctions(
         cost, points, compute_times_to_edge_ends(cost, points), towards=towards
     )
-    order = np.argsort(who, kind="stable")
-    cut = np.searchsorted(who[order], np.arange(1, len(points)))
-    return list(zip(np.split(node[order], cut), np.split(ms[order], cut), strict=True)) if len(points) else []
+    order = np.argsort(point, kind="stable")
+    cuts = np.searchsorted(point[order], np.arange(1, len(points)))
+    return list(zip(np.split(node[order], cuts), np.split(ms[order], cuts), strict=True)) if len(points) else []

@@ -38,15 +38,19 @@ def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float 
     """Project each point onto every segment within the radius, or by default onto all that may be nearest."""
     owner, tree = net.pieces
     xy = net.project(lon7, lat7)
-    least = tree.query(xy)[0] if radius_m is None else np.full(len(xy), radius_m)
+    search_radius = tree.query(xy)[0] if radius_m is None else np.full(len(xy), radius_m)
     # The local plane stretches east-west by up to a percent across a city: widen before measuring exactly.
-    near = tree.query_ball_point(xy, (np.atleast_1d(least) + PIECE_M / 2) * 1.02 + 0.1, return_sorted=False)
-    count = np.array([len(found) for found in near], np.int64)
-    piece = np.fromiter((index for found in near for index in found), np.int64, count=int(count.sum()))
+    near_pieces = tree.query_ball_point(
+        xy, (np.atleast_1d(search_radius) + PIECE_M / 2) * 1.02 + 0.1, return_sorted=False
+    )
+    count = np.array([len(pieces) for pieces in near_pieces], np.int64)
+    piece = np.fromiter((index for pieces in near_pieces for index in pieces), np.int64, count=int(count.sum()))
+
     size = len(net.seg_a)
     key = np.unique(np.repeat(np.arange(len(xy)), count) * size + owner[piece])
     point = key // size
     segment = key % size
+
     raw = net.raw
     a = net.seg_a[segment]
     b = net.seg_b[segment]
@@ -58,11 +62,12 @@ def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float 
     ay = (raw.lat7[a] - y7) * north / 1e7
     dx = (raw.lon7[b] - raw.lon7[a]) * east / 1e7
     dy = (raw.lat7[b] - raw.lat7[a]) * north / 1e7
-    square = dx**2 + dy**2
-    share = np.clip(-(ax * dx + ay * dy) / np.where(square > 0, square, 1.0), 0.0, 1.0)
+
+    squared_length = dx**2 + dy**2
+    share = np.clip(-(ax * dx + ay * dy) / np.where(squared_length > 0, squared_length, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * dx, ay + share * dy)
-    found = Projections(point, segment, metres, share)
-    return found if radius_m is None else found.select_rows(metres <= radius_m)
+    projections = Projections(point, segment, metres, share)
+    return projections if radius_m is None else projections.select_rows(metres <= radius_m)
 
 
 def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projections) -> Ints:
@@ -73,8 +78,9 @@ def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projection
         begin = net.project(lon7[foot.point], lat7[foot.point])
         a = net.xy[net.seg_a[foot.segment]]
         b = net.xy[net.seg_b[foot.segment]]
-        bits = shapely.linestrings(np.stack([begin, a + (b - a) * foot.share[:, None]], axis=1))
+        lines = shapely.linestrings(np.stack([begin, a + (b - a) * foot.share[:, None]], axis=1))
         # "crosses": a door in a wall, or a path along a bank, touches it and is not stopped.
-        bit, barrier = tree.query(bits, predicate="crosses")
-        np.bitwise_or.at(crossed, bit, flags[barrier])
+        line_index, barrier = tree.query(lines, predicate="crosses")
+        np.bitwise_or.at(crossed, line_index, flags[barrier])
+
     return crossed

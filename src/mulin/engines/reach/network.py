@@ -150,6 +150,7 @@ class Network:
         key = rows * self.size + columns
         arcs = np.argsort(key, kind="stable")
         arcs = arcs[rows[arcs] != columns[arcs]]
+
         first = np.flatnonzero(np.diff(key[arcs], prepend=-1))
         slot_rows = rows[arcs[first]]
         counts = np.bincount(slot_rows, minlength=self.size)
@@ -161,33 +162,37 @@ class Network:
         """Cut surveyed segments into pieces of at most `PIECE_M`; return their segments and a midpoint k-d tree."""
         a = self.xy[self.seg_a[: self.surveyed]]
         b = self.xy[self.seg_b[: self.surveyed]]
-        count = np.maximum(np.ceil(np.hypot(*(b - a).T) / PIECE_M), 1).astype(np.int64)
-        owner = np.repeat(np.arange(len(a)), count)
-        place = np.arange(len(owner)) - np.repeat(np.cumsum(count) - count, count)
-        return owner, scipy.spatial.cKDTree(a[owner] + (b - a)[owner] * ((place + 0.5) / count[owner])[:, None])
+        piece_counts = np.maximum(np.ceil(np.hypot(*(b - a).T) / PIECE_M), 1).astype(np.int64)
+        owner = np.repeat(np.arange(len(a)), piece_counts)
+        piece_index = np.arange(len(owner)) - np.repeat(np.cumsum(piece_counts) - piece_counts, piece_counts)
+        return owner, scipy.spatial.cKDTree(
+            a[owner] + (b - a)[owner] * ((piece_index + 0.5) / piece_counts[owner])[:, None]
+        )
 
     @cached_property
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
         """Return the flags and a spatial index of the wall and water segments that separate homes from ways."""
         raw = self.raw
-        at = self.raw.steps(int(BARRIERS))
-        ends = np.stack([self.xy[raw.refs[at]], self.xy[raw.refs[at + 1]]], axis=1)
-        way = np.searchsorted(raw.start, at, side="right") - 1
+        steps = self.raw.steps(int(BARRIERS))
+        ends = np.stack([self.xy[raw.refs[steps]], self.xy[raw.refs[steps + 1]]], axis=1)
+        way = np.searchsorted(raw.start, steps, side="right") - 1
         return raw.flags[way] & int(BARRIERS), shapely.STRtree(shapely.linestrings(ends))
 
     def footpath_share(self) -> tuple[int, int]:
         """Return the metres of mapped footpaths and the metres of all ways, as two integers."""
-        foot = (self.raw.flags[self.seg_way] & Way.FOOTPATH) > 0
-        return int(self.length_mm[foot].sum()) // 1000, int(self.length_mm.sum()) // 1000
+        is_footpath = (self.raw.flags[self.seg_way] & Way.FOOTPATH) > 0
+        return int(self.length_mm[is_footpath].sum()) // 1000, int(self.length_mm.sum()) // 1000
 
     def defects(self) -> list[str]:
         """Return warnings about the network: edits that could not be applied, and disconnected parts."""
         sizes = np.bincount(self.component)
-        found = [outcome.sentence for outcome in self.outcomes if not outcome.applied]
+        messages = [outcome.sentence for outcome in self.outcomes if not outcome.applied]
         if len(sizes) > 1:
-            cut = int(sizes[1:].sum())
-            found.append(f"有 {len(sizes) - 1} 片路没有和主路网连上，共 {cut} 个路口（全部 {self.size} 个）")
-        return found
+            cut_off_count = int(sizes[1:].sum())
+            messages.append(
+                f"有 {len(sizes) - 1} 片路没有和主路网连上，共 {cut_off_count} 个路口（全部 {self.size} 个）"
+            )
+        return messages
 
 
 def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
@@ -207,20 +212,22 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
 
     """
     raw, outcomes = apply_map_edits(raw, edits)
-    at = raw.steps()
-    a = raw.refs[at]
-    b = raw.refs[at + 1]
-    way = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))[at]
-    length = raw.length_mm[at]
-    given = length > 0
-    length = np.where(given, length, compute_distance_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b]))
-    real = a != b
-    if not real.any():
+    steps = raw.steps()
+    a = raw.refs[steps]
+    b = raw.refs[steps + 1]
+    way = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))[steps]
+    length = raw.length_mm[steps]
+    has_length = length > 0
+    length = np.where(has_length, length, compute_distance_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b]))
+    has_two_points = a != b
+    if not has_two_points.any():
         raise NoWays("路网里没有一段能走的路")
-    a = a[real]
-    b = b[real]
-    way = way[real]
-    length = length[real]
+
+    a = a[has_two_points]
+    b = b[has_two_points]
+    way = way[has_two_points]
+    length = length[has_two_points]
+
     chains = contract_segments(a, b, _find_required_junctions(raw, a, b, way))
     junctions, ends = np.unique(np.concatenate([chains.tail, chains.head]), return_inverse=True)
     u = ends[: len(chains.tail)]
@@ -246,13 +253,14 @@ def _find_required_junctions(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArr
     """Return the points that must stay junctions: gates, kerbs, and the ends of stairs."""
     keep: NDArray[np.bool_] = (raw.spot & int(OBSTACLE_SPOTS)) > 0
     kind = raw.flags[way] & int(EDGE_SPLITTING_FLAGS)
-    low = np.full(len(keep), 2**31)
-    high = np.full(len(keep), -1)
+    lowest_flags = np.full(len(keep), 2**31)
+    highest_flags = np.full(len(keep), -1)
     for ends in (a, b):
-        np.minimum.at(low, ends, kind)
-        np.maximum.at(high, ends, kind)
+        np.minimum.at(lowest_flags, ends, kind)
+        np.maximum.at(highest_flags, ends, kind)
+
     # Where the lowest and highest flags differ, two kinds of way meet at the point.
-    return keep | (low < high)
+    return keep | (lowest_flags < highest_flags)
 
 
 def label_connected_components(u: Ints, v: Ints, size: int) -> Ints:
@@ -263,8 +271,8 @@ def label_connected_components(u: Ints, v: Ints, size: int) -> Ints:
     by_size = np.argsort(-np.bincount(label), kind="stable")
     rank = np.empty(len(by_size), np.int64)
     rank[by_size] = np.arange(len(by_size))
-    ranked: Ints = rank[label]
-    return ranked
+    component: Ints = rank[label]
+    return component
 
 
 def gates(net: Network) -> Mapping[int, tuple[tuple[int, int], ...]]:

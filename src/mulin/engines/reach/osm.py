@@ -42,6 +42,7 @@ def read_osm(path: Path, box: Box | None = None, progress: Progress | None = Non
     """
     if not path.is_file():
         raise BadExtract(f"找不到文件 {path.name}")
+
     raw = _parse_osm_file(path, progress, box).filter_by_box(box).to_raw_ways()
     if not (raw.flags & int(BARRIERS) == 0).any():
         raise NoWays(f"{path.name} 里没有可以步行的路" + ("（所选范围内）" if box else ""))
@@ -79,24 +80,25 @@ class ParsedWays:
 
     def filter_by_box(self, box: Box | None) -> ParsedWays:
         """Keep the ways that have at least two known points, one of them in the box; unknown points are dropped."""
-        known = self.xs != _UNKNOWN
-        near = known
+        is_known = self.xs != _UNKNOWN
+        in_box = is_known
         if box is not None:
             west, south, east, north = box
-            near = known & (self.xs >= west) & (self.xs <= east) & (self.ys >= south) & (self.ys <= north)
+            in_box = is_known & (self.xs >= west) & (self.xs <= east) & (self.ys >= south) & (self.ys <= north)
+
         way = np.repeat(np.arange(len(self.count)), self.count)
-        count = np.bincount(way[known], minlength=len(self.count))
-        keep = (count >= 2) & (np.bincount(way[near], minlength=len(self.count)) > 0)
-        point = known & keep[way]
+        count = np.bincount(way[is_known], minlength=len(self.count))
+        keep_way = (count >= 2) & (np.bincount(way[in_box], minlength=len(self.count)) > 0)
+        keep_point = is_known & keep_way[way]
         return replace(
             self,
-            ids=self.ids[point],
-            xs=self.xs[point],
-            ys=self.ys[point],
-            count=count[keep],
-            flags=self.flags[keep],
-            way_ids=self.way_ids[keep],
-            name=self.name[keep],
+            ids=self.ids[keep_point],
+            xs=self.xs[keep_point],
+            ys=self.ys[keep_point],
+            count=count[keep_way],
+            flags=self.flags[keep_way],
+            way_ids=self.way_ids[keep_way],
+            name=self.name[keep_way],
         )
 
     def to_raw_ways(self) -> RawWays:
@@ -104,13 +106,14 @@ class ParsedWays:
         point_id, first, refs = np.unique(self.ids, return_index=True, return_inverse=True)
         height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)
         spot = np.zeros(len(point_id), np.int64)
-        nodes = np.array(list(self.spots), np.int64)
-        at = np.minimum(np.searchsorted(point_id, nodes), max(len(point_id) - 1, 0))
-        if len(nodes) and len(point_id):
-            here = np.flatnonzero(point_id[at] == nodes)
-            told = np.array(list(self.spots.values()), np.int64)
-            spot[at[here]] = told[here, 0]
-            height_cm[at[here]] = told[here, 1]
+        tagged_ids = np.array(list(self.spots), np.int64)
+        positions = np.minimum(np.searchsorted(point_id, tagged_ids), max(len(point_id) - 1, 0))
+        if len(tagged_ids) and len(point_id):
+            on_ways = np.flatnonzero(point_id[positions] == tagged_ids)
+            flags_and_heights = np.array(list(self.spots.values()), np.int64)
+            spot[positions[on_ways]] = flags_and_heights[on_ways, 0]
+            height_cm[positions[on_ways]] = flags_and_heights[on_ways, 1]
+
         return RawWays(
             lon7=self.xs[first],
             lat7=self.ys[first],
@@ -142,46 +145,50 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
     ids = list[int]()
     xs = list[int]()
     ys = list[int]()
-    count = list[int]()
+    point_counts = list[int]()
     flags = list[int]()
     way_ids = list[int]()
-    name = list[int]()
+    name_indexes = list[int]()
     names = {"": 0}
     spots = dict[int, tuple[int, int]]()
+
     kinds = osmium.osm.NODE | osmium.osm.WAY
-    keys = osmium.filter.KeyFilter(*{*_NODES, *_WAYS})
+    key_filter = osmium.filter.KeyFilter(*{*_NODES, *_WAYS})
     try:
-        for item in osmium.FileProcessor(str(path), kinds).with_locations().with_filter(keys):
-            if isinstance(item, osmium.osm.Node):
-                told = _parse_point_tags(item.tags)
-                if told is not None:
-                    spots[item.id] = told
-            elif isinstance(item, osmium.osm.Way):
-                flag = parse_way_flags(item.tags)
+        for element in osmium.FileProcessor(str(path), kinds).with_locations().with_filter(key_filter):
+            if isinstance(element, osmium.osm.Node):
+                flags_and_height = _parse_point_tags(element.tags)
+                if flags_and_height is not None:
+                    spots[element.id] = flags_and_height
+            elif isinstance(element, osmium.osm.Way):
+                flag = parse_way_flags(element.tags)
                 if flag is None:
                     continue
-                points = [(node.ref, node.x, node.y) for node in item.nodes]
+
+                points = [(node.ref, node.x, node.y) for node in element.nodes]
                 if not _has_point_in_box(points, box):  # a province would not fit into memory
                     continue
+
                 ids += [point[0] for point in points]
                 xs += [point[1] for point in points]
                 ys += [point[2] for point in points]
-                count.append(len(points))
+                point_counts.append(len(points))
                 flags.append(flag)
-                way_ids.append(item.id)
-                name.append(names.setdefault(item.tags.get("name", "") or "", len(names)))
+                way_ids.append(element.id)
+                name_indexes.append(names.setdefault(element.tags.get("name", "") or "", len(names)))
                 if progress is not None and len(flags) % 1000 == 0:
                     progress(len(flags))
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
         raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error
+
     return ParsedWays(
         ids=np.array(ids, np.int64),
         xs=np.array(xs, np.int64),
         ys=np.array(ys, np.int64),
-        count=np.array(count, np.int64),
+        count=np.array(point_counts, np.int64),
         flags=np.array(flags, np.int64),
         way_ids=np.array(way_ids, np.int64),
-        name=np.array(name, np.int64),
+        name=np.array(name_indexes, np.int64),
         names=tuple(names),
         spots=spots,
     )
@@ -234,17 +241,20 @@ def read_features(path: Path, keys: tuple[str, ...] = ("amenity", "shop", "leisu
     """
     if not path.is_file():
         raise BadExtract(f"找不到文件 {path.name}")
+
     kinds = osmium.osm.NODE | osmium.osm.WAY
     try:
-        for item in osmium.FileProcessor(str(path), kinds).with_locations().with_filter(osmium.filter.KeyFilter(*keys)):
-            if isinstance(item, osmium.osm.Node):
-                yield Feature("node", item.id, item.location.x, item.location.y, dict(item.tags))
-            elif isinstance(item, osmium.osm.Way):
-                ring = tuple((node.x, node.y) for node in item.nodes if node.x != _UNKNOWN)
+        for element in (
+            osmium.FileProcessor(str(path), kinds).with_locations().with_filter(osmium.filter.KeyFilter(*keys))
+        ):
+            if isinstance(element, osmium.osm.Node):
+                yield Feature("node", element.id, element.location.x, element.location.y, dict(element.tags))
+            elif isinstance(element, osmium.osm.Way):
+                ring = tuple((node.x, node.y) for node in element.nodes if node.x != _UNKNOWN)
                 if ring:
                     # The closing point would count twice.
                     corners = ring[:-1] if len(ring) > 1 and ring[0] == ring[-1] else ring
                     middle = [sum(axis) // len(corners) for axis in zip(*corners, strict=True)]
-                    yield Feature("way", item.id, middle[0], middle[1], dict(item.tags), ring)
+                    yield Feature("way", element.id, middle[0], middle[1], dict(element.tags), ring)
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
         raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error

@@ -62,33 +62,40 @@ def many_to_many(
 
     """
     limit_ms = convert_limit_to_ms(limit_s)
-    along = len(a) <= len(b)
-    few, many = (a, b) if along else (b, a)
-    who, node, ms = find_network_entry_junctions(cost, many, compute_times_to_edge_ends(cost, many), towards=along)
-    row = np.full(cost.net.size, BLOCKED, np.int64)
-    left = []
-    right = []
-    total = []
-    for number, reached, time in search_from_each_start(
-        cost, list_search_start_junctions(cost, few, towards=not along), limit_ms, towards=not along
+    starts_at_a = len(a) <= len(b)
+    few, many = (a, b) if starts_at_a else (b, a)
+    many_index, node, ms = find_network_entry_junctions(
+        cost, many, compute_times_to_edge_ends(cost, many), towards=starts_at_a
+    )
+
+    junction_ms = np.full(cost.net.size, BLOCKED, np.int64)
+    few_indexes = []
+    many_indexes = []
+    walk_times = []
+    for number, reached_nodes, time in search_from_each_start(
+        cost, list_search_start_junctions(cost, few, towards=not starts_at_a), limit_ms, towards=not starts_at_a
     ):
-        row[reached] = time
-        sums = row[node] + ms
-        near = np.flatnonzero(sums <= limit_ms)
-        left.append(np.full(len(near), number))
-        right.append(who[near])
-        total.append(sums[near])
+        junction_ms[reached_nodes] = time
+        sums = junction_ms[node] + ms
+        within_limit = np.flatnonzero(sums <= limit_ms)
+        few_indexes.append(np.full(len(within_limit), number))
+        many_indexes.append(many_index[within_limit])
+        walk_times.append(sums[within_limit])
         # Reset only what this search touched, so that one array serves all searches.
-        row[reached] = BLOCKED
-    doors = compute_times_to_edge_ends(cost, a)
-    goals = compute_times_to_edge_ends(cost, b)
+        junction_ms[reached_nodes] = BLOCKED
+
+    a_costs = compute_times_to_edge_ends(cost, a)
+    b_costs = compute_times_to_edge_ends(cost, b)
     pairs = find_pairs_on_same_edge(a, b)
-    direct = compute_same_edge_times(a, doors, b, goals, pairs)
-    sides = (left, right) if along else (right, left)
-    i, j = (np.concatenate([np.empty(0, np.int64), *side, end]) for side, end in zip(sides, pairs, strict=True))
-    t = np.concatenate([np.empty(0, np.int64), *total, direct])
-    order = np.lexsort((t, j, i))
-    order = order[t[order] <= min(limit_ms, UNREACHED - 1)]
-    fresh = (np.diff(i[order], prepend=-1) != 0) | (np.diff(j[order], prepend=-1) != 0)
-    order = order[fresh]
-    return Pairs((len(a), len(b)), i[order], j[order], round_up_to_seconds(t[order]))
+    direct_ms = compute_same_edge_times(a, a_costs, b, b_costs, pairs)
+    sides = (few_indexes, many_indexes) if starts_at_a else (many_indexes, few_indexes)
+    a_index, b_index = (
+        np.concatenate([np.empty(0, np.int64), *side, end]) for side, end in zip(sides, pairs, strict=True)
+    )
+    pair_ms = np.concatenate([np.empty(0, np.int64), *walk_times, direct_ms])
+
+    order = np.lexsort((pair_ms, b_index, a_index))
+    order = order[pair_ms[order] <= min(limit_ms, UNREACHED - 1)]
+    is_fastest = (np.diff(a_index[order], prepend=-1) != 0) | (np.diff(b_index[order], prepend=-1) != 0)
+    order = order[is_fastest]
+    return Pairs((len(a), len(b)), a_index[order], b_index[order], round_up_to_seconds(pair_ms[order]))

@@ -93,15 +93,16 @@ def explain(reach: Reach, door: Snap, need: str, name: str = "", facility_name: 
     """
     number = reach.index(need)
     name = name or need
-    time, which, first = compute_home_to_facility_times(
+    time, facilities, first_junctions = compute_home_to_facility_times(
         reach, number, door, compute_times_to_edge_ends(reach.cost, door)
     )
     if time[0] == UNREACHED:
         return _explain_unreachable(reach, number, door, name)
-    goal = reach.places[number].take([int(which[0])])
-    pieces = trace_route_segments(reach, number, door, goal, int(first[0]))
-    place = f"{facility_name}（{name}）" if facility_name else f"最近的{name}"
-    return _describe_route(reach.cost, (door, goal, pieces), int(which[0]), int(time[0]), place)
+
+    goal = reach.places[number].take([int(facilities[0])])
+    pieces = trace_route_segments(reach, number, door, goal, int(first_junctions[0]))
+    place_label = f"{facility_name}（{name}）" if facility_name else f"最近的{name}"
+    return _describe_route(reach.cost, (door, goal, pieces), int(facilities[0]), int(time[0]), place_label)
 
 
 def _describe_route(
@@ -110,36 +111,38 @@ def _describe_route(
     door, goal, pieces = way
     net = cost.net
     flags = net.raw.flags[net.seg_way]
-    metres = sum(abs(end - begin) for _, begin, end in pieces)
-    stairs = sum(abs(end - begin) for seg, begin, end in pieces if flags[seg] & Way.STEPS)
-    off = int(door.offset_mm[0] + goal.offset_mm[0])
-    crossings = climb = 0
+    length_mm = sum(abs(end - begin) for _, begin, end in pieces)
+    stairs_mm = sum(abs(end - begin) for seg, begin, end in pieces if flags[seg] & Way.STEPS)
+    off_way_mm = int(door.offset_mm[0] + goal.offset_mm[0])
+
+    crossings = climb_cm = 0
     for index, (seg, begin, end) in enumerate(pieces):
         a, b = (net.seg_a[seg], net.seg_b[seg]) if end >= begin else (net.seg_b[seg], net.seg_a[seg])
-        low = int(net.raw.height_cm[a])
-        high = int(net.raw.height_cm[b])
-        if NO_HEIGHT not in {low, high}:
-            climb += max(high - low, 0) * abs(end - begin) // max(int(net.length_mm[seg]), 1)
+        start_height = int(net.raw.height_cm[a])
+        end_height = int(net.raw.height_cm[b])
+        if NO_HEIGHT not in {start_height, end_height}:
+            climb_cm += max(end_height - start_height, 0) * abs(end - begin) // max(int(net.length_mm[seg]), 1)
         # A crossing is passed where one piece ends in it and the next goes on, on foot on both sides.
         on_foot = index + 1 < len(pieces) and flags[seg] & flags[pieces[index + 1][0]] & Way.FOOTPATH
         crossings += bool(on_foot and net.raw.spot[b] & CROSSINGS)
-    total = (metres + off) // 1000
-    extra = [f"其中台阶 {stairs // 1000} 米"] if stairs >= 1000 else []
-    extra += [f"过街 {crossings} 次"] if crossings else []
-    extra += [f"上坡 {climb // 100} 米"] if climb >= 300 else []
+
+    metres = (length_mm + off_way_mm) // 1000
+    details = [f"其中台阶 {stairs_mm // 1000} 米"] if stairs_mm >= 1000 else []
+    details += [f"过街 {crossings} 次"] if crossings else []
+    details += [f"上坡 {climb_cm // 100} 米"] if climb_cm >= 300 else []
     minutes = max(-(-ms // 60000), 1)
     return Route(
         facility=facility,
         seconds=-(-ms // 1000),
-        metres=total,
-        stairs_m=stairs // 1000,
-        climb_m=climb // 100,
+        metres=metres,
+        stairs_m=stairs_mm // 1000,
+        climb_m=climb_cm // 100,
         crossings=crossings,
-        off_m=off // 1000,
+        off_m=off_way_mm // 1000,
         points=_build_route_polyline(cost, door, goal, pieces),
         legs=_group_spans_into_legs(cost, pieces),
         obstacle=None,
-        sentence="，".join([f"到{place}步行约 {minutes} 分钟", f"{total:,} 米", *extra]) + "。",
+        sentence="，".join([f"到{place}步行约 {minutes} 分钟", f"{metres:,} 米", *details]) + "。",
     )
 
 
@@ -147,32 +150,34 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
     """Return the segment spans walked from a home's snapped position to the facility's."""
     cost = reach.cost
     net = reach.cost.net
-    here = int(door.segment[0]), int(door.along_mm[0])
-    there = int(goal.segment[0]), int(goal.along_mm[0])
+    door_position = int(door.segment[0]), int(door.along_mm[0])
+    goal_position = int(goal.segment[0]), int(goal.along_mm[0])
     if first < 0:
-        return _list_segment_spans_between(cost, here, there)
+        return _list_segment_spans_between(cost, door_position, goal_position)
+
     parent, _ = reach.tree(number)
-    pieces = _trace_route_to_junction(cost, int(door.edge[0]), here, first)
+    pieces = _trace_route_to_junction(cost, int(door.edge[0]), door_position, first)
     node = first
     topology = net.topology
-    edges = len(net.u)
+    edge_count = len(net.u)
     while parent[node] >= 0:
-        ahead = int(parent[node])
-        slot = topology.get_arc_slot(ahead, node)
+        next_node = int(parent[node])
+        slot = topology.get_arc_slot(next_node, node)
         low = int(topology.first[slot])
         high = int(topology.first[slot + 1]) if slot + 1 < len(topology.first) else len(topology.arcs)
         arcs = topology.arcs[low:high]
         arc = int(arcs[np.argmin(cost.arc_ms[arcs])])
-        run = range(int(net.seg_start[arc % edges]), int(net.seg_start[arc % edges + 1]))
-        whole = [(seg, 0, int(net.length_mm[seg])) for seg in run]
-        pieces += whole if arc < edges else [(seg, end, begin) for seg, begin, end in reversed(whole)]
-        node = ahead
-    back = _trace_route_to_junction(cost, int(goal.edge[0]), there, node, towards=True)
-    return pieces + [(seg, end, begin) for seg, begin, end in reversed(back)]
+        run = range(int(net.seg_start[arc % edge_count]), int(net.seg_start[arc % edge_count + 1]))
+        edge_spans = [(seg, 0, int(net.length_mm[seg])) for seg in run]
+        pieces += edge_spans if arc < edge_count else [(seg, end, begin) for seg, begin, end in reversed(edge_spans)]
+        node = next_node
+
+    spans_from_goal = _trace_route_to_junction(cost, int(goal.edge[0]), goal_position, node, towards=True)
+    return pieces + [(seg, end, begin) for seg, begin, end in reversed(spans_from_goal)]
 
 
 def _trace_route_to_junction(
-    cost: Costs, edge: int, here: tuple[int, int], node: int, *, towards: bool = False
+    cost: Costs, edge: int, position: tuple[int, int], node: int, *, towards: bool = False
 ) -> list[SegmentSpan]:
     """Return the cheapest spans from a position on an edge to a junction at its end or added on it."""
     net = cost.net
@@ -183,7 +188,7 @@ def _trace_route_to_junction(
         (last - 1, int(net.length_mm[last - 1])) if net.v[edge] == node else None,
         *((s.segment, s.along_mm) for s in net.stations if s.node == node and s.edge == edge),
     ]
-    ways = [_list_segment_spans_between(cost, here, end) for end in ends if end is not None]
+    ways = [_list_segment_spans_between(cost, position, end) for end in ends if end is not None]
     return min(ways, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
 
 
@@ -197,12 +202,14 @@ def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = Fa
     return total
 
 
-def _list_segment_spans_between(cost: Costs, here: tuple[int, int], there: tuple[int, int]) -> list[SegmentSpan]:
-    if here > there:
-        return [(seg, end, begin) for seg, begin, end in reversed(_list_segment_spans_between(cost, there, here))]
-    run = range(here[0], there[0] + 1)
+def _list_segment_spans_between(cost: Costs, start: tuple[int, int], finish: tuple[int, int]) -> list[SegmentSpan]:
+    if start > finish:
+        return [(seg, end, begin) for seg, begin, end in reversed(_list_segment_spans_between(cost, finish, start))]
+    run = range(start[0], finish[0] + 1)
     length = cost.net.length_mm
-    return [(seg, here[1] if seg == here[0] else 0, there[1] if seg == there[0] else int(length[seg])) for seg in run]
+    return [
+        (seg, start[1] if seg == start[0] else 0, finish[1] if seg == finish[0] else int(length[seg])) for seg in run
+    ]
 
 
 def _interpolate_position(cost: Costs, segment: int, along_mm: int) -> tuple[int, int]:
@@ -230,6 +237,7 @@ def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg,
     for seg, begin, end in pieces:
         if begin == end:
             continue
+
         flags = int(raw.flags[net.seg_way[seg]])
         name = raw.names[int(raw.name[net.seg_way[seg]])]
         on_ramp = flags & Way.STEPS and flags & Way.RAMP and cost.walker.wheels
@@ -240,10 +248,12 @@ def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg,
             found[-1] = (name, kind, found[-1][2] + abs(end - begin), found[-1][3], bearing)
         else:
             found.append((name, kind, abs(end - begin), bearing, bearing))
+
     legs = []
     for index, (name, kind, mm, bearing, _) in enumerate(found):
         turn = _describe_turn(bearing - found[index - 1][4]) if index else ""
         legs.append(Leg(name, kind, -(-mm // 1000), turn))
+
     return tuple(legs)
 
 
@@ -267,42 +277,50 @@ def _explain_unreachable(reach: Reach, number: int, door: Snap, name: str) -> Ro
     else:
         obstacle = _find_blocking_obstacle(reach, number, door)
         sentence = f"{minutes} 分钟内走不到{name}" + (f"：路上{obstacle.sentence}。" if obstacle else "。")
+
     return Route(-1, -1, -1, 0, 0, 0, 0, (), (), obstacle, sentence)
 
 
 def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle | None:
     """Find the route that ignores all obstacles, and return the first one on it that stops this pedestrian."""
     cost = reach.cost
-    bold = replace(
+    unhindered_walker = replace(
         cost.walker,
         stairs_ms_per_m=cost.walker.stairs_ms_per_m or 1_000_000 // cost.walker.speed_mm_s,
         kerb_ms=cost.walker.kerb_ms or 0,
         max_grade_permille=None,
     )
-    free = costs(cost.net, bold)
-    # Works are the same obstacle for everybody; without them one sees that they are it.
-    passable = (free.ahead >= BLOCKED) | (free.back >= BLOCKED)
-    flat = cost.net.length_mm * 1000 // bold.speed_mm_s
-    free = replace(
-        free,
-        ahead=np.where(passable, flat, free.ahead),
-        back=np.where(passable, flat, free.back),
+
+    unhindered_cost = costs(cost.net, unhindered_walker)
+    # Road works block every walker, so they are lifted too; otherwise they could never be named as the obstacle.
+    is_blocked = (unhindered_cost.ahead >= BLOCKED) | (unhindered_cost.back >= BLOCKED)
+    flat_ms = cost.net.length_mm * 1000 // unhindered_walker.speed_mm_s
+    unhindered_cost = replace(
+        unhindered_cost,
+        ahead=np.where(is_blocked, flat_ms, unhindered_cost.ahead),
+        back=np.where(is_blocked, flat_ms, unhindered_cost.back),
         shut=np.zeros(cost.net.size, bool),
     )
+
     # Only a way that would fit into the limit makes an obstacle the reason.
     limit_s = min(max(reach.limit_ms // 1000, 1), MAX_LIMIT_S)
-    easy = nearest(free, {"": reach.places[number]}, limit_s)
-    time, which, first = compute_home_to_facility_times(easy, 0, door, compute_times_to_edge_ends(free, door))
+    unhindered_reach = nearest(unhindered_cost, {"": reach.places[number]}, limit_s)
+    time, facilities, first_junctions = compute_home_to_facility_times(
+        unhindered_reach, 0, door, compute_times_to_edge_ends(unhindered_cost, door)
+    )
     if time[0] == UNREACHED:
         return None
-    pieces = trace_route_segments(easy, 0, door, reach.places[number].take([int(which[0])]), int(first[0]))
+
+    pieces = trace_route_segments(
+        unhindered_reach, 0, door, reach.places[number].take([int(facilities[0])]), int(first_junctions[0])
+    )
     return _find_first_obstacle(cost, pieces)
 
 
 def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | None:
     net = cost.net
     raw = cost.net.raw
-    shut = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
+    shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     for index, (seg, begin, end) in enumerate(pieces):
         if (cost.ahead if end >= begin else cost.back)[seg] >= BLOCKED:
             flags = int(raw.flags[net.seg_way[seg]])
@@ -318,10 +336,12 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
             else:
                 kind = "steep"
                 sentence = "有一段坡太陡"
+
             return Obstacle(kind, sentence, *_interpolate_position(cost, seg, (begin + end) // 2))
-        far = int(net.seg_b[seg] if end >= begin else net.seg_a[seg])
-        if index + 1 < len(pieces) and far in shut:
-            spot = int(raw.spot[far])
+
+        far_point = int(net.seg_b[seg] if end >= begin else net.seg_a[seg])
+        if index + 1 < len(pieces) and far_point in shut_points:
+            spot = int(raw.spot[far_point])
             kind = "barrier"
             sentence = "有过不去的栏杆"
             if spot & Spot.GATE:
@@ -330,5 +350,7 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
             elif spot & Spot.KERB:
                 kind = "kerb"
                 sentence = "有没放低的路缘石"
-            return Obstacle(kind, sentence, int(raw.lon7[far]), int(raw.lat7[far]))
+
+            return Obstacle(kind, sentence, int(raw.lon7[far_point]), int(raw.lat7[far_point]))
+
     return None

@@ -37,14 +37,15 @@ def compute_junction_times(
     """
     graph = add_virtual_sources(cost.goal_graph if towards else cost.start_graph, starts)
     size = cost.net.size
-    answer = scipy.sparse.csgraph.dijkstra(graph, indices=np.arange(size, size + len(starts)), limit=limit_ms + 1.0)
+    distances = scipy.sparse.csgraph.dijkstra(graph, indices=np.arange(size, size + len(starts)), limit=limit_ms + 1.0)
     rows = []
-    for line in np.atleast_2d(answer):
+    for line in np.atleast_2d(distances):
         row = line[:size]
         np.minimum(row, UNREACHED + 1.0, out=row)
         # Take off the extra millisecond that the arcs from the virtual source carry.
         row -= 1.0
         rows.append(row.astype(np.int32))
+
     return rows
 
 
@@ -54,19 +55,22 @@ def add_virtual_sources(graph: scipy.sparse.csr_array, starts: Sequence[SearchSt
     An arc to a start costs one millisecond more than its entry, for a stored zero is easily lost in a sparse matrix.
     """
     size = graph.shape[0]
-    data = [graph.data]
+    weights = [graph.data]
     indices = [graph.indices]
     indptr = [graph.indptr]
     end = int(graph.indptr[-1])
-    for node, initial in starts:
-        order = np.lexsort((initial, node))
-        first = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
-        data.append(initial[first] + 1.0)
-        indices.append(node[first].astype(np.int32))
-        end += len(first)
+    for node, entry_ms in starts:
+        order = np.lexsort((entry_ms, node))
+        fastest = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
+        weights.append(entry_ms[fastest] + 1.0)
+        indices.append(node[fastest].astype(np.int32))
+        end += len(fastest)
         indptr.append(np.array([end], np.int32))
+
     shape = (size + len(starts), size + len(starts))
-    return scipy.sparse.csr_array((np.concatenate(data), np.concatenate(indices), np.concatenate(indptr)), shape=shape)
+    return scipy.sparse.csr_array(
+        (np.concatenate(weights), np.concatenate(indices), np.concatenate(indptr)), shape=shape
+    )
 
 
 def search_from_each_start(
@@ -85,33 +89,37 @@ def search_from_each_start(
     """
     graph = cost.goal_graph if towards else cost.start_graph
     xy = cost.net.xy[cost.net.node_point]
+
     rows = np.repeat(np.arange(graph.shape[0]), np.diff(graph.indptr))
     finite = np.isfinite(graph.data)
-    ends = xy[rows[finite]] - xy[graph.indices[finite]]
-    pace = float((np.hypot(ends[:, 0], ends[:, 1]) / graph.data[finite]).max(initial=0.0))
+    arc_vectors = xy[rows[finite]] - xy[graph.indices[finite]]
+    pace = float((np.hypot(arc_vectors[:, 0], arc_vectors[:, 1]) / graph.data[finite]).max(initial=0.0))
     frame = max(pace * limit_ms, 1.0) * 1.001
-    used = [(number, node, initial) for number, (node, initial) in enumerate(starts) if len(node)]
+
+    non_empty_starts = [(number, node, entry_ms) for number, (node, entry_ms) in enumerate(starts) if len(node)]
     tiles: dict[tuple[int, int], list[tuple[int, Ints, Ints]]] = {}
-    for number, node, initial in used:
+    for number, node, entry_ms in non_empty_starts:
         corner = np.floor(xy[node[0]] / frame).astype(int)
-        tiles.setdefault((int(corner[0]), int(corner[1])), []).append((number, node, initial))
+        tiles.setdefault((int(corner[0]), int(corner[1])), []).append((number, node, entry_ms))
+
     by_x = np.argsort(xy[:, 0], kind="stable")
     sorted_x = xy[by_x, 0]
-    for _, members in sorted(tiles.items()):
-        places = xy[np.concatenate([node for _, node, _ in members])]
-        low = places.min(axis=0) - frame
-        high = places.max(axis=0) + frame
+    for _, tile_starts in sorted(tiles.items()):
+        start_xy = xy[np.concatenate([node for _, node, _ in tile_starts])]
+        low = start_xy.min(axis=0) - frame
+        high = start_xy.max(axis=0) + frame
         strip = by_x[np.searchsorted(sorted_x, low[0]) : np.searchsorted(sorted_x, high[0], side="right")]
-        inside = np.sort(strip[(xy[strip, 1] >= low[1]) & (xy[strip, 1] <= high[1])])
-        local = graph[inside][:, inside]
+        local_nodes = np.sort(strip[(xy[strip, 1] >= low[1]) & (xy[strip, 1] <= high[1])])
+
+        local_graph = graph[local_nodes][:, local_nodes]
         # Rows are dense: a few million numbers at a time are enough.
-        batch = max(1, 4_000_000 // len(inside))
-        for some in (members[begin : begin + batch] for begin in range(0, len(members), batch)):
-            begun = [(np.searchsorted(inside, node), initial) for _, node, initial in some]
-            goals = np.arange(len(inside), len(inside) + len(some))
-            answer = scipy.sparse.csgraph.dijkstra(
-                add_virtual_sources(local, begun), indices=goals, limit=limit_ms + 1.0
+        batch_size = max(1, 4_000_000 // len(local_nodes))
+        for some in (tile_starts[begin : begin + batch_size] for begin in range(0, len(tile_starts), batch_size)):
+            local_starts = [(np.searchsorted(local_nodes, node), entry_ms) for _, node, entry_ms in some]
+            virtual_sources = np.arange(len(local_nodes), len(local_nodes) + len(some))
+            distances = scipy.sparse.csgraph.dijkstra(
+                add_virtual_sources(local_graph, local_starts), indices=virtual_sources, limit=limit_ms + 1.0
             )
-            for (number, _, _), line in zip(some, np.atleast_2d(answer), strict=True):
-                reached = np.flatnonzero(np.isfinite(line[: len(inside)]))
-                yield number, inside[reached], (line[reached] - 1).astype(np.int32)
+            for (number, _, _), line in zip(some, np.atleast_2d(distances), strict=True):
+                reached = np.flatnonzero(np.isfinite(line[: len(local_nodes)]))
+                yield number, local_nodes[reached], (line[reached] - 1).astype(np.int32)

@@ -52,8 +52,8 @@ class Snap:
 
     def take(self, which: ArrayLike) -> Snap:
         """Return the selected snapped points, in the given order."""
-        at = np.asarray(which)
-        return Snap(*(column[at] for column in self.columns()))
+        indexes = np.asarray(which)
+        return Snap(*(column[indexes] for column in self.columns()))
 
     def columns(self) -> tuple[Ints, Ints, Ints, Ints, Ints, Ints, Bools, Bools]:
         """Return the snapped points' arrays in the order of the constructor's parameters."""
@@ -66,17 +66,18 @@ class Snap:
 
     def report(self) -> list[tuple[int, str]]:
         """List the points that are off the main network or attached only across a wall, each with a message."""
-        found = []
+        problems = []
         for number in np.flatnonzero((self.edge < 0) | self.island | self.across).tolist():
             metres = int(self.offset_mm[number]) // 1000
             if self.edge[number] < 0:
-                wet = "，中间隔着水" if self.across[number] else ""
-                found.append((number, f"离最近的路 {metres:,} 米{wet}，没有接上路网"))
+                water_note = "，中间隔着水" if self.across[number] else ""
+                problems.append((number, f"离最近的路 {metres:,} 米{water_note}，没有接上路网"))
             elif self.island[number]:
-                found.append((number, "接在一片和主路网不相连的路上"))
+                problems.append((number, "接在一片和主路网不相连的路上"))
             else:
-                found.append((number, f"和 {metres:,} 米外的路隔着一道墙，可能少画了一道门或一条小路"))
-        return found
+                problems.append((number, f"和 {metres:,} 米外的路隔着一道墙，可能少画了一道门或一条小路"))
+
+        return problems
 
 
 def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -> Snap:
@@ -108,27 +109,30 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
         raise BadPlace(f"经度有 {len(x7)} 个，纬度有 {len(y7)} 个，对不上")
     if len(x7) and (np.abs(x7).max() > 180 * 10**7 or np.abs(y7).max() > 85 * 10**7):
         raise BadPlace("有的点的经纬度不在地球上，单位应为千万分之一度")
+
     foot = project_onto_segments(net, x7, y7).nearest()
     segment = foot.segment
     metres = foot.metres
     share = foot.share
     attached = metres <= max_m
+
     across = np.zeros(len(x7), bool)
-    behind = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
-    if len(behind):
-        other = project_onto_segments(net, x7[behind], y7[behind], max_m)
-        stands = find_crossed_barriers(net, x7[behind], y7[behind], other)
-        attached[behind] = False
-        across[behind] = True
+    behind_barrier = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
+    if len(behind_barrier):
+        alternatives = project_onto_segments(net, x7[behind_barrier], y7[behind_barrier], max_m)
+        crossed_barriers = find_crossed_barriers(net, x7[behind_barrier], y7[behind_barrier], alternatives)
+        attached[behind_barrier] = False
+        across[behind_barrier] = True
         # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
-        for allowed in (int(Way.WALL), 0):
-            best = other.select_rows((stands & ~allowed) == 0).nearest()
-            at = behind[best.point]
-            segment[at] = best.segment
-            metres[at] = best.metres
-            share[at] = best.share
-            attached[at] = True
-            across[at] = allowed > 0
+        for allowed_barriers in (int(Way.WALL), 0):
+            best = alternatives.select_rows((crossed_barriers & ~allowed_barriers) == 0).nearest()
+            moved_points = behind_barrier[best.point]
+            segment[moved_points] = best.segment
+            metres[moved_points] = best.metres
+            share[moved_points] = best.share
+            attached[moved_points] = True
+            across[moved_points] = allowed_barriers > 0
+
     edge = np.where(attached, net.seg_edge[segment], -1)
     return Snap(
         edge,
@@ -149,20 +153,20 @@ def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     first = np.searchsorted(edges, doors.edge, side="left")
     count = np.where(doors.edge >= 0, np.searchsorted(edges, doors.edge, side="right") - first, 0)
     door = np.repeat(np.arange(len(doors)), count)
-    place = np.arange(len(door)) - np.repeat(np.cumsum(count) - count, count)
-    return door, order[np.repeat(first, count) + place]
+    offset = np.arange(len(door)) - np.repeat(np.cumsum(count) - count, count)
+    return door, order[np.repeat(first, count) + offset]
 
 
 def compute_same_edge_times(
     doors: Snap, foot: AccessCosts, points: Snap, goal: AccessCosts, pairs: tuple[Ints, Ints]
 ) -> Ints:
     """Return the milliseconds from each home to a point along their common edge, off-way distances included."""
-    d, p = pairs
-    later = (points.segment[p] > doors.segment[d]) | (
-        (points.segment[p] == doors.segment[d]) & (points.along_mm[p] >= doors.along_mm[d])
+    door, point = pairs
+    is_point_ahead = (points.segment[point] > doors.segment[door]) | (
+        (points.segment[point] == doors.segment[door]) & (points.along_mm[point] >= doors.along_mm[door])
     )
-    on_way = np.where(later, goal.ahead[p] - foot.ahead[d], foot.back[d] - goal.back[p])
-    return on_way + foot.offset_ms[d] + goal.offset_ms[p]
+    on_way = np.where(is_point_ahead, goal.ahead[point] - foot.ahead[door], foot.back[door] - goal.back[point])
+    return on_way + foot.offset_ms[door] + goal.offset_ms[point]
 
 
 def snap_mid_edge_junctions(net: Network) -> Snap:
@@ -203,17 +207,18 @@ class AccessCosts:
 def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     """Compute the times between snapped points and the ends of their edges; unattached points are blocked."""
     net = cost.net
-    on = points.edge >= 0
-    edge = np.where(on, points.edge, 0)
-    segment = np.where(on, points.segment, 0)
+    is_attached = points.edge >= 0
+    edge = np.where(is_attached, points.edge, 0)
+    segment = np.where(is_attached, points.segment, 0)
     part_ahead, part_back = cost.part(segment, points.along_mm)
     rest_ahead = cost.ahead[segment] - part_ahead
     rest_back = cost.back[segment] - part_back
+
     first = net.seg_start[edge]
     last = net.seg_start[edge + 1]
     ahead = cost.sum_ahead
     back = cost.sum_back
-    offset = np.where(on, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
+    offset = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
     return AccessCosts(
         back[segment] - back[first] + part_back + offset,
         ahead[last] - ahead[segment + 1] + rest_ahead + offset,

@@ -65,12 +65,15 @@ class Walker:
             raise BadWalker(f"步行者“{self.name}”的速度是每秒 {self.speed_mm_s} 毫米，应在 100 到 5000 之间")
         if self.slope not in {"none", "tobler"}:
             raise BadWalker(f"步行者“{self.name}”的坡度算法“{self.slope}”不认识；可用 none 或 tobler")
+
         for key, value in self.crossing_ms.items():
             if key not in _CROSSINGS or value < 0:
                 raise BadWalker(f"步行者“{self.name}”的过街等待“{key}”={value} 不对；可用 {'、'.join(_CROSSINGS)}")
+
         for figure in (self.stairs_ms_per_m, self.kerb_ms, self.max_grade_permille):
             if figure is not None and figure < 0:
                 raise BadWalker(f"步行者“{self.name}”有一个参数是负数（{figure}）")
+
         if self.rough_permille < 1000:
             raise BadWalker(f"步行者“{self.name}”在土路上比平路快（{self.rough_permille}‰），请检查")
 

@@ -121,6 +121,7 @@ def parse_way_flags(tags: Tags) -> int | None:
     highway = tags.get("highway", "")
     if not highway:
         return _parse_barrier_flags(tags)
+
     foot = tags.get("foot", "")
     if highway in _FOOT:
         flags = int(Way.FOOTPATH)
@@ -128,24 +129,28 @@ def parse_way_flags(tags: Tags) -> int | None:
         flags = 0
     else:
         return None
+
     if foot in _NO or (foot not in _YES and tags.get("access", "") in {"no", "private"}):
         return None
+
     if highway == "steps":
         flags |= Way.STEPS
         if tags.get("ramp:wheelchair", "") == "yes" or tags.get("wheelchair", "") in {"yes", "designated"}:
             flags |= Way.RAMP
     elif tags.get("wheelchair", "") == "no":
         flags |= Way.NO_WHEELS
+
     if tags.get("surface", "") in _ROUGH or (highway == "track" and not tags.get("surface", "")):
         flags |= Way.ROUGH
+
     return flags
 
 
 def _parse_barrier_flags(tags: Tags) -> int | None:
     if tags.get("barrier", "") in _WALLS:
         return int(Way.WALL)
-    wet = tags.get("natural", "") == "water" or tags.get("waterway", "") in _WATERS
-    return int(Way.WATER) if wet and tags.get("tunnel", "no") == "no" else None
+    is_water = tags.get("natural", "") == "water" or tags.get("waterway", "") in _WATERS
+    return int(Way.WATER) if is_water and tags.get("tunnel", "no") == "no" else None
 
 
 def parse_point_flags(tags: Tags) -> int:
@@ -162,11 +167,13 @@ def parse_point_flags(tags: Tags) -> int:
         kind = tags.get("crossing", "")
         marked = kind in {"marked", "zebra", "uncontrolled"} or tags.get("crossing:markings", "no") != "no"
         flags |= Spot.SIGNALS if kind == "traffic_signals" else Spot.MARKED if marked else Spot.UNMARKED
+
     if tags.get("kerb", "") == "raised":
         flags |= Spot.KERB
+
     barrier = tags.get("barrier", "")
     if barrier:
-        locked = tags.get("locked", "") == "yes"
+        is_locked = tags.get("locked", "") == "yes"
         open_to_foot = tags.get("foot", "") in _YES
         if barrier in _GATES:
             flags |= Spot.GATE
@@ -174,8 +181,10 @@ def parse_point_flags(tags: Tags) -> int:
             flags |= Spot.NARROW
         elif barrier in _SHUT and not open_to_foot:
             flags |= Spot.SHUT
-        if not open_to_foot and (tags.get("foot", "") in _NO or locked):
+
+        if not open_to_foot and (tags.get("foot", "") in _NO or is_locked):
             flags |= Spot.SHUT
+
     return flags
 
 
@@ -222,10 +231,10 @@ class RawWays:
 
     def steps(self, flags: int = 0) -> Ints:
         """Return the positions in `refs` of the segments of walkable ways, or of ways with one of the given flags."""
-        inner = np.ones(len(self.refs), bool)
-        inner[self.start[1:] - 1] = False
+        starts_segment = np.ones(len(self.refs), bool)
+        starts_segment[self.start[1:] - 1] = False
         of_way = self.flags & flags > 0 if flags else self.flags & BARRIERS == 0
-        return np.flatnonzero(inner & np.repeat(of_way, np.diff(self.start)))
+        return np.flatnonzero(starts_segment & np.repeat(of_way, np.diff(self.start)))
 
 
 def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str, object]]) -> RawWays:
@@ -254,40 +263,45 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
 
     """
     rows = list(points)
-    index: dict[int, int] = {}
+    index_by_id: dict[int, int] = {}
     for number, row in enumerate(rows):
-        if int(row["id"]) in index:
+        if int(row["id"]) in index_by_id:
             raise BadTable(f"路网点表里编号 {row['id']} 出现了两次")
         if abs(int(row["lon7"])) > 180 * 10**7 or abs(int(row["lat7"])) > 85 * 10**7:
             raise BadTable(f"路网点 {row['id']} 的经纬度不在地球上：{row['lon7']}, {row['lat7']}")
-        index[int(row["id"])] = number
+        index_by_id[int(row["id"])] = number
+
     lon7, lat7 = (np.array([int(row[key]) for row in rows], np.int64) for key in ("lon7", "lat7"))
     start = [0]
     refs = list[int]()
     lengths = list[int]()
     flags = list[int]()
-    ids = list[int]()
-    name = list[int]()
+    way_ids = list[int]()
+    name_indexes = list[int]()
     names = {"": 0}
     for number, way in enumerate(ways):
-        listed = list(way["points"])  # type: ignore[call-overload]
-        unknown = [ref for ref in listed if ref not in index]
-        if unknown:
-            raise BadTable(f"第 {number + 1} 条路用到了不存在的点 {unknown[0]}")
-        if len(listed) < 2:
-            raise BadTable(f"第 {number + 1} 条路只有 {len(listed)} 个点，至少要两个")
-        total = int(way.get("length_mm", 0) or 0)  # type: ignore[call-overload]
-        if total < 0:
+        point_ids = list(way["points"])  # type: ignore[call-overload]
+        unknown_ids = [ref for ref in point_ids if ref not in index_by_id]
+        if unknown_ids:
+            raise BadTable(f"第 {number + 1} 条路用到了不存在的点 {unknown_ids[0]}")
+        if len(point_ids) < 2:
+            raise BadTable(f"第 {number + 1} 条路只有 {len(point_ids)} 个点，至少要两个")
+
+        length_mm = int(way.get("length_mm", 0) or 0)  # type: ignore[call-overload]
+        if length_mm < 0:
             raise BadTable(f"第 {number + 1} 条路的长度是负数")
-        at = np.array([index[ref] for ref in listed])
-        refs.extend(at.tolist())
-        lengths.extend(_split_way_length_among_segments(lon7[at], lat7[at], total))
+
+        point_indexes = np.array([index_by_id[ref] for ref in point_ids])
+        refs.extend(point_indexes.tolist())
+        lengths.extend(_split_way_length_among_segments(lon7[point_indexes], lat7[point_indexes], length_mm))
         start.append(len(refs))
         flags.append(int(way.get("flags", 0) or 0))  # type: ignore[call-overload]
-        ids.append(int(way.get("id", number) or 0))  # type: ignore[call-overload]
-        name.append(names.setdefault(str(way.get("name", "")), len(names)))
+        way_ids.append(int(way.get("id", number) or 0))  # type: ignore[call-overload]
+        name_indexes.append(names.setdefault(str(way.get("name", "")), len(names)))
+
     if not flags:
         raise NoWays("路网表里一条路也没有")
+
     return RawWays(
         lon7=lon7,
         lat7=lat7,
@@ -297,8 +311,8 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
         start=np.array(start, np.int64),
         refs=np.array(refs, np.int64),
         flags=np.array(flags, np.int64),
-        way_id=np.array(ids, np.int64),
-        name=np.array(name, np.int64),
+        way_id=np.array(way_ids, np.int64),
+        name=np.array(name_indexes, np.int64),
         length_mm=np.array(lengths, np.int64),
         names=tuple(names),
     )
@@ -314,13 +328,13 @@ def metres_per_degree(lat_deg: NDArray[np.float64]) -> tuple[NDArray[np.float64]
 
     """
     phi = np.radians(lat_deg)
-    # Cosines of the multiples from the first one: a city has many latitudes.
-    one = np.cos(phi)
-    two = 2 * one * one - 1
-    three = one * (2 * two - 1)
-    four = 2 * two * two - 1
-    east = 111412.84 * one - 93.5 * three + 0.118 * (2 * one * four - three)
-    north = 111132.92 - 559.82 * two + 1.175 * four - 0.0023 * (2 * three * three - 1)
+    # cos(2 phi) to cos(4 phi) are derived from cos(phi), which is faster for a city's many latitudes.
+    cos1 = np.cos(phi)
+    cos2 = 2 * cos1 * cos1 - 1
+    cos3 = cos1 * (2 * cos2 - 1)
+    cos4 = 2 * cos2 * cos2 - 1
+    east = 111412.84 * cos1 - 93.5 * cos3 + 0.118 * (2 * cos1 * cos4 - cos3)
+    north = 111132.92 - 559.82 * cos2 + 1.175 * cos4 - 0.0023 * (2 * cos3 * cos3 - 1)
     return east, north
 
 

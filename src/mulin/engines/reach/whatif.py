@@ -48,12 +48,13 @@ class Delta:
         """Return all walking times after the change; unchanged facility types share the earlier result's arrays."""
         size = self.cost.net.size
         rows = []
-        for old, nodes, time in zip(self.before.time_ms, self.nodes, self.time_ms, strict=True):
-            row = old
-            if len(nodes) or len(old) < size:
-                row = np.concatenate([old, np.full(size - len(old), UNREACHED, np.int32)])
+        for old_times, nodes, time in zip(self.before.time_ms, self.nodes, self.time_ms, strict=True):
+            row = old_times
+            if len(nodes) or len(old_times) < size:
+                row = np.concatenate([old_times, np.full(size - len(old_times), UNREACHED, np.int32)])
                 row[nodes] = time
             rows.append(row)
+
         return replace(self.before, cost=self.cost, places=self.places, time_ms=tuple(rows))
 
 
@@ -90,49 +91,63 @@ def what_if(
     ends in the same search. Integer times make the result equal to a full computation bit for bit.
 
     """
-    after = cost or reach.cost
-    if after.net is not reach.cost.net and after.net.links_from is None:
+    new_cost = cost or reach.cost
+    if new_cost.net is not reach.cost.net and new_cost.net.links_from is None:
         raise BadQuestion("前后不是同一张路网，不能这样比较")
+
     for key in {*(add or {}), *(remove or {})}:
-        reach.index(key)
-    slower, faster = _find_slower_and_faster_arcs(reach.cost, after) if after is not reach.cost else ([], [])
+        reach.index(key)  # raises for an unknown need
+
+    slower, faster = _find_slower_and_faster_arcs(reach.cost, new_cost) if new_cost is not reach.cost else ([], [])
     places = []
     all_nodes = []
     all_times = []
     for number, need in enumerate(reach.needs):
-        fresh = (add or {}).get(need)
-        gone = (remove or {}).get(need, ())
-        points = _add_and_remove_facilities(reach.places[number], fresh, gone)
+        added_points = (add or {}).get(need)
+        removed_numbers = (remove or {}).get(need, ())
+        points = _add_and_remove_facilities(reach.places[number], added_points, removed_numbers)
         places.append(points)
-        if points is reach.places[number] and after is reach.cost:
+        if points is reach.places[number] and new_cost is reach.cost:
             nodes = np.empty(0, np.int64)
             time = np.empty(0, np.int32)
-        elif after is reach.cost:
-            # With the same costs everything hangs on the facility it walks to.
-            lost = np.flatnonzero(np.isin(reach.tree(number)[1], gone)) if len(gone) else np.empty(0, np.int64)
-            seeds = _find_facility_entry_junctions(after, points if fresh is None or len(gone) else fresh)
-            nodes, time = _recompute_changed_walking_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
-        else:
-            seeds = _find_facility_entry_junctions(after, points)
-            lost = _find_junctions_needing_new_route(reach, number, seeds, slower)
-            seeds = _concatenate_dijkstra_starts(
-                seeds, _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], after, lost, faster)
+        elif new_cost is reach.cost:
+            # The costs are the same, so only junctions that led to a removed facility are stale.
+            stale_nodes = (
+                np.flatnonzero(np.isin(reach.tree(number)[1], removed_numbers))
+                if len(removed_numbers)
+                else np.empty(0, np.int64)
             )
-            nodes, time = _recompute_changed_walking_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
+            seeds = _find_facility_entry_junctions(
+                new_cost, points if added_points is None or len(removed_numbers) else added_points
+            )
+            nodes, time = _recompute_changed_walking_times(
+                new_cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms
+            )
+        else:
+            seeds = _find_facility_entry_junctions(new_cost, points)
+            stale_nodes = _find_junctions_needing_new_route(reach, number, seeds, slower)
+            seeds = _concatenate_dijkstra_starts(
+                seeds, _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], new_cost, stale_nodes, faster)
+            )
+            nodes, time = _recompute_changed_walking_times(
+                new_cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms
+            )
+
         all_nodes.append(nodes)
         all_times.append(time)
-    return Delta(reach, after, tuple(places), tuple(all_nodes), tuple(all_times))
+
+    return Delta(reach, new_cost, tuple(places), tuple(all_nodes), tuple(all_times))
 
 
-def _add_and_remove_facilities(old: Snap, new: Snap | None, gone: Sequence[int]) -> Snap:
-    if len(gone):
-        wrong = [number for number in gone if not 0 <= number < len(old)]
-        if wrong:
-            raise BadQuestion(f"没有第 {wrong[0]} 号设施；只有 {len(old)} 个")
-        stay = np.ones(len(old), bool)
-        stay[list(gone)] = False
-        old = old.take(np.flatnonzero(stay))
-    return old if new is None else old.joined(new)
+def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, removed_numbers: Sequence[int]) -> Snap:
+    if len(removed_numbers):
+        unknown_numbers = [number for number in removed_numbers if not 0 <= number < len(facilities)]
+        if unknown_numbers:
+            raise BadQuestion(f"没有第 {unknown_numbers[0]} 号设施；只有 {len(facilities)} 个")
+        is_kept = np.ones(len(facilities), bool)
+        is_kept[list(removed_numbers)] = False
+        facilities = facilities.take(np.flatnonzero(is_kept))
+    return facilities if added_points is None else facilities.joined(added_points)
 
 
 def _find_facility_entry_junctions(cost: Costs, points: Snap) -> SearchStarts:
@@ -144,11 +159,11 @@ def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tupl
     """Return the walking graph's arcs (row, column) that got slower and faster; new links count as faster."""
     topology = after.net.topology
     size = before.net.size
-    old = after.to_goal * 0 + UNREACHED
+    old_weights = after.to_goal * 0 + UNREACHED
     # A link only appends junctions: the old slots keep their order among themselves.
-    old[(topology.rows < size) & (topology.indices < size)] = before.to_goal
-    slower = np.flatnonzero(after.to_goal > old)
-    faster = np.flatnonzero(after.to_goal < old)
+    old_weights[(topology.rows < size) & (topology.indices < size)] = before.to_goal
+    slower = np.flatnonzero(after.to_goal > old_weights)
+    faster = np.flatnonzero(after.to_goal < old_weights)
     rows = topology.rows
     columns = topology.indices
     return (
@@ -158,67 +173,71 @@ def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tupl
 
 
 def _find_junctions_needing_new_route(
-    reach: Reach, number: int, opened: SearchStarts, slower: Iterable[tuple[int, int]]
+    reach: Reach, number: int, new_entries: SearchStarts, slower: Iterable[tuple[int, int]]
 ) -> Ints:
     """Return, in ascending order, the junctions whose shortest route no longer holds."""
     parent, _ = reach.tree(number)
     time = reach.time_ms[number]
     topology = reach.cost.net.topology
-    least = np.full(len(time), UNREACHED, np.int64)
-    old = opened[0] < len(time)
-    np.minimum.at(least, opened[0][old], opened[1][old])
+    new_entry_ms = np.full(len(time), UNREACHED, np.int64)
+    old = new_entries[0] < len(time)
+    np.minimum.at(new_entry_ms, new_entries[0][old], new_entries[1][old])
     node, ms = _find_facility_entry_junctions(reach.cost, reach.places[number])
-    queue = node[(parent[node] < 0) & (ms == time[node]) & (least[node] > ms)].tolist()
+    queue = node[(parent[node] < 0) & (ms == time[node]) & (new_entry_ms[node] > ms)].tolist()
     queue += [column for row, column in slower if column < len(parent) and parent[column] == row]
-    lost: set[int] = set()
+
+    stale_nodes: set[int] = set()
     while queue:
-        at = queue.pop()
-        if at in lost:
+        junction = queue.pop()
+        if junction in stale_nodes:
             continue
-        lost.add(at)
-        near = topology.indices[topology.indptr[at] : topology.indptr[at + 1]]
-        queue.extend(near[parent[near] == at].tolist())
-    return np.array(sorted(lost), np.int64)
+        stale_nodes.add(junction)
+        neighbours = topology.indices[topology.indptr[junction] : topology.indptr[junction + 1]]
+        queue.extend(neighbours[parent[neighbours] == junction].tolist())
+
+    return np.array(sorted(stale_nodes), np.int64)
 
 
 def _find_dijkstra_starts_at_faster_arcs(
-    time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int]]
+    time: Times, after: Costs, stale_nodes: Ints, faster: Iterable[tuple[int, int]]
 ) -> SearchStarts:
     """Return Dijkstra start points at the ends of faster arcs from junctions whose walking time still holds."""
-    kept = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
-    kept[lost] = False
-    arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if kept[row]]
+    is_valid = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
+    is_valid[stale_nodes] = False
+    arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if is_valid[row]]
     row, column, slot = (np.array(part, np.int64) for part in (zip(*arcs, strict=True) if arcs else [()] * 3))
     return column, time[row].astype(np.int64) + after.to_goal[slot]
 
 
-def _concatenate_dijkstra_starts(one: SearchStarts, other: SearchStarts) -> SearchStarts:
-    return np.concatenate([one[0], other[0]]), np.concatenate([one[1], other[1]])
+def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: SearchStarts) -> SearchStarts:
+    return np.concatenate([first_starts[0], second_starts[0]]), np.concatenate([first_starts[1], second_starts[1]])
 
 
-def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, lost: Ints) -> SearchStarts:
+def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes: Ints) -> SearchStarts:
     """Return as Dijkstra start points the junctions with a stale walking time that adjoin an up-to-date one."""
     topology = after.net.topology
-    count = np.diff(topology.indptr)[lost]
-    slot = np.repeat(topology.indptr[lost] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
+    count = np.diff(topology.indptr)[stale_nodes]
+    slot = np.repeat(topology.indptr[stale_nodes] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
     # The arc into a lost junction is the reverse of its slot's: the same walk, seen from the other end.
     ms = time[topology.indices[slot]].astype(np.int64) + after.from_start[slot]
-    return np.repeat(lost, count), ms
+    return np.repeat(stale_nodes, count), ms
 
 
 def _recompute_changed_walking_times(
-    after: Costs, before: Times, lost: Ints, seeds: SearchStarts, limit: int
+    after: Costs, before: Times, stale_nodes: Ints, seeds: SearchStarts, limit: int
 ) -> tuple[Ints, Times]:
     """Rerun Dijkstra from start points and the stale area's edge; return changed junctions and walking times."""
-    old = np.concatenate([before, np.full(after.net.size - len(before), UNREACHED, np.int32)])
-    time = old.copy()
-    time[lost] = UNREACHED
-    node, ms = _concatenate_dijkstra_starts(seeds, _find_dijkstra_starts_at_stale_border(time, after, lost))
-    near = ms <= limit
-    node = node[near]
-    ms = ms[near]
+    old_times = np.concatenate([before, np.full(after.net.size - len(before), UNREACHED, np.int32)])
+    time = old_times.copy()
+    time[stale_nodes] = UNREACHED
+
+    node, ms = _concatenate_dijkstra_starts(seeds, _find_dijkstra_starts_at_stale_border(time, after, stale_nodes))
+    within_limit = ms <= limit
+    node = node[within_limit]
+    ms = ms[within_limit]
     _run_dijkstra_in_place(after, time, list(zip(ms.tolist(), node.tolist(), strict=True)), limit)
-    nodes = np.flatnonzero(time != old)
+
+    nodes = np.flatnonzero(time != old_times)
     return nodes, time[nodes]
 
 
@@ -229,15 +248,16 @@ def _run_dijkstra_in_place(after: Costs, time: Times, heap: list[tuple[int, int]
     begins = topology.indptr.data
     ends = topology.indices.data
     weight = after.to_goal.data
-    best = time.data
+    best_ms = time.data
     heapq.heapify(heap)
     while heap:
         ms, node = heapq.heappop(heap)
-        if ms >= best[node]:
+        if ms >= best_ms[node]:
             continue
-        best[node] = ms
+
+        best_ms[node] = ms
         for slot in range(begins[node], begins[node + 1]):
-            far = ends[slot]
-            reached = ms + weight[slot]
-            if reached < best[far] and reached <= limit:
-                heapq.heappush(heap, (reached, far))
+            neighbour = ends[slot]
+            neighbour_ms = ms + weight[slot]
+            if neighbour_ms < best_ms[neighbour] and neighbour_ms <= limit:
+                heapq.heappush(heap, (neighbour_ms, neighbour))

@@ -55,24 +55,33 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
     total = sum(weights)
     if not total:
         return Share(0, 0, 1000, 100, sure=False)
-    yes = sum(weight for weight, is_chosen in zip(weights, chosen, strict=True) if is_chosen)
-    permille = (2000 * yes + total) // (2 * total)
-    squares = sum(w * w * part for w, part in zip(weights, unseen, strict=True)) / MILLION if unseen else 0
-    if unseen and not squares:
+
+    chosen_weight = sum(weight for weight, is_chosen in zip(weights, chosen, strict=True) if is_chosen)
+    permille = (2000 * chosen_weight + total) // (2 * total)
+    corrected_squares = (
+        sum(weight * weight * unseen_part for weight, unseen_part in zip(weights, unseen, strict=True)) / MILLION
+        if unseen
+        else 0
+    )
+    if unseen and not corrected_squares:
         return Share(permille, permille, permille, 0, sure=True)
-    effective = total * total / (squares or sum(weight * weight for weight in weights))
-    part = yes / total
-    spread = Z * Z / effective
-    middle = (part + spread / 2) / (1 + spread)
-    half = Z / (1 + spread) * math.sqrt(part * (1 - part) / effective + spread / (4 * effective))
-    low = max(0.0, middle - half)
-    high = min(1.0, middle + half)
-    points = math.ceil(round(max(part - low, high - part) * 100, 6))
+
+    effective_size = total * total / (corrected_squares or sum(weight * weight for weight in weights))
+    proportion = chosen_weight / total
+    spread = Z * Z / effective_size
+    middle = (proportion + spread / 2) / (1 + spread)
+    half_width = (
+        Z / (1 + spread) * math.sqrt(proportion * (1 - proportion) / effective_size + spread / (4 * effective_size))
+    )
+    low = max(0.0, middle - half_width)
+    high = min(1.0, middle + half_width)
+
+    points = math.ceil(round(max(proportion - low, high - proportion) * 100, 6))
     # the ends never lie inside the share by rounding
     return Share(
         permille,
         min(permille, math.floor(low * 1000)),
         max(permille, math.ceil(high * 1000)),
         points,
-        sure=effective >= MIN_EFFECTIVE_ANSWERS,
+        sure=effective_size >= MIN_EFFECTIVE_ANSWERS,
     )

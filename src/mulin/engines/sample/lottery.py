@@ -88,7 +88,9 @@ def draw_lots(tickets: Iterable[Ticket], places: int, seed: str) -> list[Lot]:
     """
 
     def compute_lowest_hash(ticket: Ticket) -> bytes:
-        return min(hashlib.sha256(f"{seed}\n{ticket.code}\n{n}".encode()).digest() for n in range(1, ticket.slips + 1))
+        return min(
+            hashlib.sha256(f"{seed}\n{ticket.code}\n{slip}".encode()).digest() for slip in range(1, ticket.slips + 1)
+        )
 
     lots = []
     for ticket in sorted(tickets, key=compute_lowest_hash):

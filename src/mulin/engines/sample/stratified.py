@@ -25,32 +25,35 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
     >>> proportional({"A": 300, "B": 100, "C": 3}, 40)
     {'A': 29, 'B': 9, 'C': 2}
     """
-    sizes = {name: min(least, count) for name, count in counts.items()}
-    left = min(total, sum(counts.values())) - sum(sizes.values())
-    while left > 0:
-        room = {name: counts[name] - sizes[name] for name in counts if counts[name] > sizes[name]}
-        whole = sum(counts[name] for name in room)
-        # what each would have of the whole, less what it has; exact, in fractions of `whole`
-        wanted = sum(sizes[name] for name in room) + left
-        lack = {name: counts[name] * wanted - sizes[name] * whole for name in room}
-        given = {name: min(room[name], max(0, lack[name] // whole)) for name in room}
-        given = _cap_stratum_sample_sizes(given, left)
-        if not any(given.values()):
-            first = max(room, key=lambda name: (lack[name], counts[name], name))
-            given = {first: 1}
-        for name, more in given.items():
-            sizes[name] += more
-            left -= more
+    sizes = {stratum: min(least, count) for stratum, count in counts.items()}
+    unallocated = min(total, sum(counts.values())) - sum(sizes.values())
+    while unallocated > 0:
+        room = {stratum: counts[stratum] - sizes[stratum] for stratum in counts if counts[stratum] > sizes[stratum]}
+        population = sum(counts[stratum] for stratum in room)
+
+        # Each stratum's proportional share less what it has, multiplied by `population` to stay an exact integer.
+        sample_size = sum(sizes[stratum] for stratum in room) + unallocated
+        shortfall = {stratum: counts[stratum] * sample_size - sizes[stratum] * population for stratum in room}
+        additions = {stratum: min(room[stratum], max(0, shortfall[stratum] // population)) for stratum in room}
+        additions = _cap_stratum_sample_sizes(additions, unallocated)
+        if not any(additions.values()):
+            neediest = max(room, key=lambda stratum: (shortfall[stratum], counts[stratum], stratum))
+            additions = {neediest: 1}
+
+        for stratum, addition in additions.items():
+            sizes[stratum] += addition
+            unallocated -= addition
+
     return sizes
 
 
-def _cap_stratum_sample_sizes(given: Mapping[str, int], left: int) -> dict[str, int]:
+def _cap_stratum_sample_sizes(sizes: Mapping[str, int], budget: int) -> dict[str, int]:
     """Trim the strata's sample sizes, serving the largest first, so that their sum is at most `left`."""
-    kept = {}
-    for name in sorted(given, key=lambda name: (-given[name], name)):
-        kept[name] = min(given[name], left)
-        left -= kept[name]
-    return kept
+    capped_sizes = {}
+    for stratum in sorted(sizes, key=lambda stratum: (-sizes[stratum], stratum)):
+        capped_sizes[stratum] = min(sizes[stratum], budget)
+        budget -= capped_sizes[stratum]
+    return capped_sizes
 
 
 def equal(counts: Mapping[str, int], total: int) -> dict[str, int]:
@@ -62,12 +65,12 @@ def equal(counts: Mapping[str, int], total: int) -> dict[str, int]:
     {'A': 20, 'B': 20, 'C': 3}
     """
     sizes = dict.fromkeys(counts, 0)
-    left = min(total, sum(counts.values()))
-    while left:
-        for name in sorted(counts, key=lambda name: (sizes[name], name)):
-            if left and sizes[name] < counts[name]:
-                sizes[name] += 1
-                left -= 1
+    unallocated = min(total, sum(counts.values()))
+    while unallocated:
+        for stratum in sorted(counts, key=lambda stratum: (sizes[stratum], stratum)):
+            if unallocated and sizes[stratum] < counts[stratum]:
+                sizes[stratum] += 1
+                unallocated -= 1
     return sizes
 
 

@@ -20,11 +20,11 @@ def cover_list(counts: Sequence[int], k: int) -> list[bool]:
     >>> cover_list([60, 40], 10)
     [False, False]
     """
-    hidden = {place for place, count in enumerate(counts) if 0 < count < k}
-    others = sorted((count, place) for place, count in enumerate(counts) if count >= k)
-    while hidden and others and (len(hidden) < 2 or sum(counts[place] for place in hidden) < k):
-        hidden.add(others.pop(0)[1])
-    return [place in hidden for place in range(len(counts))]
+    hidden = {index for index, count in enumerate(counts) if 0 < count < k}
+    smallest_first = sorted((count, index) for index, count in enumerate(counts) if count >= k)
+    while hidden and smallest_first and (len(hidden) < 2 or sum(counts[index] for index in hidden) < k):
+        hidden.add(smallest_first.pop(0)[1])
+    return [index in hidden for index in range(len(counts))]
 
 
 def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | None:
@@ -42,13 +42,14 @@ def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | No
     """
     hidden = {(r, c) for r, row in enumerate(table) for c, count in enumerate(row) if 0 < count < k}
     while True:
-        loose = next(_iter_cells_revealed_by_totals(table, hidden, k), None)
-        if loose is None:
+        exposed = next(_iter_cells_revealed_by_totals(table, hidden, k), None)
+        if exposed is None:
             break
-        more = _choose_next_cell_to_hide(table, hidden, *loose)
-        if more is None:
+        next_cell = _choose_next_cell_to_hide(table, hidden, *exposed)
+        if next_cell is None:
             return None
-        hidden.add(more)
+        hidden.add(next_cell)
+
     return [[(r, c) in hidden for c in range(len(row))] for r, row in enumerate(table)]
 
 
@@ -69,34 +70,40 @@ def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
     """Return whether a chain of other hidden table cells connects a cell's row to its column."""
     rows = {cell[0]}
     columns = set[int]()
-    grown = True
-    others = hidden - {cell}
-    while grown:
-        before = len(rows) + len(columns)
-        columns |= {c for r, c in others if r in rows}
-        rows |= {r for r, c in others if c in columns}
-        grown = len(rows) + len(columns) > before
+    has_grown = True
+    other_cells = hidden - {cell}
+    while has_grown:
+        previous_size = len(rows) + len(columns)
+        columns |= {c for r, c in other_cells if r in rows}
+        rows |= {r for r, c in other_cells if c in columns}
+        has_grown = len(rows) + len(columns) > previous_size
+
     return cell[1] in columns
 
 
 def _choose_next_cell_to_hide(
-    table: Sequence[Sequence[int]], hidden: set[Cell], loose: Cell, where: str
+    table: Sequence[Sequence[int]], hidden: set[Cell], exposed_cell: Cell, direction: str
 ) -> Cell | None:
     """Return the next table cell to hide: the smallest non-zero in the row or column, or one closing a cycle."""
-    free = [
+    candidates = [
         (r, c)
         for r, row in enumerate(table)
         for c, count in enumerate(row)
         # a path cannot turn at a cell that is alone in its row or column
         if count and (r, c) not in hidden and sum(map(bool, row)) > 1 and sum(bool(line[c]) for line in table) > 1
     ]
-    in_row = [cell for cell in free if cell[0] == loose[0]]
-    in_column = [cell for cell in free if cell[1] == loose[1]]
-    rows = {r for r, c in hidden if c == loose[1]}
-    columns = {c for r, c in hidden if r == loose[0]}
-    closing = [cell for cell in free if cell[0] in rows and cell[1] in columns]
-    choices = {"row": (in_row,), "column": (in_column,), "path": (closing, [*in_row, *in_column], free)}[where]
-    for choice in choices:
-        if choice:
-            return min(choice, key=lambda cell: (table[cell[0]][cell[1]], cell))
+    in_row = [cell for cell in candidates if cell[0] == exposed_cell[0]]
+    in_column = [cell for cell in candidates if cell[1] == exposed_cell[1]]
+    rows = {r for r, c in hidden if c == exposed_cell[1]}
+    columns = {c for r, c in hidden if r == exposed_cell[0]}
+    closing_cells = [cell for cell in candidates if cell[0] in rows and cell[1] in columns]
+    preferences = {
+        "row": (in_row,),
+        "column": (in_column,),
+        "path": (closing_cells, [*in_row, *in_column], candidates),
+    }[direction]
+    for cells in preferences:
+        if cells:
+            return min(cells, key=lambda cell: (table[cell[0]][cell[1]], cell))
+
     return None

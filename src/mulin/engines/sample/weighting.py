@@ -63,26 +63,28 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     count = len(base)
     if not count:
         return Weights((), 0, 0, 1000, 0)
+
     weights = np.asarray(base, dtype=np.float64)
     weights *= count / weights.sum()
-    known = [_compute_group_target_weights(groups, people) for groups, people in margins]
+    targets = [_compute_group_target_weights(groups, people) for groups, people in margins]
     for _round in range(ROUNDS):
-        worst = 0.0
-        for members, wanted in known:
-            have = np.bincount(members, weights, len(wanted))
-            factor = np.divide(wanted, have, out=np.ones_like(wanted), where=have > 0)
+        largest_change = 0.0
+        for members, target_totals in targets:
+            current_totals = np.bincount(members, weights, len(target_totals))
+            factor = np.divide(target_totals, current_totals, out=np.ones_like(target_totals), where=current_totals > 0)
             weights *= factor[members]
-            worst = max(worst, float(np.abs(factor - 1).max(initial=0)))
-        if worst < TOLERANCE:
+            largest_change = max(largest_change, float(np.abs(factor - 1).max(initial=0)))
+        if largest_change < TOLERANCE:
             break
-    cut = np.clip(weights, MIN_RELATIVE_WEIGHT, MAX_RELATIVE_WEIGHT)
-    trimmed = int((np.abs(cut - weights) > TOLERANCE).sum())
+
+    clipped = np.clip(weights, MIN_RELATIVE_WEIGHT, MAX_RELATIVE_WEIGHT)
+    trimmed_count = int((np.abs(clipped - weights) > TOLERANCE).sum())
     # Trimming changed the total, so scale back to a mean weight of 1.
-    cut *= count / cut.sum()
-    off = max((np.abs(np.bincount(m, cut, len(w)) - w).max(initial=0) / count for m, w in known), default=0.0)
-    parts = np.rint(cut * MILLION).astype(np.int64)
+    clipped *= count / clipped.sum()
+    off = max((np.abs(np.bincount(m, clipped, len(w)) - w).max(initial=0) / count for m, w in targets), default=0.0)
+    parts = np.rint(clipped * MILLION).astype(np.int64)
     effective, design = compute_effective_sample_size([int(part) for part in parts])
-    return Weights(tuple(int(part) for part in parts), trimmed, effective, design, round(float(off) * 1000))
+    return Weights(tuple(int(part) for part in parts), trimmed_count, effective, design, round(float(off) * 1000))
 
 
 def _compute_group_target_weights(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:
@@ -93,13 +95,15 @@ def _compute_group_target_weights(groups: Sequence[str], people: Mapping[str, in
     names = sorted(set(groups))
     index = {name: number for number, name in enumerate(names)}
     members = np.array([index[name] for name in groups], dtype=np.intp)
-    answers = np.bincount(members, minlength=len(names)).astype(np.float64)
-    known = np.array([people.get(name, 0) for name in names], dtype=np.float64)
-    share = answers[known > 0].sum()
-    wanted = answers.copy()
-    if known.sum():
-        wanted[known > 0] = known[known > 0] / known.sum() * share
-    return members, wanted
+
+    answer_counts = np.bincount(members, minlength=len(names)).astype(np.float64)
+    population = np.array([people.get(name, 0) for name in names], dtype=np.float64)
+    covered_answers = answer_counts[population > 0].sum()
+    target_totals = answer_counts.copy()
+    if population.sum():
+        target_totals[population > 0] = population[population > 0] / population.sum() * covered_answers
+
+    return members, target_totals
 
 
 def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
@@ -117,6 +121,7 @@ def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
     squares = sum(weight * weight for weight in weights)
     if not squares:
         return 0, 1000
-    effective = (20 * total * total + squares) // (2 * squares)
-    design = (2000 * len(weights) * squares + total * total) // (2 * total * total)
-    return effective, design
+    # Both quotients are rounded to the nearest integer.
+    effective_tenths = (20 * total * total + squares) // (2 * squares)
+    design_permille = (2000 * len(weights) * squares + total * total) // (2 * total * total)
+    return effective_tenths, design_permille

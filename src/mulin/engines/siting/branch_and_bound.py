@@ -79,18 +79,19 @@ def run_branch_and_bound(
     """
     upper = root.upper
     chosen = None
-    spent = 0
+    restarts = 0
     while True:
         try:
             certificate, lower, nodes = _search_branch_and_bound_tree(
-                problem, root, upper, scale, (max_nodes - spent, deadline), kernel=kernel
+                problem, root, upper, scale, (max_nodes - restarts, deadline), kernel=kernel
             )
-        except _CheaperChoiceFound as better:
+        except _CheaperChoiceFound as cheaper_choice:
             # Where one better choice was, there may be others: look round before starting again.
-            chosen = run_local_search(problem, 400, seed=spent + 1, start=better.chosen, kernel=kernel)
+            chosen = run_local_search(problem, 400, seed=restarts + 1, start=cheaper_choice.chosen, kernel=kernel)
             upper = problem.compute_total_cost(chosen)
-            spent = spent + 1
+            restarts = restarts + 1
             continue
+
         return BranchAndBoundResult(upper, chosen, lower, certificate, nodes)
 
 
@@ -110,46 +111,60 @@ def _search_branch_and_bound_tree(
     prices = [root.price]
     if bound >= upper:
         return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
-    keep = np.flatnonzero(status != OUT)
-    small = problem.restrict_to_sites(keep)
-    status = status[keep]
-    small = MedianProblem(small.cost, small.sites, small.fixed, small.p)
+
+    kept_columns = np.flatnonzero(status != OUT)
+    reduced_problem = problem.restrict_to_sites(kept_columns)
+    status = status[kept_columns]
+    reduced_problem = MedianProblem(
+        reduced_problem.cost, reduced_problem.sites, reduced_problem.fixed, reduced_problem.p
+    )
     lower = upper
-    split = _choose_branching_site(status, root.often[keep])
-    branches[0] = int(small.sites[split])
+    branch_site = _choose_branching_site(status, root.often[kept_columns])
+    branches[0] = int(reduced_problem.sites[branch_site])
+
     # Where little is missing, prices that are a little better may close both halves at once.
-    start = root.price
-    leaning = None
+    start_price = root.price
+    lp_choice = None
     if (upper - bound) * SMALL_GAP_DIVISOR <= upper:
-        start, leaning = refine_dual_prices_by_lp(small, status, root.price, scale)
-    if leaning is not None and small.compute_total_cost(leaning) < upper:
-        raise _CheaperChoiceFound(small.compute_total_cost(leaning), keep[leaning])
-    stack = [(status, start, split, OUT), (status, start, split, IN)]
+        start_price, lp_choice = refine_dual_prices_by_lp(reduced_problem, status, root.price, scale)
+    if lp_choice is not None and reduced_problem.compute_total_cost(lp_choice) < upper:
+        raise _CheaperChoiceFound(reduced_problem.compute_total_cost(lp_choice), kept_columns[lp_choice])
+
+    stack = [(status, start_price, branch_site, OUT), (status, start_price, branch_site, IN)]
     while stack:
         status, price, site, state = stack.pop()
         status = status.copy()
         status[site] = state
-        out_of_time = len(branches) + len(stack) >= max_nodes or (deadline is not None and time.monotonic() > deadline)
-        found = None
-        if not out_of_time:
-            found = run_subgradient_ascent(small, status, price, NODE_SETTINGS, upper=upper, scale=scale, kernel=kernel)
-            if found.upper < upper and found.chosen is not None:
-                raise _CheaperChoiceFound(found.upper, keep[found.chosen])
-            price = found.price
-        earn = None if found is None else found.earn
+        is_out_of_budget = len(branches) + len(stack) >= max_nodes or (
+            deadline is not None and time.monotonic() > deadline
+        )
+        ascent = None
+        if not is_out_of_budget:
+            ascent = run_subgradient_ascent(
+                reduced_problem, status, price, NODE_SETTINGS, upper=upper, scale=scale, kernel=kernel
+            )
+            if ascent.upper < upper and ascent.chosen is not None:
+                raise _CheaperChoiceFound(ascent.upper, kept_columns[ascent.chosen])
+            price = ascent.price
+
+        earn = None if ascent is None else ascent.earn
         bound, status = compute_branch_node_bound(
-            small.cost, price, status, scale=scale, p=problem.p, upper=upper, earn=earn
+            reduced_problem.cost, price, status, scale=scale, p=problem.p, upper=upper, earn=earn
         )
         prices.append(price)
-        if bound >= upper or found is None:
+        if bound >= upper or ascent is None:
             branches.append(-1)
             lower = min(lower, bound)
             if bound < upper and _has_one_site_selection_left(status, problem.p):
-                raise _CheaperChoiceFound(bound, keep[np.flatnonzero(_get_sites_not_ruled_out(status, problem.p))])
+                raise _CheaperChoiceFound(
+                    bound, kept_columns[np.flatnonzero(_get_sites_not_ruled_out(status, problem.p))]
+                )
             continue
-        split = _choose_branching_site(status, found.often)
-        branches.append(int(small.sites[split]))
-        stack += [(status, price, split, OUT), (status, price, split, IN)]
+
+        branch_site = _choose_branching_site(status, ascent.often)
+        branches.append(int(reduced_problem.sites[branch_site]))
+        stack += [(status, price, branch_site, OUT), (status, price, branch_site, IN)]
+
     return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)
 
 
@@ -158,13 +173,13 @@ def _has_one_site_selection_left(status: SiteStatus, p: int) -> bool:
 
 
 def _get_sites_not_ruled_out(status: SiteStatus, p: int) -> NDArray[np.bool_]:
-    inside = status == IN
-    left: NDArray[np.bool_] = inside if int(inside.sum()) >= p else status != OUT
-    return left
+    is_in = status == IN
+    remaining: NDArray[np.bool_] = is_in if int(is_in.sum()) >= p else status != OUT
+    return remaining
 
 
 def _choose_branching_site(status: SiteStatus, often: NDArray[np.float64]) -> int:
     """Return the undecided site to branch on: the one that subgradient steps chose nearest half the time."""
-    free = np.flatnonzero(status == FREE)
-    doubt = np.abs(often[free] - 0.5)
-    return int(free[np.argmin(doubt)])
+    free_sites = np.flatnonzero(status == FREE)
+    doubt = np.abs(often[free_sites] - 0.5)
+    return int(free_sites[np.argmin(doubt)])

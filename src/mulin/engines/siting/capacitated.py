@@ -97,15 +97,23 @@ def capacitated(
     ([[2, 8], [10, 0]], 50)
 
     """
-    question = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
-    chosen, solver_bound = question.solve_for_sites(time_s)
-    flow = question.assign_people(chosen)
-    value = int((flow * question.cost).sum() + question.opening[chosen].sum())
-    price = question.compute_dual_prices()
-    proven = min(value, question.compute_lower_bound(price))
-    others = question.list_alternative_plans(chosen, value + value * within_permille // 1000)
+    problem = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
+    chosen, solver_bound = problem.solve_for_sites(time_s)
+    flow = problem.assign_people(chosen)
+    value = int((flow * problem.cost).sum() + problem.opening[chosen].sum())
+
+    price = problem.compute_dual_prices()
+    lower_bound = min(value, problem.compute_lower_bound(price))
+    alternatives = problem.list_alternative_plans(chosen, value + value * within_permille // 1000)
     return Sharing(
-        tuple(chosen.tolist()), flow, value, proven, min(value, solver_bound), proven == value, price, others
+        tuple(chosen.tolist()),
+        flow,
+        value,
+        lower_bound,
+        min(value, solver_bound),
+        lower_bound == value,
+        price,
+        alternatives,
     )
 
 
@@ -121,17 +129,17 @@ def verify_capacitated(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check a capacitated plan without a solver: everyone placed, no site overfull, its cost and its bound."""
-    question = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
+    problem = _CapacitatedProblem(cost, demand, capacity, p, opening, fixed, forbidden)
     chosen = np.array(plan.sites, np.int64)
-    shut = np.setdiff1d(np.arange(len(question.capacity)), chosen)
+    closed_sites = np.setdiff1d(np.arange(len(problem.capacity)), chosen)
     return (
         (p is None or len(chosen) == p)
-        and bool(np.isin(chosen, question.may).all() and np.isin(question.must, chosen).all())
-        and bool((plan.flow >= 0).all() and not plan.flow[:, shut].any())
-        and bool((plan.flow.sum(axis=1) == question.demand).all())
-        and bool((plan.flow.sum(axis=0) <= question.capacity).all())
-        and int((plan.flow * question.cost).sum() + question.opening[chosen].sum()) == plan.value
-        and min(plan.value, question.compute_lower_bound(plan.price)) >= plan.lower_bound
+        and bool(np.isin(chosen, problem.may).all() and np.isin(problem.must, chosen).all())
+        and bool((plan.flow >= 0).all() and not plan.flow[:, closed_sites].any())
+        and bool((plan.flow.sum(axis=1) == problem.demand).all())
+        and bool((plan.flow.sum(axis=0) <= problem.capacity).all())
+        and int((plan.flow * problem.cost).sum() + problem.opening[chosen].sum()) == plan.value
+        and min(plan.value, problem.compute_lower_bound(plan.price)) >= plan.lower_bound
         and plan.proven == (plan.lower_bound == plan.value)
     )
 
@@ -159,38 +167,41 @@ class _CapacitatedProblem:
             raise BadCosts(
                 f"成本表是 {n} 行 {m} 列，人数有 {len(self.demand)} 个，容量有 {len(self.capacity)} 个，对不上"
             )
+
         if float(self.cost.max()) * float(self.demand.sum()) * SCALE > MAX_TOTAL_COST * 64.0:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
+
         self.p = p
         self.may, self.must = (
             _get_allowed_and_required_sites(m, *sets) if p is None else get_allowed_and_fixed_sites(m, p, *sets)
         )
-        largest = self.capacity[self.must].sum()
-        others = np.sort(self.capacity[np.setdiff1d(self.may, self.must)])[::-1]
-        room = int(largest + others[: None if p is None else p - len(self.must)].sum())
+        required_capacity = self.capacity[self.must].sum()
+        optional_capacities = np.sort(self.capacity[np.setdiff1d(self.may, self.must)])[::-1]
+        room = int(required_capacity + optional_capacities[: None if p is None else p - len(self.must)].sum())
         if room < self.demand.sum():
             raise TooLittleRoom(f"要服务 {self.demand.sum()} 人，能开的地点最多只容得下 {room} 人")
 
     def solve_for_sites(self, time_s: float) -> tuple[Ints, int]:
         """Solve the problem with HiGHS and return the sites to open and the solver's lower bound."""
-        answer = scipy.optimize.milp(
+        solution = scipy.optimize.milp(
             self._build_objective_coefficients(),
             constraints=self._build_constraints(),
             bounds=scipy.optimize.Bounds(self._build_variable_lower_bounds(), self._build_variable_upper_bounds()),
             integrality=np.concatenate([np.zeros(self.cost.size), np.ones(len(self.capacity))]),
             options={"time_limit": time_s, "mip_rel_gap": 0.0},
         )
-        if answer.x is None:
+        if solution.x is None:
             raise Impossible("在规定的时间内没有找到可行的安排，请放宽条件或给更长的时间")
+
         # HiGHS computes in floating point: a bound a hair above a whole number is that number.
-        bound = int(np.ceil(answer.mip_dual_bound - 1e-6 * max(1.0, abs(answer.mip_dual_bound))))
-        return np.flatnonzero(answer.x[self.cost.size :] > 0.5), bound
+        bound = int(np.ceil(solution.mip_dual_bound - 1e-6 * max(1.0, abs(solution.mip_dual_bound))))
+        return np.flatnonzero(solution.x[self.cost.size :] > 0.5), bound
 
     def assign_people(self, chosen: Ints) -> Ints:
         """Return the cheapest assignment of people to opened sites, shape (n, m); a transport LP, so integral."""
         n = len(self.demand)
         k = len(chosen)
-        answer = scipy.optimize.linprog(
+        solution = scipy.optimize.linprog(
             self.cost[:, chosen].ravel().astype(float),
             A_eq=scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr"),
             b_eq=self.demand,
@@ -198,27 +209,30 @@ class _CapacitatedProblem:
             b_ub=self.capacity[chosen],
             method="highs-ds",
         )
-        if answer.x is None:
+        if solution.x is None:
             raise Impossible("开放的地点装不下所有的人")
+
         flow = np.zeros(self.cost.shape, np.int64)
-        flow[:, chosen] = np.rint(answer.x.reshape(n, k)).astype(np.int64)
+        flow[:, chosen] = np.rint(solution.x.reshape(n, k)).astype(np.int64)
         return flow
 
     def list_alternative_plans(self, chosen: Ints, most: int) -> tuple[Alternative, ...]:
         """Return the plans that differ by one site and cost at most `most`, cheapest first."""
-        found = []
-        for gone in np.setdiff1d(chosen, self.must):
+        candidates = []
+        for removed_site in np.setdiff1d(chosen, self.must):
             for site in np.setdiff1d(self.may, chosen):
-                sites = np.sort(np.append(chosen[chosen != gone], site))
+                sites = np.sort(np.append(chosen[chosen != removed_site], site))
                 # Without capacities it costs less: what is too dear even then is not looked at.
-                least = int((self.demand * self.cost[:, sites].min(axis=1)).sum() + self.opening[sites].sum())
-                if least <= most and self.capacity[sites].sum() >= self.demand.sum():
-                    found.append((least, tuple(sites.tolist())))
+                lower_bound = int((self.demand * self.cost[:, sites].min(axis=1)).sum() + self.opening[sites].sum())
+                if lower_bound <= most and self.capacity[sites].sum() >= self.demand.sum():
+                    candidates.append((lower_bound, tuple(sites.tolist())))
+
         plans = []
-        for _, exchanged in sorted(found)[:MAX_ALTERNATIVES]:
-            sites = np.array(exchanged)
+        for _, candidate_sites in sorted(candidates)[:MAX_ALTERNATIVES]:
+            sites = np.array(candidate_sites)
             value = int((self.assign_people(sites) * self.cost).sum() + self.opening[sites].sum())
-            plans.append(Alternative(exchanged, value))
+            plans.append(Alternative(candidate_sites, value))
+
         return tuple(sorted((plan for plan in plans if plan.value <= most), key=lambda plan: (plan.value, plan.sites)))
 
     def compute_dual_prices(self) -> Ints:
@@ -226,19 +240,20 @@ class _CapacitatedProblem:
         constraint = self._build_constraints()
         n = len(self.demand)
         rows = scipy.sparse.csr_array(constraint.A)
-        equal = constraint.lb == constraint.ub
-        answer = scipy.optimize.linprog(
+        is_equality = constraint.lb == constraint.ub
+        solution = scipy.optimize.linprog(
             self._build_objective_coefficients(),
-            A_eq=rows[np.flatnonzero(equal)],
-            b_eq=constraint.ub[equal],
-            A_ub=rows[np.flatnonzero(~equal)],
-            b_ub=constraint.ub[~equal],
+            A_eq=rows[np.flatnonzero(is_equality)],
+            b_eq=constraint.ub[is_equality],
+            A_ub=rows[np.flatnonzero(~is_equality)],
+            b_ub=constraint.ub[~is_equality],
             bounds=np.stack([self._build_variable_lower_bounds(), self._build_variable_upper_bounds()], axis=1),
             method="highs",
         )
-        if answer.x is None:
+        if solution.x is None:
             return np.zeros(n, np.int64)
-        price: Ints = np.rint(answer.eqlin.marginals[:n] * SCALE).astype(np.int64)
+
+        price: Ints = np.rint(solution.eqlin.marginals[:n] * SCALE).astype(np.int64)
         return price
 
     def compute_lower_bound(self, price: Ints) -> int:
@@ -253,9 +268,12 @@ class _CapacitatedProblem:
             order = np.argsort(gain[:, site], kind="stable")
             places = np.diff(np.minimum(np.cumsum(self.demand[order]), self.capacity[site]), prepend=0)
             worth[site] += int((np.minimum(gain[order, site], 0) * places).sum())
-        free = np.sort(worth[np.setdiff1d(self.may, self.must)])
-        free = free[free < 0] if self.p is None else free[: self.p - len(self.must)]
-        total = int((self.demand * price).sum()) + int(worth[self.must].sum()) + int(free.sum())
+
+        optional_worth = np.sort(worth[np.setdiff1d(self.may, self.must)])
+        optional_worth = (
+            optional_worth[optional_worth < 0] if self.p is None else optional_worth[: self.p - len(self.must)]
+        )
+        total = int((self.demand * price).sum()) + int(worth[self.must].sum()) + int(optional_worth.sum())
         return -(-total // SCALE)
 
     def _build_objective_coefficients(self) -> NDArray[np.float64]:
@@ -274,13 +292,16 @@ class _CapacitatedProblem:
     def _build_constraints(self) -> scipy.optimize.LinearConstraint:
         (n, m) = self.cost.shape
         sparse = scipy.sparse
-        served = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
-        full = sparse.hstack(
+        demand_rows = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
+        capacity_rows = sparse.hstack(
             [sparse.kron(np.ones((1, n)), np.eye(m)), sparse.csr_array(-np.diag(self.capacity.astype(float)))]
         )
         # Nobody goes to a site that is not open: implied by the capacities, but tighter person by person.
-        tight = sparse.hstack([sparse.eye_array(n * m), sparse.kron(-self.demand[:, None].astype(float), np.eye(m))])
-        blocks = [served, full, tight]
+        open_site_rows = sparse.hstack(
+            [sparse.eye_array(n * m), sparse.kron(-self.demand[:, None].astype(float), np.eye(m))]
+        )
+
+        blocks = [demand_rows, capacity_rows, open_site_rows]
         low = [self.demand.astype(float)]
         high = [self.demand.astype(float)]
         low += [np.full(m, -np.inf), np.full(n * m, -np.inf)]
@@ -289,6 +310,7 @@ class _CapacitatedProblem:
             blocks.append(sparse.hstack([sparse.csr_array((1, n * m)), sparse.csr_array(np.ones((1, m)))]))
             low.append(np.array([float(self.p)]))
             high.append(np.array([float(self.p)]))
+
         return scipy.optimize.LinearConstraint(
             sparse.csr_array(sparse.vstack(blocks)), np.concatenate(low), np.concatenate(high)
         )
@@ -296,5 +318,5 @@ class _CapacitatedProblem:
 
 def _get_allowed_and_required_sites(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
     """Return the allowed and the required sites when any number of sites may be opened."""
-    never = list(forbidden)
-    return get_allowed_and_fixed_sites(m, max(1, m - len(set(never))), fixed, never)
+    forbidden_sites = list(forbidden)
+    return get_allowed_and_fixed_sites(m, max(1, m - len(set(forbidden_sites))), fixed, forbidden_sites)

@@ -66,39 +66,44 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
     small. A malformed certificate proves nothing: the answer is then 0.
 
     """
-    place = {int(site): column for column, site in enumerate(problem.sites)}
+    column_of_site = {int(site): column for column, site in enumerate(problem.sites)}
     status = np.where(problem.fixed, IN, FREE).astype(np.int8)
-    proven = upper
+    proven_bound = upper
     # Columns that are out at the root are out in every case.
     columns = np.arange(len(problem.sites))
     stack: list[tuple[SiteStatus, int, int]] = [(status, 0, 0)]
     cost = problem.cost
-    for case in range(certificate.cases):
+    for node in range(certificate.cases):
         if not stack:
             return 0
+
         status, site, state = stack.pop()
         status = status.copy()
         if state != FREE:
             if status[site] != FREE:
                 return 0
             status[site] = state
+
         bound, status = compute_branch_node_bound(
-            cost, certificate.price[case], status, scale=certificate.scale, p=problem.p, upper=upper
+            cost, certificate.price[node], status, scale=certificate.scale, p=problem.p, upper=upper
         )
-        branch = int(certificate.branch[case])
-        if case == 0:
+        branch = int(certificate.branch[node])
+        if node == 0:
             columns = np.flatnonzero(status != OUT)
             cost = cost[:, columns]
             status = status[columns]
-            place = {int(problem.sites[column]): number for number, column in enumerate(columns)}
+            column_of_site = {int(problem.sites[column]): number for number, column in enumerate(columns)}
+
         if branch < 0:
-            proven = min(proven, bound)
+            proven_bound = min(proven_bound, bound)
             continue
-        if branch not in place:
+        if branch not in column_of_site:
             return 0
-        stack.append((status, place[branch], OUT))
-        stack.append((status, place[branch], IN))
-    return proven if not stack else 0
+
+        stack.append((status, column_of_site[branch], OUT))
+        stack.append((status, column_of_site[branch], IN))
+
+    return proven_bound if not stack else 0
 
 
 def compute_branch_node_bound(
@@ -111,23 +116,26 @@ def compute_branch_node_bound(
     price = price.astype(np.int64)
     if _is_site_selection_forced(status, p):
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
+
     earn = compute_lagrangian_site_gains(cost, price, scale) if earn is None else earn
     bound = compute_lagrangian_bound(price, earn, status, p)
     # Costs are integers, so any bound above `upper - 1` rules out a cheaper choice.
     target = (upper - 1) * scale + 1
     if bound >= target:
         return upper, status
+
     status = fix_sites_by_reduced_cost(bound, earn, status, p, target)
     # What was fixed away costs at least `upper`; if nothing is left to choose, only one choice remains to be looked at.
     if _is_site_selection_forced(status, p):
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
+
     return min(upper, -(-bound // scale)), status
 
 
 def _is_site_selection_forced(status: SiteStatus, p: int) -> bool:
-    chosen = int((status == IN).sum())
-    free = int((status == FREE).sum())
-    return chosen >= p or chosen + free <= p
+    chosen_count = int((status == IN).sum())
+    free_count = int((status == FREE).sum())
+    return chosen_count >= p or chosen_count + free_count <= p
 
 
 def compute_forced_selection_cost(cost: Ints, status: SiteStatus, p: int) -> int:

@@ -74,15 +74,16 @@ def max_cover(
     ((1,), 7, 21)
 
     """
-    question = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    problem = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
     siting = solve_p_median(
-        question, within_permille=0, max_nodes=max_nodes, kernel=kernel, note=f"覆盖最多：{radius} 以内算到得了"
+        problem, within_permille=0, max_nodes=max_nodes, kernel=kernel, note=f"覆盖最多：{radius} 以内算到得了"
     )
-    total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
+
+    total = len(problem.cost) if weight is None else int(np.asarray(weight).sum())
     covered = total - siting.value
-    chosen = np.searchsorted(question.sites, np.array(siting.sites))
-    others = list_plans_with_one_site_swapped(question, chosen, covered * within_permille // 1000)
-    return Cover(replace(siting, alternatives=others), covered, total)
+    chosen = np.searchsorted(problem.sites, np.array(siting.sites))
+    alternatives = list_plans_with_one_site_swapped(problem, chosen, covered * within_permille // 1000)
+    return Cover(replace(siting, alternatives=alternatives), covered, total)
 
 
 def build_max_coverage_problem(
@@ -111,10 +112,8 @@ def verify_cover(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check a plan of sites that should reach the most people (maximal covering), without a solver."""
-    question = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
-    total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
+    problem = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    total = len(problem.cost) if weight is None else int(np.asarray(weight).sum())
     return (
-        is_valid_siting_plan(question, plan.siting)
-        and plan.covered == total - plan.siting.value
-        and plan.total == total
+        is_valid_siting_plan(problem, plan.siting) and plan.covered == total - plan.siting.value and plan.total == total
     )

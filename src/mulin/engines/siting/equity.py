@@ -97,14 +97,18 @@ def equity(
         kappa = 1.0 / max(float(seconds.mean()), 1.0)
     if not (math.isfinite(kappa) and kappa > 0):
         raise BadCosts("对远路的厌恶程度 kappa 必须是正数")
-    may, must = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
-    plain = MedianProblem(np.ascontiguousarray(seconds[:, may]), may, np.isin(may, must), p)
-    known = run_local_search(plain, 20, kernel=kernel)
-    bad = np.log(np.maximum(people, 1))[:, None] + kappa * seconds
-    least = bad[:, may[known]].min(axis=1)[people > 0]
-    log_unit = float(np.logaddexp.reduce(least)) - math.log(UNITS)
+
+    allowed_sites, fixed_sites = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
+    plain_problem = MedianProblem(
+        np.ascontiguousarray(seconds[:, allowed_sites]), allowed_sites, np.isin(allowed_sites, fixed_sites), p
+    )
+    known_sites = run_local_search(plain_problem, 20, kernel=kernel)
+
+    log_costs = np.log(np.maximum(people, 1))[:, None] + kappa * seconds
+    known_log_costs = log_costs[:, allowed_sites[known_sites]].min(axis=1)[people > 0]
+    log_unit = float(np.logaddexp.reduce(known_log_costs)) - math.log(UNITS)
     # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
-    known_ede = (float(np.logaddexp.reduce(least)) - math.log(int(people.sum()))) / kappa
+    known_ede = (float(np.logaddexp.reduce(known_log_costs)) - math.log(int(people.sum()))) / kappa
     siting = solve_p_median(
         build_median_problem(compute_kolm_pollak_costs(seconds, people, kappa, log_unit), p, None, fixed, forbidden),
         within_permille=int(math.expm1(min(kappa * known_ede * within_permille / 1000, 14.0)) * 1000),
@@ -155,15 +159,16 @@ def _validate_times_and_weights(cost_s: ArrayLike, weight: ArrayLike | None) -> 
         raise BadCosts(f"步行时间表有 {len(seconds)} 行，人数却有 {len(people)} 个")
     if not people.sum():
         raise BadCosts("没有要服务的人：人数都是 0")
+
     return seconds, people
 
 
 def _summarise_walking_times(seconds: Ints, people: Ints, kappa: float, siting: Siting) -> tuple[int, int, int]:
     """Return a plan's Kolm-Pollak equivalent, mean and longest walking time, in seconds rounded up."""
-    time = seconds[:, list(siting.sites)].min(axis=1)
-    some = people > 0
+    times = seconds[:, list(siting.sites)].min(axis=1)
+    is_inhabited = people > 0
     total = int(people.sum())
-    log_sum = float(np.logaddexp.reduce(np.log(people[some]) + kappa * time[some]))
+    log_sum = float(np.logaddexp.reduce(np.log(people[is_inhabited]) + kappa * times[is_inhabited]))
     # A rounding error of the logarithm must not make a whole second more.
     ede = math.ceil((log_sum - math.log(total)) / kappa - 1e-6)
-    return ede, -(-int(people @ time) // total), int(time[some].max())
+    return ede, -(-int(people @ times) // total), int(times[is_inhabited].max())

@@ -15,10 +15,10 @@ _SOURCE = Path(__file__).with_name("kernel.c")
 
 def load_siting_c_library() -> Any | None:
     """Return the compiled siting library, or None if it cannot be compiled."""
-    loaded = load_c_library(_SOURCE)
-    if loaded is not None:
-        loaded.siting_search.restype = loaded.siting_ascend.restype = ctypes.c_longlong
-    return loaded
+    library = load_c_library(_SOURCE)
+    if library is not None:
+        library.siting_search.restype = library.siting_ascend.restype = ctypes.c_longlong
+    return library
 
 
 def get_array_pointer(array: NDArray[Any]) -> ctypes.c_void_p:

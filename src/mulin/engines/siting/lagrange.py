@@ -64,8 +64,8 @@ class AscentResult:
 
 def compute_lagrangian_site_gains(cost: Ints, price: Ints, scale: int) -> Ints:
     """Return each site's scaled gain in the Lagrangian relaxation at the given multipliers, shape (m,)."""
-    earned: Ints = np.minimum(cost * scale - price[:, None], 0).sum(axis=0)
-    return earned
+    gains: Ints = np.minimum(cost * scale - price[:, None], 0).sum(axis=0)
+    return gains
 
 
 def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int) -> int:
@@ -74,10 +74,10 @@ def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int
     >>> compute_lagrangian_bound(np.array([5, 5]), np.array([-3, -1, -2]), np.zeros(3, np.int8), 1)
     7
     """
-    chosen = status == IN
-    need = p - int(chosen.sum())
-    least = np.sort(earn[status == FREE])[:need]
-    return int(price.sum()) + int(earn[chosen].sum()) + int(least.sum())
+    is_in = status == IN
+    missing_count = p - int(is_in.sum())
+    best_gains = np.sort(earn[status == FREE])[:missing_count]
+    return int(price.sum()) + int(earn[is_in].sum()) + int(best_gains.sum())
 
 
 def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
@@ -85,21 +85,23 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
 
     Without site r of the cheapest pick the next cheapest comes in; with site j the dearest of the pick goes.
     """
-    free = np.flatnonzero(status == FREE)
-    need = p - int((status == IN).sum())
-    fixed = status.copy()
-    if need <= 0:
-        fixed[free] = OUT
-        return fixed
-    order = free[np.lexsort((free, earn[free]))]
-    pick = order[:need]
-    rest = order[need:]
-    if not len(rest):
-        fixed[pick] = IN
-        return fixed
-    fixed[rest[bound - earn[pick[-1]] + earn[rest] >= target]] = OUT
-    fixed[pick[bound - earn[pick] + earn[rest[0]] >= target]] = IN
-    return fixed
+    free_sites = np.flatnonzero(status == FREE)
+    missing_count = p - int((status == IN).sum())
+    new_status = status.copy()
+    if missing_count <= 0:
+        new_status[free_sites] = OUT
+        return new_status
+
+    order = free_sites[np.lexsort((free_sites, earn[free_sites]))]
+    picked_sites = order[:missing_count]
+    other_sites = order[missing_count:]
+    if not len(other_sites):
+        new_status[picked_sites] = IN
+        return new_status
+
+    new_status[other_sites[bound - earn[picked_sites[-1]] + earn[other_sites] >= target]] = OUT
+    new_status[picked_sites[bound - earn[picked_sites] + earn[other_sites[0]] >= target]] = IN
+    return new_status
 
 
 def run_subgradient_ascent(
@@ -130,18 +132,22 @@ def run_subgradient_ascent(
         False leaves the compiled loop aside.
 
     """
-    compiled = load_siting_c_library() if kernel else None
-    if compiled is None:
+    library = load_siting_c_library() if kernel else None
+    if library is None:
         return _run_subgradient_ascent_numpy(problem, status, price, steps, upper=upper, scale=scale)
+
     n, m = problem.cost.shape
     order = np.ascontiguousarray(problem.order)
     cost = np.ascontiguousarray(problem.sorted_cost)
-    best = price.astype(np.int64).copy()
+
+    # The C function writes its results into these arrays.
+    best_price = price.astype(np.int64).copy()
     earn = np.zeros(m, np.int64)
     often = np.zeros(m)
     chosen = np.full(problem.p, -1, np.int32)
-    known = np.array([upper], np.int64)
-    bound = compiled.siting_ascend(
+    best_upper = np.array([upper], np.int64)
+
+    bound = library.siting_ascend(
         n,
         m,
         problem.p,
@@ -153,66 +159,74 @@ def run_subgradient_ascent(
         steps.patience,
         ctypes.c_double(steps.theta),
         ctypes.c_double(steps.theta_end),
-        get_array_pointer(known),
-        get_array_pointer(best),
+        get_array_pointer(best_upper),
+        get_array_pointer(best_price),
         get_array_pointer(earn),
         get_array_pointer(often),
         get_array_pointer(chosen),
     )
     if bound == np.iinfo(np.int64).min:
         raise MemoryError
-    found = np.sort(chosen.astype(np.int64)) if chosen[0] >= 0 else None
-    return AscentResult(int(bound), best, earn, often, int(known[0]), found)
+
+    better_choice = np.sort(chosen.astype(np.int64)) if chosen[0] >= 0 else None
+    return AscentResult(int(bound), best_price, earn, often, int(best_upper[0]), better_choice)
 
 
 def _run_subgradient_ascent_numpy(
     problem: MedianProblem, status: SiteStatus, price: Ints, steps: SubgradientSettings, *, upper: int, scale: int
 ) -> AscentResult:
     cost = problem.cost
-    scaled = problem.cost * scale
-    inside = np.flatnonzero(status == IN)
-    free = np.flatnonzero(status == FREE)
-    need = problem.p - len(inside)
-    now = price.astype(np.int64).copy()
-    way = np.zeros(len(cost))
+    scaled_cost = problem.cost * scale
+    open_sites = np.flatnonzero(status == IN)
+    free_sites = np.flatnonzero(status == FREE)
+    missing_count = problem.p - len(open_sites)
+
+    current_price = price.astype(np.int64).copy()
+    direction = np.zeros(len(cost))
     best = AscentResult(
-        np.iinfo(np.int64).min, now, np.zeros(cost.shape[1], np.int64), np.zeros(cost.shape[1]), upper, None
+        np.iinfo(np.int64).min, current_price, np.zeros(cost.shape[1], np.int64), np.zeros(cost.shape[1]), upper, None
     )
     theta = steps.theta
-    stall = 0
+    stalled_rounds = 0
     for _ in range(steps.rounds):
-        earn = np.minimum(scaled - now[:, None], 0).sum(axis=0)
-        order = free[np.lexsort((free, earn[free]))]
-        picked = np.sort(np.concatenate([inside, order[:need]]))
-        bound = int(now.sum()) + int(earn[picked].sum())
+        earn = np.minimum(scaled_cost - current_price[:, None], 0).sum(axis=0)
+        order = free_sites[np.lexsort((free_sites, earn[free_sites]))]
+        picked_sites = np.sort(np.concatenate([open_sites, order[:missing_count]]))
+        bound = int(current_price.sum()) + int(earn[picked_sites].sum())
         best.often *= 0.95
-        best.often[picked] += 0.05
-        mine = cost[:, picked]
-        value = int(mine.min(axis=1).sum())
+        best.often[picked_sites] += 0.05
+        picked_cost = cost[:, picked_sites]
+        value = int(picked_cost.min(axis=1).sum())
         if value < best.upper:
             best.upper = value
-            best.chosen = picked
-        gap = 1 - (mine * scale < now[:, None]).sum(axis=1)
-        stall = 0 if bound > best.bound + 1e-5 * abs(best.bound) else stall + 1
+            best.chosen = picked_sites
+
+        subgradient = 1 - (picked_cost * scale < current_price[:, None]).sum(axis=1)
+        stalled_rounds = 0 if bound > best.bound + 1e-5 * abs(best.bound) else stalled_rounds + 1
         if bound > best.bound:
             best.bound = bound
-            best.price = now.copy()
+            best.price = current_price.copy()
             best.earn = earn
+
         # Costs are integers, so any bound above `upper - 1` already proves `upper` optimal.
-        if best.bound >= (best.upper - 1) * scale + 1 or not gap.any():
+        if best.bound >= (best.upper - 1) * scale + 1 or not subgradient.any():
             break
-        if stall >= steps.patience:
-            stall = 0
+
+        if stalled_rounds >= steps.patience:
+            stalled_rounds = 0
             theta = theta * 0.6
             if theta < steps.theta_end:
                 break
-            now = best.price.copy()
-            way = np.zeros(len(cost))
+            current_price = best.price.copy()
+            direction = np.zeros(len(cost))
             continue
-        way = gap + 0.4 * way
-        if float(way @ gap) <= 0:
-            way = np.zeros(len(cost))
+
+        direction = subgradient + 0.4 * direction
+        if float(direction @ subgradient) <= 0:
+            direction = np.zeros(len(cost))
             continue
-        step = theta * (best.upper * scale - bound) / float(way @ way)
-        now = np.maximum(now + np.rint(step * way).astype(np.int64), 0)
+
+        step = theta * (best.upper * scale - bound) / float(direction @ direction)
+        current_price = np.maximum(current_price + np.rint(step * direction).astype(np.int64), 0)
+
     return best

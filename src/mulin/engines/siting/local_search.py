@@ -39,14 +39,15 @@ def run_local_search(
 
     """
     chosen = choose_initial_sites(problem) if start is None else np.array(start)
-    compiled = load_siting_c_library() if kernel else None
-    if compiled is None:
+    library = load_siting_c_library() if kernel else None
+    if library is None:
         return _run_local_search_numpy(problem, rounds, seed, chosen)
-    best = chosen.astype(np.int32)
+
+    best_sites = chosen.astype(np.int32)
     order = np.ascontiguousarray(problem.order)
     cost = np.ascontiguousarray(problem.sorted_cost)
     fixed = problem.fixed.astype(np.int8)
-    value = compiled.siting_search(
+    value = library.siting_search(
         *problem.cost.shape,
         problem.p,
         get_array_pointer(order),
@@ -54,11 +55,12 @@ def run_local_search(
         get_array_pointer(fixed),
         rounds,
         ctypes.c_ulonglong(_scramble_random_seed(seed)),
-        get_array_pointer(best),
+        get_array_pointer(best_sites),
     )
     if value < 0:
         raise MemoryError
-    return np.sort(best.astype(np.int64))
+
+    return np.sort(best_sites.astype(np.int64))
 
 
 def choose_initial_sites(problem: MedianProblem) -> Ints:
@@ -83,30 +85,32 @@ def _generate_xorshift_numbers(seed: int) -> Iterator[int]:
 
 def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chosen: Ints) -> Ints:
     numbers = _generate_xorshift_numbers(seed)
-    sites = problem.cost.shape[1]
-    best, value = _descend_to_local_optimum(problem, chosen)
-    movable = int((~problem.fixed[best]).sum())
-    for _ in range(rounds if movable and problem.p < sites else 0):
-        trial = best.copy()
-        for _kick in range(1 + next(numbers) % min(movable, 4)):
-            out = next(n % problem.p for n in numbers if not problem.fixed[trial[n % problem.p]])
-            trial[out] = next(n % sites for n in numbers if n % sites not in trial)
-        trial, found = _descend_to_local_optimum(problem, trial)
+    site_count = problem.cost.shape[1]
+    best_sites, best_cost = _descend_to_local_optimum(problem, chosen)
+    movable_count = int((~problem.fixed[best_sites]).sum())
+    for _ in range(rounds if movable_count and problem.p < site_count else 0):
+        trial = best_sites.copy()
+        for _kick in range(1 + next(numbers) % min(movable_count, 4)):
+            position = next(number % problem.p for number in numbers if not problem.fixed[trial[number % problem.p]])
+            trial[position] = next(number % site_count for number in numbers if number % site_count not in trial)
+
+        trial, trial_cost = _descend_to_local_optimum(problem, trial)
         # Accept an equal cost too, so that the search can move along a plateau.
-        if found <= value:
-            best = trial
-            value = found
-    return np.sort(best)
+        if trial_cost <= best_cost:
+            best_sites = trial
+            best_cost = trial_cost
+
+    return np.sort(best_sites)
 
 
 def _descend_to_local_optimum(problem: MedianProblem, chosen: Ints) -> tuple[Ints, int]:
     chosen = chosen.copy()
     while True:
-        profit = compute_swap_savings(problem, chosen)
-        out, into = np.unravel_index(int(np.argmax(profit)), profit.shape)
-        if profit[out, into] <= 0:
+        savings = compute_swap_savings(problem, chosen)
+        position, new_site = np.unravel_index(int(np.argmax(savings)), savings.shape)
+        if savings[position, new_site] <= 0:
             return chosen, problem.compute_total_cost(chosen)
-        chosen[out] = into
+        chosen[position] = new_site
 
 
 def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
@@ -120,17 +124,21 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
 
     """
     cost = problem.cost
-    mine = cost[:, chosen]
-    first = np.argmin(mine, axis=1)
+    chosen_cost = cost[:, chosen]
+    nearest = np.argmin(chosen_cost, axis=1)
     rows = np.arange(len(cost))
-    d1 = mine[rows, first]
-    rest = mine.copy()
-    rest[rows, first] = np.iinfo(np.int64).max
-    d2 = np.minimum(rest.min(axis=1), cost.max(axis=1)) if len(chosen) > 1 else cost.max(axis=1)
-    d2 = np.maximum(d1, d2)
-    profit = np.broadcast_to(np.maximum(d1[:, None] - cost, 0).sum(axis=0), (len(chosen), cost.shape[1])).copy()
-    back = np.minimum(np.maximum(cost, d1[:, None]), d2[:, None])
-    for place in range(len(chosen)):
-        profit[place] -= (back[first == place] - d1[first == place, None]).sum(axis=0)
-    profit[:, chosen] = profit[problem.fixed[chosen]] = np.iinfo(np.int64).min // 2
-    return profit
+    nearest_cost = chosen_cost[rows, nearest]
+
+    other_cost = chosen_cost.copy()
+    other_cost[rows, nearest] = np.iinfo(np.int64).max
+    second_cost = np.minimum(other_cost.min(axis=1), cost.max(axis=1)) if len(chosen) > 1 else cost.max(axis=1)
+    second_cost = np.maximum(nearest_cost, second_cost)
+    savings = np.broadcast_to(
+        np.maximum(nearest_cost[:, None] - cost, 0).sum(axis=0), (len(chosen), cost.shape[1])
+    ).copy()
+    fallback_cost = np.minimum(np.maximum(cost, nearest_cost[:, None]), second_cost[:, None])
+    for position in range(len(chosen)):
+        savings[position] -= (fallback_cost[nearest == position] - nearest_cost[nearest == position, None]).sum(axis=0)
+
+    savings[:, chosen] = savings[problem.fixed[chosen]] = np.iinfo(np.int64).min // 2
+    return savings

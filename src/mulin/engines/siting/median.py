@@ -153,20 +153,24 @@ def solve_p_median(
     """Solve a validated p-median problem by local search, Lagrangian bounds and branch and bound."""
     kernel = kernel and load_siting_c_library() is not None
     deadline = None if time_s is None else time.monotonic() + time_s
+
     scale = choose_dual_price_scale(question)
     chosen = run_local_search(question, 60 if kernel or question.cost.size <= SMALL_CELLS else 8, kernel=kernel)
     root = compute_root_lagrange_multipliers(question, question.compute_total_cost(chosen), scale, kernel=kernel)
     if root.chosen is not None:
         chosen = run_local_search(question, 30, seed=2, start=root.chosen, kernel=kernel)
+
     root.upper = question.compute_total_cost(chosen)
+
     # A proof takes longest where the plan is not yet the best: look again before proving.
-    vain = 0
+    fruitless_searches = 0
     seed = 3
-    while not is_optimality_gap_closed(root, scale) and vain < (3 if kernel else 1):
+    while not is_optimality_gap_closed(root, scale) and fruitless_searches < (3 if kernel else 1):
         chosen = run_local_search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
-        vain = 0 if question.compute_total_cost(chosen) < root.upper else vain + 1
+        fruitless_searches = 0 if question.compute_total_cost(chosen) < root.upper else fruitless_searches + 1
         root.upper = question.compute_total_cost(chosen)
         seed = seed + 1
+
     proof = run_branch_and_bound(
         question,
         root,
@@ -177,6 +181,7 @@ def solve_p_median(
     )
     if proof.chosen is not None:
         chosen = np.sort(proof.chosen)
+
     return build_siting_result(question, chosen, proof, within_permille=within_permille, note=note)
 
 
@@ -206,17 +211,17 @@ def build_siting_result(
 
 def choose_dual_price_scale(question: MedianProblem) -> int:
     """Return the integer scale for Lagrange multipliers: as fine as 64 bits allow, and at most 1024."""
-    most = float(question.cost.max(axis=1).astype(float).sum()) * max(question.p, 1) + 1.0
-    return max(1, min(1024, int(2.0**61 / most)))
+    largest_total = float(question.cost.max(axis=1).astype(float).sum()) * max(question.p, 1) + 1.0
+    return max(1, min(1024, int(2.0**61 / largest_total)))
 
 
 def compute_root_lagrange_multipliers(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
     """Run the subgradient ascent at the root node, before any branching."""
     status = np.where(question.fixed, IN, FREE).astype(np.int8)
     depth = min(question.cost.shape[1] - 1, 1)
-    start = np.partition(question.cost, depth, axis=1)[:, depth] * scale
-    steps = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
-    return run_subgradient_ascent(question, status, start, steps, upper=upper, scale=scale, kernel=kernel)
+    start_price = np.partition(question.cost, depth, axis=1)[:, depth] * scale
+    settings = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
+    return run_subgradient_ascent(question, status, start_price, settings, upper=upper, scale=scale, kernel=kernel)
 
 
 def is_optimality_gap_closed(root: AscentResult, scale: int) -> bool:
@@ -227,15 +232,19 @@ def is_optimality_gap_closed(root: AscentResult, scale: int) -> bool:
 def list_plans_with_one_site_swapped(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
     """Return up to `MAX_ALTERNATIVES` plans that differ by one site and cost at most `margin` more, cheapest first."""
     value = question.compute_total_cost(chosen)
-    profit = compute_swap_savings(question, chosen)
-    good = np.argwhere(-profit <= margin)
-    order = np.argsort(-profit[good[:, 0], good[:, 1]], kind="stable")[:MAX_ALTERNATIVES]
-    found = []
-    for place, column in good[order]:
-        other = chosen.copy()
-        other[place] = column
-        found.append(Alternative(tuple(sorted(question.sites[other].tolist())), value - int(profit[place, column])))
-    return tuple(found)
+    savings = compute_swap_savings(question, chosen)
+    affordable_swaps = np.argwhere(-savings <= margin)
+    order = np.argsort(-savings[affordable_swaps[:, 0], affordable_swaps[:, 1]], kind="stable")[:MAX_ALTERNATIVES]
+
+    alternatives = []
+    for position, column in affordable_swaps[order]:
+        swapped_sites = chosen.copy()
+        swapped_sites[position] = column
+        alternatives.append(
+            Alternative(tuple(sorted(question.sites[swapped_sites].tolist())), value - int(savings[position, column]))
+        )
+
+    return tuple(alternatives)
 
 
 def verify(
@@ -271,16 +280,19 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
         return False
     if not np.isin(question.sites[question.fixed], sites).all():
         return False
+
     columns = np.searchsorted(question.sites, np.sort(sites))
-    served = np.searchsorted(question.sites, siting.assign)
+    assigned_columns = np.searchsorted(question.sites, siting.assign)
     if not np.isin(siting.assign, sites).all():
         return False
-    paid = question.cost[np.arange(len(question.cost)), served]
+
+    assigned_cost = question.cost[np.arange(len(question.cost)), assigned_columns]
     if (
         question.compute_total_cost(columns) != siting.value
-        or int(paid.sum()) != siting.value
+        or int(assigned_cost.sum()) != siting.value
         or siting.certificate is None
     ):
         return False
-    claimed = siting.value if siting.proven else siting.lower_bound
-    return compute_certified_lower_bound(question, siting.certificate, siting.value) >= claimed
+
+    claimed_bound = siting.value if siting.proven else siting.lower_bound
+    return compute_certified_lower_bound(question, siting.certificate, siting.value) >= claimed_bound

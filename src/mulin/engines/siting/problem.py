@@ -66,18 +66,21 @@ def validate_cost_table(cost: ArrayLike, what: str = "成本表") -> Ints:
         It is empty, not two-dimensional, not whole, or negative.
 
     """
-    given = np.asarray(cost)
-    if given.ndim != 2 or not given.size:
+    table = np.asarray(cost)
+    if table.ndim != 2 or not table.size:
         raise BadCosts(f"{what}是空的，或不是一张行列齐全的表")
-    if not np.issubdtype(given.dtype, np.integer) and not (
-        np.issubdtype(given.dtype, np.floating) and np.isfinite(given).all() and (given == np.floor(given)).all()
+
+    if not np.issubdtype(table.dtype, np.integer) and not (
+        np.issubdtype(table.dtype, np.floating) and np.isfinite(table).all() and (table == np.floor(table)).all()
     ):
         raise BadCosts(f"{what}里有不是整数的格子；请先换算成整数（例如秒、米、分）")
-    whole = given.astype(np.int64)
-    if (whole < 0).any():
-        row, column = np.argwhere(whole < 0)[0]
+
+    int_table = table.astype(np.int64)
+    if (int_table < 0).any():
+        row, column = np.argwhere(int_table < 0)[0]
         raise BadCosts(f"{what}第 {row + 1} 行第 {column + 1} 列是负数；走不到的地方请给一个很大的数，不要给 -1")
-    return whole
+
+    return int_table
 
 
 def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
@@ -89,21 +92,24 @@ def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
         The two do not fit, a weight is not a whole number, or the sums get too large.
 
     """
-    whole = validate_cost_table(cost)
+    table = validate_cost_table(cost)
     if weight is not None:
-        factor = (
+        weight_column = (
             validate_cost_table(np.asarray(weight)[:, None], "人数")
             if np.ndim(weight) == 1
             else np.empty((0, 0), np.int64)
         )
-        if len(factor) != len(whole):
-            raise BadCosts(f"成本表有 {len(whole)} 行，人数却有 {np.size(weight)} 个")
-        if float(factor.max()) * float(whole.max()) > MAX_TOTAL_COST:
+        if len(weight_column) != len(table):
+            raise BadCosts(f"成本表有 {len(table)} 行，人数却有 {np.size(weight)} 个")
+        if float(weight_column.max()) * float(table.max()) > MAX_TOTAL_COST:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
-        whole = whole * factor
-    if float(whole.max(axis=1).astype(float).sum()) > MAX_TOTAL_COST:
+
+        table = table * weight_column
+
+    if float(table.max(axis=1).astype(float).sum()) > MAX_TOTAL_COST:
         raise BadCosts("成本加起来太大，算不准；请换大一点的单位，走不到的地方给的数也小一点")
-    return whole
+
+    return table
 
 
 def validate_site_numbers(given: Iterable[int], m: int, word: str) -> Ints:
@@ -115,11 +121,11 @@ def validate_site_numbers(given: Iterable[int], m: int, word: str) -> Ints:
         A number that no site has.
 
     """
-    found = np.unique(np.array(list(given), np.int64))
-    wrong = found[(found < 0) | (found >= m)]
-    if len(wrong):
-        raise Impossible(f"{word}第 {wrong[0]} 号不存在；备选地点只有 {m} 个（从 0 编号）")
-    return found
+    numbers = np.unique(np.array(list(given), np.int64))
+    unknown_numbers = numbers[(numbers < 0) | (numbers >= m)]
+    if len(unknown_numbers):
+        raise Impossible(f"{word}第 {unknown_numbers[0]} 号不存在；备选地点只有 {m} 个（从 0 编号）")
+    return numbers
 
 
 def get_allowed_and_fixed_sites(m: int, p: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
@@ -131,21 +137,23 @@ def get_allowed_and_fixed_sites(m: int, p: int, fixed: Iterable[int], forbidden:
         No choice meets the conditions.
 
     """
-    must = validate_site_numbers(fixed, m, "必须保留的地点")
-    never = validate_site_numbers(forbidden, m, "排除的地点")
-    both = np.intersect1d(must, never)
-    if len(both):
-        raise Impossible(f"第 {both[0]} 号地点既要保留又被排除")
-    may = np.setdiff1d(np.arange(m), never)
-    if not len(may):
+    fixed_sites = validate_site_numbers(fixed, m, "必须保留的地点")
+    forbidden_sites = validate_site_numbers(forbidden, m, "排除的地点")
+    conflicting_sites = np.intersect1d(fixed_sites, forbidden_sites)
+    if len(conflicting_sites):
+        raise Impossible(f"第 {conflicting_sites[0]} 号地点既要保留又被排除")
+
+    allowed_sites = np.setdiff1d(np.arange(m), forbidden_sites)
+    if not len(allowed_sites):
         raise Impossible("所有备选地点都被排除了")
     if p < 1:
         raise Impossible(f"要选 {p} 个地点，至少要选一个")
-    if p > len(may):
-        raise Impossible(f"要选 {p} 个地点，能选的只有 {len(may)} 个")
-    if len(must) > p:
-        raise Impossible(f"必须保留的地点有 {len(must)} 个，只让选 {p} 个")
-    return may, must
+    if p > len(allowed_sites):
+        raise Impossible(f"要选 {p} 个地点，能选的只有 {len(allowed_sites)} 个")
+    if len(fixed_sites) > p:
+        raise Impossible(f"必须保留的地点有 {len(fixed_sites)} 个，只让选 {p} 个")
+
+    return allowed_sites, fixed_sites
 
 
 def build_median_problem(
@@ -181,6 +189,8 @@ def build_median_problem(
     [[2], [8]]
 
     """
-    whole = compute_weighted_costs(cost, weight)
-    may, must = get_allowed_and_fixed_sites(whole.shape[1], p, fixed, forbidden)
-    return MedianProblem(np.ascontiguousarray(whole[:, may]), may, np.isin(may, must), p)
+    weighted_costs = compute_weighted_costs(cost, weight)
+    allowed_sites, fixed_sites = get_allowed_and_fixed_sites(weighted_costs.shape[1], p, fixed, forbidden)
+    return MedianProblem(
+        np.ascontiguousarray(weighted_costs[:, allowed_sites]), allowed_sites, np.isin(allowed_sites, fixed_sites), p
+    )

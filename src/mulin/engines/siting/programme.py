@@ -135,7 +135,7 @@ def programme(
 
     """
     model = _ProgrammeModel(sites, rooms, wishes, len(sites) if p is None else p, reach)
-    answer = scipy.optimize.milp(
+    solution = scipy.optimize.milp(
         model.objective,
         constraints=scipy.optimize.LinearConstraint(
             model.build_constraint_matrix(), np.array(model.low), np.array(model.high)
@@ -144,9 +144,10 @@ def programme(
         integrality=np.ones(len(model.most)),
         options={"time_limit": time_s, "mip_rel_gap": 0.0},
     )
-    if answer.x is None:
+    if solution.x is None:
         raise Impossible("没有一种安排能同时满足这些房间的最小面积和必须开放的场次")
-    return model.build_programme(np.rint(answer.x).astype(np.int64), answer.mip_dual_bound)
+
+    return model.build_programme(np.rint(solution.x).astype(np.int64), solution.mip_dual_bound)
 
 
 @dataclass
@@ -158,7 +159,7 @@ class _ProgrammeModel:
     wishes: Sequence[Wish]
     p: int
     reach: Mapping[str, Iterable[str]] | None
-    most: list[float] = field(default_factory=list)
+    most: list[float] = field(default_factory=list)  # the upper bound of each variable
     rows: list[ConstraintRow] = field(default_factory=list)
     low: list[float] = field(default_factory=list)
     high: list[float] = field(default_factory=list)
@@ -170,23 +171,25 @@ class _ProgrammeModel:
             wish.who: set(self.sites) if self.reach is None else set(self.reach.get(wish.who, ())) & set(self.sites)
             for wish in self.wishes
         }
-        largest = max(self.sites.values())
+        largest_area = max(self.sites.values())
         self.open = {site: self._add_variable(1) for site in self.sites}
         shares = sorted({room.share for room in self.rooms})
         self.built = {(site, share): self._add_variable(self.sites[site]) for site in self.sites for share in shares}
         keys = [(site, room.code, slot) for site in self.sites for room in self.rooms for slot in self.slots]
         self.on = {key: self._add_variable(1) for key in keys}
-        self.used = {key: self._add_variable(largest) for key in keys}
+        self.used = {key: self._add_variable(largest_area) for key in keys}
         self.people = {
             (number, site): self._add_variable(wish.people)
             for number, wish in enumerate(self.wishes)
             for site in sorted(self.near[wish.who])
         }
+
         self._add_all_constraints(shares)
         priority = {room.code: room.priority for room in self.rooms}
         self.objective = np.zeros(len(self.most))
         for (number, _), column in self.people.items():
             self.objective[column] = -priority[self.wishes[number].room]
+
         self.wanted = sum(wish.people * priority[wish.room] for wish in self.wishes)
 
     def _add_variable(self, most: float) -> int:
@@ -205,8 +208,9 @@ class _ProgrammeModel:
             )
             for slot in self.slots:
                 for share in shares:
-                    inside = {self.used[site, r.code, slot]: 1.0 for r in self.rooms if r.share == share}
-                    self._add_constraint(inside | {self.built[site, share]: -1}, -np.inf, 0)
+                    shared_rooms = {self.used[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share}
+                    self._add_constraint(shared_rooms | {self.built[site, share]: -1}, -np.inf, 0)
+
                 for room in self.rooms:
                     key = site, room.code, slot
                     self._add_constraint({self.used[key]: 1, self.on[key]: -room.most_m2}, -np.inf, 0)
@@ -214,25 +218,28 @@ class _ProgrammeModel:
                     self._add_constraint({self.on[key]: 1, self.open[site]: -1}, -np.inf, 0)
                     guests: ConstraintRow = {
                         column: room.dm2_per_person
-                        for (number, where), column in self.people.items()
-                        if where == site and (self.wishes[number].room, self.wishes[number].slot) == key[1:]
+                        for (number, guest_site), column in self.people.items()
+                        if guest_site == site and (self.wishes[number].room, self.wishes[number].slot) == key[1:]
                     }
                     self._add_constraint(guests | {self.used[key]: -10}, -np.inf, 0)
+
         for number, wish in enumerate(self.wishes):
             row = {self.people[number, site]: 1.0 for site in self.near[wish.who]}
             if row:
                 self._add_constraint(row, 0, wish.people)
+
         for room in self.rooms:
             if room.sessions:
                 self._add_constraint(
                     {column: 1 for key, column in self.on.items() if key[1] == room.code}, room.sessions, np.inf
                 )
+
         self._add_constraint(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
 
     def build_constraint_matrix(self) -> scipy.sparse.csr_array:
         """Return the constraints as a sparse matrix."""
-        where = [(number, column, value) for number, row in enumerate(self.rows) for column, value in row.items()]
-        rows, columns, values = zip(*where, strict=True)
+        entries = [(number, column, value) for number, row in enumerate(self.rows) for column, value in row.items()]
+        rows, columns, values = zip(*entries, strict=True)
         return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.most)))
 
     def build_programme(self, x: NDArray[np.int64], dual_bound: float) -> Programme:
@@ -240,6 +247,7 @@ class _ProgrammeModel:
         served = {key: int(x[column]) for key, column in self.people.items() if x[column]}
         priority = {room.code: room.priority for room in self.rooms}
         unmet = self.wanted - sum(count * priority[self.wishes[number].room] for (number, _), count in served.items())
+
         bound = int(np.ceil(self.wanted + dual_bound - 1e-6 * max(1.0, self.wanted)))
         offered = self._compute_open_room_areas(served, {key for key, column in self.on.items() if x[column]})
         return Programme(
@@ -259,29 +267,32 @@ class _ProgrammeModel:
         guests: OfferedAreas = dict.fromkeys(on, 0)
         for (number, site), people in served.items():
             guests[site, self.wishes[number].room, self.wishes[number].slot] += people
-        kinds = {room.code: room for room in self.rooms}
+
+        rooms_by_code = {room.code: room for room in self.rooms}
         # A room nobody comes to stays shut, but for the sessions it must have.
-        open_: dict[str, int] = dict.fromkeys(kinds, 0)
+        session_counts: dict[str, int] = dict.fromkeys(rooms_by_code, 0)
         offered: OfferedAreas = {}
         for key, people in sorted(guests.items(), key=lambda one: (-one[1], one[0])):
-            kind = kinds[key[1]]
-            if people or open_[kind.code] < kind.sessions:
-                open_[kind.code] += 1
+            kind = rooms_by_code[key[1]]
+            if people or session_counts[kind.code] < kind.sessions:
+                session_counts[kind.code] += 1
                 offered[key] = max(kind.least_m2, -(-people * kind.dm2_per_person // 10))
+
         return offered
 
     def _compute_floor_areas_to_build(self, offered: OfferedAreas) -> dict[tuple[str, str], int]:
         """Return the area to build for each group of rooms at each site: that of its fullest time slot."""
-        share = {room.code: room.share for room in self.rooms}
+        share_of = {room.code: room.share for room in self.rooms}
         area: dict[tuple[str, str], int] = {}
         for site in self.sites:
             for slot in self.slots:
-                inside: dict[str, int] = {}
-                for (where, code, when), used in offered.items():
-                    if (where, when) == (site, slot):
-                        inside[share[code]] = inside.get(share[code], 0) + used
-                for group, used in inside.items():
-                    area[site, group] = max(area.get((site, group), 0), used)
+                area_by_group: dict[str, int] = {}
+                for (room_site, code, room_slot), used_m2 in offered.items():
+                    if (room_site, room_slot) == (site, slot):
+                        area_by_group[share_of[code]] = area_by_group.get(share_of[code], 0) + used_m2
+                for group, used_m2 in area_by_group.items():
+                    area[site, group] = max(area.get((site, group), 0), used_m2)
+
         return area
 
 
@@ -296,53 +307,64 @@ def check_programme(
 ) -> list[str]:
     """List the errors in a floor-area plan for rooms; empty if all constraints hold and its figures are right."""
     kinds = {room.code: room for room in rooms}
-    found = [] if len(plan.sites) <= (len(sites) if p is None else p) else ["用的地点比允许的多"]
-    found += _list_floor_area_violations(sites, kinds, plan)
-    found += _list_room_attendance_violations(kinds, wishes, plan, reach)
-    found += [
+    violations = [] if len(plan.sites) <= (len(sites) if p is None else p) else ["用的地点比允许的多"]
+    violations += _list_floor_area_violations(sites, kinds, plan)
+    violations += _list_room_attendance_violations(kinds, wishes, plan, reach)
+    violations += [
         f"{room.name}开放的场次少于 {room.sessions}"
         for room in rooms
         if sum(key[1] == room.code for key in plan.offered) < room.sessions
     ]
-    wanted = sum(wish.people * kinds[wish.room].priority for wish in wishes)
-    met = sum(people * kinds[wishes[number].room].priority for (number, _), people in plan.served.items())
-    return found if plan.unmet == wanted - met else [*found, "没有满足的人数算错了"]
+
+    wanted_score = sum(wish.people * kinds[wish.room].priority for wish in wishes)
+    served_score = sum(people * kinds[wishes[number].room].priority for (number, _), people in plan.served.items())
+    return violations if plan.unmet == wanted_score - served_score else [*violations, "没有满足的人数算错了"]
 
 
 def _list_floor_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
-    found = []
+    violations = []
     for site in {key[0] for key in (*plan.area, *plan.offered)}:
-        built = sum(area for (where, _), area in plan.area.items() if where == site)
-        if site not in plan.sites or built > sites[site]:
-            found.append(f"{site} 的面积不够或没有启用")
+        built_m2 = sum(area for (area_site, _), area in plan.area.items() if area_site == site)
+        if site not in plan.sites or built_m2 > sites[site]:
+            violations.append(f"{site} 的面积不够或没有启用")
+
     for (site, code, slot), area in plan.offered.items():
         if not kinds[code].least_m2 <= area <= kinds[code].most_m2:
-            found.append(f"{slot} {kinds[code].name} 的面积 {area} 平方米不在允许的范围内")
+            violations.append(f"{slot} {kinds[code].name} 的面积 {area} 平方米不在允许的范围内")
+
         share = kinds[code].share
-        together = sum(a for (s, c, t), a in plan.offered.items() if (s, t) == (site, slot) and kinds[c].share == share)
-        if together > plan.area.get((site, share), 0):
-            found.append(f"{slot} {site} 的 {share} 用了 {together} 平方米，比建的多")
-    return found
+        group_m2 = sum(
+            other_area
+            for (other_site, other_code, other_slot), other_area in plan.offered.items()
+            if (other_site, other_slot) == (site, slot) and kinds[other_code].share == share
+        )
+        if group_m2 > plan.area.get((site, share), 0):
+            violations.append(f"{slot} {site} 的 {share} 用了 {group_m2} 平方米，比建的多")
+
+    return violations
 
 
 def _list_room_attendance_violations(
     kinds: Mapping[str, Room], wishes: Sequence[Wish], plan: Programme, reach: Mapping[str, Iterable[str]] | None
 ) -> list[str]:
-    found = []
+    violations = []
     guests: dict[tuple[str, str, str], int] = {}
     for (number, site), people in plan.served.items():
         wish = wishes[number]
         if reach is not None and site not in set(reach.get(wish.who, ())):
-            found.append(f"{wish.who}走不到 {site}")
+            violations.append(f"{wish.who}走不到 {site}")
         key = site, wish.room, wish.slot
         guests[key] = guests.get(key, 0) + people
+
     for key, people in guests.items():
         if people * kinds[key[1]].dm2_per_person > plan.offered.get(key, 0) * 10:
-            found.append(f"{key[2]} {kinds[key[1]].name} 坐不下 {people} 人")
+            violations.append(f"{key[2]} {kinds[key[1]].name} 坐不下 {people} 人")
+
     for number, wish in enumerate(wishes):
-        if sum(people for (of, _), people in plan.served.items() if of == number) > wish.people:
-            found.append(f"{wish.who}的 {kinds[wish.room].name} 排的人比要来的多")
-    return found
+        if sum(people for (wish_number, _), people in plan.served.items() if wish_number == number) > wish.people:
+            violations.append(f"{wish.who}的 {kinds[wish.room].name} 排的人比要来的多")
+
+    return violations
 
 
 def _validate_room_planning_input(
@@ -352,28 +374,35 @@ def _validate_room_planning_input(
         raise BadCosts("至少要有一个地点、一种房间和一项需求")
     if min(sites.values()) < 1:
         raise BadCosts("有的地点没有面积")
+
     codes = {room.code for room in rooms}
     if len(codes) != len(rooms):
         raise BadCosts("有两种房间的编号一样")
+
     for wish in wishes:
         if wish.room not in codes:
             raise BadCosts(f"需求里的房间 {wish.room} 不存在")
         if wish.people < 0:
             raise BadCosts(f"{wish.who}的人数是负数")
+
     _validate_room_definitions(sites, rooms, len({wish.slot for wish in wishes}), p)
 
 
-def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], slots: int, p: int) -> None:
+def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], slot_count: int, p: int) -> None:
     for room in rooms:
         if not 0 < room.least_m2 <= room.most_m2 or room.dm2_per_person < 1 or min(room.sessions, room.priority) < 0:
             raise BadCosts(f"{room.name}的面积、人均面积、场次或优先程度不对")
-        if room.sessions > slots * len(sites):
-            raise Impossible(f"{room.name}要开放 {room.sessions} 场，时段和地点只够 {slots * len(sites)} 场")
+        if room.sessions > slot_count * len(sites):
+            raise Impossible(f"{room.name}要开放 {room.sessions} 场，时段和地点只够 {slot_count * len(sites)} 场")
+
     # Kinds of one group may take turns; different groups stand side by side.
-    least: dict[str, int] = {}
+    min_area_by_group: dict[str, int] = {}
     for room in rooms:
         if room.sessions:
-            least[room.share] = max(least.get(room.share, 0), room.least_m2)
-    room_there = sum(sorted(sites.values())[-p:])
-    if sum(least.values()) > room_there:
-        raise TooLittleRoom(f"必须开放的房间至少要 {sum(least.values())} 平方米，地点一共只有 {room_there} 平方米")
+            min_area_by_group[room.share] = max(min_area_by_group.get(room.share, 0), room.least_m2)
+
+    available_m2 = sum(sorted(sites.values())[-p:])
+    if sum(min_area_by_group.values()) > available_m2:
+        raise TooLittleRoom(
+            f"必须开放的房间至少要 {sum(min_area_by_group.values())} 平方米，地点一共只有 {available_m2} 平方米"
+        )

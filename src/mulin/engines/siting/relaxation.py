@@ -29,15 +29,18 @@ def refine_dual_prices_by_lp(
     pairs = problem.cost * scale <= price[:, None] * 5 // 4
     chosen = None
     for _ in range(ROUNDS):
-        found = _solve_lp_relaxation(problem, status, pairs, scale) if int(pairs.sum()) <= MAX_PAIRS else None
-        if found is None:
+        solution = _solve_lp_relaxation(problem, status, pairs, scale) if int(pairs.sum()) <= MAX_PAIRS else None
+        if solution is None:
             break
-        price, share = found
+
+        price, share = solution
         chosen = np.sort(np.argsort(-share, kind="stable")[: problem.p])
-        missing = (problem.cost * scale < price[:, None]) & ~pairs
-        if not missing.any():
+        missing_pairs = (problem.cost * scale < price[:, None]) & ~pairs
+        if not missing_pairs.any():
             break
-        pairs |= missing
+
+        pairs |= missing_pairs
+
     return price, chosen
 
 
@@ -51,25 +54,27 @@ def _solve_lp_relaxation(
     (n, m) = problem.cost.shape
     unit = float(max(problem.cost.max(), 1))
     door, site = np.nonzero(pairs)
-    count = len(door)
-    one = np.ones(count)
-    numbers = np.arange(count)
-    served = scipy.sparse.coo_array((one, (door, numbers)), shape=(n, count))
-    opened = scipy.sparse.coo_array((-one, (numbers, site)), shape=(count, m))
-    answer = scipy.optimize.linprog(
+    pair_count = len(door)
+    ones = np.ones(pair_count)
+    pair_indexes = np.arange(pair_count)
+    served = scipy.sparse.coo_array((ones, (door, pair_indexes)), shape=(n, pair_count))
+    opened = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
+
+    solution = scipy.optimize.linprog(
         np.concatenate([problem.cost[door, site], np.zeros(m), problem.cost.max(axis=1)]) / unit,
         A_ub=scipy.sparse.block_array(
-            [[scipy.sparse.eye_array(count), opened, scipy.sparse.coo_array((count, n))]]
+            [[scipy.sparse.eye_array(pair_count), opened, scipy.sparse.coo_array((pair_count, n))]]
         ).tocsr(),
-        b_ub=np.zeros(count),
+        b_ub=np.zeros(pair_count),
         A_eq=scipy.sparse.block_array(
             [[served, None, scipy.sparse.eye_array(n)], [None, scipy.sparse.coo_array(np.ones((1, m))), None]]
         ).tocsr(),
         b_eq=np.append(np.ones(n), problem.p),
-        bounds=[*[(0, None)] * count, *[(int(state == IN), 1) for state in status], *[(0, None)] * n],
+        bounds=[*[(0, None)] * pair_count, *[(int(state == IN), 1) for state in status], *[(0, None)] * n],
         method="highs-ds",
     )
-    if answer.x is None:
+    if solution.x is None:
         return None
-    price: Ints = np.rint(answer.eqlin.marginals[:n] * unit * scale).astype(np.int64)
-    return np.maximum(price, 0), answer.x[count : count + m]
+
+    price: Ints = np.rint(solution.eqlin.marginals[:n] * unit * scale).astype(np.int64)
+    return np.maximum(price, 0), solution.x[pair_count : pair_count + m]

@@ -80,6 +80,7 @@ class Ballot:
         if len(reading.marks) != len(self.lines) or reading.marks.strip(MARKS):
             message = f"{reading.marks!r} is not one mark of {MARKS!r} for each of {len(self.lines)} lines"
             raise ValueError(message)
+
         for key, name in reading.written:
             if not name or not any(post.key == key and post.seats for post in self.posts):
                 message = f"{name!r} cannot be written in for {key!r}"

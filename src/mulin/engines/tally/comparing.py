@@ -60,19 +60,21 @@ def differences(ballot: Ballot, first: Reading, second: Reading) -> tuple[Differ
     ballot.check(first)
     if first == second or (first.void and second.void):
         return ()
+
     ballot.check(second)
     if first.void or second.void:
         return (Difference("", "", FOR if first.void else BLANK, FOR if second.void else BLANK),)
-    printed = [
-        Difference(post, name, one, other)
-        for (post, name), one, other in zip(ballot.lines, first.marks, second.marks, strict=True)
-        if one != other and name not in ballot.struck
+
+    printed_differences = [
+        Difference(post, name, first_mark, second_mark)
+        for (post, name), first_mark, second_mark in zip(ballot.lines, first.marks, second.marks, strict=True)
+        if first_mark != second_mark and name not in ballot.struck
     ]
-    written = [
+    write_in_differences = [
         Difference(*line, *((FOR, BLANK) if line in first.written else (BLANK, FOR)))
         for line in sorted(set(first.written) ^ set(second.written))
     ]
-    return (*printed, *written)
+    return (*printed_differences, *write_in_differences)
 
 
 def reconcile(
@@ -105,10 +107,11 @@ def reconcile(
     for number in sorted(first.keys() & second.keys()):
         if decided and number in decided:
             agreed[number] = decided[number]
-        elif found := differences(ballot, first[number], second[number]):
-            disputed[number] = found
+        elif paper_differences := differences(ballot, first[number], second[number]):
+            disputed[number] = paper_differences
         else:
             agreed[number] = first[number]
-    typed = first.keys() | second.keys()
-    skipped = tuple(number for number in range(1, max(typed, default=0)) if number not in typed)
+
+    typed_numbers = first.keys() | second.keys()
+    skipped = tuple(number for number in range(1, max(typed_numbers, default=0)) if number not in typed_numbers)
     return Reconciled(agreed, disputed, tuple(sorted(first.keys() ^ second.keys())), skipped)

@@ -62,45 +62,51 @@ class _PaperEvaluator:
         self.lines: list[tuple[str, str]] = []
         self.spans: list[tuple[Post, int, int]] = []
         for post in (post for post in ballot.posts if post.seats):
-            new = {name for key, name in self.written if key == post.key} - {*post.names, *ballot.struck}
+            new_names = {name for key, name in self.written if key == post.key} - {*post.names, *ballot.struck}
             begin = len(self.lines)
-            self.lines += [(post.key, name) for name in (*post.names, *sorted(new))]
+            self.lines += [(post.key, name) for name in (*post.names, *sorted(new_names))]
             self.spans.append((post, begin, len(self.lines)))
-        places: dict[str, list[int]] = {}
+
+        line_indexes: dict[str, list[int]] = {}
         for index, (_post, name) in enumerate(self.lines):
-            places.setdefault(name, []).append(index)
-        self.twins = [found for found in places.values() if len(found) > 1 and rules.twice != Twice.BOTH]
+            line_indexes.setdefault(name, []).append(index)
+
+        # The lines of each person who stands under several posts, unless all those votes count.
+        self.twins = [indexes for indexes in line_indexes.values() if len(indexes) > 1 and rules.twice != Twice.BOTH]
 
     def _void_struck_and_add_write_ins(self, typed: str) -> str:
         """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
-        printed = iter(typed)
+        printed_marks = iter(typed)
         marks = ""
         for post, begin, end in self.spans:
-            for name, mark in zip(post.names, printed, strict=False):
+            for name, mark in zip(post.names, printed_marks, strict=False):
                 if name in self.ballot.struck:
                     marks += VOID
                 elif (post.key, name) in self.written:  # printed, and written out as well
                     marks += FOR if mark in {FOR, BLANK} else UNCLEAR
                 else:
                     marks += mark
-            new = end - len(marks)
-            allowed = self.rules.write_ins == WriteIns.FREE or (
-                self.rules.write_ins == WriteIns.AFTER_AGAINST and new <= marks.count(AGAINST, begin)
+
+            write_in_count = end - len(marks)
+            write_ins_count = self.rules.write_ins == WriteIns.FREE or (
+                self.rules.write_ins == WriteIns.AFTER_AGAINST and write_in_count <= marks.count(AGAINST, begin)
             )
-            marks += (FOR if allowed else VOID) * new
+            marks += (FOR if write_ins_count else VOID) * write_in_count
+
         return marks
 
     def _collect_posts_with_void_votes(self, marks: str, spoiled: set[str]) -> bool:
         """Add posts voided by too many votes or unclear marks to `spoiled`; return True if the whole paper is void."""
         for post, begin, end in self.spans:
-            for happened, voids in (
+            for has_fault, voids in (
                 (marks.count(FOR, begin, end) > post.seats, self.rules.too_many),
                 (UNCLEAR in marks[begin:end], self.rules.unclear),
             ):
-                if happened and voids == Voids.BALLOT:
+                if has_fault and voids == Voids.BALLOT:
                     return True
-                if happened and voids == Voids.POST:
+                if has_fault and voids == Voids.POST:
                     spoiled.add(post.key)
+
         return False
 
     def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
@@ -112,21 +118,27 @@ class _PaperEvaluator:
         spoiled: set[str] = set()
         if self._collect_posts_with_void_votes(marks, spoiled):
             return None
+
         twice = self.rules.twice
-        before = frozenset(spoiled)
-        for places in self.twins:
-            voted = [index for index in places if marks[index] == FOR and self.lines[index][0] not in before]
-            if len(voted) > 1 and twice == Twice.BALLOT:
+        already_spoiled = frozenset(spoiled)
+        for indexes in self.twins:
+            voted_indexes = [
+                index for index in indexes if marks[index] == FOR and self.lines[index][0] not in already_spoiled
+            ]
+            if len(voted_indexes) > 1 and twice == Twice.BALLOT:
                 return None
-            for index in voted[twice == Twice.HIGHER :] if len(voted) > 1 else ():
+            for index in voted_indexes[twice == Twice.HIGHER :] if len(voted_indexes) > 1 else ():
                 marks = marks[:index] + VOID + marks[index + 1 :]
                 if twice == Twice.POSTS:
                     spoiled.add(self.lines[index][0])
+
         if spoiled and len(spoiled) == len(self.spans):
             return None
+
         for post, begin, end in self.spans:
             if post.key in spoiled:
                 marks = marks[:begin] + VOID * (end - begin) + marks[end:]
+
         return marks.replace(UNCLEAR, VOID), spoiled
 
 
@@ -141,28 +153,29 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
     >>> effective(ballot, Rules(too_many=Voids.BALLOT), Reading("ooox-")).void
     True
     """
-    judge = _PaperEvaluator(ballot, rules, reading.written)
-    judged = None if reading.void else judge.evaluate_paper(reading)
-    if judged is None:
+    evaluator = _PaperEvaluator(ballot, rules, reading.written)
+    evaluation = None if reading.void else evaluator.evaluate_paper(reading)
+    if evaluation is None:
         return Reading(UNCLEAR * len(ballot.lines), void=True)
-    marks = dict(zip(judge.lines, judged[0].replace(VOID, UNCLEAR), strict=True))
-    printed = "".join(marks.pop(line) for line in ballot.lines)
-    return Reading(printed, tuple(sorted(line for line, mark in marks.items() if mark == FOR)))
+    marks = dict(zip(evaluator.lines, evaluation[0].replace(VOID, UNCLEAR), strict=True))
+    printed_marks = "".join(marks.pop(line) for line in ballot.lines)
+    return Reading(printed_marks, tuple(sorted(line for line, mark in marks.items() if mark == FOR)))
 
 
 def _build_vote_totals(
-    ballot: Ballot, papers: int, void: int, posts: dict[str, int], seen: Counter[tuple[str, str, str]]
+    ballot: Ballot, papers: int, void: int, void_posts: dict[str, int], mark_counts: Counter[tuple[str, str, str]]
 ) -> Sums:
     """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank."""
-    order = {post.key: rank for rank, post in enumerate(ballot.posts)}
-    written = {(post, name) for post, name, _mark in seen} - set(ballot.lines)
+    post_rank = {post.key: rank for rank, post in enumerate(ballot.posts)}
+    write_ins = {(post, name) for post, name, _mark in mark_counts} - set(ballot.lines)
     lines = []
-    for post, name in (*ballot.lines, *sorted(written, key=lambda line: (order[line[0]], line[1]))):
-        yes = seen[post, name, FOR]
-        no = seen[post, name, AGAINST]
-        lost = papers if name in ballot.struck else posts[post] + seen[post, name, UNCLEAR]
-        lines.append(Line(post, name, yes, no, papers - yes - no - lost, lost, (post, name) in written))
-    return Sums(papers, void, posts, tuple(lines))
+    for post, name in (*ballot.lines, *sorted(write_ins, key=lambda line: (post_rank[line[0]], line[1]))):
+        yes = mark_counts[post, name, FOR]
+        no = mark_counts[post, name, AGAINST]
+        void_votes = papers if name in ballot.struck else void_posts[post] + mark_counts[post, name, UNCLEAR]
+        lines.append(Line(post, name, yes, no, papers - yes - no - void_votes, void_votes, (post, name) in write_ins))
+
+    return Sums(papers, void, void_posts, tuple(lines))
 
 
 def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
@@ -180,7 +193,7 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     >>> [(line.name, line.yes, line.no, line.blank, line.void) for line in sums.lines]
     [('A', 1, 0, 1, 1), ('B', 0, 1, 1, 1), ('Z', 1, 0, 1, 1)]
     """
-    alike: dict[tuple[tuple[str, str], ...], list[Reading]] = {}
+    readings_by_write_ins: dict[tuple[tuple[str, str], ...], list[Reading]] = {}
     papers = void = 0
     for reading in readings:
         papers += 1
@@ -188,24 +201,27 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
             void += 1
         else:
             # Papers with the same write-ins have the same lines, so one evaluator serves each group.
-            alike.setdefault(reading.written, []).append(reading)
+            readings_by_write_ins.setdefault(reading.written, []).append(reading)
+
     void_posts: Counter[str] = Counter()
-    seen: Counter[tuple[str, str, str]] = Counter()
-    for written, group in alike.items():
-        judge = _PaperEvaluator(ballot, rules, written)
-        valid = [judged for judged in map(judge.evaluate_paper, group) if judged]
-        void += len(group) - len(valid)
-        spoiled = Counter(post for _marks, posts in valid for post in posts)
+    mark_counts: Counter[tuple[str, str, str]] = Counter()
+    for written, group in readings_by_write_ins.items():
+        evaluator = _PaperEvaluator(ballot, rules, written)
+        evaluations = [evaluation for evaluation in map(evaluator.evaluate_paper, group) if evaluation]
+        void += len(group) - len(evaluations)
+        spoiled = Counter(post for _marks, posts in evaluations for post in posts)
         void_posts += spoiled
-        joined = "".join(marks for marks, _posts in valid)
-        for index, (post, name) in enumerate(judge.lines):
-            if len(valid) > spoiled[post]:  # a name written only on void papers gets no line
-                column = joined[index :: len(judge.lines)]
-                seen[post, name, FOR] += column.count(FOR)
-                seen[post, name, AGAINST] += column.count(AGAINST)
-                seen[post, name, UNCLEAR] += column.count(VOID) - spoiled[post]
+
+        all_marks = "".join(marks for marks, _posts in evaluations)
+        for index, (post, name) in enumerate(evaluator.lines):
+            if len(evaluations) > spoiled[post]:  # a name written only on void papers gets no line
+                column = all_marks[index :: len(evaluator.lines)]
+                mark_counts[post, name, FOR] += column.count(FOR)
+                mark_counts[post, name, AGAINST] += column.count(AGAINST)
+                mark_counts[post, name, UNCLEAR] += column.count(VOID) - spoiled[post]
+
     return _build_vote_totals(
-        ballot, papers, void, {post.key: void_posts[post.key] + void for post in ballot.posts}, seen
+        ballot, papers, void, {post.key: void_posts[post.key] + void for post in ballot.posts}, mark_counts
     )
 
 
@@ -221,15 +237,17 @@ def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:
     """
     papers = void = 0
     void_posts = {post.key: 0 for post in ballot.posts}
-    seen: Counter[tuple[str, str, str]] = Counter()
+    mark_counts: Counter[tuple[str, str, str]] = Counter()
     for table in tables:
         papers += table.papers
         void += table.void
         for post, times in table.void_posts.items():
             void_posts[post] += times
+
         for line in table.lines:
             if line.name not in ballot.struck:
-                seen[line.post, line.name, FOR] += line.yes
-                seen[line.post, line.name, AGAINST] += line.no
-                seen[line.post, line.name, UNCLEAR] += line.void - table.void_posts[line.post]
-    return _build_vote_totals(ballot, papers, void, void_posts, seen)
+                mark_counts[line.post, line.name, FOR] += line.yes
+                mark_counts[line.post, line.name, AGAINST] += line.no
+                mark_counts[line.post, line.name, UNCLEAR] += line.void - table.void_posts[line.post]
+
+    return _build_vote_totals(ballot, papers, void, void_posts, mark_counts)

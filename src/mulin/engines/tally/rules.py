@@ -86,13 +86,13 @@ class Rules:
     spare: int = 1
 
     def __post_init__(self) -> None:
-        for wrong, message in (
+        for is_invalid, message in (
             (self.too_many == Voids.LINE, "too many votes cannot be blamed on one line"),
             (self.carry_down and self.twice == Twice.BOTH, "carrying votes down would count one paper twice"),
             (self.turnout_of in {Base.DUE, Base.VALID}, "turnout counts those present, or papers issued or returned"),
             (self.women < 0 or self.spare < 0, "a number of seats or names is negative"),
         ):
-            if wrong:
+            if is_invalid:
                 raise ValueError(message)
 
 

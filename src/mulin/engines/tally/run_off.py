@@ -11,12 +11,12 @@ from mulin.engines.tally.seat_allocation import Outcome, Reason, Result
 RUN_OFF_REASONS = frozenset({Reason.TOO_FEW_VOTES, Reason.OUTVOTED, Reason.SEAT_KEPT})
 
 
-def _select_top_candidates(rest: list[Outcome], seats: int, spare: int) -> set[str]:
+def _select_top_candidates(outcomes: list[Outcome], seats: int, spare: int) -> set[str]:
     """Return the `seats + spare` best-placed candidates, and everybody tied with the last of them."""
-    if seats <= 0 or not rest:
+    if seats <= 0 or not outcomes:
         return set()
-    least = rest[: seats + spare][-1].votes
-    return {one.name for one in rest if one.votes >= least}
+    min_votes = outcomes[: seats + spare][-1].votes
+    return {outcome.name for outcome in outcomes if outcome.votes >= min_votes}
 
 
 def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collection[str] = ()) -> Ballot | None:
@@ -38,17 +38,29 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
         return ballot
     if result.complete:
         return None
-    lowest = [post.key for post in ballot.posts if post.seats][-1]
+
+    lowest_post = [post.key for post in ballot.posts if post.seats][-1]
     posts = []
     for post in ballot.posts:
         seats = result.open_seats[post.key]
         tied_seats = result.tied_seats[post.key]
-        outcomes = [one for one in result.outcomes if one.post == post.key]
-        names = {one.name for one in outcomes if one.tied}
-        rest = [one for one in outcomes if one.reason in RUN_OFF_REASONS and (one.votes or one.name in post.names)]
-        kept = result.kept_for_women if post.key == lowest and not any(name in women for name in names) else 0
-        names |= _select_top_candidates([one for one in rest if one.name in women], kept, rules.spare)
-        names |= _select_top_candidates(rest, seats - tied_seats - kept, rules.spare)
+        outcomes = [outcome for outcome in result.outcomes if outcome.post == post.key]
+        names = {outcome.name for outcome in outcomes if outcome.tied}
+        contenders = [
+            outcome
+            for outcome in outcomes
+            if outcome.reason in RUN_OFF_REASONS and (outcome.votes or outcome.name in post.names)
+        ]
+
+        womens_seats = (
+            result.kept_for_women if post.key == lowest_post and not any(name in women for name in names) else 0
+        )
+        names |= _select_top_candidates(
+            [outcome for outcome in contenders if outcome.name in women], womens_seats, rules.spare
+        )
+        names |= _select_top_candidates(contenders, seats - tied_seats - womens_seats, rules.spare)
+
         order = (*post.names, *sorted(names - set(post.names)))
         posts.append(Post(post.key, seats, tuple(name for name in order if name in names), result.seated[post.key]))
+
     return Ballot(tuple(posts), ballot.struck, ballot.vote + 1)

@@ -99,7 +99,7 @@ class Result:
     @property
     def elected(self) -> tuple[Outcome, ...]:
         """Return the outcomes of the candidates who won a seat in this vote."""
-        return tuple(one for one in self.outcomes if one.elected)
+        return tuple(outcome for outcome in self.outcomes if outcome.elected)
 
     @property
     def complete(self) -> bool:
@@ -120,88 +120,113 @@ class _ElectedBody:
     def find_disqualification(self, one: Outcome) -> Outcome | None:
         if one.name in self.posts:
             return replace(one, reason=Reason.HOLDS_POST, because=self.posts[one.name])
-        other = self.find_relative_among(one.name, self.posts)
-        return replace(one, reason=Reason.RELATIVE, because=other) if other else None
+        relative = self.find_relative_among(one.name, self.posts)
+        return replace(one, reason=Reason.RELATIVE, because=relative) if relative else None
 
     def count_max_unrelated(self, names: list[str]) -> int:
         """Return the largest number of these candidates who could serve together, no two being relatives."""
         if not names:
             return 0
         first, *rest = names
-        apart = [name for name in rest if not self.find_relative_among(first, [name])]
-        with_first = 1 + self.count_max_unrelated(apart)
-        return with_first if apart == rest else max(with_first, self.count_max_unrelated(rest))
+        unrelated_names = [name for name in rest if not self.find_relative_among(first, [name])]
+        with_first = 1 + self.count_max_unrelated(unrelated_names)
+        return with_first if unrelated_names == rest else max(with_first, self.count_max_unrelated(rest))
 
     def fill_seats(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
         """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties."""
-        found: dict[str, Outcome] = {}
-        ahead: list[str] = []
-        tied = last = 0
-        for votes, group in groupby(running, key=lambda one: one.votes):
-            level = []
-            for one in group:
-                if other := self.find_relative_among(one.name, ahead):
-                    found[one.name] = replace(one, reason=Reason.RELATIVE, because=other)
+        outcomes: dict[str, Outcome] = {}
+        names_ahead: list[str] = []
+        tied_seats = last_seat_votes = 0
+        for votes, group in groupby(running, key=lambda outcome: outcome.votes):
+            level_outcomes = []
+            for outcome in group:
+                if relative := self.find_relative_among(outcome.name, names_ahead):
+                    outcomes[outcome.name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
                 elif seats:
-                    level.append(one)
+                    level_outcomes.append(outcome)
                 else:
-                    found[one.name] = replace(one, reason=Reason.OUTVOTED, missing=max(0, last - votes))
-            names = [one.name for one in level]
-            wanted = self.count_max_unrelated(names)
-            for one in level:
-                related = Reason.TIED_RELATIVES if self.find_relative_among(one.name, names) else Reason.ELECTED
-                found[one.name] = replace(one, reason=Reason.TIED if wanted > seats else related)
-            taken = min(wanted, seats)
-            tied += taken - sum(found[name].elected for name in names)
-            seats -= taken
-            last = votes if level else last
-            ahead += names
-        return found, tied
+                    outcomes[outcome.name] = replace(
+                        outcome, reason=Reason.OUTVOTED, missing=max(0, last_seat_votes - votes)
+                    )
+
+            names = [outcome.name for outcome in level_outcomes]
+            seats_claimed = self.count_max_unrelated(names)
+            for outcome in level_outcomes:
+                related = Reason.TIED_RELATIVES if self.find_relative_among(outcome.name, names) else Reason.ELECTED
+                outcomes[outcome.name] = replace(outcome, reason=Reason.TIED if seats_claimed > seats else related)
+
+            seats_taken = min(seats_claimed, seats)
+            tied_seats += seats_taken - sum(outcomes[name].elected for name in names)
+            seats -= seats_taken
+            last_seat_votes = votes if level_outcomes else last_seat_votes
+            names_ahead += names
+
+        return outcomes, tied_seats
 
     def fill_seats_with_quota(
         self, running: list[Outcome], seats: int, women: Collection[str], kept: int
     ) -> tuple[dict[str, Outcome], int, int]:
         """Fill seats with `kept` of them reserved for women; also return how many reserved seats stay open."""
-        plain, tied = self.fill_seats(running, seats)
-        if sum(one.elected and one.name in women for one in plain.values()) >= kept:
-            return plain, tied, 0
-        free = [one for one in running if one.name in women and plain[one.name].reason != Reason.RELATIVE]
-        hers, tied_women = self.fill_seats(free, kept)
-        won = [name for name, one in hers.items() if one.elected]
-        rest = [one for one in running if one.name not in won and not self.find_relative_among(one.name, won)]
-        found, tied = self.fill_seats(rest, seats - kept)
-        for one in running:
-            name = one.name
-            if name in won:
-                found[name] = replace(one, reason=Reason.ELECTED if plain[name].elected else Reason.WOMANS_SEAT)
-            elif name not in found:
-                found[name] = replace(one, reason=Reason.RELATIVE, because=self.find_relative_among(name, won))
-            elif found[name].reason == Reason.OUTVOTED and name in hers and hers[name].tied:
-                found[name] = hers[name]
-            elif found[name].reason == Reason.OUTVOTED and (plain[name].elected or plain[name].tied):
-                found[name] = replace(one, reason=Reason.SEAT_KEPT)
-        return found, tied + tied_women, kept - len(won)
+        without_quota, tied_seats = self.fill_seats(running, seats)
+        if sum(outcome.elected and outcome.name in women for outcome in without_quota.values()) >= kept:
+            return without_quota, tied_seats, 0
+
+        eligible_women = [
+            outcome
+            for outcome in running
+            if outcome.name in women and without_quota[outcome.name].reason != Reason.RELATIVE
+        ]
+        womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, kept)
+        elected_women = [name for name, outcome in womens_outcomes.items() if outcome.elected]
+
+        other_candidates = [
+            outcome
+            for outcome in running
+            if outcome.name not in elected_women and not self.find_relative_among(outcome.name, elected_women)
+        ]
+        outcomes, tied_seats = self.fill_seats(other_candidates, seats - kept)
+
+        for outcome in running:
+            name = outcome.name
+            if name in elected_women:
+                outcomes[name] = replace(
+                    outcome, reason=Reason.ELECTED if without_quota[name].elected else Reason.WOMANS_SEAT
+                )
+            elif name not in outcomes:
+                outcomes[name] = replace(
+                    outcome, reason=Reason.RELATIVE, because=self.find_relative_among(name, elected_women)
+                )
+            elif outcomes[name].reason == Reason.OUTVOTED and name in womens_outcomes and womens_outcomes[name].tied:
+                outcomes[name] = womens_outcomes[name]
+            elif outcomes[name].reason == Reason.OUTVOTED and (without_quota[name].elected or without_quota[name].tied):
+                outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
+
+        return outcomes, tied_seats + tied_womens_seats, kept - len(elected_women)
 
 
-def _rank_candidates(post: Post, sums: Sums, higher: Counter[str]) -> list[Outcome]:
+def _rank_candidates(post: Post, sums: Sums, carried_votes: Counter[str]) -> list[Outcome]:
     lines = [line for line in sums.lines if line.post == post.key]
-    found = [
-        Outcome(post.key, line.name, line.yes + higher[line.name], Reason.VOTE_VOID, higher[line.name])
+    outcomes = [
+        Outcome(post.key, line.name, line.yes + carried_votes[line.name], Reason.VOTE_VOID, carried_votes[line.name])
         for line in lines
     ]
-    return sorted(found, key=lambda one: -one.votes)
+    return sorted(outcomes, key=lambda outcome: -outcome.votes)
 
 
 def _find_candidate_exclusion_reason(
-    one: Outcome, ballot: Ballot, body: _ElectedBody, needed: int, ineligible: Collection[str]
+    outcome: Outcome, ballot: Ballot, body: _ElectedBody, needed: int, ineligible: Collection[str]
 ) -> Outcome | None:
     """Return the outcome of a candidate who cannot compete for a seat at all, or None if the candidate can."""
-    if one.name in ballot.struck:
-        return replace(one, reason=Reason.WITHDRAWN)
-    if one.name in ineligible:
-        return replace(one, reason=Reason.NOT_ELIGIBLE)
-    short = replace(one, reason=Reason.TOO_FEW_VOTES, missing=needed - one.votes) if one.votes < needed else None
-    return body.find_disqualification(one) or short
+    if outcome.name in ballot.struck:
+        return replace(outcome, reason=Reason.WITHDRAWN)
+    if outcome.name in ineligible:
+        return replace(outcome, reason=Reason.NOT_ELIGIBLE)
+    too_few_votes = (
+        replace(outcome, reason=Reason.TOO_FEW_VOTES, missing=needed - outcome.votes)
+        if outcome.votes < needed
+        else None
+    )
+    return body.find_disqualification(outcome) or too_few_votes
 
 
 def decide(
@@ -238,44 +263,58 @@ def decide(
     >>> result.needed, result.open_seats
     (3, {'member': 1})
     """
-    wrong = faults(rules, turnout) + ((Fault.NOT_ALL_COUNTED,) if sums.papers != turnout.returned else ())
+    vote_faults = faults(rules, turnout) + ((Fault.NOT_ALL_COUNTED,) if sums.papers != turnout.returned else ())
     base: int = sums.papers - sums.void if rules.base == Base.VALID else getattr(turnout, rules.base)
     majority = (rules.second_majority if ballot.vote > 1 else None) or rules.majority
     needed = majority.least(base) if majority else 1
     body = _ElectedBody({}, frozenset(frozenset(pair) for pair in relatives if pair[0] != pair[1]))
-    lowest = max((rank for rank, post in enumerate(ballot.posts) if post.seats), default=0)
+    lowest_rank = max((rank for rank, post in enumerate(ballot.posts) if post.seats), default=0)
+
     outcomes: list[Outcome] = []
     vacated: list[Outcome] = []
-    higher: Counter[str] = Counter()
+    carried_votes: Counter[str] = Counter()
     seated = {}
     open_seats = {}
     tied_seats = {}
     kept_open = 0
     for rank, post in enumerate(ballot.posts):
         for name in post.held:
-            if gone := body.find_disqualification(Outcome(post.key, name, 0, Reason.ELECTED)):
-                vacated.append(gone)
+            if disqualification := body.find_disqualification(Outcome(post.key, name, 0, Reason.ELECTED)):
+                vacated.append(disqualification)
             else:
                 body.posts[name] = post.key
-        standing = _rank_candidates(post, sums, higher)
-        tied = 0
-        if not wrong:
-            out = {
-                one.name: why
-                for one in standing
-                if (why := _find_candidate_exclusion_reason(one, ballot, body, needed, ineligible))
+
+        post_outcomes = _rank_candidates(post, sums, carried_votes)
+        tied_count = 0
+        if not vote_faults:
+            exclusions = {
+                outcome.name: exclusion
+                for outcome in post_outcomes
+                if (exclusion := _find_candidate_exclusion_reason(outcome, ballot, body, needed, ineligible))
             }
-            below = [name for lower in ballot.posts[rank + 1 :] for name in lower.held]
-            lacking = rules.women - sum(name in women for name in {*body.posts, *below}) if rank == lowest else 0
-            running = [one for one in standing if one.name not in out]
-            found, tied, kept = body.fill_seats_with_quota(running, post.seats, women, min(post.seats, lacking))
-            standing = [out.get(one.name) or found[one.name] for one in standing]
-            kept_open += kept
-        body.posts.update({one.name: post.key for one in standing if one.elected})
+
+            lower_post_holders = [name for lower in ballot.posts[rank + 1 :] for name in lower.held]
+            women_lacking = (
+                rules.women - sum(name in women for name in {*body.posts, *lower_post_holders})
+                if rank == lowest_rank
+                else 0
+            )
+            running = [outcome for outcome in post_outcomes if outcome.name not in exclusions]
+            allocations, tied_count, kept_count = body.fill_seats_with_quota(
+                running, post.seats, women, min(post.seats, women_lacking)
+            )
+            post_outcomes = [exclusions.get(outcome.name) or allocations[outcome.name] for outcome in post_outcomes]
+            kept_open += kept_count
+
+        body.posts.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
         if rules.carry_down:
-            higher.update({one.name: one.votes - one.carried for one in standing if not one.elected})
-        outcomes += standing
+            carried_votes.update(
+                {outcome.name: outcome.votes - outcome.carried for outcome in post_outcomes if not outcome.elected}
+            )
+
+        outcomes += post_outcomes
         seated[post.key] = tuple(name for name, key in body.posts.items() if key == post.key)
         open_seats[post.key] = post.seats + len(post.held) - len(seated[post.key])
-        tied_seats[post.key] = tied
-    return Result(wrong, base, needed, tuple(outcomes), seated, open_seats, tied_seats, kept_open, tuple(vacated))
+        tied_seats[post.key] = tied_count
+
+    return Result(vote_faults, base, needed, tuple(outcomes), seated, open_seats, tied_seats, kept_open, tuple(vacated))

@@ -30,9 +30,9 @@ class Share:
         """
         if total <= 0:
             return False
-        have = n * self.out_of
-        want = self.of * total
-        return have > want if self.strictly else have >= want
+        scaled_count = n * self.out_of
+        scaled_threshold = self.of * total
+        return scaled_count > scaled_threshold if self.strictly else scaled_count >= scaled_threshold
 
     def least(self, total: int) -> int:
         """Return the smallest count out of `total` that meets the threshold, or 1 if the total is zero.
@@ -42,5 +42,5 @@ class Share:
         """
         if total <= 0:
             return 1
-        whole = self.of * total
-        return whole // self.out_of + 1 if self.strictly else -(-whole // self.out_of)
+        scaled_threshold = self.of * total
+        return scaled_threshold // self.out_of + 1 if self.strictly else -(-scaled_threshold // self.out_of)

@@ -41,9 +41,9 @@ def faults(rules: Rules, turnout: Turnout) -> tuple[Fault, ...]:
     ['more_than_issued']
     """
     took_part: int = getattr(turnout, rules.turnout_of)
-    found = {
+    checks = {
         Fault.MORE_THAN_ISSUED: turnout.returned > turnout.issued,
         Fault.MORE_THAN_DUE: turnout.issued > turnout.due,
         Fault.TOO_FEW: rules.turnout is not None and not rules.turnout.reached(took_part, turnout.due),
     }
-    return tuple(fault for fault, holds in found.items() if holds)
+    return tuple(fault for fault, applies in checks.items() if applies)

@@ -62,23 +62,28 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
     if not title and len(detail) <= _MAX_TITLE_LENGTH:
         title = detail
         detail = ""
+
     views = [(view, part) for view, part in ((model.title, title), (model.detail, detail)) if part]
     readings = [(part, view.extract_features(part)) for view, part in views]
-    nothing = model.title.weights[-1] + model.detail.weights[-1]
-    values = np.sum([reading.values() for _, reading in readings], axis=0) if readings else nothing
+    bias_only = model.title.weights[-1] + model.detail.weights[-1]
+    values = np.sum([reading.values() for _, reading in readings], axis=0) if readings else bias_only
     order = np.argsort(-values, kind="stable")
     margin = float(values[order[0]] - values[order[1]]) if len(order) > 1 else 0.0
+
     suggestions = []
-    chosen = order[:most].tolist()
-    felt = [(part, reading.compute_character_influence(len(part), chosen)) for part, reading in readings]
-    for rank, at in enumerate(chosen):
-        found: dict[str, float] = {}
-        for part, influence in felt:
+    top_indexes = order[:most].tolist()
+    influences = [(part, reading.compute_character_influence(len(part), top_indexes)) for part, reading in readings]
+    for rank, index in enumerate(top_indexes):
+        term_weights: dict[str, float] = {}
+        for part, influence in influences:
             for term in extract_influential_terms(part, influence[rank], reasons):
-                found[term.words] = found.get(term.words, 0.0) + term.weight
-        ranked = sorted(found.items(), key=lambda item: (-item[1], item[0]))[:reasons]
-        evidence = tuple(Term(words, weight) for words, weight in ranked)
-        suggestions.append(Suggestion(model.labels[at], float(values[at]), evidence))
+                term_weights[term.words] = term_weights.get(term.words, 0.0) + term.weight
+        strongest_terms = sorted(term_weights.items(), key=lambda term_weight: (-term_weight[1], term_weight[0]))[
+            :reasons
+        ]
+        evidence = tuple(Term(words, weight) for words, weight in strongest_terms)
+        suggestions.append(Suggestion(model.labels[index], float(values[index]), evidence))
+
     quality = model.qualities.get(classify_message_by_parts(title, detail))
     sure = quality is not None and margin >= quality.margin and bool(suggestions and suggestions[0].evidence)
     return Ranking(tuple(suggestions), margin, sure)

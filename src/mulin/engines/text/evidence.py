@@ -45,15 +45,18 @@ def extract_influential_terms(text: str, felt: npt.NDArray[np.float64], most: in
     """
     if not len(felt) or felt.max() <= 0:
         return []
-    strong = felt > _SHARE_OF_PEAK * felt.max()
-    edges = np.flatnonzero(np.diff(np.concatenate(([False], strong, [False])).astype(np.int8)))
-    weight: dict[str, float] = {}
+
+    is_strong = felt > _SHARE_OF_PEAK * felt.max()
+    edges = np.flatnonzero(np.diff(np.concatenate(([False], is_strong, [False])).astype(np.int8)))
+    weights: dict[str, float] = {}
     for begin, end in zip(edges[::2].tolist(), edges[1::2].tolist(), strict=True):
         for at in range(begin, end, _MAX_TERM_LENGTH):
             piece = text[at : min(at + _MAX_TERM_LENGTH, end)]
             if any(character.isalnum() for character in piece):
-                weight[piece] = weight.get(piece, 0.0) + float(felt[at : min(at + _MAX_TERM_LENGTH, end)].sum())
-    if any(len(piece) > 1 for piece in weight):
-        weight = {piece: value for piece, value in weight.items() if len(piece) > 1}
-    ranked = sorted(weight.items(), key=lambda item: (-item[1], item[0]))
-    return [Term(words, value) for words, value in ranked[:most]]
+                weights[piece] = weights.get(piece, 0.0) + float(felt[at : min(at + _MAX_TERM_LENGTH, end)].sum())
+
+    if any(len(piece) > 1 for piece in weights):
+        weights = {piece: value for piece, value in weights.items() if len(piece) > 1}
+
+    strongest_first = sorted(weights.items(), key=lambda piece_weight: (-piece_weight[1], piece_weight[0]))
+    return [Term(words, value) for words, value in strongest_first[:most]]

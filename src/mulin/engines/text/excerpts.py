@@ -42,26 +42,29 @@ def find_match_spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
     [(3, 6), (7, 8)]
 
     """
-    folded = []
-    origin = []
-    for place, character in enumerate(text):
-        for sign in _normalize_character(character):
-            folded.append(sign)
-            origin.append(place)
-    plain = "".join(folded)
+    normalized_chars = []
+    origins = []
+    for position, character in enumerate(text):
+        for normalized_char in _normalize_character(character):
+            normalized_chars.append(normalized_char)
+            origins.append(position)
+
+    normalized_text = "".join(normalized_chars)
     hits = []
     for word in filter(None, words):
-        at = plain.find(word)
+        at = normalized_text.find(word)
         while at >= 0:
-            hits.append((origin[at], origin[at + len(word) - 1] + 1))
-            at = plain.find(word, at + len(word))
-    joined: list[tuple[int, int]] = []
+            hits.append((origins[at], origins[at + len(word) - 1] + 1))
+            at = normalized_text.find(word, at + len(word))
+
+    merged_spans: list[tuple[int, int]] = []
     for start, stop in sorted(hits):
-        if joined and start <= joined[-1][1]:
-            joined[-1] = (joined[-1][0], max(stop, joined[-1][1]))
+        if merged_spans and start <= merged_spans[-1][1]:
+            merged_spans[-1] = (merged_spans[-1][0], max(stop, merged_spans[-1][1]))
         else:
-            joined.append((start, stop))
-    return joined
+            merged_spans.append((start, stop))
+
+    return merged_spans
 
 
 def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_LENGTH) -> list[ExcerptPart]:
@@ -82,17 +85,20 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
     start = 0
     stop = len(text)
     if stop > around:
-        first = hits[0][0] if hits else 0
-        start = max(0, min(first - min(CHARS_BEFORE_MATCH, around // 4), stop - around))
+        first_match = hits[0][0] if hits else 0
+        start = max(0, min(first_match - min(CHARS_BEFORE_MATCH, around // 4), stop - around))
         stop = start + around
+
     pieces = [ExcerptPart(ELLIPSIS, found=False)] if start else []
-    at = start
+    position = start
     for left, right in [(max(left, start), min(right, stop)) for left, right in hits]:
         if left < right:
-            if at < left:
-                pieces.append(ExcerptPart(text[at:left], found=False))
+            if position < left:
+                pieces.append(ExcerptPart(text[position:left], found=False))
             pieces.append(ExcerptPart(text[left:right], found=True))
-            at = right
-    if at < stop:
-        pieces.append(ExcerptPart(text[at:stop], found=False))
+            position = right
+
+    if position < stop:
+        pieces.append(ExcerptPart(text[position:stop], found=False))
+
     return [*pieces, ExcerptPart(ELLIPSIS, found=False)] if stop < len(text) else pieces

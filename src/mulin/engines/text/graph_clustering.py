@@ -42,7 +42,7 @@ def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) 
     [0, 0, 1, 1]
 
     """
-    member = np.arange(graph.shape[0])
+    group_of_node = np.arange(graph.shape[0])
     sizes = np.ones(graph.shape[0], np.int64)
     while True:
         group = np.array(_move_nodes_to_best_clusters(graph, sizes.tolist(), gamma, cap), np.int64)
@@ -50,14 +50,15 @@ def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) 
         rank = np.empty(len(groups), np.int64)
         rank[np.argsort(first, kind="stable")] = np.arange(len(groups))
         group = rank[group]
-        member = group[member]
+        group_of_node = group[group_of_node]
         if len(groups) == graph.shape[0]:
-            return member
+            return group_of_node
+
         sizes = np.bincount(group, sizes, len(groups)).astype(np.int64)
-        joined = scipy.sparse.csr_matrix(
+        membership = scipy.sparse.csr_matrix(
             (np.ones(len(group)), (np.arange(len(group)), group)), (len(group), len(groups))
         )
-        graph = (joined.T @ graph @ joined).tocsr()
+        graph = (membership.T @ graph @ membership).tocsr()
         graph.setdiag(0)
         graph.eliminate_zeros()
 
@@ -69,29 +70,35 @@ def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int
     weights = graph.data.tolist()
     group = list(range(len(sizes)))
     group_size = list(sizes)
-    waiting = list(range(len(sizes)))
+    queued_nodes = list(range(len(sizes)))
     for _ in range(_ROUNDS):
-        touched: dict[int, None] = {}
-        for node in waiting:
-            home = group[node]
+        next_nodes: dict[int, None] = {}
+        for node in queued_nodes:
+            current_group = group[node]
             size = sizes[node]
-            pull: dict[int, float] = {}
-            for at in range(starts[node], starts[node + 1]):
-                other = group[ends[at]]
-                pull[other] = pull.get(other, 0.0) + weights[at]
-            group_size[home] -= size
-            best = home
-            gain = pull.get(home, 0.0) - gamma * size * group_size[home] + _GAIN
-            for other, weight in pull.items():
-                worth = weight - gamma * size * group_size[other]
-                if worth > gain and group_size[other] + size <= cap:
-                    best = other
-                    gain = worth
-            group_size[best] += size
-            if best != home:
-                group[node] = best
-                touched.update((end, None) for end in ends[starts[node] : starts[node + 1]] if group[end] != best)
-        waiting = sorted(touched)
-        if not waiting:
+            weight_to_group: dict[int, float] = {}
+            for edge in range(starts[node], starts[node + 1]):
+                other_group = group[ends[edge]]
+                weight_to_group[other_group] = weight_to_group.get(other_group, 0.0) + weights[edge]
+
+            group_size[current_group] -= size
+            best_group = current_group
+            best_gain = weight_to_group.get(current_group, 0.0) - gamma * size * group_size[current_group] + _GAIN
+            for other_group, weight in weight_to_group.items():
+                gain = weight - gamma * size * group_size[other_group]
+                if gain > best_gain and group_size[other_group] + size <= cap:
+                    best_group = other_group
+                    best_gain = gain
+
+            group_size[best_group] += size
+            if best_group != current_group:
+                group[node] = best_group
+                next_nodes.update(
+                    (end, None) for end in ends[starts[node] : starts[node + 1]] if group[end] != best_group
+                )
+
+        queued_nodes = sorted(next_nodes)
+        if not queued_nodes:
             break
+
     return group

@@ -56,13 +56,16 @@ _OTHER_READINGS = {  # by first letter, the everyday characters that may be read
 def _get_pinyin_initial(sign: str) -> str:
     if sign.isascii():
         return sign.lower()
+
     try:
-        place = int.from_bytes(sign.encode("gb2312"), "big")
+        code = int.from_bytes(sign.encode("gb2312"), "big")
     except UnicodeEncodeError:
         return ANY
-    if not _LETTER_START_CODES[0] <= place < _END:
+
+    if not _LETTER_START_CODES[0] <= code < _END:
         return ANY
-    return _LETTERS[bisect_right(_LETTER_START_CODES, place) - 1]
+
+    return _LETTERS[bisect_right(_LETTER_START_CODES, code) - 1]
 
 
 def get_pinyin_initials(name: str) -> str:
@@ -84,8 +87,8 @@ def get_pinyin_initials(name: str) -> str:
     ('wgf', 'zzq', 'w?')
 
     """
-    read = "".join(map(_get_pinyin_initial, name))
-    return _SURNAME_INITIALS.get(name[:1], read[:1]) + read[1:]
+    initials = "".join(map(_get_pinyin_initial, name))
+    return _SURNAME_INITIALS.get(name[:1], initials[:1]) + initials[1:]
 
 
 def matches_pinyin_initials(name: str, typed: str) -> bool:
@@ -112,8 +115,8 @@ def matches_pinyin_initials(name: str, typed: str) -> bool:
 
     """
     return len(typed) <= len(name) and all(
-        _get_pinyin_initial(sign) in (ANY, letter) or sign in _OTHER_READINGS.get(letter, "")
-        for sign, letter in zip(name, typed.casefold(), strict=False)
+        _get_pinyin_initial(character) in (ANY, letter) or character in _OTHER_READINGS.get(letter, "")
+        for character, letter in zip(name, typed.casefold(), strict=False)
     )
 
 

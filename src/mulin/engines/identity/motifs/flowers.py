@@ -95,10 +95,14 @@ def draw_wisteria() -> tuple[Shape, ...]:
     """Draw the wisteria motif: a hanging cluster that tapers downwards."""
     bloom = parse_svg_path("M0 -5.6C5.6 -5.6 6.4 1 0 5.6C-6.4 1 -5.6 -5.6 0 -5.6Z")
     rows = [(-9, 4), (0, 3), (9, 4), (18, 3), (27, 2), (35, 1)]
-    spots = [((n - (many - 1) / 2) * 11, y, (n + row) % 2) for row, (y, many) in enumerate(rows) for n in range(many)]
+    spots = [
+        ((column - (bloom_count - 1) / 2) * 11, y, (column + row) % 2)
+        for row, (y, bloom_count) in enumerate(rows)
+        for column in range(bloom_count)
+    ]
     leaf = build_petal(27, 11, 0.5)
     return (
         Shape((leaf.turned(98) + leaf.turned(-98) + leaf.turned(52) + leaf.turned(-52)).moved(0, -19)),
-        Shape(join_outlines(bloom.moved(x, y) for x, y, odd in spots if not odd), "gold"),
-        Shape(join_outlines(bloom.moved(x, y) for x, y, odd in spots if odd), "soft"),
+        Shape(join_outlines(bloom.moved(x, y) for x, y, is_odd in spots if not is_odd), "gold"),
+        Shape(join_outlines(bloom.moved(x, y) for x, y, is_odd in spots if is_odd), "soft"),
     )

@@ -36,8 +36,8 @@ def draw_plane_tree_leaf() -> tuple[Shape, ...]:
     left = tuple((-x, y) for x, y in reversed(right))
     edge = "".join(f"L{x} {y}" for x, y in (*right, (0, -37), *left))
     veins = join_outlines(
-        parse_svg_path(f"M0 0L0 {-long}").turned(turn)
-        for turn, long in ((0, 34), (44, 27), (-44, 27), (80, 22), (-80, 22))
+        parse_svg_path(f"M0 0L0 {-length}").turned(turn)
+        for turn, length in ((0, 34), (44, 27), (-44, 27), (80, 22), (-80, 22))
     )
     return (
         Shape(parse_svg_path("M0 10L0 37"), "gold", 4),
@@ -50,7 +50,8 @@ def draw_plane_tree_leaf() -> tuple[Shape, ...]:
 def draw_camphor_tree() -> tuple[Shape, ...]:
     """Draw the camphor motif: a tree with a wide crown."""
     crown = join_outlines(
-        build_circle(r, x, y) for r, x, y in ((15, 0, -21), (14, -18, -10), (14, 18, -10), (13, -9, 0), (13, 9, 0))
+        build_circle(radius, x, y)
+        for radius, x, y in ((15, 0, -21), (14, -18, -10), (14, 18, -10), (13, -9, 0), (13, 9, 0))
     )
     berries = [(0, -25), (-17, -13), (17, -13), (-6, -9), (8, -13), (-11, 2), (12, 2)]
     return (
@@ -64,7 +65,9 @@ def draw_camphor_tree() -> tuple[Shape, ...]:
 def draw_mulberry() -> tuple[Shape, ...]:
     """Draw the mulberry motif: a leaf and a berry."""
     rows = [(0, 2), (6.6, 3), (13.2, 2), (19.8, 3), (26.4, 2), (32.4, 1)]
-    berry = join_outlines(build_circle(4, (n - (many - 1) / 2) * 7.6, y) for y, many in rows for n in range(many))
+    berry = join_outlines(
+        build_circle(4, (column - (count - 1) / 2) * 7.6, y) for y, count in rows for column in range(count)
+    )
     leaf = parse_svg_path("M0 0C-16 10 -31 -3 -26 -19C-23 -30 -10 -36 0 -46C10 -36 23 -30 26 -19C31 -3 16 10 0 0Z")
     veins = parse_svg_path("M0 0L0 -35M0 -7L14 -18M0 -7L-14 -18M0 -19L9 -27M0 -19L-9 -27")
     return (
@@ -79,14 +82,14 @@ def draw_mulberry() -> tuple[Shape, ...]:
 def draw_willow() -> tuple[Shape, ...]:
     """Draw the willow motif: branches hanging in front of the moon."""
     leaf = build_petal(15, 6.2, 0.5)
-    hanging = ((-23, -20, 4), (-2, -30, 6), (19, -26, 3))
+    branches = ((-23, -20, 4), (-2, -30, 6), (19, -26, 3))
     leaves = join_outlines(
         leaf.turned(180 + side * 36).moved(x, top + 3 + 10 * step)
-        for x, top, count in hanging
+        for x, top, count in branches
         for step in range(count)
         for side in (1, -1)
     )
-    stems = join_outlines(parse_svg_path(f"M{x} {top}L{x} {top + 10 * count + 6}") for x, top, count in hanging)
+    stems = join_outlines(parse_svg_path(f"M{x} {top}L{x} {top + 10 * count + 6}") for x, top, count in branches)
     return (
         Shape(build_circle(12, 19, 19), "gold"),
         Shape(parse_svg_path("M-33 -10C-22 -35 14 -38 31 -18") + stems, "light", 2.2),
@@ -125,10 +128,10 @@ def draw_bamboo() -> tuple[Shape, ...]:
 def draw_tea_sprig() -> tuple[Shape, ...]:
     """Draw the tea motif: leaves and a bud."""
     leaf = build_petal(40, 19, 0.55)
-    low = build_petal(27, 13, 0.55)
+    lower_leaf = build_petal(27, 13, 0.55)
     return (
         Shape(parse_svg_path("M0 36L0 4"), "light", 3.4),
-        Shape((low.turned(76) + low.turned(-76)).moved(0, 26), "soft"),
+        Shape((lower_leaf.turned(76) + lower_leaf.turned(-76)).moved(0, 26), "soft"),
         Shape((leaf.turned(46) + leaf.turned(-46)).moved(0, 10)),
         Shape(
             join_outlines(parse_svg_path("M0 -8L0 -30").turned(turn) for turn in (46, -46)).moved(0, 10), "ground", 1.8
@@ -152,9 +155,9 @@ def draw_water_caltrop() -> tuple[Shape, ...]:
 
 def draw_wheat_ear() -> tuple[Shape, ...]:
     """Draw the wheat motif: a full ear."""
-    corn = build_petal(16, 8.4, 0.5)
+    grain = build_petal(16, 8.4, 0.5)
     ears = join_outlines(
-        corn.turned(side * 32).moved(side * 2.4, 15 - 10.5 * step) for step in range(4) for side in (1, -1)
+        grain.turned(side * 32).moved(side * 2.4, 15 - 10.5 * step) for step in range(4) for side in (1, -1)
     )
     beard = join_outlines(
         parse_svg_path("M0 0L0 -9").turned(side * 24).moved(side * 12, -3 - 10.5 * step)
