@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 import zlib
+from collections.abc import Mapping
 from datetime import date, timedelta
 
 from mulin.apps.voice.actions import deadlines, evaluations, matters, unit_actions
@@ -22,12 +23,12 @@ from mulin.demo.staff import CALLBACK
 from mulin.demo.stories import BadStory, Story, StoryStep
 
 
-def get_code_for_label(names: dict[str, object], shown: str) -> str:
-    """Return the code whose display name equals `shown`, or raise `BadStory`."""
+def get_code_for_label(names: Mapping[str, object], label: str) -> str:
+    """Return the code whose display name equals `label`, or raise `BadStory`."""
     for code, name in names.items():
-        if str(name) == shown:
+        if str(name) == label:
             return code
-    raise BadStory(shown)
+    raise BadStory(label)
 
 
 class StorySteps:

@@ -54,11 +54,11 @@ class NetworkBuilder:
         numbers = [self.points.setdefault(spot, len(self.points) + 1) for spot in course]
         self.ways.append({"id": len(self.ways) + 1, "points": numbers, "flags": flags, "name": name})
 
-    def add_crossing(self, one: Spot, other: Spot, kind: Point) -> None:
+    def add_crossing(self, start: Spot, end: Spot, kind: Point) -> None:
         """Add a street crossing between two points, with a waiting point in the middle."""
-        middle = ((one[0] + other[0]) // 2, (one[1] + other[1]) // 2)
+        middle = ((start[0] + end[0]) // 2, (start[1] + end[1]) // 2)
         self.spots[middle] = int(kind)
-        self.add_way([one, middle, other])
+        self.add_way([start, middle, end])
 
 
 def build_walking_network(town: Town) -> reach.RawWays:
@@ -85,27 +85,25 @@ def build_walking_network(town: Town) -> reach.RawWays:
                 _add_crossings_between_blocks(network, area, blocks[GRID[row_index + 1][column_index].code], east=False)
 
     for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
-        south, north = (blocks[GRID[bank][column].code] for bank in (0, 1))
-        network.add_way(
-            [_get_point_in_town_block(south, across, FAR), _get_point_in_town_block(north, across, PAVEMENT)],
-            name,
-            int(Way.FOOTPATH | steps),
-        )
+        south_block = blocks[GRID[0][column].code]
+        north_block = blocks[GRID[1][column].code]
+        south_end = _get_point_in_town_block(south_block, across, FAR)
+        north_end = _get_point_in_town_block(north_block, across, PAVEMENT)
+        network.add_way([south_end, north_end], name, int(Way.FOOTPATH | steps))
 
     network.add_way([*town.canal, town.canal[0]], "运河", int(Way.WATER))
-    return reach.from_tables(
-        [
-            {
-                "id": number,
-                "lon7": compute_longitude_e7(spot),
-                "lat7": compute_latitude_e7(spot),
-                "spot": network.spots.get(spot, 0),
-                "height_cm": _compute_height_cm(blocks[HILL], spot),
-            }
-            for spot, number in network.points.items()
-        ],
-        network.ways,
-    )
+
+    points = [
+        {
+            "id": number,
+            "lon7": compute_longitude_e7(spot),
+            "lat7": compute_latitude_e7(spot),
+            "spot": network.spots.get(spot, 0),
+            "height_cm": _compute_height_cm(blocks[HILL], spot),
+        }
+        for spot, number in network.points.items()
+    ]
+    return reach.from_tables(points, network.ways)
 
 
 def _get_point_in_town_block(area: CommunityLayout, across: int, up: int) -> Spot:
@@ -115,16 +113,18 @@ def _get_point_in_town_block(area: CommunityLayout, across: int, up: int) -> Spo
 def _compute_height_cm(hill: CommunityLayout, spot: Spot) -> int:
     """Return a point's height above sea level in centimetres: flat except for one hill in the west."""
     (west, south), _, (east, north), _ = hill.outline
-    if not (west <= spot[0] <= east and south <= spot[1] <= north):
+    x, y = spot
+    if not (west <= x <= east and south <= y <= north):
         return 300
-    return 300 + 2 * (min(spot[1] - south, north - spot[1], east - spot[0]))
+    return 300 + 2 * min(y - south, north - y, east - x)
 
 
 def _list_gate_positions(area: CommunityLayout) -> Iterator[tuple[int, int]]:
     """Yield each compound gate's position across its block and its side (0 south, 1 north)."""
     for index, part in enumerate(_compute_house_rows(area)):
         for side in (0, 1):
-            if MAIN_GATE.get(area.plan.code, (index, side)) == (index, side):
+            main_gate = MAIN_GATE.get(area.plan.code)
+            if main_gate is None or main_gate == (index, side):
                 yield part.middle, side
 
 
@@ -139,16 +139,18 @@ def _add_pavement(network: NetworkBuilder, area: CommunityLayout, column: int, r
     """Add the pavement round a block, with a point wherever another way joins it."""
     village = area.plan.village
     flags = Way.ROUGH if village else Way.FOOTPATH
-    across = {PAVEMENT, 500, FAR}
-    south, north = (
-        {*across, *(middle for middle, gate in _list_gate_positions(area) if gate == side)} for side in (0, 1)
-    )
-    names = ROADS_ACROSS[row], SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
-    for up, stops, name in zip((PAVEMENT, FAR), (south, north), names, strict=True):
+    common_stops = {PAVEMENT, 500, FAR}
+
+    gates = list(_list_gate_positions(area))
+    south_stops = common_stops | {across for across, side in gates if side == 0}
+    north_stops = common_stops | {across for across, side in gates if side == 1}
+    south_road = ROADS_ACROSS[row]
+    north_road = SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
+    for up, stops, name in ((PAVEMENT, south_stops, south_road), (FAR, north_stops, north_road)):
         network.add_way([_get_point_in_town_block(area, stop, up) for stop in sorted(stops)], name, int(flags))
 
-    for over, name in ((PAVEMENT, ROADS_UP[column]), (FAR, ROADS_UP[column + 1])):
-        network.add_way([_get_point_in_town_block(area, over, up) for up in sorted(across)], name, int(flags))
+    for across, name in ((PAVEMENT, ROADS_UP[column]), (FAR, ROADS_UP[column + 1])):
+        network.add_way([_get_point_in_town_block(area, across, up) for up in sorted(common_stops)], name, int(flags))
 
 
 def _add_crossings_between_blocks(
@@ -157,13 +159,20 @@ def _add_crossings_between_blocks(
     """Add street crossings between two blocks: corner lights and a zebra, or unmarked ones beside a village."""
     beside_village = block.plan.village or next_block.plan.village
     for stop in (PAVEMENT, 500, FAR):
-        kind = Point.UNMARKED if beside_village else Point.MARKED if stop == 500 else Point.SIGNALS
-        ends = (
-            (_get_point_in_town_block(block, FAR, stop), _get_point_in_town_block(next_block, PAVEMENT, stop))
-            if east
-            else (_get_point_in_town_block(block, stop, FAR), _get_point_in_town_block(next_block, stop, PAVEMENT))
-        )
-        network.add_crossing(*ends, kind)
+        if beside_village:
+            kind = Point.UNMARKED
+        elif stop == 500:
+            kind = Point.MARKED
+        else:
+            kind = Point.SIGNALS
+
+        if east:
+            start = _get_point_in_town_block(block, FAR, stop)
+            end = _get_point_in_town_block(next_block, PAVEMENT, stop)
+        else:
+            start = _get_point_in_town_block(block, stop, FAR)
+            end = _get_point_in_town_block(next_block, stop, PAVEMENT)
+        network.add_crossing(start, end, kind)
 
 
 @dataclass(frozen=True)
@@ -196,58 +205,75 @@ def _compute_house_rows(area: CommunityLayout) -> Iterator[HouseRows]:
 
 def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
     """Yield the wall segments round each city compound or a whole estate, with gaps at the gates."""
-    found = list(_compute_house_rows(area))
+    if area.plan.kind not in {"city", "estate"}:
+        return
+
+    compounds = list(_compute_house_rows(area))
     if area.plan.kind == "estate":
-        found = [HouseRows(found[0].left, found[-1].right, 0, ())]
+        compounds = [HouseRows(compounds[0].left, compounds[-1].right, 0, ())]
 
     gates = sorted(_list_gate_positions(area))
-    for part in found if area.plan.kind in {"city", "estate"} else ():
-        left = part.left - 4
-        right = part.right + 2
+    alley_gap = (494, 506) if area.plan.code in ALLEY else ()
+    for compound in compounds:
+        left = compound.left - 4
+        right = compound.right + 2
         for side, up in ((0, WALL), (1, 1000 - WALL)):
-            ends = [left, *(at + gap for at, on in gates if on == side and left < at < right for gap in (-6, 6)), right]
+            gate_middles = [middle for middle, gate_side in gates if gate_side == side and left < middle < right]
+            gate_posts = [middle + offset for middle in gate_middles for offset in (-6, 6)]
+            ends = [left, *gate_posts, right]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
                 yield [_get_point_in_town_block(area, start, up), _get_point_in_town_block(area, end, up)]
 
-        for over in (left, right):
-            ends = [WALL, *(494, 506) * (area.plan.code in ALLEY), 1000 - WALL]
+        for across in (left, right):
+            ends = [WALL, *alley_gap, 1000 - WALL]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
-                yield [_get_point_in_town_block(area, over, start), _get_point_in_town_block(area, over, end)]
+                yield [_get_point_in_town_block(area, across, start), _get_point_in_town_block(area, across, end)]
+
+
+def _list_central_lane_stops(area: CommunityLayout, compound: HouseRows) -> list[int]:
+    """Return the positions, south to north, at which a compound's central lane meets another way."""
+    stops = list(compound.lanes)
+    if area.plan.code in ALLEY:
+        stops.append(500)
+    stops.sort()
+
+    gate_sides = {side for middle, side in _list_gate_positions(area) if middle == compound.middle}
+    if 0 in gate_sides:
+        stops.insert(0, PAVEMENT)
+    if 1 in gate_sides:
+        stops.append(FAR)
+    return stops
 
 
 def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
     """Yield a block's lanes: one per row of houses, a central one leading out, and connecting alleys."""
-    plain = Way.FOOTPATH | (Way.ROUGH if area.plan.village else 0)
-    found = list(_compute_house_rows(area))
-    walls = area.plan.kind in {"city", "village"}
-    for index, part in enumerate(found):
+    lane_flags = Way.FOOTPATH | (Way.ROUGH if area.plan.village else 0)
+    compounds = list(_compute_house_rows(area))
+    has_alleys = area.plan.kind not in {"city", "village"}
+    for index, compound in enumerate(compounds):
         if (area.plan.code, area.parts[index].name) in UNMAPPED:
             continue
 
-        houses = {part.left + (part.right - part.left) * (2 * n + 1) // (2 * part.columns) for n in range(part.columns)}
-        alleys = (
-            set()
-            if walls
-            else {other.right + 5 for other in found[max(index - 1, 0) : index + 1]} - {found[-1].right + 5}
-        )
-        for up in part.lanes:
-            yield (
-                [_get_point_in_town_block(area, over, up) for over in sorted({*houses, *alleys, part.middle})],
-                int(plain),
-            )
+        width = compound.right - compound.left
+        houses = {
+            compound.left + width * (2 * column + 1) // (2 * compound.columns) for column in range(compound.columns)
+        }
+        alleys: set[int] = set()
+        if has_alleys:
+            # An alley runs along the right of every compound but the last.
+            previous_and_own = compounds[max(index - 1, 0) : index + 1]
+            alleys = {rows.right + 5 for rows in previous_and_own} - {compounds[-1].right + 5}
 
-        gates = {side for middle, side in _list_gate_positions(area) if middle == part.middle}
-        alley = [500] * (area.plan.code in ALLEY)
-        spine = [*[PAVEMENT] * (0 in gates), *sorted([*part.lanes, *alley]), *[FAR] * (1 in gates)]
-        for number, ends in enumerate(pairwise(spine)):
-            steps = area.plan.kind == "mixed" and index == 0 and number == 2
-            yield (
-                [_get_point_in_town_block(area, part.middle, up) for up in ends],
-                int(plain | (Way.STEPS if steps else 0)),
-            )
+        stops = sorted({*houses, *alleys, compound.middle})
+        for up in compound.lanes:
+            yield [_get_point_in_town_block(area, across, up) for across in stops], int(lane_flags)
 
-    for one, other in pairwise(found) if not walls else ():
-        yield (
-            [_get_point_in_town_block(area, one.right + 5, up) for up in sorted({*one.lanes, *other.lanes})],
-            int(plain),
-        )
+        for number, ends in enumerate(pairwise(_list_central_lane_stops(area, compound))):
+            has_steps = area.plan.kind == "mixed" and index == 0 and number == 2
+            flags = lane_flags | (Way.STEPS if has_steps else 0)
+            yield [_get_point_in_town_block(area, compound.middle, up) for up in ends], int(flags)
+
+    if has_alleys:
+        for west, east in pairwise(compounds):
+            stops = sorted({*west.lanes, *east.lanes})
+            yield [_get_point_in_town_block(area, west.right + 5, up) for up in stops], int(lane_flags)

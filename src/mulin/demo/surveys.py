@@ -86,32 +86,35 @@ def _create_survey(
     by: Viewer,
     now: datetime,
     words: tuple[str, str],
-    asked: Sequence[Question],
+    questions: Sequence[Question],
     days: tuple[int, int],
     counting: str = CountingUnit.HOUSEHOLD,
 ) -> str:
     first_day, last_day = (get_demo_date(stage.today, day) for day in days)
-    plan = SurveyPlan(words[0], words[1], place, first_day, last_day, counting=counting, open_door=True)
+    title, purpose = words
+    plan = SurveyPlan(title, purpose, place, first_day, last_day, counting=counting, open_door=True)
     number = lifecycle.create_survey(plan=plan, by=by, now=now).thread.number
 
-    for question in asked:
+    for question in questions:
         lifecycle.add_survey_question(number=number, asked=question, by=by)
 
-    stage.done += 1 + len(asked)
+    stage.done += 1 + len(questions)
     return number
 
 
 def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> None:
     """Record the demo's population by community and age group, and its number of households."""
-    groups = dict(zip(rules.list_age_groups(0, 120), rules.AGES, strict=True))
+    age_ranges = dict(zip(rules.list_age_groups(0, 120), rules.AGES, strict=True))
     counts: Counter[tuple[str, str]] = Counter()
-    for path, born in Person.objects.values_list("place_path", "birth_year"):
-        old = now.year - born if born else 40
-        age = next((age for age, (low, high) in groups.items() if low <= old <= high), "35-59")
-        counts[path.split("/")[1], age] += 1
+    for path, birth_year in Person.objects.values_list("place_path", "birth_year"):
+        community = path.split("/")[1]
+        age = now.year - birth_year if birth_year else 40
+        age_group = next((group for group, (low, high) in age_ranges.items() if low <= age <= high), "35-59")
+        counts[community, age_group] += 1
 
-    for door in Household.objects.values_list("door__path", flat=True):
-        counts[door.split("/")[1], population.HOUSEHOLDS] += 1
+    for door_path in Household.objects.values_list("door__path", flat=True):
+        community = door_path.split("/")[1]
+        counts[community, population.HOUSEHOLDS] += 1
 
     rows = "\n".join(f"{code} {group} {count}" for (code, group), count in sorted(counts.items()))
     population.set_population_figures(
@@ -156,7 +159,8 @@ def _generate_answers(questions: Sequence[Question], chance: random.Random, tick
             case _:
                 values[key] = chance.choices(range(1, question.top + 1), [*option_weights, 1, 1][: question.top])
 
-    return FilledForm(age_groups[age_index], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
+    adults = chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0]
+    return FilledForm(age_groups[age_index], values, words, adults=adults)
 
 
 def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[Question], days: range) -> Timeline:
@@ -203,7 +207,7 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     _seed_population_figures(stage, office, now)
 
     words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
-    number = _create_survey(stage, street, by=office, now=now, words=words, asked=NEEDS_QUESTIONS, days=(250, 264))
+    number = _create_survey(stage, street, by=office, now=now, words=words, questions=NEEDS_QUESTIONS, days=(250, 264))
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
 
     now = _get_demo_datetime(stage, 250, 541)
@@ -235,7 +239,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
         by=office,
         now=now,
         words=words,
-        asked=CANTEEN_QUESTIONS,
+        questions=CANTEEN_QUESTIONS,
         days=(359, 375),
         counting=CountingUnit.PERSON,
     )

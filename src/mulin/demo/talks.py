@@ -61,10 +61,10 @@ def _parse_demo_forum_meeting(raw: dict[str, Any]) -> TalkSpec:
 @cache
 def load_demo_forum_meetings() -> tuple[TalkSpec, ...]:
     """Load all demo residents' forums (discussion meetings) from their TOML files, in date order."""
-    found = [
-        _parse_demo_forum_meeting(raw) for file in sorted(FOLDER.glob("*.toml")) for raw in read_toml_file(file)["talk"]
-    ]
-    return tuple(sorted(found, key=lambda talk: talk.day))
+    talks: list[TalkSpec] = []
+    for file in sorted(FOLDER.glob("*.toml")):
+        talks.extend(_parse_demo_forum_meeting(raw) for raw in read_toml_file(file)["talk"])
+    return tuple(sorted(talks, key=lambda talk: talk.day))
 
 
 def _compute_speech_duration(gist: str) -> timedelta:
@@ -78,9 +78,8 @@ def _compute_agenda_item_duration(item: TalkItem) -> timedelta:
 def _record_forum_meeting_session(seeder: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
     """Record a forum's sign-ins, speeches and outcomes at their own times; return residents' attendance ids."""
     at = seeder.begins
-    seats = seeder.sign_in_attendees(
-        sample_adult_residents(seeder.stage, talk.community, talk.came, talk.key), now, at - DOORS
-    )
+    residents = sample_adult_residents(seeder.stage, talk.community, talk.came, talk.key)
+    seats = seeder.sign_in_attendees(residents, now, at - DOORS)
     seeder.open_meeting_session(now, at)
 
     for order, item in enumerate(talk.items, 1):
@@ -113,10 +112,12 @@ def seed_forum_meeting(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]
             seeder.create_meeting("talk", talk.title, ends)
             with seeder.batch_writes(ends):
                 _announce_forum_meeting(seeder, talk, ends)
-                seeder.post_drafted_minutes(ends, signed=_record_forum_meeting_session(seeder, talk, ends))
+                seats = _record_forum_meeting_session(seeder, talk, ends)
+                seeder.post_drafted_minutes(ends, signed=seats)
         return
 
-    yield (now := begins - POSTED)
+    now = begins - POSTED
+    yield now
     seeder.create_meeting("talk", talk.title, now)
     with seeder.batch_writes(now):
         _announce_forum_meeting(seeder, talk, now)
@@ -125,7 +126,10 @@ def seed_forum_meeting(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]
     with seeder.batch_writes(ends):
         seats = _record_forum_meeting_session(seeder, talk, ends)
 
-    yield (now := begins + NEXT_MORNING)
+    now = begins + NEXT_MORNING
+    yield now
     seeder.post_drafted_minutes(now)
-    yield (now := begins + SIGNED)
+
+    now = begins + SIGNED
+    yield now
     seeder.sign_minutes(seats, now)

@@ -63,10 +63,11 @@ def _copy_register_to_memory(last_seq: int) -> sqlite3.Connection:
         .order_by("seq")
         .values_list("seq", "thread__number", "verb", "actor", "on_behalf_of", "at", "payload", "previous", "hash")
     )
-    scratch.executemany(
-        "INSERT INTO entry VALUES (?,?,?,?,?,?,?,?,?)",
-        ((*row[:5], format_chain_timestamp(row[5]), *row[6:]) for row in rows.iterator(chunk_size=2000)),
+    copied_rows = (
+        (seq, number, verb, actor, behalf, format_chain_timestamp(at), payload, previous, entry_hash)
+        for seq, number, verb, actor, behalf, at, payload, previous, entry_hash in rows.iterator(chunk_size=2000)
     )
+    scratch.executemany("INSERT INTO entry VALUES (?,?,?,?,?,?,?,?,?)", copied_rows)
     return scratch
 
 
@@ -94,19 +95,14 @@ def _verify_register_copy(scratch: sqlite3.Connection, day: Day, previous_code: 
     broken_at = None
     head = canon.GENESIS
     for row in _read_entry_rows(scratch):
-        _seq = row[0]
-        previous = row[7]
-        stored_hash = row[8]
+        seq, *_content, previous, stored_hash = row
         if broken_at is None and (previous != head or _compute_entry_hash(row, previous) != stored_hash):
-            broken_at = row[0]
+            broken_at = seq
         head = stored_hash
 
     heads[REGISTER] = {"seq": heads[REGISTER]["seq"], "head": head}
-    return ChainCheck(
-        broken_at,
-        canon.compute_check_code(build_daily_checksum_input(day.date, canon.to_canonical_json(heads), previous_code)),
-        day.code,
-    )
+    checksum_input = build_daily_checksum_input(day.date, canon.to_canonical_json(heads), previous_code)
+    return ChainCheck(broken_at, canon.compute_check_code(checksum_input), day.code)
 
 
 def _replace_word_in_copied_entry(scratch: sqlite3.Connection, seq: int, word: str, replacement: str) -> None:
@@ -117,11 +113,12 @@ def _replace_word_in_copied_entry(scratch: sqlite3.Connection, seq: int, word: s
 def _recompute_hashes_from_entry(scratch: sqlite3.Connection, since: int) -> None:
     """Recompute every hash from an entry on, as a clever forger would, so that the chain looks unbroken."""
     rows = list(_read_entry_rows(scratch, since))
-    head = rows[0][7]
+    *_content, head, _stored_hash = rows[0]  # the hash before the first forged entry stays valid
     for row in rows:
+        seq = row[0]
         previous = head
         head = _compute_entry_hash(row, head)
-        scratch.execute("UPDATE entry SET previous = ?, hash = ? WHERE seq = ?", (previous, head, row[0]))
+        scratch.execute("UPDATE entry SET previous = ?, hash = ? WHERE seq = ?", (previous, head, seq))
 
 
 def simulate_tampering(number: str, *, verb: str, field: str, word: str, other: str) -> TamperingResult | None:

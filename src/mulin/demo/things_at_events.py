@@ -1,6 +1,6 @@
 """Functions that draw meetings, lessons, shows and stalls for the demo's photos.
 
-Each scene is centred on `x`, stands on `y`, and is about three times `s` pixels wide.
+Each scene is drawn with the brush `b`, is centred on `x`, stands on `y`, and is about three times `s` pixels wide.
 """
 
 from __future__ import annotations

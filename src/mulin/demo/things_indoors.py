@@ -1,6 +1,6 @@
 """Functions that draw indoor objects for the demo's photos.
 
-Each object is centred on `x`, stands on `y`, and is about `s` pixels large.
+Each object is drawn with the brush `b`, is centred on `x`, stands on `y`, and is about `s` pixels large.
 """
 
 from __future__ import annotations
@@ -52,14 +52,14 @@ def draw_stairs(b: Brush, x: float, y: float, s: float) -> None:
         b.draw_box(left, top, x + s * 1.05, top + s * 0.025, YELLOW if step in {0, 5} else "#e6dfd0")
 
 
-def draw_stairs_with_handrail(b: Brush, x: float, y: float, s: float) -> None:
-    draw_stairs(b, x, y, s)
-    slope = [(x - s * 0.95, y - s * 0.62), (x + s * 0.85, y - s * 1.5), (x + s * 1.12, y - s * 1.5)]
+def draw_stairs_with_handrail(brush: Brush, x: float, y: float, size: float) -> None:
+    draw_stairs(brush, x, y, size)
+    slope = [(x - size * 0.95, y - size * 0.62), (x + size * 0.85, y - size * 1.5), (x + size * 1.12, y - size * 1.5)]
     for step in range(4):
-        post_x = x - s * 0.8 + step * s * 0.5
-        top = y - s * 0.69 - step * s * 0.245
-        b.draw_line([(post_x, top), (post_x, top + s * 0.52)], MOSS, s * 0.04)
-    b.draw_line([*slope, (x + s * 1.12, y - s * 1.36)], GREEN, s * 0.085)
+        post_x = x - size * 0.8 + step * size * 0.5
+        top = y - size * 0.69 - step * size * 0.245
+        brush.draw_line([(post_x, top), (post_x, top + size * 0.52)], MOSS, size * 0.04)
+    brush.draw_line([*slope, (x + size * 1.12, y - size * 1.36)], GREEN, size * 0.085)
 
 
 def draw_lit_stairwell(b: Brush, x: float, y: float, s: float) -> None:
@@ -108,15 +108,12 @@ def draw_pipe(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a new pipe with two joints."""
     b.draw_line([(x - s, y - s * 0.25), (x + s * 0.3, y - s * 0.25), (x + s * 0.3, y - s * 1.2)], "#d9702e", s * 0.2)
     b.draw_line([(x - s, y - s * 0.29), (x + s * 0.25, y - s * 0.29)], "#ee9a5f", s * 0.04)
-    for px, py in ((x - s * 0.45, y - s * 0.25), (x + s * 0.3, y - s * 0.75)):
-        upright = py < y - s * 0.5
+    for joint_x, joint_y in ((x - s * 0.45, y - s * 0.25), (x + s * 0.3, y - s * 0.75)):
+        is_upright = joint_y < y - s * 0.5
+        half_width = s * (0.14 if is_upright else 0.06)
+        half_height = s * (0.06 if is_upright else 0.14)
         b.draw_box(
-            px - s * (0.14 if upright else 0.06),
-            py - s * (0.06 if upright else 0.14),
-            px + s * (0.14 if upright else 0.06),
-            py + s * (0.06 if upright else 0.14),
-            DARK_STEEL,
-            8,
+            joint_x - half_width, joint_y - half_height, joint_x + half_width, joint_y + half_height, DARK_STEEL, 8
         )
 
 

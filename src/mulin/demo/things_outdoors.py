@@ -1,6 +1,6 @@
 """Functions that draw outdoor objects for the demo's photos.
 
-Each object is centred on `x`, stands on `y`, and is about `s` pixels large.
+Each object is drawn with the brush `b`, is centred on `x`, stands on `y`, and is about `s` pixels large.
 """
 
 from __future__ import annotations
@@ -172,14 +172,16 @@ def draw_people(b: Brush, x: float, y: float, s: float) -> None:
     """Draw five people from behind, so that no face is shown."""
     coats = (GREEN, WARM, BLUE, "#7d6b91", MOSS, "#8d6a4a", "#c9a35a")
     start = b.chance.randrange(len(coats))
-    for step, px in enumerate((-0.8, -0.4, 0.0, 0.4, 0.8)):
-        r = s * b.chance.uniform(0.13, 0.17)
+    for index, offset in enumerate((-0.8, -0.4, 0.0, 0.4, 0.8)):
+        person_x = x + offset * s
+        radius = s * b.chance.uniform(0.13, 0.17)
         top = y - s * b.chance.uniform(0.75, 0.95)
-        b.draw_box(
-            x + px * s - r * 1.35, top + r * 0.9, x + px * s + r * 1.35, y, coats[(start + step) % len(coats)], int(r)
-        )
-        b.draw_disc(x + px * s, top, r, ("#3a3430", "#8c8a86", "#d3d0ca")[(start + step) % 3])
-        b.draw_disc(x + px * s, top + r * 0.55, r * 0.6, SKIN, 0.7)
+        coat = coats[(start + index) % len(coats)]
+        hair = ("#3a3430", "#8c8a86", "#d3d0ca")[(start + index) % 3]
+
+        b.draw_box(person_x - radius * 1.35, top + radius * 0.9, person_x + radius * 1.35, y, coat, int(radius))
+        b.draw_disc(person_x, top, radius, hair)
+        b.draw_disc(person_x, top + radius * 0.55, radius * 0.6, SKIN, 0.7)
 
 
 def draw_rubbish_bins(b: Brush, x: float, y: float, s: float) -> None:

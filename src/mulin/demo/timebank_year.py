@@ -54,21 +54,28 @@ class TimebankSeeder:
 
     def get_staff_member(self, turn: int) -> Viewer:
         """Return one of the community's staff by index: its workers first, then its secretary."""
-        names = (f"{self.community.lower()}-{what}" for what in ("worker", "worker2", "secretary"))
-        return self.stage.cast.viewers[[name for name in names if name in self.stage.cast.viewers][turn]]
+        viewers = self.stage.cast.viewers
+        names = (f"{self.community.lower()}-{role}" for role in ("worker", "worker2", "secretary"))
+        staff_names = [name for name in names if name in viewers]
+        return viewers[staff_names[turn]]
 
     def plan_help(
-        self, helper: Person, served: Person, kind: str, begun: datetime, now: datetime, *, from_card: bool = False
+        self, helper: Person, served: Person, kind: str, starts_at: datetime, now: datetime, *, from_card: bool = False
     ) -> Help:
         """Arrange a ninety-minute session of help, earlier in the day if the helper is already booked."""
         self.stage.done += 1
-        for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
+        for start in (
+            starts_at,
+            starts_at - HELP_DURATION,
+            starts_at - 2 * HELP_DURATION,
+            starts_at - 3 * HELP_DURATION,
+        ):
             plan = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
             with suppress(Refusal):
                 return helping.schedule_help_session(
                     plan=plan, place_path=served.place_path, by=self.get_staff_member(0), now=now
                 )
-        raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
+        raise RuntimeError(f"{helper.name} has no hour left on {starts_at:%d %B}")
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
         """Record that a planned session of help took place, with a signed receipt."""
@@ -86,8 +93,14 @@ class TimebankSeeder:
 
     def seed_regular_help(self) -> Timeline:
         """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
-        first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
-        for turn, day in enumerate(range(first, YEAR + 3, every)):
+        if self.turn:  # one of the extra recipients, who are helped less often
+            first_day = FIRST + 2 * self.turn * EVERY + 1
+            interval = 4 * EVERY
+        else:
+            first_day = FIRST
+            interval = EVERY
+
+        for turn, day in enumerate(range(first_day, YEAR + 3, interval)):
             starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
             helper = self.helpers[turn % len(self.helpers)]
             kind = KINDS[turn % len(KINDS)]
@@ -217,16 +230,16 @@ class TimebankSeeder:
         self.stage.done += 2
 
 
-def seed_volunteer_team(stage: DemoContext, some: TimebankSeeder, members: list[Person]) -> Timeline:
+def seed_volunteer_team(stage: DemoContext, seeder: TimebankSeeder, members: list[Person]) -> Timeline:
     """Create a community's volunteer team with its time bank helpers as members."""
     now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
 
-    place = stage.ground.communities[some.community]
+    place = stage.ground.communities[seeder.community]
     by = stage.cast.get_office_member(0)
     name = f"{place.name.removesuffix('社区')}义工队"
     name_en = f"{place.name_en} volunteers" if place.name_en else ""
-    key = f"{some.community}:team"
+    key = f"{seeder.community}:team"
 
     team = groups.create_group(key=key, kind="team", name=name, name_en=name_en, place=place, by=by, now=now)
     for person in members:
@@ -252,16 +265,18 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
         stage.done += 1
 
 
-def seed_cross_community_help(one: TimebankSeeder, other: TimebankSeeder) -> Timeline:
+def seed_cross_community_help(helpers_seeder: TimebankSeeder, recipient_seeder: TimebankSeeder) -> Timeline:
     """Seed help given in another community, once before the settlement and once after it."""
     for day in (YEAR - 100, YEAR - 40):
-        starts_at = start_of_day(get_demo_date(one.stage.today, day)) + 18 * HOUR
+        starts_at = start_of_day(get_demo_date(helpers_seeder.stage.today, day)) + 18 * HOUR
         yield starts_at - 20 * HOUR
-        session = other.plan_help(one.helpers[2], other.served, "repairs", starts_at, starts_at - 20 * HOUR)
+        session = recipient_seeder.plan_help(
+            helpers_seeder.helpers[2], recipient_seeder.served, "repairs", starts_at, starts_at - 20 * HOUR
+        )
         yield starts_at + 15 * HOUR
-        session = other.record_help_given(session, starts_at + 15 * HOUR)
+        session = recipient_seeder.record_help_given(session, starts_at + 15 * HOUR)
         yield starts_at + 16 * HOUR
-        other.approve_help(session, starts_at + 16 * HOUR)
+        recipient_seeder.approve_help(session, starts_at + 16 * HOUR)
 
 
 def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
@@ -317,7 +332,9 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
         for extra_seeder in extra_seeders:
             yield extra_seeder.seed_regular_help()
 
-        helpers = {person.pk: person for one in (seeder, *extra_seeders) for person in one.helpers}
-        yield seed_volunteer_team(stage, seeder, [*helpers.values()])
+        helpers: dict[int, Person] = {}
+        for team_seeder in (seeder, *extra_seeders):
+            helpers.update((person.pk, person) for person in team_seeder.helpers)
+        yield seed_volunteer_team(stage, seeder, list(helpers.values()))
         if community == "GH":
             yield seeder.seed_forged_claim()

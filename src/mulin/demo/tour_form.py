@@ -22,8 +22,13 @@ def _find_demo_form_and_worker() -> tuple[RememberedForm, Login, Place] | None:
     """Return the demo's form, its worker and the community; None if a visitor has removed one of them."""
     form = RememberedForm.objects.filter(title=ALLOWANCE).order_by("pk").first()
     login = Login.objects.filter(username="gh-worker", is_active=True).first()
-    first = Fill.objects.filter(form=form, made_by=f"login:{login.uuid}").order_by("pk").first() if login else None
-    return (form, login, first.place) if form and form.blank and login and first else None
+    if login is None:
+        return None
+
+    first_fill = Fill.objects.filter(form=form, made_by=f"login:{login.uuid}").order_by("pk").first()
+    if form is None or not form.blank or first_fill is None:
+        return None
+    return form, login, first_fill.place
 
 
 @declare_page_access(everybody=True, post=True)
@@ -34,10 +39,11 @@ def start_demo_form_fill(request: Request) -> HttpResponse:
         return redirect("tour")
 
     get_built_demo_or_404()
-    if (cast := _find_demo_form_and_worker()) is None:
+    form_and_worker = _find_demo_form_and_worker()
+    if form_and_worker is None:
         raise Http404
 
-    (form, login, place) = cast
+    form, login, place = form_and_worker
     now = timezone.now()
     sign_in_as_demo_user(request, login)
 

@@ -132,11 +132,11 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
 
     for plan in COMMUNITIES:
         place = ground.communities[plan.code]
-        committee = "村委会" if plan.village else "居委会"
-        groups[f"{plan.code}:committee"] = chosen = create_group(
+        committee_name = place.name.removesuffix("村") + "村委会" if plan.village else place.name + "居委会"
+        committee = create_group(
             key=f"{plan.code}:committee",
             kind=GroupKind.COMMITTEE,
-            name=place.name.removesuffix("村") + committee if plan.village else place.name + committee,
+            name=committee_name,
             name_en=f"{place.name_en} Committee",
             place=place,
             by=SYSTEM,
@@ -144,8 +144,9 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
             phone=place.phone,
             hours="周一到周六 8:00–17:30",
         )
+        groups[f"{plan.code}:committee"] = committee
         appoint_to_office(
-            group=chosen,
+            group=committee,
             title=gettext_noop("主任"),
             holder_name=CHAIRS[plan.code],
             starts_on=to_local_date(now) - timedelta(days=1280),

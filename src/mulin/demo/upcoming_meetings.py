@@ -24,7 +24,8 @@ REPAIR_BUDGET_TEXT = (
 def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
     council = MeetingSeeder(stage, "GH", start_of_day(stage.today) + timedelta(hours=9, minutes=30))
-    yield (now := council.begins - timedelta(days=4, hours=-1))
+    now = council.begins - timedelta(days=4, hours=-1)
+    yield now
     council.create_meeting("council", "八千元零修费，先修哪一样", now)
     with council.batch_writes(now):
         meetings.add_agenda_item(
@@ -44,14 +45,17 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
         )
 
     stage.done += 2
-    yield (now := council.begins - timedelta(days=1))
+
+    now = council.begins - timedelta(days=1)
+    yield now
     council.answer_invitations(now)
 
 
 def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a discussion meeting four days from now whose notice was posted yesterday."""
     talk = MeetingSeeder(stage, "YX", start_of_day(stage.today) + timedelta(days=4) + EVENING)
-    yield (now := talk.begins - timedelta(days=5, hours=3))
+    now = talk.begins - timedelta(days=5, hours=3)
+    yield now
     talk.create_meeting("talk", "年三十的锣鼓，敲到几点", now)
     with talk.batch_writes(now):
         meetings.add_agenda_item(

@@ -26,14 +26,15 @@ def list_usual_questions() -> list[dict[str, Any]]:
     other_communities = cycle(plan.code for plan in COMMUNITIES if plan.code != SHOWCASE_COMMUNITY)
     quiet_days = [day for day in DAYS if day not in PARKING_DAYS]
 
-    askings = [
-        (SHOWCASE_COMMUNITY, DAYS[turn * len(DAYS) // len(questions)], row) for turn, row in enumerate(questions)
-    ]
-    repeated = [row for _turn in range(OTHER_ASKERS) for row in chance.sample(questions, len(questions))]
-    askings += [
-        (next(other_communities), quiet_days[turn * len(quiet_days) // len(repeated)], row)
-        for turn, row in enumerate(repeated)
-    ]
+    askings = []
+    for turn, question in enumerate(questions):
+        day = DAYS[turn * len(DAYS) // len(questions)]
+        askings.append((SHOWCASE_COMMUNITY, day, question))
+
+    repeats = [question for _turn in range(OTHER_ASKERS) for question in chance.sample(questions, len(questions))]
+    for turn, question in enumerate(repeats):
+        day = quiet_days[turn * len(quiet_days) // len(repeats)]
+        askings.append((next(other_communities), day, question))
 
     return [
         {

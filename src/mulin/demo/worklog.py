@@ -39,9 +39,12 @@ def _list_branch_events(today: date) -> list[PastEvent]:
     """Return this year's party days and committee meetings; each quarter's last party day is also its assembly."""
     events = []
     for month, title in enumerate(PARTY_DAYS, 1):
-        ends_quarter = month % 3 == 0
-        notes = (f"支部党员开展“{title}”活动。", *(("支部书记讲党课，通报本季度工作。",) if ends_quarter else ()))
-        counts_as = (PartyForm.ASSEMBLY.value, PartyForm.LECTURE.value) if ends_quarter else ()
+        notes: tuple[str, ...] = (f"支部党员开展“{title}”活动。",)
+        counts_as: tuple[str, ...] = ()
+        if month % 3 == 0:
+            notes += ("支部书记讲党课，通报本季度工作。",)
+            counts_as = (PartyForm.ASSEMBLY.value, PartyForm.LECTURE.value)
+
         day = date(today.year, month, 15)
         events += [
             PastEvent(

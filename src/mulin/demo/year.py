@@ -80,13 +80,13 @@ class Simulation:
     queue: list[tuple[datetime, int, Timeline]] = field(default_factory=list)
     count: int = 0
 
-    def add_timeline(self, play: Timeline) -> None:
+    def add_timeline(self, timeline: Timeline) -> None:
         """Queue a timeline: a generator that yields the time of its next step and acts when resumed."""
         self.count += 1
-        first_step_at = next(play, None)
+        first_step_at = next(timeline, None)
         if first_step_at is not None:
             # The counter orders timelines that are due at the same time; generators cannot be compared.
-            heapq.heappush(self.queue, (first_step_at, self.count, play))
+            heapq.heappush(self.queue, (first_step_at, self.count, timeline))
 
     def run_until(self, until: datetime, progress: Callable[[datetime], None]) -> None:
         """Run all timeline steps and nightly jobs that fall before `until`."""
@@ -144,18 +144,20 @@ def load_open_matter_stories() -> tuple[Story, ...]:
 
 
 def seed_demo_year(
-    stage: DemoContext, told: Sequence[Story], *, showcase: bool, progress: Callable[[datetime], None]
+    stage: DemoContext, year_stories: Sequence[Story], *, showcase: bool, progress: Callable[[datetime], None]
 ) -> None:
     """Simulate the whole demo year, up to 7:30 on the day of the build."""
     today = stage.today
     clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
-    issue_demo_neighbour_cards(stage, told, now=clock.now)
-    for story in told:
+    issue_demo_neighbour_cards(stage, year_stories, now=clock.now)
+    for story in year_stories:
         clock.add_timeline(StoryPlayer(story, stage).run_story())
 
-    voice_seeder = EverydayVoiceSeeder(stage, {story.first.community for story in told})
+    voice_seeder = EverydayVoiceSeeder(stage, {story.first.community for story in year_stories})
     associations.seed_associations(stage, voice_seeder.communities, clock.now)
-    answered_voices = [*load_everyday_voices("answered"), *(usual_questions.list_usual_questions() if showcase else ())]
+
+    showcase_questions = usual_questions.list_usual_questions() if showcase else []
+    answered_voices = [*load_everyday_voices("answered"), *showcase_questions]
     for index, voice_spec in enumerate(answered_voices):
         if voice_spec["community"] in voice_seeder.communities:
             clock.add_timeline(voice_seeder.seed_handled_voice(index, voice_spec))
@@ -173,7 +175,7 @@ def seed_demo_year(
         clock.add_timeline(timeline)
 
     for timeline in (
-        *seed_meetings(stage, told, voice_seeder.communities),
+        *seed_meetings(stage, year_stories, voice_seeder.communities),
         *collective_assets.seed_collective_assets(stage, voice_seeder.communities),
     ):
         clock.add_timeline(timeline)
@@ -203,13 +205,14 @@ def seed_demo_year(
     ):
         clock.add_timeline(timeline)
 
-    clock.run_until(start_of_day(today) + MORNING, progress)
-    governance.seed_self_government(stage, start_of_day(today) + MORNING)
-    elections.seed_election_today(stage, start_of_day(today) + MORNING)
-    run_minute_tick(start_of_day(today) + MORNING)
+    morning = start_of_day(today) + MORNING
+    clock.run_until(morning, progress)
+    governance.seed_self_government(stage, morning)
+    elections.seed_election_today(stage, morning)
+    run_minute_tick(morning)
 
 
-def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
+def seed_meetings(stage: DemoContext, year_stories: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
     """Yield the timelines of the communities' talks, upcoming meetings and two long meeting stories."""
     for talk in talks.load_demo_forum_meetings():
         if talk.community in communities:
@@ -221,7 +224,7 @@ def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[st
         yield upcoming_meetings.seed_upcoming_forum_meeting(stage)
         yield repair_budget.seed_repair_budget_council(stage)
 
-    for story in told:
+    for story in year_stories:
         if story.key == parking.STORY:
             yield parking.seed_parking_story(stage, story)
         elif story.key == centre.STORY:
@@ -264,19 +267,20 @@ def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
     yield start_of_day(last_day) + timedelta(hours=20)
 
 
-def issue_demo_neighbour_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
+def issue_demo_neighbour_cards(stage: DemoContext, year_stories: Sequence[Story], *, now: datetime) -> None:
     """Issue a neighbour card to the first resident who writes online in each of three communities."""
-    for story in told:
+    for story in year_stories:
         voice = story.first
-        if voice.channel == "web" and voice.speaker and voice.community in CARD_PINS:
-            card_key = (voice.community, voice.speaker)
-            if any(community == voice.community for community, _ in stage.cards):
-                continue
-            worker = stage.cast.get_worker(voice.community, 0)
-            issue_neighbour_card(stage.get_speaker(voice), by=worker, now=now, pin=CARD_PINS[voice.community])
-            login = get_or_create_resident_login(stage.get_speaker(voice), now=now)
-            stage.cards[card_key] = build_login_viewer(login, today=to_local_date(now))
-            stage.done += 1
+        if voice.channel != "web" or not voice.speaker or voice.community not in CARD_PINS:
+            continue
+        if any(community == voice.community for community, _ in stage.cards):
+            continue
+
+        worker = stage.cast.get_worker(voice.community, 0)
+        issue_neighbour_card(stage.get_speaker(voice), by=worker, now=now, pin=CARD_PINS[voice.community])
+        login = get_or_create_resident_login(stage.get_speaker(voice), now=now)
+        stage.cards[voice.community, voice.speaker] = build_login_viewer(login, today=to_local_date(now))
+        stage.done += 1
 
 
 class EverydayVoiceSeeder:
@@ -311,9 +315,13 @@ class EverydayVoiceSeeder:
         worker = self.stage.cast.get_worker(raw["community"], index)
         is_web = raw["channel"] == "web"
         is_box = raw["channel"] == "box"
-        speaker = (
-            intake.ANONYMOUS if is_box else Speaker(name=person.name, phone=person.phone) if is_web else Speaker(person)
-        )
+        if is_box:
+            speaker = intake.ANONYMOUS
+        elif is_web:
+            speaker = Speaker(name=person.name, phone=person.phone)
+        else:
+            speaker = Speaker(person)
+
         if stack is not None:
             worker = self.stage.cast.get_worker(raw["community"], 0)
 
@@ -336,9 +344,8 @@ class EverydayVoiceSeeder:
     def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
         chance = random.Random(f"answered {index}")  # noqa: S311
-        at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + timedelta(
-            minutes=chance.randint(510, 990), seconds=index % 60
-        )
+        time_of_day = timedelta(minutes=chance.randint(510, 990), seconds=index % 60)
+        at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + time_of_day
         yield at
         number = self._record_voice(raw, f"small-{index}", index, at, None)
 

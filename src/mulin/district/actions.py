@@ -90,7 +90,8 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
         _require_unused_street_url(address, street)
         if street is None or street.removed_at:
             street = street or Street(identity=status["identity"], name=status["name"], added_at=now)
-            street.position = (Street.objects.aggregate(last=Max("position"))["last"] or 0) + 1
+            last_position = Street.objects.aggregate(last=Max("position"))["last"] or 0
+            street.position = last_position + 1
             acts.add_entry("district.added", street=str(street.uuid))
         elif street.address != address:
             raise Refusal(
@@ -144,9 +145,8 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
 
     with district_transaction(by, now) as acts:
         street = _reload_active_street(street)
-        require(
-            not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
-        )
+        belongs_to_other_street = Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists()
+        require(not belongs_to_other_street, Problem.OTHER.label)
 
         street.token = polling.encrypt_token(token)
         _save_street_and_increment_revision(street)
@@ -186,9 +186,8 @@ def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: dateti
     """Queue an immediate poll of the given sub-districts, or of all."""
     require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
     require_district_mode()
-    return jobs.enqueue_job(
-        polling.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
-    )
+    facts = {"streets": [street.pk for street in streets]} if streets else {}
+    return jobs.enqueue_job(polling.JOB, by=by, now=now, facts=facts)
 
 
 def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -> None:

@@ -88,7 +88,8 @@ def request_street_api(address: str, token: str, path: str, sent: object = None)
     try:
         with closing(_build_http_connection(address)) as connection:
             connection.connect()
-            content = _send_request(connection, path, token, None if sent is None else json.dumps(sent).encode())
+            body = None if sent is None else json.dumps(sent).encode()
+            content = _send_request(connection, path, token, body)
     except ssl.SSLCertVerificationError as error:
         raise NoAnswerError(Problem.CERTIFICATE) from error
     except (OSError, HTTPException) as error:

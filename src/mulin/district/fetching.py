@@ -61,11 +61,10 @@ def fetch_street_poll_data(question: PollRequest) -> PollResult:
 
     try:
         poll_result.status = fetch_street_status(address, token)
-        poll_result.history = validation.validate_register_history_response(
-            client.request_street_api(address, token, f"/history?entry={question.entry}")
-        )
+        history_answer = client.request_street_api(address, token, f"/history?entry={question.entry}")
+        poll_result.history = validation.validate_register_history_response(history_answer)
         figures_answer = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
-        poll_result.figures = validation.validate_case_statistics_response(figures_answer, months)
+        poll_result.figures = validation.validate_matter_statistics_response(figures_answer, months)
         distances_answer = client.request_street_api(address, token, f"/distances?month={months[-2]}")
         poll_result.distances = validation.validate_indicators_response(distances_answer, months[-2])
     except NoAnswerError as error:
@@ -76,9 +75,8 @@ def fetch_street_poll_data(question: PollRequest) -> PollResult:
         with suppress(NoAnswerError, InvalidAnswerError):  # the figures are fresh all the same; the next round retries
             for delivery_id, file in question.cards.items():
                 poll_result.delivered[delivery_id] = _send_working_method_card_to_street(question, file)
-            poll_result.methods = validation.conform_to_schema(
-                client.request_street_api(address, token, "/methods"), api_schemas.METHODS
-            )
+            methods_answer = client.request_street_api(address, token, "/methods")
+            poll_result.methods = validation.conform_to_schema(methods_answer, api_schemas.METHODS)
 
     return poll_result
 

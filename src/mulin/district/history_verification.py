@@ -75,10 +75,16 @@ def record_and_compare_check_codes(
     head_is_consistent = head["seq"] != street.head_seq or head["hash"] == street.head_hash
     is_rewritten = street.head_seq and not (head_is_consistent and history["entry_hash"] == street.head_hash)
     if replaced or is_shorter or is_rewritten or differing_days:
-        kind = Alarm.Kind.SHORTENED if is_shorter or comparison.gone else Alarm.Kind.CHANGED
+        if replaced:
+            kind = Alarm.Kind.REPLACED
+        elif is_shorter or comparison.gone:
+            kind = Alarm.Kind.SHORTENED
+        else:
+            kind = Alarm.Kind.CHANGED
+
         record_register_history_alarm(
             street,
-            Alarm.Kind.REPLACED if replaced else kind,
+            kind,
             now,
             first_day=differing_days[0] if differing_days else None,
             days=len(differing_days),
@@ -90,11 +96,16 @@ def record_and_compare_check_codes(
     street.head_hash = head["hash"]
 
 
+def _count_findings(status: Mapping[str, Any]) -> int:
+    verification = status.get("verification") or {}
+    findings: int = verification.get("findings", 0)
+    return findings
+
+
 def raise_alarm_on_new_findings(street: Street, status: Mapping[str, Any], now: datetime) -> None:
     """Raise an alarm if a sub-district's verification of its own register finds more faults than before.
 
     An in-place edit changes no daily code.
     """
-    before, after = ((one.get("verification") or {}).get("findings", 0) for one in (street.last_status, status))
-    if after > before:
+    if _count_findings(status) > _count_findings(street.last_status):
         record_register_history_alarm(street, Alarm.Kind.UNVERIFIED, now)

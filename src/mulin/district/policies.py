@@ -46,11 +46,9 @@ class DistrictPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Model) -> bool:  # noqa: ARG002
         """Allow reading with either site-wide permission; any other action needs exactly that permission."""
-        return (
-            has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION)
-            if verb == "read"
-            else verb in {VIEW_PERMISSION, ADMIN_PERMISSION} and has_sitewide_permission(viewer, verb)
-        )
+        if verb == "read":
+            return has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION)
+        return verb in {VIEW_PERMISSION, ADMIN_PERMISSION} and has_sitewide_permission(viewer, verb)
 
 
 def register_policies() -> None:

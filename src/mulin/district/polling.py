@@ -77,12 +77,18 @@ def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -
 def _update_method_card_delivery_states(
     street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]
 ) -> None:
-    decided = {offer["card"]: offer for offer in offers}
-    for pk, card, revision, before in street.deliveries.values_list("pk", "card__card", "revision", "state"):
-        offer = decided.get(str(card))
-        told = offer["state"] if offer and offer["revision"] >= revision and before != OfferState.QUEUED else before
-        if (state := delivered.get(pk, told)) != before and state in OfferState.values:
-            Delivery.objects.filter(pk=pk).update(state=state)
+    offers_by_card = {offer["card"]: offer for offer in offers}
+    for pk, card_uuid, revision, old_state in street.deliveries.values_list("pk", "card__card", "revision", "state"):
+        offer = offers_by_card.get(str(card_uuid))
+        if pk in delivered:
+            new_state = delivered[pk]
+        elif offer and offer["revision"] >= revision and old_state != OfferState.QUEUED:
+            new_state = offer["state"]
+        else:
+            continue
+
+        if new_state != old_state and new_state in OfferState.values:
+            Delivery.objects.filter(pk=pk).update(state=new_state)
 
 
 def _apply_poll_result(street: Street, poll_result: PollResult, status: Mapping[str, Any], now: datetime) -> None:
@@ -110,25 +116,25 @@ def _apply_poll_result(street: Street, poll_result: PollResult, status: Mapping[
     )
 
 
-def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None:
+def store_poll_result(polled_street: Street, poll_result: PollResult, now: datetime) -> None:
     """Store a sub-district's responses, unless its row has changed since the poll began.
 
     A response overtaken by a newer one would look like a shortened history.
     """
     with transaction.atomic():
         lock_district()
-        street = Street.objects.filter(pk=asked.pk, revision=asked.revision).first()
+        street = Street.objects.filter(pk=polled_street.pk, revision=polled_street.revision).first()
         if street is None:
             return
 
         street.revision = street.revision + 1
         street.tried_at = now
-        street.problem = reading.problem
-        if reading.status is not None:
-            if Street.objects.filter(identity=reading.status["identity"]).exclude(pk=street.pk).exists():
+        street.problem = poll_result.problem
+        if poll_result.status is not None:
+            if Street.objects.filter(identity=poll_result.status["identity"]).exclude(pk=street.pk).exists():
                 street.problem = Problem.OTHER
             else:
-                _apply_poll_result(street, reading, reading.status, now)
+                _apply_poll_result(street, poll_result, poll_result.status, now)
 
         street.save()
 
@@ -146,13 +152,15 @@ def _run_poll_job(work: JobRun) -> None:
     if "streets" in work.facts:
         streets = streets.filter(pk__in=work.facts["streets"])
 
-    while settings.MULIN_DISTRICT and (
-        some := list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
-    ):
+    while settings.MULIN_DISTRICT:
+        batch = list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
+        if not batch:
+            break
+
         with work.keep_lease_alive():
-            poll_streets(some, work.now())
-        with work.step(done=work.job.done + len(some), size=streets.count(), after=some[-1].pk):
-            pass
+            poll_streets(batch, work.now())
+        with work.step(done=work.job.done + len(batch), size=streets.count(), after=batch[-1].pk):
+            pass  # only the progress is saved; each street was stored in its own transaction
 
     work.report_counters(answered=streets.filter(problem="").count(), silent=streets.exclude(problem="").count())
 

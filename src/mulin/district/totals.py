@@ -16,7 +16,7 @@ from mulin.core.records.indicator_definitions import DISTANCES, IndicatorDefinit
 from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 from mulin.district.models import Street
 
-STANDARD_CATEGORY_NAMES = {one.code: (one.name, one.name_en) for one in DEFAULT_CATEGORIES}
+STANDARD_CATEGORY_NAMES = {category.code: (category.name, category.name_en) for category in DEFAULT_CATEGORIES}
 
 
 @dataclass
@@ -74,11 +74,14 @@ def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: da
 
         street_figures.old = street_figures.old or period[-1] not in street_figures.months
         street_figures.counts = Counter()
-        names = {one["code"]: (one["name"], one["name_en"]) for one in figures["categories"]} | STANDARD_CATEGORY_NAMES
-        lines = [(line, MONTHLY_COUNTS) for line in figures["monthly"] if line["month"] in period]
-        for line, columns in [*lines, *((line, CURRENT_COUNTS) for line in figures["standing"])]:
-            category = choose_localized_name(*names.get(line["category"], (line["category"], "")))
-            for counts in (street_figures.counts, totals.counts, totals.categories[category]):
+        names = {category["code"]: (category["name"], category["name_en"]) for category in figures["categories"]}
+        names |= STANDARD_CATEGORY_NAMES
+
+        monthly_lines = [(line, MONTHLY_COUNTS) for line in figures["monthly"] if line["month"] in period]
+        current_lines = [(line, CURRENT_COUNTS) for line in figures["standing"]]
+        for line, columns in [*monthly_lines, *current_lines]:
+            category_name = choose_localized_name(*names.get(line["category"], (line["category"], "")))
+            for counts in (street_figures.counts, totals.counts, totals.categories[category_name]):
                 counts.update({name: line[name] for name in columns})
 
     return totals
@@ -107,14 +110,22 @@ class DistrictIndicator:
 
     def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
         """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it."""
-        sums = [(one["recounted"] if recounted else None) or one["kept"] for one in self.sent.values()]
+        if not self.sent:
+            return None
+
+        sums = []
         amounts: Counter[int] = Counter()
-        for line in (line for one in self.sent.values() for line in one["amounts"]):
-            amounts[line["amount"]] += line["n"]
-        total: dict[str, Any] = {name: sum(one[name] for one in sums) for name in ("good", "n", "silent")}
+        for figure in self.sent.values():
+            sums.append(figure["recounted"] if recounted and figure["recounted"] else figure["kept"])
+            for line in figure["amounts"]:
+                amounts[line["amount"]] += line["n"]
+
+        total: dict[str, Any] = {
+            name: sum(street_sums[name] for street_sums in sums) for name in ("good", "n", "silent")
+        }
         if self.definition.shape is indicator_definitions.Aggregation.MEDIAN:
             total["n"] = amounts.total()
-        return {**total, "median": compute_histogram_median(amounts)} if sums else None
+        return {**total, "median": compute_histogram_median(amounts)}
 
 
 def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[date | None, list[DistrictIndicator]]:
@@ -125,17 +136,21 @@ def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[da
         return None, []
 
     month = date.fromisoformat(f"{latest_month}-01")
-    lines = [
-        (street, line)
+    street_figures = [
+        (street, figure)
         for street, answer in answers.items()
         if answer["month"] == latest_month
-        for line in answer["figures"]
+        for figure in answer["figures"]
     ]
-    return month, [
-        DistrictIndicator(
-            answer, {street: it for street, it in lines if (it["key"], it["version"]) == (answer.key, answer.version)}
-        )
-        for heading in DISTANCES
-        for answer in indicator_definitions.list_indicators_in_force(month)
-        if answer.heading == heading
-    ]
+
+    indicators = []
+    for heading in DISTANCES:
+        for definition in indicator_definitions.list_indicators_in_force(month):
+            if definition.heading == heading:
+                figures_by_street = {
+                    street: figure
+                    for street, figure in street_figures
+                    if (figure["key"], figure["version"]) == (definition.key, definition.version)
+                }
+                indicators.append(DistrictIndicator(definition, figures_by_street))
+    return month, indicators

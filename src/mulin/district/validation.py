@@ -65,15 +65,15 @@ def _validate_string(text: str, schema: Mapping[str, Any]) -> None:
 
 
 def _require_distinct_rows(rows: Sequence[Mapping[str, Any]], *names: str) -> None:
-    _require_valid_api_response(len({tuple(row[name] for name in names) for row in rows}) == len(rows))
+    distinct_keys = {tuple(row[name] for name in names) for row in rows}
+    _require_valid_api_response(len(distinct_keys) == len(rows))
 
 
 def _require_counts_within_denominators(rows: Iterable[Mapping[str, Any]]) -> None:
-    _require_valid_api_response(
-        all(
-            row[part] <= row[whole] for row in rows for part, whole in api_schemas.DENOMINATOR_OF.items() if part in row
-        )
-    )
+    for row in rows:
+        for numerator, denominator in api_schemas.DENOMINATOR_OF.items():
+            if numerator in row:
+                _require_valid_api_response(row[numerator] <= row[denominator])
 
 
 def validate_register_history_response(answer: Any) -> dict[str, Any]:
@@ -83,7 +83,7 @@ def validate_register_history_response(answer: Any) -> dict[str, Any]:
     return history
 
 
-def validate_case_statistics_response(answer: Any, months: Sequence[str]) -> dict[str, Any]:
+def validate_matter_statistics_response(answer: Any, months: Sequence[str]) -> dict[str, Any]:
     """Validate and return a sub-district's counts: exactly the requested months, with no duplicate rows."""
     figures: dict[str, Any] = conform_to_schema(answer, api_schemas.FIGURES)
     _require_valid_api_response(figures["months"] == list(months) == [row["month"] for row in figures["requests"]])

@@ -41,22 +41,20 @@ def build_nightly_job_cell(street: Street, name: str) -> Cell:
 
 
 def build_indicator_cell(
-    sums: dict[str, Any] | None, again: dict[str, Any] | None, least: int, silent: str = ""
+    sums: dict[str, Any] | None, recounted_sums: dict[str, Any] | None, least: int, silent: str = ""
 ) -> Cell:
     """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount."""
     if sums is None:
         return Cell(UNKNOWN, note=_("无可比数据"), style="soft")
 
-    def format_value(one: dict[str, Any]) -> str:
-        if one["median"] is not None:
-            return _("%(n)s 分钟") % {"n": one["median"]}
-        return format_rate(Rate(one["good"], one["n"], least=least))
+    def format_value(figures: dict[str, Any]) -> str:
+        if figures["median"] is not None:
+            return _("%(n)s 分钟") % {"n": figures["median"]}
+        return format_rate(Rate(figures["good"], figures["n"], least=least))
 
     notes = [str(sums["n"]) if sums["median"] is not None else f"{sums['good']}/{sums['n']}"]
-    notes += [silent % {"n": sums["silent"]}] if silent and sums["silent"] else []
-    notes += (
-        [_("重新统计后 %(n)s") % {"n": format_value(again)}]
-        if again and format_value(again) != format_value(sums)
-        else []
-    )
+    if silent and sums["silent"]:
+        notes.append(silent % {"n": sums["silent"]})
+    if recounted_sums and format_value(recounted_sums) != format_value(sums):
+        notes.append(_("重新统计后 %(n)s") % {"n": format_value(recounted_sums)})
     return Cell(format_value(sums), note=" · ".join(notes))

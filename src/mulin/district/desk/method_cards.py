@@ -31,7 +31,8 @@ TITLE = pgettext_lazy("menu", "各街道工作法")
 def _build_working_method_card_context(file: str, **extra_context: Any) -> dict[str, Any]:
     sent_card, *ancestors = working_method_file.parse_working_method_file(file.encode())
     texts = [(label, getattr(sent_card.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
-    return {"sent": sent_card, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **extra_context}
+    filled_texts = [(label, text) for label, text in texts if text]
+    return {"sent": sent_card, "ancestors": ancestors, "texts": filled_texts, **extra_context}
 
 
 @declare_page_access(verb=VIEW_PERMISSION)

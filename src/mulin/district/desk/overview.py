@@ -78,19 +78,19 @@ EXPORT_INDICATOR_HEADINGS = {
 }
 
 
-def _build_case_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
+def _build_matter_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
     if counts is None:
         return [Cell(UNKNOWN, style="soft")] * 5
 
-    return [
+    cells = [
         Cell(counts["opened"]),
         Cell(counts["running"]),
         Cell(counts["late"], style="late" if counts["late"] else ""),
-        *(
-            Cell(format_rate(Rate(counts[good], counts[whole], least=least)), note=f"{counts[good]}/{counts[whole]}")
-            for good, whole in (("on_time", "due"), ("solved", "judged"))
-        ),
     ]
+    for numerator, denominator in (("on_time", "due"), ("solved", "judged")):
+        rate = Rate(counts[numerator], counts[denominator], least=least)
+        cells.append(Cell(format_rate(rate), note=f"{counts[numerator]}/{counts[denominator]}"))
+    return cells
 
 
 def _render_monthly_sparkline(figures: StreetFigures, year: Period) -> str:
@@ -111,33 +111,50 @@ def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]
     labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
     missing_streets = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
-    return {
-        "chart": render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2]),
-        "rows": list(zip((month.text for month in months), zip(*series, strict=True), missing_streets, strict=True)),
-    }
+
+    chart = render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2])
+    month_texts = [month.text for month in months]
+    counts_by_month = zip(*series, strict=True)
+    return {"chart": chart, "rows": list(zip(month_texts, counts_by_month, missing_streets, strict=True))}
+
+
+def _list_streets_missing_an_indicator(
+    streets: Sequence[Street], indicators: Sequence[DistrictIndicator]
+) -> list[Street]:
+    """Return the sub-districts that did not send an indicator which another one sent."""
+    return [
+        street for street in streets if any(indicator.sent and street not in indicator.sent for indicator in indicators)
+    ]
 
 
 def _build_indicator_tables(
     figures: Sequence[DistrictIndicator], streets: Sequence[Street], least: int, now: datetime
 ) -> Iterator[dict[str, Any]]:
-    def build_street_cell(one: DistrictIndicator, street: Street) -> Cell:
-        sent = one.sent.get(street, {})
-        return build_indicator_cell(sent.get("kept"), sent.get("recounted"), least)
+    def build_street_cell(indicator: DistrictIndicator, street: Street) -> Cell:
+        sums = indicator.sent.get(street, {})
+        return build_indicator_cell(sums.get("kept"), sums.get("recounted"), least)
 
-    for heading, name in DISTANCES.items():
-        if some := [one for one in figures if one.definition.heading == heading]:
-            yield {
-                "title": name,
-                "heads": [one.definition.title for one in some],
-                "total": [
-                    build_indicator_cell(
-                        one.compute_total(), one.compute_total(recounted=True), least, str(one.definition.silent)
-                    )
-                    for one in some
-                ],
-                "lacking": [it.title for it in streets if any(one.sent and it not in one.sent for one in some)],
-                "rows": [(it, it.is_stale(now), [build_street_cell(one, it) for one in some]) for it in streets],
-            }
+    def build_total_cell(indicator: DistrictIndicator) -> Cell:
+        total = indicator.compute_total()
+        recounted_total = indicator.compute_total(recounted=True)
+        return build_indicator_cell(total, recounted_total, least, str(indicator.definition.silent))
+
+    for heading, title in DISTANCES.items():
+        indicators = [indicator for indicator in figures if indicator.definition.heading == heading]
+        if not indicators:
+            continue
+
+        rows = [
+            (street, street.is_stale(now), [build_street_cell(indicator, street) for indicator in indicators])
+            for street in streets
+        ]
+        yield {
+            "title": title,
+            "heads": [indicator.definition.title for indicator in indicators],
+            "total": [build_total_cell(indicator) for indicator in indicators],
+            "lacking": [street.title for street in _list_streets_missing_an_indicator(streets, indicators)],
+            "rows": rows,
+        }
 
 
 def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
@@ -170,18 +187,22 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         *indicator_headings,
     ]
 
-    def list_case_count_values(counts: Counter[str] | None) -> list[object]:
+    def list_matter_count_values(counts: Counter[str] | None) -> list[object]:
         return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
 
     def list_indicator_values(sums: Iterator[dict[str, Any] | None]) -> list[object]:
-        values = (
-            indicator[part] if indicator else None for indicator, (_figure, part) in zip(sums, columns, strict=True)
-        )
+        values = (figure[part] if figure else None for figure, (_indicator, part) in zip(sums, columns, strict=True))
         return ["" if value is None else value for value in values]
 
     for row in totals.rows:
         street = row.street
-        state = "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
+        if row.counts is None:
+            state = "没有数据"
+        elif row.old:
+            state = "旧数据"
+        else:
+            state = "最新"
+
         job_times = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
         indicator_values = list_indicator_values(
             indicator.sent.get(street, {}).get("kept") for indicator, _part in columns
@@ -192,20 +213,23 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
             days,
             state,
             street.answered_at or "",
-            *list_case_count_values(row.counts),
+            *list_matter_count_values(row.counts),
             version,
             *job_times,
             *indicator_values,
         ]
+
     gaps = {
         "缺": totals.lacking,
         "旧数据": totals.old,
-        "四个距离缺": [
-            it for it in streets if any(indicator.sent and it not in indicator.sent for indicator in indicators)
-        ],
+        "四个距离缺": _list_streets_missing_an_indicator(streets, indicators),
     }
-    gap_summary = "；".join(f"{word}：{'、'.join(it.name for it in some)}" for word, some in gaps.items() if some)
-    total_counts = list_case_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
+    gap_summary = "；".join(
+        f"{label}：{'、'.join(street.name for street in gap_streets)}"
+        for label, gap_streets in gaps.items()
+        if gap_streets
+    )
+    total_counts = list_matter_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
     yield [
         "合计",
         days,
@@ -244,16 +268,28 @@ def show_district_overview(request: Request) -> HttpResponse:
 
     headings = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
     # If no sub-district has sent figures, the total is shown as unknown, not as zero.
-    total_cells = _build_case_statistics_cells(
+    total_cells = _build_matter_statistics_cells(
         totals.counts if len(totals.lacking) < len(streets) else None, min_sample_size
     )
     month, indicators = combine_resident_closeness_indicators(streets)
     alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
     year = Period.ending_this_month(now, TREND_MONTHS)
+
+    busiest_first = sorted(totals.categories, key=lambda name: (-totals.categories[name]["opened"], name))
     categories = [
-        (name or UNKNOWN, _build_case_statistics_cells(counts, min_sample_size))
-        for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))
+        (name or UNKNOWN, _build_matter_statistics_cells(totals.categories[name], min_sample_size))
+        for name in busiest_first
     ]
+
+    street_rows = []
+    for row in totals.rows:
+        cells = [
+            *_build_matter_statistics_cells(row.counts, row.least),
+            Cell(row.street.last_status.get("version", UNKNOWN)),
+            *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
+        ]
+        street_rows.append((row, _render_monthly_sparkline(row, year), cells))
+
     context = {
         "title": TITLE,
         "subtitle": _describe_responding_streets(streets, now),
@@ -267,18 +303,7 @@ def show_district_overview(request: Request) -> HttpResponse:
         "trend": _build_trend_context(totals, year),
         "categories": categories[:CATEGORIES_SHOWN],
         "more_categories": categories[CATEGORIES_SHOWN:],
-        "rows": [
-            (
-                row,
-                _render_monthly_sparkline(row, year),
-                [
-                    *_build_case_statistics_cells(row.counts, row.least),
-                    Cell(row.street.last_status.get("version", UNKNOWN)),
-                    *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
-                ],
-            )
-            for row in totals.rows
-        ],
+        "rows": street_rows,
         "month": month,
         "distances": list(_build_indicator_tables(indicators, streets, min_sample_size, now)),
     }

@@ -102,10 +102,10 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
         ),
     ),
 )
-def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_matter_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return matter counts by month and category, as numerators and denominators, however small."""
     period = Period.ending_this_month(_parse_month_parameter(given, "last", now).start, given["months"])
-    return ApiResult(counting.compute_monthly_case_statistics(period, now))
+    return ApiResult(counting.compute_monthly_matter_statistics(period, now))
 
 
 @district_endpoint(
@@ -119,9 +119,8 @@ def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
 )
 def serve_resident_closeness_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the indicators of closeness to residents for the whole sub-district, never for one community."""
-    return ApiResult(
-        counting.collect_resident_closeness_indicators(_parse_month_parameter(given, "month", now).first, now)
-    )
+    month = _parse_month_parameter(given, "month", now)
+    return ApiResult(counting.collect_resident_closeness_indicators(month.first, now))
 
 
 def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
@@ -136,13 +135,11 @@ def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
 )
 def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's public working-method cards and the state of each one the district offered."""
-    own = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
-    return ApiResult(
-        {
-            "files": [working_methods.export_working_method_file(one, to_local_date(now)).decode() for one in own],
-            "offers": [_serialize_working_method_card_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
-        }
-    )
+    own_methods = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
+    today = to_local_date(now)
+    files = [working_methods.export_working_method_file(method, today).decode() for method in own_methods]
+    offer_states = [_serialize_working_method_card_offer(offer) for offer in Offer.objects.defer("file").order_by("pk")]
+    return ApiResult({"files": files, "offers": offer_states})
 
 
 @district_endpoint(
@@ -156,9 +153,8 @@ def receive_offered_working_method_card(given: Mapping[str, Any], now: datetime)
     """Receive a working-method card offered by the district; the same revision again changes nothing."""
     try:
         file = conform_to_schema(given["body"], api_schemas.SENT_CARD)["file"]
-        return ApiResult(
-            _serialize_working_method_card_offer(offers.store_working_method_card_offer(file=file, now=now))
-        )
+        offer = offers.store_working_method_card_offer(file=file, now=now)
+        return ApiResult(_serialize_working_method_card_offer(offer))
     except InvalidAnswerError as error:
         raise BadQuestion(str(gettext_lazy("%(name)s 格式不正确。") % {"name": "file"})) from error
     except Refusal as refusal:

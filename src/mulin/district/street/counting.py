@@ -27,9 +27,8 @@ from mulin.core.records.indicator_definitions import DISTANCES, Aggregation, Mon
 from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 
 ALL = Q()
-CountQuery = tuple[
-    QuerySet[Any], str, Mapping[str, Q]
-]  # rows with their `month`, the lookup of their category, the counts
+# The rows, annotated with `month`; the lookup of their category; the condition of each count.
+CountQuery = tuple[QuerySet[Any], str, Mapping[str, Q]]
 
 
 def _annotate_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = False) -> QuerySet[Any]:
@@ -56,9 +55,9 @@ def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
     yield due_rows, "matter__category", {"due": ALL, "on_time": ON_TIME}
 
     rounds = Round.objects.exclude(result=RoundResult.MERGED)
-    answered, solved, satisfied = (
-        rates.build_rate_conditions(which, now) for which in (RateKind.ANSWERED, RateKind.SOLVED, RateKind.SATISFIED)
-    )
+    answered = rates.build_rate_conditions(RateKind.ANSWERED, now)
+    solved = rates.build_rate_conditions(RateKind.SOLVED, now)
+    satisfied = rates.build_rate_conditions(RateKind.SATISFIED, now)
     yield (
         rounds.filter(due_month__in=month_numbers).annotate(month=F("due_month")),
         "matter__category",
@@ -93,7 +92,7 @@ def _count_open_matters(now: datetime) -> list[dict[str, Any]]:
     return sorted(map(dict, rows), key=lambda row: str(row["category"]))
 
 
-def compute_monthly_case_statistics(period: Period, now: datetime) -> dict[str, Any]:
+def compute_monthly_matter_statistics(period: Period, now: datetime) -> dict[str, Any]:
     """Count matters by month and category from the current records, along with the matters open now."""
     monthly_counts = {
         f"in_{month.number}": Count("pk", filter=build_voices_in_month_filter(month)) for month in period.months
@@ -142,23 +141,25 @@ def collect_resident_closeness_indicators(wanted: date, now: datetime) -> dict[s
     history = IndicatorHistory(month, definitions)
     figures = []
     for definition in definitions:
-        if count := history.find_current_count(definition):
-            top_path = history.top.path
-            has_amounts = definition.shape is Aggregation.MEDIAN and count.version == definition.version
-            recount = count.again[top_path] if count.again and count.again[top_path] != count[top_path] else None
-            figures.append(
-                {
-                    "key": definition.key,
-                    "version": count.version,
-                    "distance": definition.heading,
-                    "first": count.first.isoformat(),
-                    "last": count.last.isoformat(),
-                    "kept": _serialize_indicator_sum(count[top_path]),
-                    "recounted": recount and _serialize_indicator_sum(recount),
-                    "amounts": _build_value_histogram(definition, MonthRange(count.first, count.last))
-                    if has_amounts
-                    else [],
-                }
-            )
+        count = history.find_current_count(definition)
+        if not count:
+            continue
+
+        top_path = history.top.path
+        recount = count.again[top_path] if count.again and count.again[top_path] != count[top_path] else None
+        has_amounts = definition.shape is Aggregation.MEDIAN and count.version == definition.version
+        amounts = _build_value_histogram(definition, MonthRange(count.first, count.last)) if has_amounts else []
+        figures.append(
+            {
+                "key": definition.key,
+                "version": count.version,
+                "distance": definition.heading,
+                "first": count.first.isoformat(),
+                "last": count.last.isoformat(),
+                "kept": _serialize_indicator_sum(count[top_path]),
+                "recounted": recount and _serialize_indicator_sum(recount),
+                "amounts": amounts,
+            }
+        )
 
     return {"month": f"{month:%Y-%m}", "figures": figures}

@@ -45,11 +45,8 @@ def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
         offer.revision = sent_card.revision
         offer.title = sent_card.card.title
         offer.file = file
-        offer.state = (
-            OfferState.TAKEN
-            if _find_local_working_method_card(sent_card.uuid, sent_card.revision)
-            else OfferState.WAITING
-        )
+        local_method = _find_local_working_method_card(sent_card.uuid, sent_card.revision)
+        offer.state = OfferState.TAKEN if local_method else OfferState.WAITING
         offer.save()
 
     return offer

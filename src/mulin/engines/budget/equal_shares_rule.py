@@ -68,23 +68,26 @@ class _EqualSharesRun:
                 continue
 
             prices[key] = price
-            self.parts[key] = Fraction(price[0], price[1] * self.scale * self.poll.costs[key])
+            due, payers = price
+            self.parts[key] = Fraction(due, payers * self.scale * self.poll.costs[key])
             best_part = self.parts[key] if best_part is None else min(best_part, self.parts[key])
 
         if best_part is None:
             return False
 
         tied_keys = [key for key in self.parts if key in prices and self.parts[key] == best_part]
-        due, payers = prices[tied_keys[0]]
+        winner = tied_keys[0]
+        due, payers = prices[winner]
+
         # Scale the common denominator instead of dividing the price, so that every purse stays an integer.
         self.scale *= payers
         self.purses = [purse * payers for purse in self.purses]
-        for group in self.poll.backers[tied_keys[0]]:
+        for group in self.poll.backers[winner]:
             self.purses[group] = max(0, self.purses[group] - due)
 
-        self.chosen.append(tied_keys[0])
+        self.chosen.append(winner)
         self.level.append(tied_keys)
-        del self.parts[tied_keys[0]]
+        del self.parts[winner]
         return True
 
     def sum_backer_funds(self, key: str) -> int:
@@ -149,7 +152,9 @@ def equal_shares(
         if ticks[key] and costs[key] <= money
     }
     voters = groups.total()
-    last_run = _rerun_with_rising_voter_shares(_GroupedVotes(costs, ticks, list(groups.values()), backers), money, step)
+    poll = _GroupedVotes(costs, ticks, list(groups.values()), backers)
+    last_run = _rerun_with_rising_voter_shares(poll, money, step)
+
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last_run.chosen]
     for key in sorted((key for key in costs if key not in last_run.chosen), key=lambda key: -ticks[key]):
         shares_missing = costs[key] - (last_run.sum_backer_funds(key) if voters else 0)

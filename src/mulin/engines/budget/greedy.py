@@ -30,11 +30,15 @@ def _count_votes_needed_to_win(key: str, costs: Mapping[str, int], ticks: Mappin
 
     Only drawing level with another option, or passing it, can change anything, and more ticks never harm.
     """
-    steps = sorted({n + more for n in (0, *ticks.values()) for more in (0, 1) if n + more > ticks[key]})
-    enough = bisect_left(
-        steps, 1, key=lambda n: key in _choose_options_by_most_votes(costs, {**ticks, key: n}, money)[0]
-    )
-    return steps[enough] - ticks[key] if enough < len(steps) else 0
+
+    def wins_with(votes: int) -> bool:
+        chosen, _tied = _choose_options_by_most_votes(costs, {**ticks, key: votes}, money)
+        return key in chosen
+
+    thresholds = {votes + lead for votes in (0, *ticks.values()) for lead in (0, 1)}
+    candidates = sorted(votes for votes in thresholds if votes > ticks[key])
+    first_win = bisect_left(candidates, 1, key=wins_with)
+    return candidates[first_win] - ticks[key] if first_win < len(candidates) else 0
 
 
 def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money: int) -> Outcome:
@@ -67,7 +71,13 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
 
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in chosen]
     for key in sorted((key for key in costs if key not in chosen), key=lambda key: -ticks[key]):
-        state = State.TIED if key in tied else State.WAITING if ticks[key] and costs[key] <= money_left else State.OUT
+        if key in tied:
+            state = State.TIED
+        elif ticks[key] and costs[key] <= money_left:
+            state = State.WAITING
+        else:
+            state = State.OUT
+
         ticks_missing = _count_votes_needed_to_win(key, costs, ticks, money)
         lines.append(Line(key, costs[key], ticks[key], state, max(0, costs[key] - money_left), ticks_missing))
 

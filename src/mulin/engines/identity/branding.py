@@ -100,8 +100,9 @@ def _render_logo_mark(face: Face, at: Point, side: float, look: Look, *, ring: b
     else:
         tones = {"light": PAPER, "gold": colours.gold, "soft": colours.line, "ground": colours.main}
 
-    centre_x = at[0] + side / 2
-    centre_y = at[1] + side / 2
+    left, top = at
+    centre_x = left + side / 2
+    centre_y = top + side / 2
     if look != "reversed":
         drawing.fill(build_circle(50 * scale, centre_x, centre_y), tones["ground"])
     if ring:

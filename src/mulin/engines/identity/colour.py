@@ -49,7 +49,8 @@ def oklch_to_rgb(lightness: float, chroma: float, hue: float) -> Rgb:
             -0.0041960863 * long - 0.7034186147 * middle + 1.7076147010 * short,
         )
         if chroma <= 0 or all(-0.0005 <= channel <= 1.0005 for channel in light):
-            return _linear_to_srgb(light[0]), _linear_to_srgb(light[1]), _linear_to_srgb(light[2])
+            red, green, blue = light
+            return _linear_to_srgb(red), _linear_to_srgb(green), _linear_to_srgb(blue)
 
         # Outside the sRGB gamut: give up chroma, so that lightness and hue stay as requested.
         chroma = max(0.0, chroma - 0.004)

@@ -19,12 +19,12 @@ NARROW_QUOTES: Final = str.maketrans("‘’“”", "''\"\"")  # Chinese faces 
 Anchor = Literal["start", "middle", "end"]
 
 
-def _wrap_in_svg(wide: float, high: float, title: str, inner: str) -> str:
-    w = format_coordinate(wide)
-    h = format_coordinate(high)
+def _wrap_in_svg(width: float, height: float, title: str, inner: str) -> str:
+    width_text = format_coordinate(width)
+    height_text = format_coordinate(height)
     return (
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{w}mm" height="{h}mm" viewBox="0 0 {w} {h}" role="img">'
-        f"<title>{escape(title)}</title>{inner}</svg>"
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{width_text}mm" height="{height_text}mm" '
+        f'viewBox="0 0 {width_text} {height_text}" role="img"><title>{escape(title)}</title>{inner}</svg>'
     )
 
 
@@ -70,10 +70,10 @@ class Drawing:
 
     def stroke(self, outline: Outline, colour: Rgb, pen: float, dashes: str = "") -> None:
         """Stroke an outline with a line `pen` millimetres wide, with round ends."""
-        broken = f' stroke-dasharray="{dashes}"' if dashes else ""
+        dash_attribute = f' stroke-dasharray="{dashes}"' if dashes else ""
         self._parts.append(
             f'<path fill="none" stroke="{format_hex_colour(colour)}" stroke-width="{format_coordinate(pen)}" '
-            f'stroke-linecap="round" stroke-linejoin="round"{broken} d="{outline.data}"/>'
+            f'stroke-linecap="round" stroke-linejoin="round"{dash_attribute} d="{outline.data}"/>'
         )
 
     def words(
@@ -91,16 +91,20 @@ class Drawing:
         """Draw a line of text on its baseline, shrunk to at most `most` wide, and return its width."""
         if not text:
             return 0
-        if max(text) < "\u2e80":
+        if max(text) < "\u2e80":  # no Chinese characters
             text = text.translate(NARROW_QUOTES)
-        wide = letters.wide(text, size, spacing)
-        if most and wide > most:
-            size = size * most / wide
-            wide = most
-        left = at[0] - {"start": 0.0, "middle": wide / 2, "end": wide}[anchor]
-        self.add(f'<path fill="{format_hex_colour(colour)}" d="{letters.path(text, size, spacing, (left, at[1]))}"/>')
+
+        width = letters.wide(text, size, spacing)
+        if most and width > most:
+            size = size * most / width
+            width = most
+
+        x, baseline = at
+        left = x - {"start": 0.0, "middle": width / 2, "end": width}[anchor]
+        path_data = letters.path(text, size, spacing, (left, baseline))
+        self.add(f'<path fill="{format_hex_colour(colour)}" d="{path_data}"/>')
         self.missing.update(dict.fromkeys(letters.missing(text)))
-        return wide
+        return width
 
     def code(self, text: str, at: Point, side: float, colour: Rgb) -> None:
         """Draw a QR code; the caller must leave a quiet zone of four modules around it."""
@@ -109,23 +113,24 @@ class Drawing:
         bars = []
         for row, line in enumerate(matrix):
             column = 0
-            for dark, run in groupby(line):
-                long = len(list(run))
-                if dark:
-                    bars.append(build_rectangle(column, row, long, 1))
-                column += long
+            for is_dark, run in groupby(line):
+                run_length = len(list(run))
+                if is_dark:
+                    bars.append(build_rectangle(column, row, run_length, 1))
+                column += run_length
+
         self.fill(join_outlines(bars).scaled(module).moved(*at), colour)
 
     def place(self, other: Drawing, at: Point, wide: float) -> float:
         """Embed another drawing, scaled to the given width, and return its height."""
-        high = other.high * wide / other.wide
+        height = other.high * wide / other.wide
         self._parts.append(
             f'<svg x="{format_coordinate(at[0])}" y="{format_coordinate(at[1])}" '
-            f'width="{format_coordinate(wide)}" height="{format_coordinate(high)}" '
+            f'width="{format_coordinate(wide)}" height="{format_coordinate(height)}" '
             f'viewBox="0 0 {format_coordinate(other.wide)} {format_coordinate(other.high)}">{other.inner}</svg>'
         )
         self.missing.update(other.missing)
-        return high
+        return height
 
     @property
     def inner(self) -> str:
@@ -138,24 +143,26 @@ class Drawing:
 
     def for_print(self) -> str:
         """Return the drawing as an SVG document for a print shop, with 3 mm of bleed and cut marks."""
-        w = self.wide
-        h = self.high
-        near = BLEED + 1
-        far = MARGIN - 1
-        upright = "".join(
-            f"M{format_coordinate(x)} {-near}V{-far}"
-            f"M{format_coordinate(x)} {format_coordinate(h + near)}V{format_coordinate(h + far)}"
-            for x in (0, w)
+        width = self.wide
+        height = self.high
+        mark_start = BLEED + 1
+        mark_end = MARGIN - 1
+
+        vertical_marks = "".join(
+            f"M{format_coordinate(x)} {-mark_start}V{-mark_end}"
+            f"M{format_coordinate(x)} {format_coordinate(height + mark_start)}V{format_coordinate(height + mark_end)}"
+            for x in (0, width)
         )
-        level = "".join(
-            f"M{-near} {format_coordinate(y)}H{-far}"
-            f"M{format_coordinate(w + near)} {format_coordinate(y)}H{format_coordinate(w + far)}"
-            for y in (0, h)
+        horizontal_marks = "".join(
+            f"M{-mark_start} {format_coordinate(y)}H{-mark_end}"
+            f"M{format_coordinate(width + mark_start)} {format_coordinate(y)}H{format_coordinate(width + mark_end)}"
+            for y in (0, height)
         )
-        bleed = build_rectangle(-BLEED, -BLEED, w + 2 * BLEED, h + 2 * BLEED).data
+
+        bleed = build_rectangle(-BLEED, -BLEED, width + 2 * BLEED, height + 2 * BLEED).data
         inner = (
             f'<clipPath id="bleed"><path d="{bleed}"/></clipPath><g transform="translate({MARGIN} {MARGIN})">'
             f'<g clip-path="url(#bleed)">{self.inner}</g>'
-            f'<path fill="none" stroke="#000" stroke-width=".1" d="{upright}{level}"/></g>'
+            f'<path fill="none" stroke="#000" stroke-width=".1" d="{vertical_marks}{horizontal_marks}"/></g>'
         )
-        return _wrap_in_svg(w + 2 * MARGIN, h + 2 * MARGIN, self.title, inner)
+        return _wrap_in_svg(width + 2 * MARGIN, height + 2 * MARGIN, self.title, inner)

@@ -76,9 +76,8 @@ class Letters:
     def __init__(self, files: Sequence[tuple[Path | str, int]]) -> None:
         self._files = tuple(files)
         self._drawn = lru_cache(maxsize=4000)(self._draw_glyph)
-        self.path = lru_cache(maxsize=2000)(
-            self._build_svg_path
-        )  # forty plates of one estate repeat most of their words
+        # Cached because the plates of one estate repeat most of their words.
+        self.path = lru_cache(maxsize=2000)(self._build_svg_path)
 
     def missing(self, text: str) -> list[str]:
         """Return the characters of a text that none of the fonts has."""

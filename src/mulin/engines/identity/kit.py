@@ -82,20 +82,19 @@ def told(face: Face, drawn: Mapping[str, Drawing]) -> str:
         ("浅底", colours.tint),
         ("墨色", colours.ink),
     )
-    lines = [
-        f"{face.name}　{face.name_en}".strip(),
-        "",
-        "颜色（sRGB；印刷前请打样核对）",
-        *(
-            f"  {name}  {format_hex_colour(colour)}  {colour[0]} {colour[1]} {colour[2]}"
-            for name, colour in named_colours
-        ),
-        f"  主色在纸上的对比度 {compute_contrast(colours.main, colours.paper):.1f} : 1",
-        "",
-        f"尺寸（毫米）。PDF 四边各多印 {BLEED:.0f} 毫米，带裁切线；SVG 是成品尺寸。字已转成轮廓，不用装字体。",
-        *(["楼层牌（stairs）是一套，每个楼梯间印一套。"] if any(name.startswith("stairs/") for name in drawn) else []),
-        *(f"  {name}  {drawing.wide:.0f} × {drawing.high:.0f}  {drawing.title}" for name, drawing in drawn.items()),
-    ]
+    lines = [f"{face.name}　{face.name_en}".strip(), "", "颜色（sRGB；印刷前请打样核对）"]
+    for name, colour in named_colours:
+        red, green, blue = colour
+        lines.append(f"  {name}  {format_hex_colour(colour)}  {red} {green} {blue}")
+    lines.append(f"  主色在纸上的对比度 {compute_contrast(colours.main, colours.paper):.1f} : 1")
+
+    lines.append("")
+    lines.append(f"尺寸（毫米）。PDF 四边各多印 {BLEED:.0f} 毫米，带裁切线；SVG 是成品尺寸。字已转成轮廓，不用装字体。")
+    if any(name.startswith("stairs/") for name in drawn):
+        lines.append("楼层牌（stairs）是一套，每个楼梯间印一套。")
+    for name, drawing in drawn.items():
+        lines.append(f"  {name}  {drawing.wide:.0f} × {drawing.high:.0f}  {drawing.title}")
+
     return "\r\n".join(lines) + "\r\n"
 
 

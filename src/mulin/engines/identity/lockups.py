@@ -36,15 +36,17 @@ def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     english_width = type_.plain.wide(face.name_en, english_size, 0.03)
 
     drawing = _create_blank_logo_drawing(face, look, 30 + 6 + max(name_width, english_width), 30)
-    inks = _get_logo_text_colours(face, look)
+    name_ink, english_ink = _get_logo_text_colours(face, look)
     draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 30, look)
 
     left = CLEAR_SPACE + 36
     drawing.words(
-        face.name, (left, CLEAR_SPACE + (17.6 if english_size else 22)), size, type_.serif, inks[0], spacing=0.04
+        face.name, (left, CLEAR_SPACE + (17.6 if english_size else 22)), size, type_.serif, name_ink, spacing=0.04
     )
     if english_size:
-        drawing.words(face.name_en, (left + 0.6, CLEAR_SPACE + 26.6), english_size, type_.plain, inks[1], spacing=0.03)
+        drawing.words(
+            face.name_en, (left + 0.6, CLEAR_SPACE + 26.6), english_size, type_.plain, english_ink, spacing=0.03
+        )
 
     return drawing
 
@@ -55,13 +57,13 @@ def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawin
     english_size = 4.8
     width = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, english_size, 0.03))
     drawing = _create_blank_logo_drawing(face, look, width, 66 if face.name_en else 59)
-    inks = _get_logo_text_colours(face, look)
+    name_ink, english_ink = _get_logo_text_colours(face, look)
 
     middle = CLEAR_SPACE + width / 2
     draw_logo_mark(drawing, face, (middle - 20, CLEAR_SPACE), 40, look)
-    drawing.words(face.name, (middle, CLEAR_SPACE + 56), size, type_.serif, inks[0], anchor="middle", spacing=0.04)
+    drawing.words(face.name, (middle, CLEAR_SPACE + 56), size, type_.serif, name_ink, anchor="middle", spacing=0.04)
     drawing.words(
-        face.name_en, (middle, CLEAR_SPACE + 64), english_size, type_.plain, inks[1], anchor="middle", spacing=0.03
+        face.name_en, (middle, CLEAR_SPACE + 64), english_size, type_.plain, english_ink, anchor="middle", spacing=0.03
     )
     return drawing
 
@@ -71,14 +73,8 @@ def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     name_width = type_.serif.wide(face.name, 9, 0.03)
     drawing = _create_blank_logo_drawing(face, look, 12 + 3 + name_width, 12)
     draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 12, look, ring=False)
-    drawing.words(
-        face.name,
-        (CLEAR_SPACE + 15, CLEAR_SPACE + 9.3),
-        9,
-        type_.serif,
-        _get_logo_text_colours(face, look)[0],
-        spacing=0.03,
-    )
+    name_ink, _english_ink = _get_logo_text_colours(face, look)
+    drawing.words(face.name, (CLEAR_SPACE + 15, CLEAR_SPACE + 9.3), 9, type_.serif, name_ink, spacing=0.03)
     return drawing
 
 

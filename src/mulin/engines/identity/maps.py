@@ -135,9 +135,8 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
         drawing.fill(rim, colours.tint)
         drawing.stroke(rim, colours.line, 1.6)
 
-    courses = [
-        (line.kind, points) for line in around.lines if _overlaps_map_area(points := view.project_points(line.points))
-    ]
+    projected_lines = [(line.kind, view.project_points(line.points)) for line in around.lines]
+    visible_lines = [(kind, points) for kind, points in projected_lines if _overlaps_map_area(points)]
     pens: dict[Course, tuple[Rgb, float, str]] = {
         "water": (WATER, 13, ""),
         "wall": (colours.line, 1.4, "2 5"),
@@ -146,19 +145,43 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
         "steps": (colours.main, 4.4, "1 6"),
     }
     # All road edges are drawn first and the surfaces over them, so that no edge crosses a junction.
-    for edge in (True, False):
+    for is_edge_pass in (True, False):
         for kind, (colour, pen, dashes) in pens.items():
-            those = [_build_polyline(points) for each, points in courses if each == kind]
-            if those and not edge:
-                drawing.stroke(join_outlines(those), colour, pen, dashes)
-            elif those and kind in {"way", "path"}:
-                drawing.stroke(join_outlines(those), EDGE, pen + 1.6)
+            polylines = [_build_polyline(points) for line_kind, points in visible_lines if line_kind == kind]
+            if not polylines:
+                continue
+
+            if not is_edge_pass:
+                drawing.stroke(join_outlines(polylines), colour, pen, dashes)
+            elif kind in {"way", "path"}:
+                drawing.stroke(join_outlines(polylines), EDGE, pen + 1.6)
 
     half = max(2.0, 8 * view.scale)
     spots = [spot for spot in view.project_points(around.houses) if _overlaps_map_area([spot])]
     drawing.fill(
         join_outlines(build_rectangle(x - half, y - half, 2 * half, 2 * half, half / 4) for x, y in spots), HOUSE
     )
+
+
+def _find_street_name_position(
+    segments: Sequence[tuple[float, Metres, Metres]], name_width: float, taken: Sequence[Metres]
+) -> tuple[float, float, float] | None:
+    """Return the x, y and angle of a free spot on one of a street's four longest segments, or None."""
+    half = name_width / 2
+    for length, (start_x, start_y), (end_x, end_y) in sorted(segments, reverse=True)[:4]:
+        if length <= name_width:
+            continue
+
+        for share in (0.5, 0.3, 0.7):
+            x = start_x + (end_x - start_x) * share
+            y = start_y + (end_y - start_y) * share
+            is_inside = half < x < PANEL_WIDTH - half and HEADER_HEIGHT + half < y < PANEL_HEIGHT - LIST_HEIGHT - half
+            if is_inside and all(math.dist((x, y), spot) > TILE + half for spot in taken):
+                # Keep the angle within 90 degrees of horizontal, so that no name is upside down.
+                angle = (math.degrees(math.atan2(end_y - start_y, end_x - start_x)) + 90) % 180 - 90
+                return x, y, angle
+
+    return None
 
 
 def _draw_street_names(
@@ -173,33 +196,18 @@ def _draw_street_names(
                 (math.dist(start, end), start, end) for start, end in pairwise(view.project_points(line.points))
             )
 
-    for name, found in segments_by_name.items():
-        wide = letters.wide(name, STREET_NAME_HEIGHT, 0.1)
-        for long, (ax, ay), (bx, by) in sorted(found, reverse=True)[:4]:
-            for share in (0.5, 0.3, 0.7) if long > wide else ():
-                x = ax + (bx - ax) * share
-                y = ay + (by - ay) * share
-                inside = (
-                    wide / 2 < x < PANEL_WIDTH - wide / 2
-                    and HEADER_HEIGHT + wide / 2 < y < PANEL_HEIGHT - LIST_HEIGHT - wide / 2
-                )
-                if inside and all(math.dist((x, y), spot) > TILE + wide / 2 for spot in taken):
-                    break
-            else:
-                continue
+    for name, segments in segments_by_name.items():
+        name_width = letters.wide(name, STREET_NAME_HEIGHT, 0.1)
+        position = _find_street_name_position(segments, name_width, taken)
+        if position is None:
+            continue
 
-            # Keep the angle within 90 degrees of horizontal, so that no name is upside down.
-            angle = (math.degrees(math.atan2(by - ay, bx - ax)) + 90) % 180 - 90
-            written = (
-                letters.set(name, STREET_NAME_HEIGHT, 0.1)
-                .outline.moved(-wide / 2, STREET_NAME_HEIGHT * 0.38)
-                .turned(angle)
-                .moved(x, y)
-            )
-            drawing.stroke(written, WHITE, 3.4)
-            drawing.fill(written, ink)
-            taken.append((x, y))
-            break
+        x, y, angle = position
+        outline = letters.set(name, STREET_NAME_HEIGHT, 0.1).outline
+        label = outline.moved(-name_width / 2, STREET_NAME_HEIGHT * 0.38).turned(angle).moved(x, y)
+        drawing.stroke(label, WHITE, 3.4)
+        drawing.fill(label, ink)
+        taken.append((x, y))
 
 
 def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> list[Metres]:
@@ -234,7 +242,9 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
     drawing.stroke(
         parse_svg_path(f"M0 {PANEL_HEIGHT - LIST_HEIGHT}L{PANEL_WIDTH} {PANEL_HEIGHT - LIST_HEIGHT}"), colours.main, 1.6
     )
-    row_height = min(58.0, (LIST_HEIGHT - 36) / max(1, -(-len(goals) // 2)))
+
+    row_count = -(-len(goals) // 2)  # two columns, rounded up
+    row_height = min(58.0, (LIST_HEIGHT - 36) / max(1, row_count))
     size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in goals)) if goals else 0
     for number, goal in enumerate(goals):
         left = 24 + 286 * (number % 2)
@@ -278,13 +288,14 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     """
     colours = face.palette
     drawing = Drawing(PANEL_WIDTH, PANEL_HEIGHT, f"{face.name} 导览图")
-    view = _MapProjection(heading, min(1.3, 270 / max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])))
+    radius_metres = max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])
+    view = _MapProjection(heading, min(1.3, 270 / radius_metres))
+
     drawing.ground(PAPER)
     _draw_base_map(drawing, face, around, view)
     taken = _draw_destination_icons(drawing, face, around, view)
-    _draw_street_names(
-        drawing, around, view, (type_.plain, colours.quiet), [*taken, (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)]
-    )
+    compass_position = (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)
+    _draw_street_names(drawing, around, view, (type_.plain, colours.quiet), [*taken, compass_position])
     _draw_destination_list(drawing, face, type_, around)
 
     drawing.fill(build_rectangle(-3, -3, PANEL_WIDTH + 6, HEADER_HEIGHT + 3), colours.main)

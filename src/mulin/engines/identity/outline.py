@@ -40,8 +40,8 @@ class Outline:
     def __add__(self, other: Outline) -> Outline:
         return Outline(self.pieces + other.pieces)
 
-    def _transform_points(self, change: Callable[[float, float], Point]) -> Outline:
-        return Outline(tuple((kind, tuple(change(x, y) for x, y in points)) for kind, points in self.pieces))
+    def _transform_points(self, transform: Callable[[float, float], Point]) -> Outline:
+        return Outline(tuple((kind, tuple(transform(x, y) for x, y in points)) for kind, points in self.pieces))
 
     def turned(self, degrees: float) -> Outline:
         """Return the outline rotated clockwise round the origin."""
@@ -55,8 +55,8 @@ class Outline:
 
     def scaled(self, wide: float, high: float | None = None) -> Outline:
         """Return the outline scaled from the origin; a factor of -1 mirrors it."""
-        tall = wide if high is None else high
-        return self._transform_points(lambda x, y: (x * wide, y * tall))
+        y_factor = wide if high is None else high
+        return self._transform_points(lambda x, y: (x * wide, y * y_factor))
 
     @property
     def data(self) -> str:
@@ -73,11 +73,11 @@ def parse_svg_path(data: str) -> Outline:
     >>> parse_svg_path("M0 0C1 2 3 4 5 6Z").pieces[1]
     ('C', ((1.0, 2.0), (3.0, 4.0), (5.0, 6.0)))
     """
-    found = []
-    for kind, rest in PATH_COMMAND.findall(data):
-        numbers = [float(each) for each in NUMBER.findall(rest)]
-        found.append((kind, tuple(zip(numbers[::2], numbers[1::2], strict=True))))
-    return Outline(tuple(found))
+    pieces = []
+    for kind, arguments in PATH_COMMAND.findall(data):
+        numbers = [float(number) for number in NUMBER.findall(arguments)]
+        pieces.append((kind, tuple(zip(numbers[::2], numbers[1::2], strict=True))))
+    return Outline(tuple(pieces))
 
 
 def join_outlines(parts: Iterable[Outline]) -> Outline:
@@ -94,24 +94,30 @@ def build_circle(radius: float, x: float = 0, y: float = 0) -> Outline:
 
 def build_petal(long: float, wide: float, belly: float = 0.5) -> Outline:
     """Build a petal or leaf pointing up from the origin; `belly` (0 to 1) is how far up it is widest."""
-    low = max(0.0, belly - 0.25) * long
-    high = min(1.0, belly + 0.25) * long
-    half = wide / 1.5
-    return parse_svg_path(f"M0 0C{half} {-low} {half} {-high} 0 {-long}C{-half} {-high} {-half} {-low} 0 0Z")
+    lower_handle = max(0.0, belly - 0.25) * long
+    upper_handle = min(1.0, belly + 0.25) * long
+    handle_offset = wide / 1.5
+    return parse_svg_path(
+        f"M0 0C{handle_offset} {-lower_handle} {handle_offset} {-upper_handle} 0 {-long}"
+        f"C{-handle_offset} {-upper_handle} {-handle_offset} {-lower_handle} 0 0Z"
+    )
 
 
 def build_rectangle(x: float, y: float, wide: float, high: float, corner: float = 0) -> Outline:
     """Build the outline of a rectangle whose corners are rounded by the radius `corner`."""
     right = x + wide
-    low = y + high
+    bottom = y + high
     r = corner
+    # k is the distance from a corner to the Bézier handles beside it.
     k = corner * (1 - BEZIER_CIRCLE_RATIO)
     if not corner:
-        return parse_svg_path(f"M{x} {y}L{right} {y}L{right} {low}L{x} {low}Z")
+        return parse_svg_path(f"M{x} {y}L{right} {y}L{right} {bottom}L{x} {bottom}Z")
+
     return parse_svg_path(
         f"M{x + r} {y}L{right - r} {y}C{right - k} {y} {right} {y + k} {right} {y + r}"
-        f"L{right} {low - r}C{right} {low - k} {right - k} {low} {right - r} {low}"
-        f"L{x + r} {low}C{x + k} {low} {x} {low - k} {x} {low - r}L{x} {y + r}C{x} {y + k} {x + k} {y} {x + r} {y}Z"
+        f"L{right} {bottom - r}C{right} {bottom - k} {right - k} {bottom} {right - r} {bottom}"
+        f"L{x + r} {bottom}C{x + k} {bottom} {x} {bottom - k} {x} {bottom - r}"
+        f"L{x} {y + r}C{x} {y + k} {x + k} {y} {x + r} {y}Z"
     )
 
 

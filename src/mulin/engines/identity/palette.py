@@ -12,9 +12,8 @@ from mulin.engines.identity.colour import Rgb, compute_contrast, oklch_to_rgb
 PAPER: Final[Rgb] = (250, 246, 239)  # one paper colour for all communities, whose notices share a board
 WHITE: Final[Rgb] = (255, 255, 255)
 MIN_TEXT_CONTRAST: Final = 7.0  # WCAG AAA for text of any size
-MIN_ACCENT_CONTRAST: Final = (
-    4.5  # what lies on the colour is told from it by lightness alone, whatever somebody's eyes lack
-)
+# The accent differs from the main colour in lightness, so colour-blind readers can tell them apart.
+MIN_ACCENT_CONTRAST: Final = 4.5
 
 
 @dataclass(frozen=True)
@@ -56,12 +55,11 @@ def _darken_until_legible(
 ) -> Rgb:
     """Return the lightest colour of a hue that has the wanted contrast to every background."""
     lightness = start
-    while (
-        min(compute_contrast(found := oklch_to_rgb(lightness, chroma, hue), ground) for ground in grounds)
-        < min_contrast
-    ):
+    while True:
+        colour = oklch_to_rgb(lightness, chroma, hue)
+        if min(compute_contrast(colour, ground) for ground in grounds) >= min_contrast:
+            return colour
         lightness -= 0.004
-    return found
 
 
 @cache
@@ -97,8 +95,10 @@ def palette(hue: int) -> Palette:
 
     gold_hue = 78 + 18 * math.cos(math.radians(degrees - 130))
     lightness = 0.84
-    while compute_contrast(gold := oklch_to_rgb(lightness, 0.105, gold_hue), main) < MIN_ACCENT_CONTRAST:
+    gold = oklch_to_rgb(lightness, 0.105, gold_hue)
+    while compute_contrast(gold, main) < MIN_ACCENT_CONTRAST:
         lightness += 0.004
+        gold = oklch_to_rgb(lightness, 0.105, gold_hue)
 
     return Palette(
         main=main,

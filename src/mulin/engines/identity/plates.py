@@ -46,8 +46,9 @@ class Floor(NamedTuple):
 def draw_pictogram(drawing: Drawing, code: str, at: Point, side: float, inks: tuple[Rgb, Rgb]) -> None:
     """Draw a pictogram centred in a square; `inks` are the foreground and background colours."""
     scale = side / 44
+    foreground, background = inks
     for shape in get_pictogram(code):
-        colour = inks[shape.tone == "ground"]
+        colour = background if shape.tone == "ground" else foreground
         outline = shape.outline.scaled(scale).moved(*at)
         if shape.pen:
             drawing.stroke(outline, colour, shape.pen * scale)
@@ -70,9 +71,8 @@ def door(face: Face, type_: Type, room: Room) -> Drawing:
 
     drawing.stroke(parse_svg_path("M131 101L306 101"), colours.gold, 0.8)
     draw_logo_mark(drawing, face, (131, 108), 21, ring=False)
-    drawing.words(
-        face.name, (157, 122.6), 11.5, type_.serif, colours.main, most=149 - 34 * bool(room.link), spacing=0.03
-    )
+    name_room = 115 if room.link else 149  # the QR code takes the rest
+    drawing.words(face.name, (157, 122.6), 11.5, type_.serif, colours.main, most=name_room, spacing=0.03)
     if room.link:
         drawing.code(room.link, (283, 107), 23, colours.ink)
 

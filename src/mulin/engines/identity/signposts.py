@@ -55,21 +55,26 @@ def bearing(metres: Sequence[tuple[float, float]], along: float = 25) -> int | N
     (79, None)
 
     """
-    start = metres[0]
+    start_east, start_north = metres[0]
+    east, north = metres[0]
     distance_walked = 0.0
-    at = metres[0]
-    for point in metres[1:]:
-        step_length = math.dist(at, point)
+    for next_east, next_north in metres[1:]:
+        step_length = math.dist((east, north), (next_east, next_north))
         if step_length and distance_walked + step_length >= along:
             share = (along - distance_walked) / step_length
-            at = (at[0] + (point[0] - at[0]) * share, at[1] + (point[1] - at[1]) * share)
+            east += (next_east - east) * share
+            north += (next_north - north) * share
             break
-        distance_walked = distance_walked + step_length
-        at = point
 
-    east = at[0] - start[0]
-    north = at[1] - start[1]
-    return None if math.hypot(east, north) < NO_DIRECTION else round(math.degrees(math.atan2(east, north))) % 360
+        distance_walked += step_length
+        east = next_east
+        north = next_north
+
+    east_offset = east - start_east
+    north_offset = north - start_north
+    if math.hypot(east_offset, north_offset) < NO_DIRECTION:
+        return None
+    return round(math.degrees(math.atan2(east_offset, north_offset))) % 360
 
 
 def turn(towards: int, heading: int) -> int:
@@ -141,10 +146,7 @@ def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -
                 drawing, symbol, (PANEL_WIDTH - 57 - labels_width, top + 87.4), 25, (colours.gold, colours.main)
             )
 
-    drawing.stroke(
-        parse_svg_path(f"M30 {drawing.high - FOOTER_HEIGHT}L{PANEL_WIDTH - 30} {drawing.high - FOOTER_HEIGHT}"),
-        colours.gold,
-        0.8,
-    )
+    footer_top = drawing.high - FOOTER_HEIGHT
+    drawing.stroke(parse_svg_path(f"M30 {footer_top}L{PANEL_WIDTH - 30} {footer_top}"), colours.gold, 0.8)
     drawing.words(note, (30, drawing.high - 19), 15, type_.plain, colours.soft, most=PANEL_WIDTH - 60)
     return drawing

@@ -32,13 +32,15 @@ def _draw_community_names(
     drawing: Drawing, face: Face, type_: Type, at: Point, size: float, *, inks: tuple[Rgb, Rgb], most: float
 ) -> None:
     """Draw the community's Chinese and English names beside a logo mark centred at the height of `at`."""
-    (left, middle) = at
+    left, middle = at
+    name_ink, english_ink = inks
     size = min(size, most / type_.serif.wide(face.name, 1, 0.04))
-    drawing.words(
-        face.name, (left, middle + size * (0.14 if face.name_en else 0.37)), size, type_.serif, inks[0], spacing=0.04
-    )
-    english = (left + size * 0.03, middle + size * 0.8)
-    drawing.words(face.name_en, english, size * 0.42, type_.plain, inks[1], most=most, spacing=0.03)
+
+    baseline = middle + size * (0.14 if face.name_en else 0.37)
+    drawing.words(face.name, (left, baseline), size, type_.serif, name_ink, spacing=0.04)
+
+    english_position = (left + size * 0.03, middle + size * 0.8)
+    drawing.words(face.name_en, english_position, size * 0.42, type_.plain, english_ink, most=most, spacing=0.03)
 
 
 def draw_letterhead(face: Face, type_: Type, contact: Contact) -> Drawing:

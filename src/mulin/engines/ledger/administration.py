@@ -19,7 +19,8 @@ def _validate_account_settings(draft: LedgerDraft, command: Command, settings: S
     if settings.kind not in ACCOUNT_KINDS or command.src <= 0:
         return Refused("malformed")
     if settings.kind in UNBOUNDED_KINDS:
-        return None if settings[2:] == (None, None, None) else Refused("malformed")
+        has_limits_or_pool = (settings.floor, settings.ceiling, settings.pool) != (None, None, None)
+        return Refused("malformed") if has_limits_or_pool else None
 
     if settings.pool is not None:
         pool = draft.accounts.get(settings.pool)
@@ -60,11 +61,11 @@ def _validate_account_limit_change(draft: LedgerDraft, command: Command, account
     if settings.floor is not None and account.posted - account.held_out < settings.floor:
         return Refused("floor")
 
-    if settings.ceiling is not None and (
-        account.posted + account.held_in > settings.ceiling
-        or (settings.floor is not None and account.held_out > settings.ceiling - settings.floor)
-    ):
-        return Refused("ceiling")
+    if settings.ceiling is not None:
+        exceeds_ceiling = account.posted + account.held_in > settings.ceiling
+        holds_exceed_range = settings.floor is not None and account.held_out > settings.ceiling - settings.floor
+        if exceeds_ceiling or holds_exceed_range:
+            return Refused("ceiling")
 
     return _validate_account_settings(draft, command, settings)
 

@@ -141,8 +141,11 @@ class _Audit:
 
     def _check_maximum_balances(self) -> None:
         """Check accounts' maximum balances after a command's last row, once any surplus went to the shared pool."""
-        last = self.rows.get(self.number - 1)
-        for number in () if last is None else (last.src, last.dst):
+        last_row = self.rows.get(self.number - 1)
+        if last_row is None:
+            return
+
+        for number in (last_row.src, last_row.dst):
             account = self.accounts.get(number or 0)
             if account is not None and account.ceiling is not None and account.posted > account.ceiling:
                 self.add_finding("ceiling", self.number - 1, f"account={number}")
@@ -158,7 +161,8 @@ class _Audit:
         ended = row.ended or 0
         helper_rows = self.services.setdefault(row.helper or "", [])
         for other_row in helper_rows:
-            if (other_row.began or 0) < ended and began < (other_row.ended or 0) and self.is_row_in_effect(other_row):
+            overlaps = (other_row.began or 0) < ended and began < (other_row.ended or 0)
+            if overlaps and self.is_row_in_effect(other_row):
                 self.add_finding("overlap", row.number, f"row={other_row.number}")
 
         helper_rows.append(row)

@@ -22,7 +22,14 @@ def compute_balances_after(src: Account, dst: Account, phase: str, minutes: int)
 
     """
     moved_minutes = minutes if phase in {"posted", "settled"} else 0
-    held_change = minutes if phase == "held" else 0 if phase == "posted" else -minutes
+    if phase == "held":
+        held_change = minutes
+    elif phase == "posted":
+        held_change = 0
+    else:  # settled, voided or expired: the reservation is released
+        held_change = -minutes
+
+    # The first seven fields (id to status) do not change.
     return (
         Account(*src[:7], src.seq + 1, src.posted - moved_minutes, src.held_out + held_change, src.held_in, src.owed),
         Account(*dst[:7], dst.seq + 1, dst.posted + moved_minutes, dst.held_out, dst.held_in + held_change, dst.owed),
@@ -139,14 +146,32 @@ class CommandRowWriter:
         draft = self.draft
         command = self.command
         account = draft.accounts.get(command.src)
+        seq = 1 if account is None else account.seq + 1
+        balance = 0 if account is None else account.posted
         row = draft.append(
             (
-                *(draft.number + 1, command.key, kind, "account", command.src, None, 0),
-                *(1 if account is None else account.seq + 1, None, 0 if account is None else account.posted, None),
-                *((None,) * 8),
-                *(self.first, None, command.made_by, command.approved_by, command.at, None, self.basis),
+                draft.number + 1,
+                command.key,
+                kind,
+                "account",  # phase
+                command.src,
+                None,  # dst
+                0,  # minutes
+                seq,
+                None,  # dst_seq
+                balance,
+                None,  # dst_after
+                *((None,) * 8),  # the six visit columns, reverses and settles
+                self.first,
+                None,  # policy
+                command.made_by,
+                command.approved_by,
+                command.at,
+                None,  # until
+                self.basis,
             )
         )
+
         draft.set_with_undo(draft.accounts, command.src, apply_journal_row_to_account(account, row))
         if row.kind == "open":
             opened_account = draft.accounts[command.src]

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-MAX_MINUTES_OR_ACCOUNT = (
-    10**9
-)  # minutes of one transfer, and the largest account number; keeps every sum inside 64 bits
+# The most minutes of one transfer, and the largest account number; keeps every sum inside 64 bits.
+MAX_MINUTES_OR_ACCOUNT = 10**9
 LONGEST_KIND = 16  # characters
 MAX_TIMESTAMP = 2**37  # seconds since 1970; beyond that calendars end
 
@@ -124,31 +123,33 @@ def _are_storable_strings(values: Sequence[Any]) -> bool:
     for value in values:
         if type(value) is not str or len(value) > 64:
             return False
-    together = "".join(values)
-    return "\x00" not in together and (together.isascii() or not any("\ud800" <= sign <= "\udfff" for sign in together))
+
+    text = "".join(values)
+    if "\x00" in text:
+        return False
+    # A lone surrogate cannot be encoded as UTF-8.
+    return text.isascii() or not any("\ud800" <= char <= "\udfff" for char in text)
 
 
 def _is_visit_well_formed(visit: Visit) -> bool:
+    references = visit[:6]  # id to confirmer
+    times = visit[6:]
     return (
-        _are_storable_strings(visit[:6])
-        and all(visit[:6])
-        and all(_is_int_in_range(time, 0, MAX_TIMESTAMP) for time in visit[6:])
+        _are_storable_strings(references)
+        and all(references)
+        and all(_is_int_in_range(time, 0, MAX_TIMESTAMP) for time in times)
     )
 
 
 def _are_settings_well_formed(settings: Settings) -> bool:
+    names = (settings.kind, settings.owner)
+    limit = MAX_MINUTES_OR_ACCOUNT * 1000
     return (
-        _are_storable_strings(settings[:2])
-        and all(settings[:2])
+        _are_storable_strings(names)
+        and all(names)
         and len(settings.kind) <= LONGEST_KIND
-        and (
-            settings.floor is None
-            or _is_int_in_range(settings.floor, -MAX_MINUTES_OR_ACCOUNT * 1000, MAX_MINUTES_OR_ACCOUNT * 1000)
-        )
-        and (
-            settings.ceiling is None
-            or _is_int_in_range(settings.ceiling, -MAX_MINUTES_OR_ACCOUNT * 1000, MAX_MINUTES_OR_ACCOUNT * 1000)
-        )
+        and (settings.floor is None or _is_int_in_range(settings.floor, -limit, limit))
+        and (settings.ceiling is None or _is_int_in_range(settings.ceiling, -limit, limit))
         and (settings.pool is None or _is_int_in_range(settings.pool, 1, MAX_MINUTES_OR_ACCOUNT))
     )
 

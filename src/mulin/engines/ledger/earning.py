@@ -28,9 +28,12 @@ def creditable(visit: Visit, policy: Policy) -> int | None:
     rate = policy.rates.get(visit.service)
     if rate is None:
         return None
+
+    numerator, denominator = rate
     began = max(visit.checkin, visit.planned_from - policy.grace * 60)
     ended = min(visit.checkout, visit.planned_until + policy.grace * 60)
-    return max(0, ended - began) // 60 * rate[0] // rate[1]
+    served_minutes = max(0, ended - began) // 60
+    return served_minutes * numerator // denominator
 
 
 def _validate_visit_participants(command: Command, visit: Visit, src: Account, dst: Account) -> Refused | None:

@@ -20,7 +20,7 @@ def _hash_inner_node(left: bytes, right: bytes) -> bytes:
 
 def _largest_power_of_two_below(size: int) -> int:
     """Return the largest power of two below `size`, where RFC 6962 splits a tree."""
-    return 1 << (size - 1).bit_length() - 1
+    return 1 << ((size - 1).bit_length() - 1)
 
 
 def _hash_subtree(leaves: Sequence[bytes]) -> bytes:
@@ -85,7 +85,10 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
     while high - low > 1:
         middle = low + _largest_power_of_two_below(high - low)
         left_turns.append(place < middle)
-        low, high = (low, middle) if place < middle else (middle, high)
+        if place < middle:
+            high = middle
+        else:
+            low = middle
 
     if len(left_turns) != len(siblings):
         return False

@@ -19,8 +19,8 @@ from mulin.engines.ledger.store import Needs
 if TYPE_CHECKING:
     import psycopg
 
-# Its own commit lets go of the head at once. Then a tiny durable transaction waits for the disk, together with those of
-# other writers: its record stands behind ours in the log, so flushing it flushes both.
+# The asynchronous commit releases the head's lock at once. A tiny durable transaction then waits for the disk, together
+# with those of other writers: its record follows ours in the log, so flushing it flushes both.
 _COMMIT = "SET LOCAL synchronous_commit = off; COMMIT; SELECT pg_logical_emit_message(true, 'ledger', '')"
 _COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"
 _IDLE = 0  # psycopg.pq.TransactionStatus.IDLE; the driver is not needed to import this
@@ -91,11 +91,17 @@ class PostgresStore:
         if begin:
             cursor.nextset()
 
-        head, columns, *others = json.loads(cursor.fetchall()[0][0])
-        parts = zip(("rows", "answers", "uses", "services"), others, strict=True)
-        accounts = zip(*(column or () for column in columns), strict=True)
+        head, account_columns, rows, answers, uses, services = json.loads(cursor.fetchall()[0][0])
+        # An aggregate over no rows is null.
+        accounts = zip(*(column or () for column in account_columns), strict=True)
         state = build_state_from_rows(
-            self.policies, head=head, accounts=accounts, **{name: part or () for name, part in parts}
+            self.policies,
+            head=head,
+            accounts=accounts,
+            rows=rows or (),
+            answers=answers or (),
+            uses=uses or (),
+            services=services or (),
         )
         self._loaded = state
         return state
@@ -118,15 +124,20 @@ class PostgresStore:
         if not accounts:
             return
 
-        before = self._loaded.accounts
-        moved = list[Account]()
-        others = list[Account]()
-        for account in accounts:  # most have the settings they had: their figures are enough, which costs half as much
-            (moved if account[:7] == before.get(account.id, ())[:7] else others).append(account)
+        # Most accounts keep their settings (the first seven fields). Sending only their figures costs half as much.
+        loaded_accounts = self._loaded.accounts
+        same_settings: list[Account] = []
+        new_settings: list[Account] = []
+        for account in accounts:
+            if account[:7] == loaded_accounts.get(account.id, ())[:7]:
+                same_settings.append(account)
+            else:
+                new_settings.append(account)
 
-        columns = [[account[place] for account in moved] for place in (0, 7, 8, 9, 10, 11)]
+        figure_fields = (0, 7, 8, 9, 10, 11)  # id, seq, posted, held_out, held_in, owed
+        columns = [[account[index] for account in same_settings] for index in figure_fields]
         sql = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {'%s::bigint[], ' * 6}%s, %s, %s)"
-        values = list(rows), others, *columns, self._loaded.number, last_row.number, last_row.hash
+        values = list(rows), new_settings, *columns, self._loaded.number, last_row.number, last_row.hash
         self._ahead.close()
         self._execute_in_one_round_trip(f"{sql}; {_COMMIT}" if self._own else sql, *values)
 
@@ -139,7 +150,8 @@ class PostgresStore:
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""
         sql = f"SELECT {ROW_COLUMNS} FROM {self._prefix}_row WHERE key = ANY(%s::text[])"  # noqa: S608 - table name
-        return {row[1]: Row(*row) for row in self._run_read_query(sql, list(keys))}
+        rows = (Row(*values) for values in self._run_read_query(sql, list(keys)))
+        return {row.key: row for row in rows}
 
     def rows(self, after: int = 0) -> Iterator[Row]:
         """Iterate over the journal's rows in order, starting after row number `after`."""

@@ -59,11 +59,9 @@ def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Resul
     existing_number = draft.keys.get(command.key)
     if existing_number is not None:
         row = draft.rows[existing_number]
-        return (
-            Exists(row)
-            if _is_command_repeat_of_row(draft, command, row)
-            else Refused("key_reused", f"row={row.number}")
-        )
+        if _is_command_repeat_of_row(draft, command, row):
+            return Exists(row)
+        return Refused("key_reused", f"row={row.number}")
 
     savepoint = draft.create_savepoint()
     if is_transfer:

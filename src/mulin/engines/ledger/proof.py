@@ -97,28 +97,36 @@ def certificate(rows: Sequence[Row], person: str, since: int, until: int) -> Hou
 
     """
     hashes = [row.hash for row in rows]
-    standing = _find_effective_earning_rows(rows)
-    proven = [
-        ProvenRow(row, hashes[place - 1] if place else "0" * 64, tuple(build_inclusion_proof(hashes, place)))
-        for place, row in enumerate(rows)
-        if row.number in standing and row.helper == person and since <= (row.began or 0) < until
-    ]
-    return HoursProof(person, since, until, sum(item.row.minutes for item in proven), tuple(proven), seal(rows))
+    effective_numbers = _find_effective_earning_rows(rows)
+
+    proven_rows = []
+    for index, row in enumerate(rows):
+        if row.number in effective_numbers and row.helper == person and since <= (row.began or 0) < until:
+            previous_hash = hashes[index - 1] if index else "0" * 64
+            proven_rows.append(ProvenRow(row, previous_hash, tuple(build_inclusion_proof(hashes, index))))
+
+    minutes = sum(proven_row.row.minutes for proven_row in proven_rows)
+    return HoursProof(person, since, until, minutes, tuple(proven_rows), seal(rows))
+
+
+def _is_proven_row_valid(proven_row: ProvenRow, proof: HoursProof, printed: Seal) -> bool:
+    """Return whether a row is the person's service in the period, and stands unchanged in the sealed journal."""
+    row = proven_row.row
+    return (
+        row.helper == proof.person
+        and row.visit is not None
+        and proof.since <= (row.began or 0) < proof.until
+        and compute_chain_hash(proven_row.previous, serialize_row_for_hash(row)) == row.hash
+        and is_valid_inclusion_proof(row.hash, row.number - 1, printed.size, proven_row.path, printed.root)
+    )
 
 
 def proves(proof: HoursProof, printed: Seal) -> bool:
     """Return whether a certificate of hours matches the ledger's printed fingerprint; needs no ledger or secret."""
-    numbers = [item.row.number for item in proof.rows]
+    numbers = [proven_row.row.number for proven_row in proof.rows]
     return (
         proof.seal == printed
         and len(set(numbers)) == len(numbers)
-        and proof.minutes == sum(item.row.minutes for item in proof.rows)
-        and all(
-            item.row.helper == proof.person
-            and item.row.visit is not None
-            and proof.since <= (item.row.began or 0) < proof.until
-            and compute_chain_hash(item.previous, serialize_row_for_hash(item.row)) == item.row.hash
-            and is_valid_inclusion_proof(item.row.hash, item.row.number - 1, printed.size, item.path, printed.root)
-            for item in proof.rows
-        )
+        and proof.minutes == sum(proven_row.row.minutes for proven_row in proof.rows)
+        and all(_is_proven_row_valid(proven_row, proof, printed) for proven_row in proof.rows)
     )

@@ -67,9 +67,8 @@ def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
         return refusal
 
     policy = in_force(draft.policies, command.at)
-    writer = CommandRowWriter(
-        draft, command, None if policy is None else policy.id, serialize_command_evidence(command)
-    )
+    policy_id = None if policy is None else policy.id
+    writer = CommandRowWriter(draft, command, policy_id, serialize_command_evidence(command))
     for command_row in reversed([*iter_command_rows(draft.rows, row.first)]):
         refusal = _reverse_journal_row(writer, command_row)
         if refusal:

@@ -107,14 +107,11 @@ def build_create_tables_sql(dialect: str, prefix: str = "ledger") -> list[str]:
 def build_create_triggers_sql(dialect: str, prefix: str = "ledger") -> list[str]:
     """Return the SQL statements that (re)install the triggers which make the journal append-only."""
     if dialect == "sqlite":
-        return [
-            statement
-            for name, text in _SQLITE_GUARDS.items()
-            for statement in (
-                f"DROP TRIGGER IF EXISTS {prefix}_{name}",
-                f"CREATE TRIGGER {prefix}_{name} {text.format(p=prefix)}",
-            )
-        ]
+        statements = []
+        for name, definition in _SQLITE_GUARDS.items():
+            statements.append(f"DROP TRIGGER IF EXISTS {prefix}_{name}")
+            statements.append(f"CREATE TRIGGER {prefix}_{name} {definition.format(p=prefix)}")
+        return statements
 
     function_body = "$$ BEGIN RAISE EXCEPTION '% is append-only', TG_TABLE_NAME; END $$"
     statements = [f"CREATE OR REPLACE FUNCTION {prefix}_refuse() RETURNS trigger LANGUAGE plpgsql AS {function_body}"]

@@ -24,12 +24,16 @@ def _split_equally(total: int, claims: Sequence[int]) -> list[int]:
     high = max(claims)
     while low < high:  # highest level that can be given to all who ask for it
         level = (low + high + 1) // 2
-        low, high = (level, high) if sum(min(claim, level) for claim in claims) <= total else (low, level - 1)
+        if sum(min(claim, level) for claim in claims) <= total:
+            low = level
+        else:
+            high = level - 1
 
     parts = [min(claim, low) for claim in claims]
     leftover = total - sum(parts)
-    for place in [place for place, claim in enumerate(claims) if claim > low][:leftover]:
-        parts[place] += 1
+    unsatisfied_indexes = [index for index, claim in enumerate(claims) if claim > low]
+    for index in unsatisfied_indexes[:leftover]:
+        parts[index] += 1
 
     return parts
 

@@ -133,7 +133,8 @@ class SqliteStore:
 
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""
-        return {row[1]: Row(*row) for row in self._run_named_query("find", json.dumps(list(keys)))}
+        rows = (Row(*values) for values in self._run_named_query("find", json.dumps(list(keys))))
+        return {row.key: row for row in rows}
 
     def rows(self, after: int = 0) -> Iterator[Row]:
         """Iterate over the journal's rows in order, starting after row number `after`."""

@@ -119,8 +119,9 @@ class LedgerDraft:
     def roll_back_to(self, savepoint: tuple[int, int, str]) -> None:
         """Undo every change made to the draft since a savepoint."""
         undo_length, number, self.head = savepoint
-        for written in range(number + 1, self.number + 1):
-            del self.keys[self.rows.pop(written).key]
+        for row_number in range(number + 1, self.number + 1):
+            row = self.rows.pop(row_number)
+            del self.keys[row.key]
 
         self.number = number
         while len(self._undo) > undo_length:

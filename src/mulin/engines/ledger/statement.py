@@ -61,15 +61,23 @@ def statement(rows: Iterable[Row], account: int, as_of: int) -> Statement:
         if account not in {row.src, row.dst} or row.at > as_of:
             continue
 
-        outward = row.src == account
-        sign = -1 if outward else 1
-        after = row.src_after if outward else row.dst_after
-        change = {"held": 1, "settled": -1, "voided": -1, "expired": -1}.get(row.phase, 0) * row.minutes
-        held_out, held_in = (held_out + change, held_in) if outward else (held_out, held_in + change)
-        moved = row.phase in {"posted", "settled"}
-        balance += sign * row.minutes if moved else 0
-        other = row.dst if outward else row.src
-        lines.append(StatementLine(row.number, row.at, row.kind, row.phase, other, sign * row.minutes, after or 0))
+        held_change = {"held": 1, "settled": -1, "voided": -1, "expired": -1}.get(row.phase, 0) * row.minutes
+        if row.src == account:
+            signed_minutes = -row.minutes
+            balance_after: int | None = row.src_after
+            other_account = row.dst
+            held_out += held_change
+        else:
+            signed_minutes = row.minutes
+            balance_after = row.dst_after
+            other_account = row.src
+            held_in += held_change
+
+        if row.phase in {"posted", "settled"}:
+            balance += signed_minutes
+        lines.append(
+            StatementLine(row.number, row.at, row.kind, row.phase, other_account, signed_minutes, balance_after or 0)
+        )
 
     return Statement(account, as_of, tuple(lines), balance, held_out, held_in)
 
@@ -97,20 +105,20 @@ def lapsing(rows: Iterable[Row], account: int, at: int, policy: Policy) -> int:
     if policy.expiry_days is None:
         return 0
 
-    stock: deque[list[int]] = deque()
+    credits_left: deque[tuple[int, int]] = deque()  # when minutes arrived and how many are unspent, oldest first
     for row in rows:
         if row.phase not in {"posted", "settled"} or row.at > at:
             continue
 
         if row.dst == account:
-            stock.append([row.at, row.minutes])
+            credits_left.append((row.at, row.minutes))
         elif row.src == account:
-            left = row.minutes
-            while left and stock:
-                used = min(left, stock[0][1])
-                stock[0][1] -= used
-                left -= used
-                if not stock[0][1]:
-                    stock.popleft()
+            to_spend = row.minutes
+            while to_spend and credits_left:
+                received_at, minutes = credits_left.popleft()
+                spent = min(to_spend, minutes)
+                to_spend -= spent
+                if spent != minutes:
+                    credits_left.appendleft((received_at, minutes - spent))
 
-    return sum(minutes for came, minutes in stock if at - came > policy.expiry_days * DAY)
+    return sum(minutes for received_at, minutes in credits_left if at - received_at > policy.expiry_days * DAY)

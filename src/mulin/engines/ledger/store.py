@@ -146,15 +146,15 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
     """
     checked_commands = mask_malformed_commands(commands)
     with store.transaction():
-        draft = LedgerDraft(store.load_locked(needs(checked_commands, store.policies)))
+        state = store.load_locked(needs(checked_commands, store.policies))
+        draft = LedgerDraft(state)
         last_old_row = last_flushed_row = draft.number
         results = []
         for result in apply_commands_to_draft(draft, checked_commands, linked):
             results.append(result)
             if draft.number > last_flushed_row + FLUSH_BATCH_ROWS:  # keep some rows for the final flush
-                store.flush(
-                    draft.list_rows_between(last_flushed_row, last_flushed_row + FLUSH_BATCH_ROWS), (), draft.texts
-                )
+                batch = draft.list_rows_between(last_flushed_row, last_flushed_row + FLUSH_BATCH_ROWS)
+                store.flush(batch, (), draft.texts)
                 last_flushed_row += FLUSH_BATCH_ROWS
 
         if draft.number > last_flushed_row:

@@ -97,9 +97,10 @@ def _validate_rules_of_transfer_kind(command: Command, policy: Policy, src: Acco
         case "issue":
             refusal = _validate_minutes_within_cap(command.minutes, policy.issue_cap)
         case "carry":
-            refusal = (
-                Refused("not_new") if dst.seq != 1 else _validate_minutes_within_cap(command.minutes, policy.carry_cap)
-            )
+            if dst.seq != 1:
+                refusal = Refused("not_new")
+            else:
+                refusal = _validate_minutes_within_cap(command.minutes, policy.carry_cap)
         case "repay":
             refusal = _validate_debt_payment(command, src)
         case "writeoff":
@@ -146,7 +147,8 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
         return Refused("no_account", f"account={command.src if src is None else command.dst}")
 
     # A visit is judged by the policy in force on the day of the service, not on the day it is posted.
-    policy = in_force(draft.policies, command.visit.checkin if kind.evidence and command.visit else command.at)
+    judged_at = command.visit.checkin if kind.evidence and command.visit else command.at
+    policy = in_force(draft.policies, judged_at)
     if policy is None:
         return _validate_transfer_accounts(command, kind, src, dst) or Refused("no_policy")
 
@@ -215,7 +217,7 @@ def _validate_resolving_pending_transfer(draft: LedgerDraft, command: Command, r
         return Refused("differs")
 
     has_lapsed = command.at >= (row.until or 0)
-    if command.kind in {"settle", "expire"} and has_lapsed == (command.kind == "settle"):
+    if (command.kind == "settle" and has_lapsed) or (command.kind == "expire" and not has_lapsed):
         return Refused("lapsed" if has_lapsed else "not_lapsed")
     if command.kind == "settle" and not _is_settlement_approval_valid(command, row):
         return Refused("not_approved")
@@ -242,9 +244,8 @@ def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:
     writer.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
     if phase == "settled" and row.kind in CREDITS_WITH_SURPLUS:
         policy = next((policy for policy in draft.policies if policy.id == row.policy), None)
-        refusal = move_excess_balance_to_pool(
-            writer, row.dst, row.minutes, None if policy is None else policy.store_cap
-        )
+        store_cap = None if policy is None else policy.store_cap
+        refusal = move_excess_balance_to_pool(writer, row.dst, row.minutes, store_cap)
         if refusal:
             return refusal
 

@@ -203,6 +203,22 @@ def _find_reason_to_exclude_household(household: Household, day: date) -> str | 
     return "not_assessed" if has_lapsed else None
 
 
+def _list_refusals(helpers: Sequence[Helper], households: Sequence[Household], day: date) -> list[Refusal]:
+    """Return the reasons for which helpers and households are excluded altogether."""
+    refusals = []
+    for helper in helpers:
+        code = _find_reason_to_exclude_helper(helper, day)
+        if code:
+            refusals.append(Refusal(code, helper=helper.id))
+
+    for household in households:
+        code = _find_reason_to_exclude_household(household, day)
+        if code:
+            refusals.append(Refusal(code, household=household.id))
+
+    return refusals
+
+
 def candidates(
     helpers: Sequence[Helper],
     households: Sequence[Household],
@@ -237,47 +253,52 @@ def candidates(
 
     """
     weights = weights or Weights()
-    refused = [Refusal(code, helper=one.id) for one in helpers if (code := _find_reason_to_exclude_helper(one, day))]
-    refused += [
-        Refusal(code, household=one.id) for one in households if (code := _find_reason_to_exclude_household(one, day))
+    refusals = _list_refusals(helpers, households, day)
+    fit_helpers = [helper for helper in helpers if _find_reason_to_exclude_helper(helper, day) is None]
+    ready_households = [
+        household for household in households if _find_reason_to_exclude_household(household, day) is None
     ]
-    fit = [one for one in helpers if _find_reason_to_exclude_helper(one, day) is None]
-    ready = [one for one in households if _find_reason_to_exclude_household(one, day) is None]
-    edges: list[tuple[int, int, int, bool]] = []
+
+    edges: list[tuple[int, int, int, bool]] = []  # household, helper, cost, whether they are a pair today
     counts: dict[str, Counter[str]] = {}
-    nodes = np.array([one.node for one in fit], np.int64)
-    for row, household in enumerate(ready):
+    nodes = np.array([helper.node for helper in fit_helpers], np.int64)
+    for row, household in enumerate(ready_households):
         counts[household.id] = Counter()
         seconds = walk[household.node][nodes] if len(nodes) else nodes
-        near = np.flatnonzero((seconds >= 0) & (seconds <= weights.farthest)).tolist()
-        counts[household.id]["too_far"] += len(fit) - len(near)
-        allowed: list[tuple[bool, int, int]] = []  # the helper of today sorts first, then the cheapest
-        for col, away in zip(near, seconds[near].tolist(), strict=True):
-            helper = fit[col]
-            code = find_broken_pairing_rule(helper, household, away, weights, banned=(helper.id, household.id) in bans)
-            if code:
-                counts[household.id][code] += 1
+        near_cols = np.flatnonzero((seconds >= 0) & (seconds <= weights.farthest)).tolist()
+        counts[household.id]["too_far"] += len(fit_helpers) - len(near_cols)
+
+        options: list[tuple[bool, int, int]] = []  # the current helper sorts first, then the cheapest
+        for col, walk_seconds in zip(near_cols, seconds[near_cols].tolist(), strict=True):
+            helper = fit_helpers[col]
+            is_banned = (helper.id, household.id) in bans
+            broken_rule = find_broken_pairing_rule(helper, household, walk_seconds, weights, banned=is_banned)
+            if broken_rule:
+                counts[household.id][broken_rule] += 1
             else:
-                allowed.append(
-                    (helper.id != household.helper, compute_pair_cost(helper, household, away, weights), col)
-                )
+                cost = compute_pair_cost(helper, household, walk_seconds, weights)
+                options.append((helper.id != household.helper, cost, col))
 
-        allowed.sort()
-        counts[household.id]["beyond_nearest"] = max(0, len(allowed) - k)
-        edges += sorted([(row, col, cost, not other) for other, cost, col in allowed[:k]])
+        options.sort()
+        counts[household.id]["beyond_nearest"] = max(0, len(options) - k)
+        edges += sorted([(row, col, cost, not is_new) for is_new, cost, col in options[:k]])
 
-    table = np.array(edges, np.int64).reshape(-1, 4)
+    rows, cols, costs, is_current = np.array(edges, np.int64).reshape(-1, 4).T
+    helpers_wanted = [household.wanted for household in ready_households]
     problem = Problem(
-        [one.id for one in fit],
-        [one.id for one in ready],
-        table[:, 0].copy(),
-        table[:, 1].copy(),
-        table[:, 2].copy(),
-        np.array([min(one.capacity, len(weights.load)) for one in fit], np.int64),
-        np.array([one.risk for one in ready], np.int64),
-        np.array([one.wanted for one in ready], np.int64) if any(one.wanted != 1 for one in ready) else None,
-        weights.load,
-        table[:, 3].astype(bool),
-        [one.node for one in fit],
+        helpers=[helper.id for helper in fit_helpers],
+        households=[household.id for household in ready_households],
+        rows=rows.copy(),
+        cols=cols.copy(),
+        cost=costs.copy(),
+        capacity=np.array([min(helper.capacity, len(weights.load)) for helper in fit_helpers], np.int64),
+        risk=np.array([household.risk for household in ready_households], np.int64),
+        wanted=np.array(helpers_wanted, np.int64) if any(count != 1 for count in helpers_wanted) else None,
+        load_cost=weights.load,
+        current=is_current.astype(bool),
+        nodes=[helper.node for helper in fit_helpers],
     )
-    return Candidates(problem, tuple(refused), {name: dict(+counter) for name, counter in counts.items()})
+
+    # The unary plus drops the rules that blocked nobody.
+    nonzero_counts = {household_id: dict(+counter) for household_id, counter in counts.items()}
+    return Candidates(problem, tuple(refusals), nonzero_counts)

@@ -128,13 +128,14 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
     missing = problem.demand - served
     is_unserved = (served == 0) & (problem.demand > 0)
     penalty = int((base_penalty * (missing - is_unserved) + last_penalty * is_unserved).sum())
-    cover = {
-        risk: (
-            int(((problem.risk == risk) & (served > 0)).sum()),
-            int(((problem.risk == risk) & (problem.demand > 0)).sum()),
-        )
-        for risk in range(RISK_CLASSES, 0, -1)
-    }
+
+    cover = {}
+    for risk in range(RISK_CLASSES, 0, -1):
+        in_class = problem.risk == risk
+        served_count = int((in_class & (served > 0)).sum())
+        household_count = int((in_class & (problem.demand > 0)).sum())
+        cover[risk] = (served_count, household_count)
+
     return Certificate(
         feasible=True, cost=cost, objective=cost + penalty, bound=compute_dual_bound(problem, plan), cover=cover
     )

@@ -21,9 +21,9 @@ class Option:
     cost : int
         Seconds of the pair itself.
     price : int
-        Seconds that giving her one household more would cost others (her load included).
+        Seconds that giving the helper one household more would cost others (the helper's load included).
     more : int
-        For others: having her instead costs at most so many seconds more than what the household has now.
+        For others: having this helper instead costs at most so many seconds more than what the household has now.
 
     """
 
@@ -85,25 +85,41 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)  # `isin` is slower
 
     load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))
-    freed = [int(cost[rank]) + problem.load_cost[load[problem.cols[edges[rank]]] - 1] for rank in np.flatnonzero(used)]
-    saved = max(freed) if freed else problem.unmet_cost(row, 0)
-    extra_costs = np.where(used, 0, np.maximum(0, cost + price - saved))
-    names = [problem.helpers[col] for col in problem.cols[edges].tolist()]
-    ranked = sorted(zip(extra_costs.tolist(), cost.tolist(), names, price.tolist(), used.tolist(), strict=True))
-    chosen = tuple(Option(name, own, paid, extra) for extra, own, name, paid, taken in ranked if taken)
-    free = [one for one in ranked if not one[-1]][:most]
-    others = tuple(Option(name, own, paid, extra) for extra, own, name, paid, _taken in free)
+    # What the household saves by giving up the dearest of its helpers, or by no longer being left out.
+    pair_costs = []
+    for position in np.flatnonzero(used):
+        helper_load = load[problem.cols[edges[position]]]
+        pair_costs.append(int(cost[position]) + problem.load_cost[helper_load - 1])
+    saving = max(pair_costs) if pair_costs else problem.unmet_cost(row, 0)
+    extra_costs = np.where(used, 0, np.maximum(0, cost + price - saving))
+
+    helper_ids = [problem.helpers[col] for col in problem.cols[edges].tolist()]
+    ranking = sorted(zip(extra_costs.tolist(), cost.tolist(), helper_ids, price.tolist(), used.tolist(), strict=True))
+    chosen_options = []
+    other_options = []
+    for extra_cost, pair_cost, helper_id, helper_price, is_used in ranking:
+        option = Option(helper_id, pair_cost, helper_price, extra_cost)
+        if is_used:
+            chosen_options.append(option)
+        else:
+            other_options.append(option)
+
     blocked_by: tuple[str, ...] = ()
     reason = "paired"
-    if len(chosen) < int(problem.demand[row]):
-        reason = "short" if chosen else "taken" if len(edges) else "no_candidates"
-        rival_edges = plan.edges[np.isin(problem.cols[plan.edges], problem.cols[edges])]
-        who = sorted(
-            {int(problem.rows[edge]) for edge in rival_edges} - {row}, key=lambda one: (-int(problem.risk[one]), one)
-        )
-        blocked_by = tuple(problem.households[one] for one in who)
+    if len(chosen_options) < int(problem.demand[row]):
+        if chosen_options:
+            reason = "short"
+        elif len(edges):
+            reason = "taken"
+        else:
+            reason = "no_candidates"
 
-    return Why(household, chosen, others, reason, blocked_by)
+        rival_edges = plan.edges[np.isin(problem.cols[plan.edges], problem.cols[edges])]
+        rival_rows = {int(problem.rows[edge]) for edge in rival_edges} - {row}
+        highest_risk_first = sorted(rival_rows, key=lambda rival: (-int(problem.risk[rival]), rival))
+        blocked_by = tuple(problem.households[rival] for rival in highest_risk_first)
+
+    return Why(household, tuple(chosen_options), tuple(other_options[:most]), reason, blocked_by)
 
 
 def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:

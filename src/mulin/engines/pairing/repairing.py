@@ -96,18 +96,19 @@ def repair(
     freed_helpers = {helper for household, helper in orphans if household in changed_households}
     waiting_households = _reset_changed_households(network, changed_households)
     joined_helpers = [index for index, name in enumerate(problem.helpers) if name in join] if join else []
-    chains = [
-        chain
-        for household, helper in sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
-        if (
-            chain := _convert_path_to_helper_changes(
-                problem, cost, network.assign_helper_to(household), {household: helper}
-            )
-        ).moves
-    ]
+
+    chains = []
+    highest_risk_first = sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
+    for household, helper in highest_risk_first:
+        path = network.assign_helper_to(household)
+        chain = _convert_path_to_helper_changes(problem, cost, path, {household: helper})
+        if chain.moves:
+            chains.append(chain)
+
     for household in waiting_households:
         path = network.assign_helper_to(household)
-        chains += [_convert_path_to_helper_changes(problem, cost, path, {})] if path else []
+        if path:
+            chains.append(_convert_path_to_helper_changes(problem, cost, path, {}))
 
     for helper in joined_helpers:
         network.raise_helper_price(helper)

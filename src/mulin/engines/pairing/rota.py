@@ -75,27 +75,21 @@ def _group_simultaneous_slots(slots: Sequence[Slot]) -> dict[str, int]:
         A slot ends before it begins, or overlaps in part (a helper's times must be the same or apart).
 
     """
-    block: dict[str, int] = {}
-    ends: tuple[int, int, int] | None = None
-    for slot in sorted(slots, key=lambda one: (one.day, one.begin, one.end)):
+    block_of: dict[str, int] = {}
+    previous: Slot | None = None
+    for slot in sorted(slots, key=lambda slot: (slot.day, slot.begin, slot.end)):
         if slot.end <= slot.begin:
             raise ValueError(f"slot {slot.id} ends before it begins")
 
-        if (
-            ends is not None
-            and ends[0] == slot.day
-            and slot.begin < ends[1]
-            and ends != (slot.day, slot.end, slot.begin)
-        ):
+        if previous is not None and (previous.day, previous.begin, previous.end) == (slot.day, slot.begin, slot.end):
+            block_of[slot.id] = max(block_of.values())
+        elif previous is not None and previous.day == slot.day and slot.begin < previous.end:
             raise ValueError(f"slot {slot.id} overlaps another in part")
-
-        if ends is None or ends != (slot.day, slot.end, slot.begin):
-            ends = (slot.day, slot.end, slot.begin)
-            block[slot.id] = len(set(block.values()))
         else:
-            block[slot.id] = max(block.values())
+            block_of[slot.id] = len(set(block_of.values()))
+        previous = slot
 
-    return block
+    return block_of
 
 
 def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tuple[str, str]] = ()) -> Rota:
@@ -108,7 +102,7 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
     slots : sequence of Slot
         Times of the week; each the same as another or apart from it.
     away : collection of (str, str)
-        Helper and slot at which she cannot.
+        Helper and slot in which that helper is not available.
 
     Returns
     -------
@@ -178,9 +172,8 @@ def _schedule_helper_week(
         ):
             node = day_nodes[index, slots_by_id[slot_id].day]
             cost = 0 if slot_id in wish.usual else CHANGED_TIME
-            arcs.append(
-                (net.add_arc(node, block_nodes[block_of[slot_id]], 1, cost), Duty(wish.helper, wish.household, slot_id))
-            )
+            arc = net.add_arc(node, block_nodes[block_of[slot_id]], 1, cost)
+            arcs.append((arc, Duty(wish.helper, wish.household, slot_id)))
 
         for (wish_index, _), node in day_nodes.items():
             if wish_index == index:
@@ -188,9 +181,11 @@ def _schedule_helper_week(
 
     net.send(source, sink, sum(max(0, wish.visits) for wish in wishes))
     duties = [duty for arc, duty in arcs if net.get_arc_flow(arc)]
-    short = [
-        (wish.helper, wish.household, left)
-        for wish in wishes
-        if (left := max(0, wish.visits) - sum(duty.household == wish.household for duty in duties))
-    ]
-    return duties, short
+
+    shortfalls = []
+    for wish in wishes:
+        scheduled_count = sum(duty.household == wish.household for duty in duties)
+        missing_count = max(0, wish.visits) - scheduled_count
+        if missing_count:
+            shortfalls.append((wish.helper, wish.household, missing_count))
+    return duties, shortfalls

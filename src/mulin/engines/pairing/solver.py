@@ -78,9 +78,8 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     has_other_demand = problem.wanted is not None and bool((problem.demand != 1).any())
     cost = discount_costs_of_current_pairs(problem, stability)
-    exceeds_float64 = (
-        2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
-    )  # SciPy reckons in float64
+    # SciPy computes in float64.
+    exceeds_float64 = 2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
     if backend == "csgraph" and (has_other_demand or exceeds_float64):
         raise ValueError("csgraph pairs each household with one helper, and sums below 2**53 seconds")
     if backend == "pure" or has_other_demand or not problem.households or (backend == "auto" and exceeds_float64):

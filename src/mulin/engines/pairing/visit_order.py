@@ -20,7 +20,7 @@ class Route:
     arrivals : tuple of int
         When each visit begins, waiting included, seconds after the start.
     end : int
-        When she is home again, seconds after the start.
+        When the helper is home again, seconds after the start.
 
     """
 
@@ -77,12 +77,18 @@ def route(
     spans = windows if windows is not None else [(0, 2**62)] * count
     table = _compute_earliest_finish_times(stops, walk, spans)
     all_stops = (1 << count) - 1
-    ends = [
-        (table[all_stops, last][0] + walk[last][count], last)
-        for last in range(count)
-        if (all_stops, last) in table and walk[last][count] >= 0
-    ]
-    return _trace_route(table, all_stops, *min(ends)) if ends else None
+
+    endings = []
+    for last in range(count):
+        walk_home = walk[last][count]
+        if (all_stops, last) in table and walk_home >= 0:
+            finish, _begin, _previous = table[all_stops, last]
+            endings.append((finish + walk_home, last))
+    if not endings:
+        return None
+
+    end, last = min(endings)
+    return _trace_route(table, all_stops, end, last)
 
 
 def _compute_earliest_finish_times(
@@ -92,13 +98,17 @@ def _compute_earliest_finish_times(
     home = len(stops)
     table: HeldKarpTable = {}
 
-    def try_next_stop(chosen: int, left: int, start: int, stop: int) -> None:
-        if chosen >> stop & 1 or walk[start][stop] < 0:
+    def try_next_stop(visited: int, leaves_at: int, start: int, stop: int) -> None:
+        # `visited` is a bit set of stops.
+        if (visited >> stop) & 1 or walk[start][stop] < 0:
             return
-        begin = max(left + walk[start][stop], spans[stop][0])
-        key = (chosen | 1 << stop, stop)
-        if begin <= spans[stop][1] and (key not in table or begin + stops[stop] < table[key][0]):
-            table[key] = (begin + stops[stop], begin, start if start != home else -1)
+
+        earliest, latest = spans[stop]
+        begin = max(leaves_at + walk[start][stop], earliest)
+        finish = begin + stops[stop]
+        key = (visited | (1 << stop), stop)
+        if begin <= latest and (key not in table or finish < table[key][0]):
+            table[key] = (finish, begin, start if start != home else -1)
 
     for stop in range(home):
         try_next_stop(0, 0, home, stop)

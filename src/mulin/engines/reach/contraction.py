@@ -84,9 +84,10 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     order = np.lexsort((-rank[chosen_halves], chain_end))
     start = np.concatenate([np.flatnonzero(np.diff(chain_end[order], prepend=-1)), [size]])
     ordered_halves = chosen_halves[order]
-    return Chains(
-        order, forward[order], start, tail[ordered_halves[start[:-1]]], tail[ordered_halves[start[1:] - 1] ^ 1]
-    )
+
+    edge_tails = tail[ordered_halves[start[:-1]]]
+    edge_heads = tail[ordered_halves[start[1:] - 1] ^ 1]
+    return Chains(order, forward[order], start, edge_tails, edge_heads)
 
 
 def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Ints]:

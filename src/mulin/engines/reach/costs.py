@@ -103,12 +103,14 @@ class Costs:
     def part(self, segment: Ints, along_mm: Ints) -> tuple[Ints, Ints]:
         """Return the milliseconds from a segment's start to a point on it, and from that point back."""
         length = np.maximum(self.net.length_mm[segment], 1)
-        pieces = []
-        for whole in (self.ahead[segment], self.back[segment]):
-            # Any millimetre of a blocked segment costs more than a day: a foothold in it is no way through.
-            inside = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
-            pieces.append(np.where(whole >= BLOCKED, inside, np.minimum(whole, BLOCKED) % BLOCKED * along_mm // length))
-        return pieces[0], pieces[1]
+
+        def compute_partial_ms(whole_ms: Ints) -> Ints:
+            # Any millimetre of a blocked segment costs more than a day, so that entering it gives no way through.
+            blocked_ms = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
+            open_ms = np.minimum(whole_ms, BLOCKED) % BLOCKED * along_mm // length
+            return np.where(whole_ms >= BLOCKED, blocked_ms, open_ms)
+
+        return compute_partial_ms(self.ahead[segment]), compute_partial_ms(self.back[segment])
 
 
 def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
@@ -139,11 +141,14 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
     flags = net.raw.flags[net.seg_way]
     flat_ms, blocked = compute_flat_ground_walking_times(net.length_mm, flags, walker)
     delay_ms = _compute_crossing_delays(net, walker, flags)
-    pieces = []
-    for factor, too_steep in _compute_slope_factors(net, walker, (flags & Way.STEPS) > 0):
-        pieces.append(np.where(blocked | too_steep, BLOCKED, np.rint(flat_ms * factor).astype(np.int64) + delay_ms))
 
-    return Costs(net, walker, pieces[0], pieces[1], _find_impassable_junctions(net, walker, minute))
+    times_by_direction = []
+    for factor, too_steep in _compute_slope_factors(net, walker, (flags & Way.STEPS) > 0):
+        walking_ms = np.rint(flat_ms * factor).astype(np.int64) + delay_ms
+        times_by_direction.append(np.where(blocked | too_steep, BLOCKED, walking_ms))
+
+    ahead, back = times_by_direction
+    return Costs(net, walker, ahead, back, _find_impassable_junctions(net, walker, minute))
 
 
 def compute_flat_ground_walking_times(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -62,6 +63,14 @@ class Outcome:
     sentence: str
 
 
+class _NearestSegment(NamedTuple):
+    """A point's projection onto a segment: the distance, the segment's index in `refs`, and the fraction along it."""
+
+    metres: float
+    step: int
+    share: float
+
+
 def apply_map_edits(raw: RawWays, edits: Sequence[Edit], reach_m: float = 30.0) -> tuple[RawWays, tuple[Outcome, ...]]:
     """Apply manual edits to the surveyed ways, in order.
 
@@ -94,12 +103,13 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
     # A ramp belongs to stairs even where a level path lies nearer.
     required_flags = int(Way.STEPS) if isinstance(edit, Ramp) else 0
     nearest = _find_nearest_segment(raw, edit.at, required_flags)
-    if nearest is None or nearest[0] > reach_m:
+    if nearest is None or nearest.metres > reach_m:
         edit_label = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
         way_label = "台阶" if required_flags else "路"
-        reason = (
-            f"附近 {reach_m:.0f} 米内没有{way_label}" if nearest is None else f"离最近的{way_label} {nearest[0]:.0f} 米"
-        )
+        if nearest is None:
+            reason = f"附近 {reach_m:.0f} 米内没有{way_label}"
+        else:
+            reason = f"离最近的{way_label} {nearest.metres:.0f} 米"
         return False, raw, f"{edit_label}没有放上路网：{reason}"
 
     if isinstance(edit, Gate):
@@ -108,7 +118,7 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
         spot[point] |= int(Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE)
         return True, replace(raw, spot=spot, hours={**(raw.hours or {}), point: edit.hours}), "已加小区门"
 
-    raw, way = _split_way_at_junctions(raw, nearest[1])
+    raw, way = _split_way_at_junctions(raw, nearest.step)
     flags = raw.flags.copy()
     flags[way] |= int(Way.RAMP if isinstance(edit, Ramp) else Way.CLOSED)
     name = raw.names[int(raw.name[way])] or "无名路"
@@ -144,16 +154,17 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     return raw, way + len(cut_before)
 
 
-def _insert_gate_point_off_junction(raw: RawWays, at: Point, found: tuple[float, int, float]) -> tuple[RawWays, int]:
+def _insert_gate_point_off_junction(raw: RawWays, at: Point, nearest: _NearestSegment) -> tuple[RawWays, int]:
     """Return the point for a new gate, avoiding junctions, where the gate would shut every way that meets."""
-    joined, point = _insert_point_on_segment(raw, at, found)
-    if not _find_junction_points(joined)[point]:
-        return joined, point
-    metres, step, share = found
-    return _insert_point_on_segment(raw, at, (metres, step, min(max(share, 0.01), 0.99)), within_m=0)
+    edited_ways, point = _insert_point_on_segment(raw, at, nearest)
+    if not _find_junction_points(edited_ways)[point]:
+        return edited_ways, point
+
+    inner_share = min(max(nearest.share, 0.01), 0.99)
+    return _insert_point_on_segment(raw, at, nearest._replace(share=inner_share), within_m=0)
 
 
-def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> tuple[float, int, float] | None:
+def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> _NearestSegment | None:
     """Return the segment nearest to a point, or None if no way has the flags in `only`."""
     steps = raw.steps(only)
     if not len(steps):
@@ -169,11 +180,11 @@ def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> tuple[float
     share = np.clip(-(ax * (bx - ax) + ay * (by - ay)) / np.where(squared_length > 0, squared_length, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * (bx - ax), ay + share * (by - ay))
     index = int(np.argmin(metres))
-    return float(metres[index]), int(steps[index]), float(share[index])
+    return _NearestSegment(float(metres[index]), int(steps[index]), float(share[index]))
 
 
 def _insert_point_on_segment(
-    raw: RawWays, at: Point, nearest: tuple[float, int, float], within_m: int = 1
+    raw: RawWays, at: Point, nearest: _NearestSegment, within_m: int = 1
 ) -> tuple[RawWays, int]:
     """Return a network point at a projected position: a nearby end of the segment, or a newly inserted point."""
     _, step, share = nearest
@@ -187,43 +198,42 @@ def _insert_point_on_segment(
         if np.hypot((raw.lon7[end] - lon7) * east, (raw.lat7[end] - lat7) * north) < within_m * 1e7:
             return raw, end
 
-    heights = int(raw.height_cm[a]), int(raw.height_cm[b])
-    height = NO_HEIGHT if NO_HEIGHT in heights else round(heights[0] + share * (heights[1] - heights[0]))
+    height_a = int(raw.height_cm[a])
+    height_b = int(raw.height_cm[b])
+    height = NO_HEIGHT if NO_HEIGHT in {height_a, height_b} else round(height_a + share * (height_b - height_a))
     raw, point = _append_point(raw, (int(lon7), int(lat7)), height)
 
     given_length = int(raw.length_mm[step])
     lengths = raw.length_mm.copy()
     is_later_way = np.arange(len(raw.start)) > np.searchsorted(raw.start, step, side="right") - 1
     # A split step of given length keeps at least 1 mm on each side, for 0 means "straight line".
-    parts = (
-        (max(1, round(given_length * share)), max(1, given_length - round(given_length * share)))
-        if given_length
-        else (0, 0)
+    first_length = second_length = 0
+    if given_length:
+        first_length = max(1, round(given_length * share))
+        second_length = max(1, given_length - round(given_length * share))
+    lengths[step] = first_length
+
+    raw = replace(
+        raw,
+        refs=np.insert(raw.refs, step + 1, point),
+        length_mm=np.insert(lengths, step + 1, second_length),
+        start=raw.start + is_later_way,
     )
-    lengths[step] = parts[0]
-    return (
-        replace(
-            raw,
-            refs=np.insert(raw.refs, step + 1, point),
-            length_mm=np.insert(lengths, step + 1, parts[1]),
-            start=raw.start + is_later_way,
-        ),
-        point,
-    )
+    return raw, point
 
 
 def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[RawWays, int]:
-    return (
-        replace(
-            raw,
-            lon7=np.append(raw.lon7, at[0]),
-            lat7=np.append(raw.lat7, at[1]),
-            height_cm=np.append(raw.height_cm, height),
-            spot=np.append(raw.spot, 0),
-            point_id=np.append(raw.point_id, min(0, int(raw.point_id.min(initial=0))) - 1),
-        ),
-        len(raw.lon7),
+    point = len(raw.lon7)
+    lowest_id = min(0, int(raw.point_id.min(initial=0)))  # added points get negative ids
+    raw = replace(
+        raw,
+        lon7=np.append(raw.lon7, at[0]),
+        lat7=np.append(raw.lat7, at[1]),
+        height_cm=np.append(raw.height_cm, height),
+        spot=np.append(raw.spot, 0),
+        point_id=np.append(raw.point_id, lowest_id - 1),
     )
+    return raw, point
 
 
 def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]:
@@ -234,11 +244,12 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
     joined_points = {}
     joined_ends = []
     is_wall = edit.flags & BARRIERS
-    for position in () if is_wall else (0, len(edit.points) - 1):
-        found = _find_nearest_segment(raw, edit.points[position])
-        if found is not None and found[0] <= reach_m:
-            raw, joined_points[position] = _insert_point_on_segment(raw, edit.points[position], found)
-            joined_ends.append(position)
+    if not is_wall:
+        for position in (0, len(edit.points) - 1):
+            nearest = _find_nearest_segment(raw, edit.points[position])
+            if nearest is not None and nearest.metres <= reach_m:
+                raw, joined_points[position] = _insert_point_on_segment(raw, edit.points[position], nearest)
+                joined_ends.append(position)
 
     if not joined_ends and not is_wall:
         return False, original_ways, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"

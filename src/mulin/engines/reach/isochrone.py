@@ -92,9 +92,9 @@ def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], li
     lines = shapely.linestrings(np.stack([begin, end], axis=1))
 
     origin_xy = net.project(origin.lon7, origin.lat7)
-    shape = shapely.union_all(
-        [shapely.buffer(shapely.union_all(lines), width_m), shapely.buffer(shapely.Point(origin_xy[0]), width_m)]
-    )
+    widened_ways = shapely.buffer(shapely.union_all(lines), width_m)
+    origin_disc = shapely.buffer(shapely.Point(origin_xy[0]), width_m)
+    shape = shapely.union_all([widened_ways, origin_disc])
     east, north = metres_per_degree(np.array(net.origin[1] / 1e7))
 
     def metres_to_degrees(xy: Floats) -> Floats:
@@ -155,43 +155,50 @@ def _add_reachable_parts_of_start_edge(
     spent_ms = offset_ms
     begin_mm = int(origin.along_mm[0])
     for seg in range(origin_segment, edge_segments.stop):
-        part = int(cost.part(np.array([seg]), np.array([begin_mm]))[0][0])
-        rest = int(cost.ahead[seg]) - part
-        stretch = int(
-            _compute_distance_walked(np.array([limit - spent_ms]), np.array([rest]), net.length_mm[[seg]] - begin_mm)[0]
-        )
-        own_parts.append((seg, begin_mm, begin_mm + stretch))
-        spent_ms = spent_ms + rest
+        ahead_ms, _back_ms = cost.part(np.array([seg]), np.array([begin_mm]))
+        rest_ms = int(cost.ahead[seg]) - int(ahead_ms[0])
+        rest_mm = net.length_mm[[seg]] - begin_mm
+        walked_mm = int(_compute_distance_walked(np.array([limit - spent_ms]), np.array([rest_ms]), rest_mm)[0])
+        own_parts.append((seg, begin_mm, begin_mm + walked_mm))
+        spent_ms += rest_ms
         begin_mm = 0
 
     spent_ms = offset_ms
     for seg in range(origin_segment, edge_segments.start - 1, -1):
-        end = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
-        part = int(cost.part(np.array([seg]), np.array([end]))[1][0])
-        stretch = int(_compute_distance_walked(np.array([limit - spent_ms]), np.array([part]), np.array([end]))[0])
-        own_parts.append((seg, end - stretch, end))
-        spent_ms += part
+        end_mm = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
+        _ahead_ms, back_ms = cost.part(np.array([seg]), np.array([end_mm]))
+        rest_ms = int(back_ms[0])
+        walked_mm = int(
+            _compute_distance_walked(np.array([limit - spent_ms]), np.array([rest_ms]), np.array([end_mm]))[0]
+        )
+        own_parts.append((seg, end_mm - walked_mm, end_mm))
+        spent_ms += rest_ms
 
-    kept = [(s[outside], lo[outside], hi[outside]) for s, lo, hi in pieces for outside in [net.seg_edge[s] != edge]]
-    for s, lo, hi in pieces:
-        inside = net.seg_edge[s] == edge
-        own_parts += list(zip(s[inside].tolist(), lo[inside].tolist(), hi[inside].tolist(), strict=True))
+    other_pieces = []
+    for segments, lows, highs in pieces:
+        on_edge = net.seg_edge[segments] == edge
+        other_pieces.append((segments[~on_edge], lows[~on_edge], highs[~on_edge]))
+        own_parts.extend(zip(segments[on_edge].tolist(), lows[on_edge].tolist(), highs[on_edge].tolist(), strict=True))
 
-    merged = [
-        (seg, lo, hi)
-        for seg in edge_segments
-        for lo, hi in _merge_intervals([(lo, hi) for s, lo, hi in own_parts if s == seg])
-    ]
-    columns = zip(*merged, strict=True) if merged else [(), (), ()]
-    segment, low, high = (np.array(column, np.int64) for column in columns)
-    return [*kept, (segment, low, high)]
+    merged_parts: list[tuple[int, int, int]] = []
+    for seg in edge_segments:
+        stretches = [(low, high) for part_seg, low, high in own_parts if part_seg == seg]
+        merged_parts.extend((seg, low, high) for low, high in _merge_intervals(stretches))
+
+    columns = zip(*merged_parts, strict=True) if merged_parts else [(), (), ()]
+    segments, lows, highs = (np.array(column, np.int64) for column in columns)
+    return [*other_pieces, (segments, lows, highs)]
 
 
 def _merge_intervals(stretches: list[tuple[int, int]]) -> list[tuple[int, int]]:
     merged: list[tuple[int, int]] = []
-    for low, high in sorted(stretch for stretch in stretches if stretch[1] > stretch[0]):
+    for low, high in sorted(stretches):
+        if high <= low:
+            continue
+
         if merged and low <= merged[-1][1]:
-            merged[-1] = (merged[-1][0], max(merged[-1][1], high))
+            last_low, last_high = merged[-1]
+            merged[-1] = (last_low, max(last_high, high))
         else:
             merged.append((low, high))
     return merged

@@ -117,32 +117,24 @@ def _connect_new_junction(
     u = int(net.u[station.edge])
     v = int(net.v[station.edge])
     position = (station.segment, station.along_mm)
-    added_edges.add_edge(
-        u,
-        station.node,
-        _copy_segments_between(cost, (first, 0), position, (get_junction_point(u), get_junction_point(station.node))),
-    )
-    added_edges.add_edge(
-        station.node,
-        v,
-        _copy_segments_between(
-            cost,
-            position,
-            (last - 1, int(net.length_mm[last - 1])),
-            (get_junction_point(station.node), get_junction_point(v)),
-        ),
-    )
+
+    edge_begin = (first, 0)
+    edge_end = (last - 1, int(net.length_mm[last - 1]))
+    station_point = get_junction_point(station.node)
+    segments_from_u = _copy_segments_between(cost, edge_begin, position, (get_junction_point(u), station_point))
+    added_edges.add_edge(u, station.node, segments_from_u)
+    segments_to_v = _copy_segments_between(cost, position, edge_end, (station_point, get_junction_point(v)))
+    added_edges.add_edge(station.node, v, segments_to_v)
+
     for other in stations:
         if other.edge == station.edge:
             other_position = (other.segment, other.along_mm)
-            ends = (station.node, other.node) if position <= other_position else (other.node, station.node)
+            tail, head = (station.node, other.node) if position <= other_position else (other.node, station.node)
+            points = (get_junction_point(tail), get_junction_point(head))
             segments = _copy_segments_between(
-                cost,
-                min(position, other_position),
-                max(position, other_position),
-                (get_junction_point(ends[0]), get_junction_point(ends[1])),
+                cost, min(position, other_position), max(position, other_position), points
             )
-            added_edges.add_edge(*ends, segments)
+            added_edges.add_edge(tail, head, segments)
 
 
 def _copy_segments_between(
@@ -150,9 +142,11 @@ def _copy_segments_between(
 ) -> list[Ints]:
     """Copy the segments between two positions on an edge, cut at both and ending at the given points."""
     net = cost.net
-    run = np.arange(begin[0], end[0] + 1)
-    low = np.where(run == begin[0], begin[1], 0)
-    high = np.where(run == end[0], end[1], net.length_mm[run])
+    first_segment, begin_mm = begin
+    last_segment, end_mm = end
+    run = np.arange(first_segment, last_segment + 1)
+    low = np.where(run == first_segment, begin_mm, 0)
+    high = np.where(run == last_segment, end_mm, net.length_mm[run])
 
     a = net.seg_a[run].copy()
     b = net.seg_b[run].copy()

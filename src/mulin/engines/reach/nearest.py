@@ -63,10 +63,11 @@ def find_network_entry_junctions(
     net = cost.net
     attached = np.flatnonzero(points.edge >= 0)
     edge = points.edge[attached]
-    ends = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
+    u_ms, v_ms = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
+
     point_parts = [attached, attached]
     node_parts = [net.u[edge], net.v[edge]]
-    ms_parts = [ends[0][attached], ends[1][attached]]
+    ms_parts = [u_ms[attached], v_ms[attached]]
     if net.stations:
         stations = snap_mid_edge_junctions(net)
         station_costs = compute_times_to_edge_ends(cost, stations)
@@ -182,16 +183,17 @@ def compute_home_to_facility_times(
 
     points = reach.places[number]
     pairs = find_pairs_on_same_edge(doors, points)
+    direct_door, direct_facility = pairs
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
     direct_ms = compute_same_edge_times(doors, foot, points, compute_times_to_edge_ends(reach.cost, points), pairs)
     if facility:
         _, root = reach.tree(number)
-        facility_index = np.concatenate([root[node], pairs[1]])
+        facility_index = np.concatenate([root[node], direct_facility])
     else:
-        facility_index = np.zeros(len(node) + len(pairs[1]), np.int64)
+        facility_index = np.zeros(len(node) + len(direct_facility), np.int64)
 
-    first_junction = np.concatenate([node, np.full(len(pairs[0]), -1)])
-    door = np.concatenate([entry_door, pairs[0]])
+    first_junction = np.concatenate([node, np.full(len(direct_door), -1)])
+    door = np.concatenate([entry_door, direct_door])
     total = np.concatenate([total, direct_ms])
 
     # Keep the fastest way of each door.
@@ -315,13 +317,15 @@ class Several:
         entry_door, node, ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
         count = np.diff(self.indptr)[node]
         row = np.repeat(self.indptr[node] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
+
         pairs = find_pairs_on_same_edge(doors, self.places)
-        direct_ms = compute_same_edge_times(
-            doors, foot, self.places, compute_times_to_edge_ends(self.cost, self.places), pairs
-        )
-        door = np.concatenate([np.repeat(entry_door, count), pairs[0]])
+        direct_door, direct_facility = pairs
+        facility_costs = compute_times_to_edge_ends(self.cost, self.places)
+        direct_ms = compute_same_edge_times(doors, foot, self.places, facility_costs, pairs)
+
+        door = np.concatenate([np.repeat(entry_door, count), direct_door])
         total = np.concatenate([np.repeat(ms, count) + self.time_ms[row], direct_ms])
-        facility = np.concatenate([self.facility[row], pairs[1]])
+        facility = np.concatenate([self.facility[row], direct_facility])
         within_limit = np.flatnonzero(total <= self.limit_ms)
         nearest_rows = within_limit[
             select_k_nearest_per_group(door[within_limit], total[within_limit], facility[within_limit], self.k)
@@ -361,9 +365,8 @@ def several(
         rows.append((node, ms.astype(np.int64), np.full(len(node), number)))
 
     empty = np.empty(0, np.int64)
-    node, ms_all, facility = (
-        np.concatenate([empty, *column]) for column in (zip(*rows, strict=True) if rows else [()] * 3)
-    )
+    columns = zip(*rows, strict=True) if rows else [()] * 3
+    node, ms_all, facility = (np.concatenate([empty, *column]) for column in columns)
     nearest_rows = select_k_nearest_per_group(node, ms_all, facility, k)
     indptr = np.searchsorted(node[nearest_rows], np.arange(cost.net.size + 1))
     return Several(cost, limit_ms, k, points, indptr, ms_all[nearest_rows], facility[nearest_rows])
@@ -371,9 +374,8 @@ def several(
 
 def list_search_start_junctions(cost: Costs, points: Snap, *, towards: bool) -> list[SearchStarts]:
     """Return the starting junctions and times of one search for each snapped point."""
-    point, node, ms = find_network_entry_junctions(
-        cost, points, compute_times_to_edge_ends(cost, points), towards=towards
-    )
+    access_costs = compute_times_to_edge_ends(cost, points)
+    point, node, ms = find_network_entry_junctions(cost, points, access_costs, towards=towards)
     order = np.argsort(point, kind="stable")
     cuts = np.searchsorted(point[order], np.arange(1, len(points)))
     return list(zip(np.split(node[order], cuts), np.split(ms[order], cuts), strict=True)) if len(points) else []

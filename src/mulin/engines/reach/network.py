@@ -127,10 +127,11 @@ class Network:
 
     def project(self, lon7: Ints, lat7: Ints) -> Floats:
         """Convert WGS-84 points in 1e-7 degree to local metres, shape (K, 2)."""
-        east, north = metres_per_degree(np.array(self.origin[1] / 1e7))
-        return np.stack(
-            [(lon7 - self.origin[0]) * (east / 1e7), (lat7 - self.origin[1]) * (north / 1e7)], axis=-1
-        ).astype(np.float64)
+        origin_lon7, origin_lat7 = self.origin
+        east, north = metres_per_degree(np.array(origin_lat7 / 1e7))
+        x = (lon7 - origin_lon7) * (east / 1e7)
+        y = (lat7 - origin_lat7) * (north / 1e7)
+        return np.stack([x, y], axis=-1).astype(np.float64)
 
     @cached_property
     def seg_edge(self) -> Ints:
@@ -165,9 +166,9 @@ class Network:
         piece_counts = np.maximum(np.ceil(np.hypot(*(b - a).T) / PIECE_M), 1).astype(np.int64)
         owner = np.repeat(np.arange(len(a)), piece_counts)
         piece_index = np.arange(len(owner)) - np.repeat(np.cumsum(piece_counts) - piece_counts, piece_counts)
-        return owner, scipy.spatial.cKDTree(
-            a[owner] + (b - a)[owner] * ((piece_index + 0.5) / piece_counts[owner])[:, None]
-        )
+        share = (piece_index + 0.5) / piece_counts[owner]
+        midpoints = a[owner] + (b - a)[owner] * share[:, None]
+        return owner, scipy.spatial.cKDTree(midpoints)
 
     @cached_property
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
@@ -265,9 +266,9 @@ def _find_required_junctions(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArr
 
 def label_connected_components(u: Ints, v: Ints, size: int) -> Ints:
     """Return each junction's connected component, numbered from the largest, shape (N,)."""
-    _, label = scipy.sparse.csgraph.connected_components(
-        scipy.sparse.coo_array((np.ones(len(u), np.int8), (u, v)), shape=(size, size)), directed=False
-    )
+    graph = scipy.sparse.coo_array((np.ones(len(u), np.int8), (u, v)), shape=(size, size))
+    _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
+
     by_size = np.argsort(-np.bincount(label), kind="stable")
     rank = np.empty(len(by_size), np.int64)
     rank[by_size] = np.arange(len(by_size))

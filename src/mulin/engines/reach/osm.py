@@ -44,7 +44,8 @@ def read_osm(path: Path, box: Box | None = None, progress: Progress | None = Non
         raise BadExtract(f"找不到文件 {path.name}")
 
     raw = _parse_osm_file(path, progress, box).filter_by_box(box).to_raw_ways()
-    if not (raw.flags & int(BARRIERS) == 0).any():
+    is_walkable = (raw.flags & int(BARRIERS)) == 0
+    if not is_walkable.any():
         raise NoWays(f"{path.name} 里没有可以步行的路" + ("（所选范围内）" if box else ""))
     return raw
 
@@ -137,7 +138,10 @@ def _parse_point_tags(tags: Tags) -> tuple[int, int] | None:
 
 
 def _has_point_in_box(points: list[tuple[int, int, int]], box: Box | None) -> bool:
-    return box is None or any(box[0] <= x <= box[2] and box[1] <= y <= box[3] for _ref, x, y in points)
+    if box is None:
+        return True
+    west, south, east, north = box
+    return any(west <= x <= east and south <= y <= north for _ref, x, y in points)
 
 
 def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = None) -> ParsedWays:
@@ -169,9 +173,9 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
                 if not _has_point_in_box(points, box):  # a province would not fit into memory
                     continue
 
-                ids += [point[0] for point in points]
-                xs += [point[1] for point in points]
-                ys += [point[2] for point in points]
+                ids += [ref for ref, _x, _y in points]
+                xs += [x for _ref, x, _y in points]
+                ys += [y for _ref, _x, y in points]
                 point_counts.append(len(points))
                 flags.append(flag)
                 way_ids.append(element.id)
@@ -254,7 +258,7 @@ def read_features(path: Path, keys: tuple[str, ...] = ("amenity", "shop", "leisu
                 if ring:
                     # The closing point would count twice.
                     corners = ring[:-1] if len(ring) > 1 and ring[0] == ring[-1] else ring
-                    middle = [sum(axis) // len(corners) for axis in zip(*corners, strict=True)]
-                    yield Feature("way", element.id, middle[0], middle[1], dict(element.tags), ring)
+                    lon7, lat7 = (sum(axis) // len(corners) for axis in zip(*corners, strict=True))
+                    yield Feature("way", element.id, lon7, lat7, dict(element.tags), ring)
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
         raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error

@@ -93,9 +93,8 @@ def explain(reach: Reach, door: Snap, need: str, name: str = "", facility_name: 
     """
     number = reach.index(need)
     name = name or need
-    time, facilities, first_junctions = compute_home_to_facility_times(
-        reach, number, door, compute_times_to_edge_ends(reach.cost, door)
-    )
+    access_costs = compute_times_to_edge_ends(reach.cost, door)
+    time, facilities, first_junctions = compute_home_to_facility_times(reach, number, door, access_costs)
     if time[0] == UNREACHED:
         return _explain_unreachable(reach, number, door, name)
 
@@ -127,10 +126,15 @@ def _describe_route(
         crossings += bool(on_foot and net.raw.spot[b] & CROSSINGS)
 
     metres = (length_mm + off_way_mm) // 1000
-    details = [f"其中台阶 {stairs_mm // 1000} 米"] if stairs_mm >= 1000 else []
-    details += [f"过街 {crossings} 次"] if crossings else []
-    details += [f"上坡 {climb_cm // 100} 米"] if climb_cm >= 300 else []
-    minutes = max(-(-ms // 60000), 1)
+    details = []
+    if stairs_mm >= 1000:
+        details.append(f"其中台阶 {stairs_mm // 1000} 米")
+    if crossings:
+        details.append(f"过街 {crossings} 次")
+    if climb_cm >= 300:
+        details.append(f"上坡 {climb_cm // 100} 米")
+
+    minutes = max(-(-ms // 60000), 1)  # rounded up
     return Route(
         facility=facility,
         seconds=-(-ms // 1000),
@@ -144,6 +148,10 @@ def _describe_route(
         obstacle=None,
         sentence="，".join([f"到{place}步行约 {minutes} 分钟", f"{metres:,} 米", *details]) + "。",
     )
+
+
+def _reverse_spans(spans: list[SegmentSpan]) -> list[SegmentSpan]:
+    return [(seg, end, begin) for seg, begin, end in reversed(spans)]
 
 
 def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[SegmentSpan]:
@@ -167,13 +175,16 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
         high = int(topology.first[slot + 1]) if slot + 1 < len(topology.first) else len(topology.arcs)
         arcs = topology.arcs[low:high]
         arc = int(arcs[np.argmin(cost.arc_ms[arcs])])
-        run = range(int(net.seg_start[arc % edge_count]), int(net.seg_start[arc % edge_count + 1]))
-        edge_spans = [(seg, 0, int(net.length_mm[seg])) for seg in run]
-        pieces += edge_spans if arc < edge_count else [(seg, end, begin) for seg, begin, end in reversed(edge_spans)]
+
+        # Arcs from `edge_count` on walk their edge backwards.
+        edge = arc % edge_count
+        segments = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
+        edge_spans = [(seg, 0, int(net.length_mm[seg])) for seg in segments]
+        pieces += edge_spans if arc < edge_count else _reverse_spans(edge_spans)
         node = next_node
 
     spans_from_goal = _trace_route_to_junction(cost, int(goal.edge[0]), goal_position, node, towards=True)
-    return pieces + [(seg, end, begin) for seg, begin, end in reversed(spans_from_goal)]
+    return pieces + _reverse_spans(spans_from_goal)
 
 
 def _trace_route_to_junction(
@@ -183,12 +194,17 @@ def _trace_route_to_junction(
     net = cost.net
     first = int(net.seg_start[edge])
     last = int(net.seg_start[edge + 1])
-    ends = [
-        (first, 0) if net.u[edge] == node else None,
-        (last - 1, int(net.length_mm[last - 1])) if net.v[edge] == node else None,
-        *((s.segment, s.along_mm) for s in net.stations if s.node == node and s.edge == edge),
+
+    ends = []
+    if net.u[edge] == node:
+        ends.append((first, 0))
+    if net.v[edge] == node:
+        ends.append((last - 1, int(net.length_mm[last - 1])))
+    ends += [
+        (station.segment, station.along_mm) for station in net.stations if station.node == node and station.edge == edge
     ]
-    ways = [_list_segment_spans_between(cost, position, end) for end in ends if end is not None]
+
+    ways = [_list_segment_spans_between(cost, position, end) for end in ends]
     return min(ways, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
 
 
@@ -196,20 +212,25 @@ def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = Fa
     """Return the milliseconds needed to walk the segment spans, or to walk them backwards if `towards`."""
     total = 0
     for seg, begin, end in pieces:
-        ahead = (end >= begin) != towards
-        low, high = (int(cost.part(np.array([seg]), np.array([mm]))[0 if ahead else 1][0]) for mm in (begin, end))
-        total += abs(high - low)
+        ahead_ms, back_ms = cost.part(np.array([seg, seg]), np.array([begin, end]))
+        is_forward = (end >= begin) != towards
+        begin_ms, end_ms = ahead_ms if is_forward else back_ms
+        total += abs(int(end_ms) - int(begin_ms))
     return total
 
 
 def _list_segment_spans_between(cost: Costs, start: tuple[int, int], finish: tuple[int, int]) -> list[SegmentSpan]:
     if start > finish:
-        return [(seg, end, begin) for seg, begin, end in reversed(_list_segment_spans_between(cost, finish, start))]
-    run = range(start[0], finish[0] + 1)
-    length = cost.net.length_mm
-    return [
-        (seg, start[1] if seg == start[0] else 0, finish[1] if seg == finish[0] else int(length[seg])) for seg in run
-    ]
+        return _reverse_spans(_list_segment_spans_between(cost, finish, start))
+
+    first_segment, start_mm = start
+    last_segment, finish_mm = finish
+    spans = []
+    for seg in range(first_segment, last_segment + 1):
+        begin = start_mm if seg == first_segment else 0
+        end = finish_mm if seg == last_segment else int(cost.net.length_mm[seg])
+        spans.append((seg, begin, end))
+    return spans
 
 
 def _interpolate_position(cost: Costs, segment: int, along_mm: int) -> tuple[int, int]:
@@ -217,7 +238,11 @@ def _interpolate_position(cost: Costs, segment: int, along_mm: int) -> tuple[int
     a = net.seg_a[segment]
     b = net.seg_b[segment]
     length = max(int(net.length_mm[segment]), 1)
-    return tuple(int(axis[a]) + int(axis[b] - axis[a]) * along_mm // length for axis in (net.raw.lon7, net.raw.lat7))  # type: ignore[return-value]
+
+    def interpolate(axis: Ints) -> int:
+        return int(axis[a]) + int(axis[b] - axis[a]) * along_mm // length
+
+    return interpolate(net.raw.lon7), interpolate(net.raw.lat7)
 
 
 def _build_route_polyline(
@@ -230,29 +255,48 @@ def _build_route_polyline(
     return tuple(point for index, point in enumerate(points) if index == 0 or point != points[index - 1])
 
 
+@dataclass
+class _Stretch:
+    """Consecutive spans of one street and kind, with the bearings at which they begin and end."""
+
+    name: str
+    kind: str
+    length_mm: int
+    first_bearing: float
+    last_bearing: float
+
+
+def _get_leg_kind(flags: int, *, wheels: bool) -> str:
+    if flags & Way.STEPS:
+        return "ramp" if flags & Way.RAMP and wheels else "steps"
+    return "path" if flags & Way.FOOTPATH else "way"
+
+
 def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg, ...]:
     net = cost.net
     raw = cost.net.raw
-    found: list[tuple[str, str, int, float, float]] = []
+    stretches: list[_Stretch] = []
     for seg, begin, end in pieces:
         if begin == end:
             continue
 
-        flags = int(raw.flags[net.seg_way[seg]])
-        name = raw.names[int(raw.name[net.seg_way[seg]])]
-        on_ramp = flags & Way.STEPS and flags & Way.RAMP and cost.walker.wheels
-        kind = "ramp" if on_ramp else "steps" if flags & Way.STEPS else "path" if flags & Way.FOOTPATH else "way"
+        way = net.seg_way[seg]
+        name = raw.names[int(raw.name[way])]
+        kind = _get_leg_kind(int(raw.flags[way]), wheels=cost.walker.wheels)
         dx, dy = net.xy[net.seg_b[seg]] - net.xy[net.seg_a[seg]]
         bearing = float(np.degrees(np.arctan2(dx, dy))) + (180.0 if end < begin else 0.0)
-        if found and found[-1][:2] == (name, kind):
-            found[-1] = (name, kind, found[-1][2] + abs(end - begin), found[-1][3], bearing)
+
+        if stretches and (stretches[-1].name, stretches[-1].kind) == (name, kind):
+            stretches[-1].length_mm += abs(end - begin)
+            stretches[-1].last_bearing = bearing
         else:
-            found.append((name, kind, abs(end - begin), bearing, bearing))
+            stretches.append(_Stretch(name, kind, abs(end - begin), bearing, bearing))
 
     legs = []
-    for index, (name, kind, mm, bearing, _) in enumerate(found):
-        turn = _describe_turn(bearing - found[index - 1][4]) if index else ""
-        legs.append(Leg(name, kind, -(-mm // 1000), turn))
+    for index, stretch in enumerate(stretches):
+        turn = _describe_turn(stretch.first_bearing - stretches[index - 1].last_bearing) if index else ""
+        metres = -(-stretch.length_mm // 1000)  # rounded up
+        legs.append(Leg(stretch.name, stretch.kind, metres, turn))
 
     return tuple(legs)
 
@@ -311,9 +355,8 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
     if time[0] == UNREACHED:
         return None
 
-    pieces = trace_route_segments(
-        unhindered_reach, 0, door, reach.places[number].take([int(facilities[0])]), int(first_junctions[0])
-    )
+    goal = reach.places[number].take([int(facilities[0])])
+    pieces = trace_route_segments(unhindered_reach, 0, door, goal, int(first_junctions[0]))
     return _find_first_obstacle(cost, pieces)
 
 
@@ -322,7 +365,8 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
     raw = cost.net.raw
     shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     for index, (seg, begin, end) in enumerate(pieces):
-        if (cost.ahead if end >= begin else cost.back)[seg] >= BLOCKED:
+        segment_ms = cost.ahead if end >= begin else cost.back
+        if segment_ms[seg] >= BLOCKED:
             flags = int(raw.flags[net.seg_way[seg]])
             if flags & Way.STEPS and cost.walker.stairs_ms_per_m is None:
                 kind = "steps"

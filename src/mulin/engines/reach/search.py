@@ -114,12 +114,14 @@ def search_from_each_start(
         local_graph = graph[local_nodes][:, local_nodes]
         # Rows are dense: a few million numbers at a time are enough.
         batch_size = max(1, 4_000_000 // len(local_nodes))
-        for some in (tile_starts[begin : begin + batch_size] for begin in range(0, len(tile_starts), batch_size)):
-            local_starts = [(np.searchsorted(local_nodes, node), entry_ms) for _, node, entry_ms in some]
-            virtual_sources = np.arange(len(local_nodes), len(local_nodes) + len(some))
+        for begin in range(0, len(tile_starts), batch_size):
+            batch = tile_starts[begin : begin + batch_size]
+            local_starts = [(np.searchsorted(local_nodes, node), entry_ms) for _, node, entry_ms in batch]
+            virtual_sources = np.arange(len(local_nodes), len(local_nodes) + len(batch))
             distances = scipy.sparse.csgraph.dijkstra(
                 add_virtual_sources(local_graph, local_starts), indices=virtual_sources, limit=limit_ms + 1.0
             )
-            for (number, _, _), line in zip(some, np.atleast_2d(distances), strict=True):
+
+            for (number, _, _), line in zip(batch, np.atleast_2d(distances), strict=True):
                 reached = np.flatnonzero(np.isfinite(line[: len(local_nodes)]))
                 yield number, local_nodes[reached], (line[reached] - 1).astype(np.int32)

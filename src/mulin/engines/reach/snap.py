@@ -220,11 +220,11 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     back = cost.sum_back
     offset = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
     return AccessCosts(
-        back[segment] - back[first] + part_back + offset,
-        ahead[last] - ahead[segment + 1] + rest_ahead + offset,
-        ahead[segment] - ahead[first] + part_ahead + offset,
-        back[last] - back[segment + 1] + rest_back + offset,
-        offset,
-        ahead[segment] + part_ahead,
-        back[segment] + part_back,
+        to_u=back[segment] - back[first] + part_back + offset,
+        to_v=ahead[last] - ahead[segment + 1] + rest_ahead + offset,
+        from_u=ahead[segment] - ahead[first] + part_ahead + offset,
+        from_v=back[last] - back[segment + 1] + rest_back + offset,
+        offset_ms=offset,
+        ahead=ahead[segment] + part_ahead,
+        back=back[segment] + part_back,
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import tomllib
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -83,16 +83,10 @@ class Walker:
         >>> walkers()["old"].with_speed(400).stairs_ms_per_m
         6250
         """
-        stairs = self.stairs_ms_per_m
-        return Walker(
-            **(
-                self.__dict__
-                | {
-                    "speed_mm_s": speed_mm_s,
-                    "stairs_ms_per_m": None if stairs is None else stairs * self.speed_mm_s // max(speed_mm_s, 1),
-                }
-            )
-        )
+        stairs_ms_per_m = self.stairs_ms_per_m
+        if stairs_ms_per_m is not None:
+            stairs_ms_per_m = stairs_ms_per_m * self.speed_mm_s // max(speed_mm_s, 1)
+        return replace(self, speed_mm_s=speed_mm_s, stairs_ms_per_m=stairs_ms_per_m)
 
 
 def read_walkers(text: str) -> dict[str, Walker]:

@@ -165,8 +165,11 @@ def parse_point_flags(tags: Tags) -> int:
     flags = 0
     if tags.get("highway", "") == "crossing":
         kind = tags.get("crossing", "")
-        marked = kind in {"marked", "zebra", "uncontrolled"} or tags.get("crossing:markings", "no") != "no"
-        flags |= Spot.SIGNALS if kind == "traffic_signals" else Spot.MARKED if marked else Spot.UNMARKED
+        if kind == "traffic_signals":
+            flags |= Spot.SIGNALS
+        else:
+            is_marked = kind in {"marked", "zebra", "uncontrolled"} or tags.get("crossing:markings", "no") != "no"
+            flags |= Spot.MARKED if is_marked else Spot.UNMARKED
 
     if tags.get("kerb", "") == "raised":
         flags |= Spot.KERB
@@ -233,8 +236,8 @@ class RawWays:
         """Return the positions in `refs` of the segments of walkable ways, or of ways with one of the given flags."""
         starts_segment = np.ones(len(self.refs), bool)
         starts_segment[self.start[1:] - 1] = False
-        of_way = self.flags & flags > 0 if flags else self.flags & BARRIERS == 0
-        return np.flatnonzero(starts_segment & np.repeat(of_way, np.diff(self.start)))
+        is_way_wanted = (self.flags & flags) > 0 if flags else (self.flags & BARRIERS) == 0
+        return np.flatnonzero(starts_segment & np.repeat(is_way_wanted, np.diff(self.start)))
 
 
 def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str, object]]) -> RawWays:
@@ -347,6 +350,13 @@ def compute_distance_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) ->
 def _split_way_length_among_segments(lon7: Ints, lat7: Ints, total: int) -> list[int]:
     if not total:
         return [0] * len(lon7)
-    straight = compute_distance_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)
-    share = np.cumsum(straight) / straight.sum() if straight.sum() else np.arange(1, len(lon7)) / (len(lon7) - 1)
-    return [*np.diff(np.rint(np.concatenate([[0.0], share]) * total).astype(np.int64)).tolist(), 0]
+
+    straight_mm = compute_distance_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)
+    if straight_mm.sum():
+        share = np.cumsum(straight_mm) / straight_mm.sum()
+    else:
+        share = np.arange(1, len(lon7)) / (len(lon7) - 1)
+
+    # Rounding the running totals, not the parts, makes the parts add up to the whole.
+    running_mm = np.rint(np.concatenate([[0.0], share]) * total).astype(np.int64)
+    return [*np.diff(running_mm).tolist(), 0]

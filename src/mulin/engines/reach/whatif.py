@@ -126,9 +126,8 @@ def what_if(
         else:
             seeds = _find_facility_entry_junctions(new_cost, points)
             stale_nodes = _find_junctions_needing_new_route(reach, number, seeds, slower)
-            seeds = _concatenate_dijkstra_starts(
-                seeds, _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], new_cost, stale_nodes, faster)
-            )
+            faster_starts = _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], new_cost, stale_nodes, faster)
+            seeds = _concatenate_dijkstra_starts(seeds, faster_starts)
             nodes, time = _recompute_changed_walking_times(
                 new_cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms
             )
@@ -180,8 +179,11 @@ def _find_junctions_needing_new_route(
     time = reach.time_ms[number]
     topology = reach.cost.net.topology
     new_entry_ms = np.full(len(time), UNREACHED, np.int64)
-    old = new_entries[0] < len(time)
-    np.minimum.at(new_entry_ms, new_entries[0][old], new_entries[1][old])
+    entry_nodes, entry_ms = new_entries
+    is_old_node = entry_nodes < len(time)
+    np.minimum.at(new_entry_ms, entry_nodes[is_old_node], entry_ms[is_old_node])
+
+    # Start where a route entered a facility that is now gone or farther, or used a slower arc; then follow the tree.
     node, ms = _find_facility_entry_junctions(reach.cost, reach.places[number])
     queue = node[(parent[node] < 0) & (ms == time[node]) & (new_entry_ms[node] > ms)].tolist()
     queue += [column for row, column in slower if column < len(parent) and parent[column] == row]
@@ -205,7 +207,8 @@ def _find_dijkstra_starts_at_faster_arcs(
     is_valid = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
     is_valid[stale_nodes] = False
     arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if is_valid[row]]
-    row, column, slot = (np.array(part, np.int64) for part in (zip(*arcs, strict=True) if arcs else [()] * 3))
+    parts = zip(*arcs, strict=True) if arcs else [()] * 3
+    row, column, slot = (np.array(part, np.int64) for part in parts)
     return column, time[row].astype(np.int64) + after.to_goal[slot]
 
 

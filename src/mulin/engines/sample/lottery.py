@@ -95,6 +95,7 @@ def draw_lots(tickets: Iterable[Ticket], places: int, seed: str) -> list[Lot]:
     lots = []
     for ticket in sorted(tickets, key=compute_lowest_hash):
         fits = ticket.people <= places
-        places -= ticket.people if fits else 0
+        if fits:
+            places -= ticket.people
         lots.append(Lot(ticket, fits))
     return lots

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Mapping
+from functools import partial
 
 
 def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> dict[str, int]:
@@ -85,9 +86,12 @@ def draw(frame: Mapping[str, Iterable[str]], sizes: Mapping[str, int], seed: str
     >>> draw({"A": ["h1", "h2", "h3"]}, {"A": 2}, "秋天")
     {'A': ['h2', 'h3']}
     """
-    return {
-        stratum: sorted(
-            frame[stratum], key=lambda name: hashlib.sha256(f"{seed}\n{stratum}\n{name}".encode()).hexdigest()
-        )[: sizes.get(stratum, 0)]
-        for stratum in sorted(frame)
-    }
+
+    def compute_draw_hash(stratum: str, name: str) -> str:
+        return hashlib.sha256(f"{seed}\n{stratum}\n{name}".encode()).hexdigest()
+
+    sample = {}
+    for stratum in sorted(frame):
+        draw_order = sorted(frame[stratum], key=partial(compute_draw_hash, stratum))
+        sample[stratum] = draw_order[: sizes.get(stratum, 0)]
+    return sample

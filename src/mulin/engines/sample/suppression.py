@@ -23,7 +23,8 @@ def cover_list(counts: Sequence[int], k: int) -> list[bool]:
     hidden = {index for index, count in enumerate(counts) if 0 < count < k}
     smallest_first = sorted((count, index) for index, count in enumerate(counts) if count >= k)
     while hidden and smallest_first and (len(hidden) < 2 or sum(counts[index] for index in hidden) < k):
-        hidden.add(smallest_first.pop(0)[1])
+        _count, smallest_index = smallest_first.pop(0)
+        hidden.add(smallest_index)
     return [index in hidden for index in range(len(counts))]
 
 
@@ -92,11 +93,14 @@ def _choose_next_cell_to_hide(
         # a path cannot turn at a cell that is alone in its row or column
         if count and (r, c) not in hidden and sum(map(bool, row)) > 1 and sum(bool(line[c]) for line in table) > 1
     ]
-    in_row = [cell for cell in candidates if cell[0] == exposed_cell[0]]
-    in_column = [cell for cell in candidates if cell[1] == exposed_cell[1]]
-    rows = {r for r, c in hidden if c == exposed_cell[1]}
-    columns = {c for r, c in hidden if r == exposed_cell[0]}
-    closing_cells = [cell for cell in candidates if cell[0] in rows and cell[1] in columns]
+
+    exposed_row, exposed_column = exposed_cell
+    in_row = [(r, c) for r, c in candidates if r == exposed_row]
+    in_column = [(r, c) for r, c in candidates if c == exposed_column]
+    rows = {r for r, c in hidden if c == exposed_column}
+    columns = {c for r, c in hidden if r == exposed_row}
+    closing_cells = [(r, c) for r, c in candidates if r in rows and c in columns]
+
     preferences = {
         "row": (in_row,),
         "column": (in_column,),

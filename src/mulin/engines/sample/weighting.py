@@ -81,10 +81,15 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     trimmed_count = int((np.abs(clipped - weights) > TOLERANCE).sum())
     # Trimming changed the total, so scale back to a mean weight of 1.
     clipped *= count / clipped.sum()
-    off = max((np.abs(np.bincount(m, clipped, len(w)) - w).max(initial=0) / count for m, w in targets), default=0.0)
-    parts = np.rint(clipped * MILLION).astype(np.int64)
-    effective, design = compute_effective_sample_size([int(part) for part in parts])
-    return Weights(tuple(int(part) for part in parts), trimmed_count, effective, design, round(float(off) * 1000))
+    margin_errors = [
+        np.abs(np.bincount(members, clipped, len(target_totals)) - target_totals).max(initial=0) / count
+        for members, target_totals in targets
+    ]
+    off_permille = round(float(max(margin_errors, default=0.0)) * 1000)
+
+    millionths = [int(weight) for weight in np.rint(clipped * MILLION).astype(np.int64)]
+    effective_tenths, design_permille = compute_effective_sample_size(millionths)
+    return Weights(tuple(millionths), trimmed_count, effective_tenths, design_permille, off_permille)
 
 
 def _compute_group_target_weights(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:

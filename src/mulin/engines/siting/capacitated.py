@@ -160,9 +160,11 @@ class _CapacitatedProblem:
         n, m = self.cost.shape
         self.demand = validate_cost_table(np.atleast_2d(demand), "人数")[0]
         self.capacity = validate_cost_table(np.atleast_2d(capacity), "容量")[0]
-        self.opening = (
-            np.zeros(m, np.int64) if opening is None else validate_cost_table(np.atleast_2d(opening), "开办成本")[0]
-        )
+        if opening is None:
+            self.opening = np.zeros(m, np.int64)
+        else:
+            self.opening = validate_cost_table(np.atleast_2d(opening), "开办成本")[0]
+
         if len(self.demand) != n or len(self.capacity) != m or len(self.opening) != m:
             raise BadCosts(
                 f"成本表是 {n} 行 {m} 列，人数有 {len(self.demand)} 个，容量有 {len(self.capacity)} 个，对不上"
@@ -172,12 +174,15 @@ class _CapacitatedProblem:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
 
         self.p = p
-        self.may, self.must = (
-            _get_allowed_and_required_sites(m, *sets) if p is None else get_allowed_and_fixed_sites(m, p, *sets)
-        )
+        if p is None:
+            self.may, self.must = _get_allowed_and_required_sites(m, *sets)
+        else:
+            self.may, self.must = get_allowed_and_fixed_sites(m, p, *sets)
+
         required_capacity = self.capacity[self.must].sum()
         optional_capacities = np.sort(self.capacity[np.setdiff1d(self.may, self.must)])[::-1]
-        room = int(required_capacity + optional_capacities[: None if p is None else p - len(self.must)].sum())
+        free_site_count = None if p is None else p - len(self.must)
+        room = int(required_capacity + optional_capacities[:free_site_count].sum())
         if room < self.demand.sum():
             raise TooLittleRoom(f"要服务 {self.demand.sum()} 人，能开的地点最多只容得下 {room} 人")
 

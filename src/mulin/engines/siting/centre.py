@@ -71,9 +71,9 @@ def p_centre(
             high = int(np.searchsorted(radii, problem.cost[:, chosen].min(axis=1).max()))
 
     value = int(problem.cost[:, chosen].min(axis=1).max())
-    certificate, nodes = _prove_covering_radius_minimal(
-        problem, value, max_nodes, kernel=kernel and load_siting_c_library() is not None
-    )
+    use_kernel = kernel and load_siting_c_library() is not None
+    certificate, nodes = _prove_covering_radius_minimal(problem, value, max_nodes, kernel=use_kernel)
+
     nearest = np.argmin(problem.cost[:, chosen], axis=1)
     trivial_bound = int(problem.cost.min(axis=1).max())
     return Siting(
@@ -124,12 +124,8 @@ def verify_centre(
     if siting.certificate is None:
         return False
 
-    return (
-        compute_certified_lower_bound(
-            _build_radius_coverage_problem(problem, siting.lower_bound), siting.certificate, 1
-        )
-        >= 1
-    )
+    coverage_problem = _build_radius_coverage_problem(problem, siting.lower_bound)
+    return compute_certified_lower_bound(coverage_problem, siting.certificate, 1) >= 1
 
 
 def _build_radius_coverage_problem(problem: MedianProblem, value: int) -> MedianProblem:

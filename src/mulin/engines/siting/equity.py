@@ -109,9 +109,13 @@ def equity(
     log_unit = float(np.logaddexp.reduce(known_log_costs)) - math.log(UNITS)
     # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
     known_ede = (float(np.logaddexp.reduce(known_log_costs)) - math.log(int(people.sum()))) / kappa
+
+    kolm_pollak_costs = compute_kolm_pollak_costs(seconds, people, kappa, log_unit)
+    problem = build_median_problem(kolm_pollak_costs, p, None, fixed, forbidden)
+    cost_margin_permille = int(math.expm1(min(kappa * known_ede * within_permille / 1000, 14.0)) * 1000)
     siting = solve_p_median(
-        build_median_problem(compute_kolm_pollak_costs(seconds, people, kappa, log_unit), p, None, fixed, forbidden),
-        within_permille=int(math.expm1(min(kappa * known_ede * within_permille / 1000, 14.0)) * 1000),
+        problem,
+        within_permille=cost_margin_permille,
         max_nodes=max_nodes,
         kernel=kernel,
         note=f"Kolm-Pollak 公平时间最小，kappa = {kappa:.6g}/秒；成本取整到 e^{log_unit:.4f}",
@@ -142,12 +146,9 @@ def verify_equity(
     """Check an equitable siting plan without a solver: its costs, its certificate and its reported times."""
     seconds, people = _validate_times_and_weights(cost_s, weight)
     cost = compute_kolm_pollak_costs(seconds, people, plan.kappa, plan.log_unit)
-    told = _summarise_walking_times(seconds, people, plan.kappa, plan.siting)
-    return is_valid_siting_plan(build_median_problem(cost, p, None, fixed, forbidden), plan.siting) and told == (
-        plan.ede_s,
-        plan.mean_s,
-        plan.worst_s,
-    )
+    summary = _summarise_walking_times(seconds, people, plan.kappa, plan.siting)
+    problem = build_median_problem(cost, p, None, fixed, forbidden)
+    return is_valid_siting_plan(problem, plan.siting) and summary == (plan.ede_s, plan.mean_s, plan.worst_s)
 
 
 def _validate_times_and_weights(cost_s: ArrayLike, weight: ArrayLike | None) -> tuple[Ints, Ints]:
@@ -171,4 +172,5 @@ def _summarise_walking_times(seconds: Ints, people: Ints, kappa: float, siting: 
     log_sum = float(np.logaddexp.reduce(np.log(people[is_inhabited]) + kappa * times[is_inhabited]))
     # A rounding error of the logarithm must not make a whole second more.
     ede = math.ceil((log_sum - math.log(total)) / kappa - 1e-6)
-    return ede, -(-int(people @ times) // total), int(times[is_inhabited].max())
+    mean = -(-int(people @ times) // total)  # rounded up
+    return ede, mean, int(times[is_inhabited].max())

@@ -99,8 +99,10 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
         new_status[picked_sites] = IN
         return new_status
 
-    new_status[other_sites[bound - earn[picked_sites[-1]] + earn[other_sites] >= target]] = OUT
-    new_status[picked_sites[bound - earn[picked_sites] + earn[other_sites[0]] >= target]] = IN
+    bound_if_opened = bound - earn[picked_sites[-1]] + earn[other_sites]
+    bound_if_closed = bound - earn[picked_sites] + earn[other_sites[0]]
+    new_status[other_sites[bound_if_opened >= target]] = OUT
+    new_status[picked_sites[bound_if_closed >= target]] = IN
     return new_status
 
 

@@ -70,16 +70,16 @@ def choose_initial_sites(problem: MedianProblem) -> Ints:
 
 
 def _scramble_random_seed(seed: int) -> int:
-    return 0x9E3779B97F4A7C15 * seed % 2**63 | 1
+    return ((0x9E3779B97F4A7C15 * seed) % 2**63) | 1
 
 
 def _generate_xorshift_numbers(seed: int) -> Iterator[int]:
     """Yield the same pseudo-random numbers as the C kernel, so that both searches make the same swaps."""
     state = _scramble_random_seed(seed)
     while True:
-        state ^= state << 13 & 2**64 - 1
+        state ^= (state << 13) & (2**64 - 1)
         state ^= state >> 7
-        state ^= state << 17 & 2**64 - 1
+        state ^= (state << 17) & (2**64 - 1)
         yield state
 
 
@@ -88,7 +88,10 @@ def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chos
     site_count = problem.cost.shape[1]
     best_sites, best_cost = _descend_to_local_optimum(problem, chosen)
     movable_count = int((~problem.fixed[best_sites]).sum())
-    for _ in range(rounds if movable_count and problem.p < site_count else 0):
+    if not movable_count or problem.p >= site_count:
+        return np.sort(best_sites)
+
+    for _ in range(rounds):
         trial = best_sites.copy()
         for _kick in range(1 + next(numbers) % min(movable_count, 4)):
             position = next(number % problem.p for number in numbers if not problem.fixed[trial[number % problem.p]])
@@ -133,9 +136,10 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
     other_cost[rows, nearest] = np.iinfo(np.int64).max
     second_cost = np.minimum(other_cost.min(axis=1), cost.max(axis=1)) if len(chosen) > 1 else cost.max(axis=1)
     second_cost = np.maximum(nearest_cost, second_cost)
-    savings = np.broadcast_to(
-        np.maximum(nearest_cost[:, None] - cost, 0).sum(axis=0), (len(chosen), cost.shape[1])
-    ).copy()
+
+    # What opening a site saves, less what those who lose their nearest site pay more.
+    opening_savings = np.maximum(nearest_cost[:, None] - cost, 0).sum(axis=0)
+    savings = np.broadcast_to(opening_savings, (len(chosen), cost.shape[1])).copy()
     fallback_cost = np.minimum(np.maximum(cost, nearest_cost[:, None]), second_cost[:, None])
     for position in range(len(chosen)):
         savings[position] -= (fallback_cost[nearest == position] - nearest_cost[nearest == position, None]).sum(axis=0)

@@ -70,9 +70,11 @@ def validate_cost_table(cost: ArrayLike, what: str = "成本表") -> Ints:
     if table.ndim != 2 or not table.size:
         raise BadCosts(f"{what}是空的，或不是一张行列齐全的表")
 
-    if not np.issubdtype(table.dtype, np.integer) and not (
+    is_integer = np.issubdtype(table.dtype, np.integer)
+    is_whole_float = (
         np.issubdtype(table.dtype, np.floating) and np.isfinite(table).all() and (table == np.floor(table)).all()
-    ):
+    )
+    if not is_integer and not is_whole_float:
         raise BadCosts(f"{what}里有不是整数的格子；请先换算成整数（例如秒、米、分）")
 
     int_table = table.astype(np.int64)
@@ -94,11 +96,11 @@ def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
     """
     table = validate_cost_table(cost)
     if weight is not None:
-        weight_column = (
-            validate_cost_table(np.asarray(weight)[:, None], "人数")
-            if np.ndim(weight) == 1
-            else np.empty((0, 0), np.int64)
-        )
+        if np.ndim(weight) == 1:
+            weight_column = validate_cost_table(np.asarray(weight)[:, None], "人数")
+        else:
+            weight_column = np.empty((0, 0), np.int64)  # refused by the length check below
+
         if len(weight_column) != len(table):
             raise BadCosts(f"成本表有 {len(table)} 行，人数却有 {np.size(weight)} 个")
         if float(weight_column.max()) * float(table.max()) > MAX_TOTAL_COST:

@@ -167,10 +167,13 @@ class _ProgrammeModel:
     def __post_init__(self) -> None:
         _validate_room_planning_input(self.sites, self.rooms, self.wishes, self.p)
         self.slots = sorted({wish.slot for wish in self.wishes})
-        self.near = {
-            wish.who: set(self.sites) if self.reach is None else set(self.reach.get(wish.who, ())) & set(self.sites)
-            for wish in self.wishes
-        }
+        self.near: dict[str, set[str]] = {}
+        for wish in self.wishes:
+            if self.reach is None:
+                self.near[wish.who] = set(self.sites)
+            else:
+                self.near[wish.who] = set(self.reach.get(wish.who, ())) & set(self.sites)
+
         largest_area = max(self.sites.values())
         self.open = {site: self._add_variable(1) for site in self.sites}
         shares = sorted({room.share for room in self.rooms})
@@ -203,9 +206,8 @@ class _ProgrammeModel:
 
     def _add_all_constraints(self, shares: list[str]) -> None:
         for site, area in self.sites.items():
-            self._add_constraint(
-                {self.built[site, share]: 1.0 for share in shares} | {self.open[site]: -area}, -np.inf, 0
-            )
+            built_areas = {self.built[site, share]: 1.0 for share in shares}
+            self._add_constraint(built_areas | {self.open[site]: -area}, -np.inf, 0)
             for slot in self.slots:
                 for share in shares:
                     shared_rooms = {self.used[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share}
@@ -219,7 +221,8 @@ class _ProgrammeModel:
                     guests: ConstraintRow = {
                         column: room.dm2_per_person
                         for (number, guest_site), column in self.people.items()
-                        if guest_site == site and (self.wishes[number].room, self.wishes[number].slot) == key[1:]
+                        if guest_site == site
+                        and (self.wishes[number].room, self.wishes[number].slot) == (room.code, slot)
                     }
                     self._add_constraint(guests | {self.used[key]: -10}, -np.inf, 0)
 
@@ -230,9 +233,10 @@ class _ProgrammeModel:
 
         for room in self.rooms:
             if room.sessions:
-                self._add_constraint(
-                    {column: 1 for key, column in self.on.items() if key[1] == room.code}, room.sessions, np.inf
-                )
+                session_row: ConstraintRow = {
+                    column: 1 for (_site, code, _slot), column in self.on.items() if code == room.code
+                }
+                self._add_constraint(session_row, room.sessions, np.inf)
 
         self._add_constraint(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
 
@@ -272,11 +276,13 @@ class _ProgrammeModel:
         # A room nobody comes to stays shut, but for the sessions it must have.
         session_counts: dict[str, int] = dict.fromkeys(rooms_by_code, 0)
         offered: OfferedAreas = {}
-        for key, people in sorted(guests.items(), key=lambda one: (-one[1], one[0])):
-            kind = rooms_by_code[key[1]]
-            if people or session_counts[kind.code] < kind.sessions:
-                session_counts[kind.code] += 1
-                offered[key] = max(kind.least_m2, -(-people * kind.dm2_per_person // 10))
+        for key in sorted(guests, key=lambda key: (-guests[key], key)):
+            _site, code, _slot = key
+            room = rooms_by_code[code]
+            if guests[key] or session_counts[code] < room.sessions:
+                session_counts[code] += 1
+                needed_m2 = -(-guests[key] * room.dm2_per_person // 10)  # rounded up
+                offered[key] = max(room.least_m2, needed_m2)
 
         return offered
 
@@ -307,13 +313,14 @@ def check_programme(
 ) -> list[str]:
     """List the errors in a floor-area plan for rooms; empty if all constraints hold and its figures are right."""
     kinds = {room.code: room for room in rooms}
-    violations = [] if len(plan.sites) <= (len(sites) if p is None else p) else ["用的地点比允许的多"]
+    max_sites = len(sites) if p is None else p
+    violations = [] if len(plan.sites) <= max_sites else ["用的地点比允许的多"]
     violations += _list_floor_area_violations(sites, kinds, plan)
     violations += _list_room_attendance_violations(kinds, wishes, plan, reach)
     violations += [
         f"{room.name}开放的场次少于 {room.sessions}"
         for room in rooms
-        if sum(key[1] == room.code for key in plan.offered) < room.sessions
+        if sum(code == room.code for _site, code, _slot in plan.offered) < room.sessions
     ]
 
     wanted_score = sum(wish.people * kinds[wish.room].priority for wish in wishes)
@@ -356,9 +363,9 @@ def _list_room_attendance_violations(
         key = site, wish.room, wish.slot
         guests[key] = guests.get(key, 0) + people
 
-    for key, people in guests.items():
-        if people * kinds[key[1]].dm2_per_person > plan.offered.get(key, 0) * 10:
-            violations.append(f"{key[2]} {kinds[key[1]].name} 坐不下 {people} 人")
+    for (site, code, slot), people in guests.items():
+        if people * kinds[code].dm2_per_person > plan.offered.get((site, code, slot), 0) * 10:
+            violations.append(f"{slot} {kinds[code].name} 坐不下 {people} 人")
 
     for number, wish in enumerate(wishes):
         if sum(people for (wish_number, _), people in plan.served.items() if wish_number == number) > wish.people:

@@ -60,15 +60,20 @@ def _solve_lp_relaxation(
     served = scipy.sparse.coo_array((ones, (door, pair_indexes)), shape=(n, pair_count))
     opened = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
 
+    # The variables are the pairs, then the site openings, then one fallback for each demand.
+    objective = np.concatenate([problem.cost[door, site], np.zeros(m), problem.cost.max(axis=1)]) / unit
+    only_open_sites = scipy.sparse.block_array(
+        [[scipy.sparse.eye_array(pair_count), opened, scipy.sparse.coo_array((pair_count, n))]]
+    )
+    all_served_by_p_sites = scipy.sparse.block_array(
+        [[served, None, scipy.sparse.eye_array(n)], [None, scipy.sparse.coo_array(np.ones((1, m))), None]]
+    )
+
     solution = scipy.optimize.linprog(
-        np.concatenate([problem.cost[door, site], np.zeros(m), problem.cost.max(axis=1)]) / unit,
-        A_ub=scipy.sparse.block_array(
-            [[scipy.sparse.eye_array(pair_count), opened, scipy.sparse.coo_array((pair_count, n))]]
-        ).tocsr(),
+        objective,
+        A_ub=only_open_sites.tocsr(),
         b_ub=np.zeros(pair_count),
-        A_eq=scipy.sparse.block_array(
-            [[served, None, scipy.sparse.eye_array(n)], [None, scipy.sparse.coo_array(np.ones((1, m))), None]]
-        ).tocsr(),
+        A_eq=all_served_by_p_sites.tocsr(),
         b_eq=np.append(np.ones(n), problem.p),
         bounds=[*[(0, None)] * pair_count, *[(int(state == IN), 1) for state in status], *[(0, None)] * n],
         method="highs-ds",

@@ -70,10 +70,11 @@ def differences(ballot: Ballot, first: Reading, second: Reading) -> tuple[Differ
         for (post, name), first_mark, second_mark in zip(ballot.lines, first.marks, second.marks, strict=True)
         if first_mark != second_mark and name not in ballot.struck
     ]
-    write_in_differences = [
-        Difference(*line, *((FOR, BLANK) if line in first.written else (BLANK, FOR)))
-        for line in sorted(set(first.written) ^ set(second.written))
-    ]
+    write_in_differences = []
+    for post, name in sorted(set(first.written) ^ set(second.written)):
+        first_mark, second_mark = (FOR, BLANK) if (post, name) in first.written else (BLANK, FOR)
+        write_in_differences.append(Difference(post, name, first_mark, second_mark))
+
     return (*printed_differences, *write_in_differences)
 
 

@@ -125,9 +125,13 @@ class _PaperEvaluator:
             voted_indexes = [
                 index for index in indexes if marks[index] == FOR and self.lines[index][0] not in already_spoiled
             ]
-            if len(voted_indexes) > 1 and twice == Twice.BALLOT:
+            if len(voted_indexes) < 2:
+                continue
+            if twice == Twice.BALLOT:
                 return None
-            for index in voted_indexes[twice == Twice.HIGHER :] if len(voted_indexes) > 1 else ():
+
+            void_indexes = voted_indexes[1:] if twice == Twice.HIGHER else voted_indexes
+            for index in void_indexes:
                 marks = marks[:index] + VOID + marks[index + 1 :]
                 if twice == Twice.POSTS:
                     spoiled.add(self.lines[index][0])
@@ -157,7 +161,9 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
     evaluation = None if reading.void else evaluator.evaluate_paper(reading)
     if evaluation is None:
         return Reading(UNCLEAR * len(ballot.lines), void=True)
-    marks = dict(zip(evaluator.lines, evaluation[0].replace(VOID, UNCLEAR), strict=True))
+
+    counted_marks, _void_posts = evaluation
+    marks = dict(zip(evaluator.lines, counted_marks.replace(VOID, UNCLEAR), strict=True))
     printed_marks = "".join(marks.pop(line) for line in ballot.lines)
     return Reading(printed_marks, tuple(sorted(line for line, mark in marks.items() if mark == FOR)))
 
@@ -220,9 +226,8 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
                 mark_counts[post, name, AGAINST] += column.count(AGAINST)
                 mark_counts[post, name, UNCLEAR] += column.count(VOID) - spoiled[post]
 
-    return _build_vote_totals(
-        ballot, papers, void, {post.key: void_posts[post.key] + void for post in ballot.posts}, mark_counts
-    )
+    void_by_post = {post.key: void_posts[post.key] + void for post in ballot.posts}
+    return _build_vote_totals(ballot, papers, void, void_by_post, mark_counts)
 
 
 def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:

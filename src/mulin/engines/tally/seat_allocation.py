@@ -83,7 +83,7 @@ class Result:
     kept_for_women
         How many of the open seats only a woman can take.
     vacated
-        Seats from an earlier vote given up because the holder, or her near relative, won a higher post.
+        Seats from an earlier vote given up because the holder, or a near relative, won a higher post.
     """
 
     faults: tuple[Fault, ...]
@@ -152,8 +152,13 @@ class _ElectedBody:
             names = [outcome.name for outcome in level_outcomes]
             seats_claimed = self.count_max_unrelated(names)
             for outcome in level_outcomes:
-                related = Reason.TIED_RELATIVES if self.find_relative_among(outcome.name, names) else Reason.ELECTED
-                outcomes[outcome.name] = replace(outcome, reason=Reason.TIED if seats_claimed > seats else related)
+                if seats_claimed > seats:
+                    reason = Reason.TIED
+                elif self.find_relative_among(outcome.name, names):
+                    reason = Reason.TIED_RELATIVES
+                else:
+                    reason = Reason.ELECTED
+                outcomes[outcome.name] = replace(outcome, reason=reason)
 
             seats_taken = min(seats_claimed, seats)
             tied_seats += seats_taken - sum(outcomes[name].elected for name in names)
@@ -263,9 +268,12 @@ def decide(
     >>> result.needed, result.open_seats
     (3, {'member': 1})
     """
-    vote_faults = faults(rules, turnout) + ((Fault.NOT_ALL_COUNTED,) if sums.papers != turnout.returned else ())
+    vote_faults = faults(rules, turnout)
+    if sums.papers != turnout.returned:
+        vote_faults += (Fault.NOT_ALL_COUNTED,)
+
     base: int = sums.papers - sums.void if rules.base == Base.VALID else getattr(turnout, rules.base)
-    majority = (rules.second_majority if ballot.vote > 1 else None) or rules.majority
+    majority = rules.second_majority if ballot.vote > 1 and rules.second_majority else rules.majority
     needed = majority.least(base) if majority else 1
     body = _ElectedBody({}, frozenset(frozenset(pair) for pair in relatives if pair[0] != pair[1]))
     lowest_rank = max((rank for rank, post in enumerate(ballot.posts) if post.seats), default=0)

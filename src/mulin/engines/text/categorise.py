@@ -91,4 +91,6 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
 
 def classify_message_by_parts(title: str, detail: str) -> str:
     """Return whether a message has a `title`, a `detail` or `both`; each case has its own confidence threshold."""
-    return ("both" if detail else "title") if title else "detail"
+    if not title:
+        return "detail"
+    return "both" if detail else "title"

@@ -50,10 +50,11 @@ def extract_influential_terms(text: str, felt: npt.NDArray[np.float64], most: in
     edges = np.flatnonzero(np.diff(np.concatenate(([False], is_strong, [False])).astype(np.int8)))
     weights: dict[str, float] = {}
     for begin, end in zip(edges[::2].tolist(), edges[1::2].tolist(), strict=True):
-        for at in range(begin, end, _MAX_TERM_LENGTH):
-            piece = text[at : min(at + _MAX_TERM_LENGTH, end)]
+        for start in range(begin, end, _MAX_TERM_LENGTH):
+            stop = min(start + _MAX_TERM_LENGTH, end)
+            piece = text[start:stop]
             if any(character.isalnum() for character in piece):
-                weights[piece] = weights.get(piece, 0.0) + float(felt[at : min(at + _MAX_TERM_LENGTH, end)].sum())
+                weights[piece] = weights.get(piece, 0.0) + float(felt[start:stop].sum())
 
     if any(len(piece) > 1 for piece in weights):
         weights = {piece: value for piece, value in weights.items() if len(piece) > 1}

@@ -60,7 +60,8 @@ def find_match_spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
     merged_spans: list[tuple[int, int]] = []
     for start, stop in sorted(hits):
         if merged_spans and start <= merged_spans[-1][1]:
-            merged_spans[-1] = (merged_spans[-1][0], max(stop, merged_spans[-1][1]))
+            last_start, last_stop = merged_spans[-1]
+            merged_spans[-1] = (last_start, max(stop, last_stop))
         else:
             merged_spans.append((start, stop))
 
@@ -91,12 +92,16 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
 
     pieces = [ExcerptPart(ELLIPSIS, found=False)] if start else []
     position = start
-    for left, right in [(max(left, start), min(right, stop)) for left, right in hits]:
-        if left < right:
-            if position < left:
-                pieces.append(ExcerptPart(text[position:left], found=False))
-            pieces.append(ExcerptPart(text[left:right], found=True))
-            position = right
+    for hit_start, hit_stop in hits:
+        left = max(hit_start, start)
+        right = min(hit_stop, stop)
+        if left >= right:
+            continue
+
+        if position < left:
+            pieces.append(ExcerptPart(text[position:left], found=False))
+        pieces.append(ExcerptPart(text[left:right], found=True))
+        position = right
 
     if position < stop:
         pieces.append(ExcerptPart(text[position:stop], found=False))

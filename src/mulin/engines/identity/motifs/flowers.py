@@ -64,20 +64,16 @@ def draw_loquat() -> tuple[Shape, ...]:
     """Draw the loquat motif: three fruits under their leaves."""
     fruits = [(-12.5, 9), (12.5, 9), (0, 23)]
     leaf = build_petal(35, 15, 0.55)
-    return (
-        Shape((leaf.turned(62) + leaf.turned(-62) + build_petal(32, 14, 0.55)).moved(0, -5)),
-        Shape(
-            join_outlines(parse_svg_path("M0 -4L0 -22").turned(turn) for turn in (0, 62, -62)).moved(0, -5),
-            "ground",
-            1.6,
-        ),
-        *(
-            shape
-            for spot in fruits
-            for shape in (Shape(build_circle(14.6, *spot), "ground"), Shape(build_circle(12.6, *spot), "gold"))
-        ),
-        Shape(join_outlines(repeat_around_origin(build_petal(4.6, 3), 5).moved(x, y + 3) for x, y in fruits), "ground"),
-    )
+    leaves = leaf.turned(62) + leaf.turned(-62) + build_petal(32, 14, 0.55)
+    veins = join_outlines(parse_svg_path("M0 -4L0 -22").turned(turn) for turn in (0, 62, -62))
+    calyx = repeat_around_origin(build_petal(4.6, 3), 5)
+
+    shapes = [Shape(leaves.moved(0, -5)), Shape(veins.moved(0, -5), "ground", 1.6)]
+    for spot in fruits:
+        shapes.append(Shape(build_circle(14.6, *spot), "ground"))
+        shapes.append(Shape(build_circle(12.6, *spot), "gold"))
+    shapes.append(Shape(join_outlines(calyx.moved(x, y + 3) for x, y in fruits), "ground"))
+    return tuple(shapes)
 
 
 def draw_sunflower() -> tuple[Shape, ...]:

@@ -15,9 +15,8 @@ from mulin.engines.identity.outline import (
 
 def draw_ginkgo_leaf() -> tuple[Shape, ...]:
     """Draw the ginkgo motif: a single fan-shaped leaf."""
-    veins = join_outlines(parse_svg_path("M0 0L0 -26").turned(turn) for turn in (-62, -42, -22, 22, 42, 62)).moved(
-        0, 12
-    )
+    vein = parse_svg_path("M0 0L0 -26")
+    veins = join_outlines(vein.turned(turn) for turn in (-62, -42, -22, 22, 42, 62)).moved(0, 12)
     return (
         Shape(parse_svg_path("M0 13C0 22 2 30 9 36"), "light", 4),
         Shape(
