@@ -81,11 +81,8 @@ class Page:
 
         for name, value in typed.items():
             path = ".//select[@name=$name]//option[starts-with(normalize-space(), $text)]/@value"
-            options = (
-                form.xpath(path, name=name, text=value)
-                if isinstance(value, str) and value and value.isprintable()
-                else []
-            )
+            is_option_text = isinstance(value, str) and value and value.isprintable()
+            options = form.xpath(path, name=name, text=value) if is_option_text else []
             values[name] = options[0] if options else value
         return Page(self.client, urljoin(self.url, url), values)
 

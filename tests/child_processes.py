@@ -33,7 +33,7 @@ for line in sys.stdin:
 """
 
 
-def environment(home: Path) -> dict[str, str]:
+def build_child_environment(home: Path) -> dict[str, str]:
     """Return the environment with which a process finds the test's database; `home` becomes its home folder."""
     env = {
         **os.environ,
@@ -91,11 +91,11 @@ class Nursery:
 
 
 @contextmanager
-def nursery(module: str, function: str, home: Path) -> Iterator[Nursery]:
+def start_nursery(module: str, function: str, home: Path) -> Iterator[Nursery]:
     """Start a nursery whose children call `tests.<module>.<function>(word)`."""
     process = subprocess.Popen(
         [sys.executable, "-c", NURSERY.format(module=module, function=function)],
-        env=environment(home),
+        env=build_child_environment(home),
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         text=True,

@@ -30,7 +30,7 @@ def binaries() -> Path:
     raise NoPostgres("PostgreSQL is not installed. On Debian, as root: apt-get install postgresql")
 
 
-def _other_user() -> str | None:
+def _find_unprivileged_user() -> str | None:
     """Return the user to run PostgreSQL as, because initdb refuses to run as root."""
     if os.geteuid() != 0:
         return None
@@ -49,7 +49,7 @@ def _other_user() -> str | None:
 def cluster(*, durable: bool = False) -> Iterator[str]:
     """Start a cluster and yield the URL of its database `mulin`."""
     bin_folder = binaries()
-    user = _other_user()
+    user = _find_unprivileged_user()
     folder = Path(tempfile.mkdtemp(prefix="mulin-pg-"))
     try:
         if user:

@@ -14,7 +14,7 @@ import pytest
 from pytest_django.plugin import DjangoDbBlocker
 
 from tests.fast_hasher import use_quick_hasher
-from tests.network_guard import watched
+from tests.network_guard import block_outbound_connections
 
 if TYPE_CHECKING:
     from tests.snapshot import Snapshot
@@ -40,7 +40,7 @@ def postgres_url() -> Iterator[str]:
 @pytest.fixture(scope="session", autouse=True)
 def outbound() -> Iterator[list[str]]:
     """Allow sockets to this machine only; yield the other addresses that the running test tried."""
-    with watched() as attempts:
+    with block_outbound_connections() as attempts:
         yield attempts
 
 
@@ -68,9 +68,8 @@ def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
     from mulin.core.practices import state  # noqa: PLC0415 - settings first
 
     monkeypatch.setattr(state, "SECONDS", float("inf"))
-    monkeypatch.setattr(
-        state, "_read_feature_switch_version", lambda: 0
-    )  # other processes are heard only where a test says so
+    # Changes by other processes are noticed only in tests that ask for it.
+    monkeypatch.setattr(state, "_read_feature_switch_version", lambda: 0)
     monkeypatch.setattr(state, "_memory", state._SwitchCache(version=0, until=float("inf")))
 
 
@@ -79,7 +78,7 @@ def _lent(django_db_modify_db_settings: None) -> bool:
     """Return whether the run reuses the tables of an earlier run, because no migration has changed since."""
     from tests import schema_dump  # noqa: PLC0415 - settings first
 
-    return schema_dump.lend()
+    return schema_dump.create_database_from_cache()
 
 
 @pytest.fixture(scope="session")
@@ -99,8 +98,8 @@ def django_db_setup(
 
     with django_db_blocker.unblock():
         if not request.getfixturevalue("_lent"):
-            schema_dump.keep()
-        empty_snapshot = snapshot.taken()
+            schema_dump.cache_sqlite_tables()
+        empty_snapshot = snapshot.take_snapshot()
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(flush.Command, "handle", lambda _self, **_options: empty_snapshot.restore())
         yield empty_snapshot

@@ -39,5 +39,6 @@ def list_urgent_tasks(street: NewStreet, role: str = "secretary") -> list[tuple[
     tasks = []
     for row in street.open("/desk/?all=1", role).main.xpath('.//tr[contains(@class, "is-urgent")]'):
         cause = row.xpath("normalize-space(.//a)").partition("：")[2].split()[0]
-        tasks.append((next((name for name in names if name in row.text_content()), ""), cause))
+        resident_name = next((name for name in names if name in row.text_content()), "")
+        tasks.append((resident_name, cause))
     return sorted(tasks)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.child_processes import ROOT, environment
+from tests.child_processes import ROOT, build_child_environment
 
 SECRET = "k7Q-" * 16
 PRODUCTION = {
@@ -28,13 +28,13 @@ PRODUCTION = {
 PATIENCE = 240.0  # seconds a server may take to start
 
 
-def free_port() -> int:
+def find_free_port() -> int:
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return int(probe.getsockname()[1])
 
 
-def children(pid: int) -> list[int]:
+def list_child_pids(pid: int) -> list[int]:
     child_pids = Path(f"/proc/{pid}/task/{pid}/children").read_text(encoding="ascii").split()
     return [int(child_pid) for child_pid in child_pids]
 
@@ -56,10 +56,10 @@ class Server:
         deadline = time.monotonic() + PATIENCE
         while time.monotonic() < deadline:
             try:
-                child_pids = children(self.process.pid)
+                child_pids = list_child_pids(self.process.pid)
                 part_pids = [pid for pid in child_pids if is_worker(pid) == (what == "worker")]
                 if what == "web process":
-                    part_pids = [pid for master in part_pids for pid in children(master)]
+                    part_pids = [pid for master in part_pids for pid in list_child_pids(master)]
                 if part_pids:
                     return part_pids[0]
             except FileNotFoundError:
@@ -71,8 +71,8 @@ class Server:
 
     def kill(self) -> None:
         """Kill all of the server's processes with SIGKILL, as in a power cut."""
-        for master in [self.process.pid, *children(self.process.pid)]:
-            for pid in [*children(master), master]:
+        for master in [self.process.pid, *list_child_pids(self.process.pid)]:
+            for pid in [*list_child_pids(master), master]:
                 with suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
         self.process.wait(60)
@@ -92,7 +92,7 @@ class Server:
 
 
 @contextmanager
-def started(env: dict[str, str], port: int, log: Path) -> Iterator[Server]:
+def start_server(env: dict[str, str], port: int, log: Path) -> Iterator[Server]:
     """Run the server in an environment until the block ends; it may not answer yet."""
     command = [sys.executable, "-m", "mulin", "serve", "--bind", f"127.0.0.1:{port}", "--workers", "1"]
     with log.open("wb") as log_file:
@@ -105,8 +105,8 @@ def started(env: dict[str, str], port: int, log: Path) -> Iterator[Server]:
 
 
 @contextmanager
-def serving(home: Path, port: int = 0) -> Iterator[Server]:
+def run_live_server(home: Path, port: int = 0) -> Iterator[Server]:
     """Run the server over the test's database until the block ends, on `port` if one is given."""
-    with started(environment(home) | PRODUCTION, port or free_port(), home / "log") as server:
+    with start_server(build_child_environment(home) | PRODUCTION, port or find_free_port(), home / "log") as server:
         server.answers()
         yield server

@@ -17,7 +17,7 @@ class Outbound(OSError):  # noqa: N818 - named by what it is
     """Something wanted to leave the machine."""
 
 
-def stays(address: Any) -> bool:
+def is_local_address(address: Any) -> bool:
     """Whether an address is this machine: a Unix socket, a loopback address or its name."""
     host = address[0] if isinstance(address, tuple) else None
     if host is None or host in NAMES:
@@ -29,23 +29,23 @@ def stays(address: Any) -> bool:
 
 
 @contextmanager
-def watched() -> Iterator[list[str]]:
+def block_outbound_connections() -> Iterator[list[str]]:
     """Refuse every connection and name look-up to another machine; yield the addresses that were tried."""
-    tried: list[str] = []
+    attempts: list[str] = []
 
-    def refusing(plain: Any, *, name_only: bool = False) -> Any:
-        def asked(*args: Any, **kwargs: Any) -> Any:
+    def add_guard(original: Any, *, name_only: bool = False) -> Any:
+        def guarded(*args: Any, **kwargs: Any) -> Any:
             address = (args[0],) if name_only else args[-1]
-            if not stays(address):
-                tried.append(repr(address))
+            if not is_local_address(address):
+                attempts.append(repr(address))
                 raise Outbound(f"outbound: {address!r}")
-            return plain(*args, **kwargs)
+            return original(*args, **kwargs)
 
-        return asked
+        return guarded
 
     with pytest.MonkeyPatch.context() as patch:
         for name in ("connect", "connect_ex", "sendto"):
-            patch.setattr(socket.socket, name, refusing(getattr(socket.socket, name)))
+            patch.setattr(socket.socket, name, add_guard(getattr(socket.socket, name)))
         for name in ("getaddrinfo", "gethostbyname"):
-            patch.setattr(socket, name, refusing(getattr(socket, name), name_only=True))
-        yield tried
+            patch.setattr(socket, name, add_guard(getattr(socket, name), name_only=True))
+        yield attempts

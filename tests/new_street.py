@@ -24,7 +24,7 @@ from mulin.core.places.actions import add_place
 from mulin.core.records.checks import run_integrity_checks
 from tests.browsing import Page
 from tests.core.access.sign_in_steps import sign_in
-from tests.world import photo
+from tests.world import build_jpeg
 
 NOW = datetime(2026, 12, 28, 10, 0, tzinfo=ZoneInfo("Asia/Shanghai"))
 RESIDENTS = {
@@ -95,7 +95,7 @@ def street(db: None, time_machine: TimeMachineFixture) -> NewStreet:
 
 def build_photo(name: str = "photo.jpg", colour: str = "olive") -> SimpleUploadedFile:
     """Return an uploaded photo of one colour."""
-    return SimpleUploadedFile(name, photo(colour, (400, 300)))
+    return SimpleUploadedFile(name, build_jpeg(colour, (400, 300)))
 
 
 def read_word_text(data: bytes) -> str:

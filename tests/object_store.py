@@ -28,7 +28,7 @@ def start_store() -> Iterator[str]:
         server.stop()
 
 
-def use(variables: dict[str, str]) -> Any:
+def use_storage(variables: dict[str, str]) -> Any:
     """Make this process store its files as these MULIN_S3_* variables say; without any, in its folder."""
     return override_settings(STORAGES=settings.STORAGES | {"default": build_storage_settings(variables)})
 
@@ -37,15 +37,15 @@ def make_bucket(endpoint: str) -> dict[str, str]:
     """Create a bucket and return the settings of a street that uses it."""
     values = {"ENDPOINT": endpoint, "BUCKET": uuid.uuid4().hex, "PREFIX": "a", "ACCESS_KEY": "k", "SECRET_KEY": "s"}
     variables = {f"MULIN_S3_{name}": value for name, value in values.items()}
-    with use(variables):
+    with use_storage(variables):
         storage.get_storage_backend().bucket.create()  # type: ignore[attr-defined]
     return variables
 
 
 @contextmanager
-def take_away(variables: dict[str, str]) -> Iterator[None]:
+def make_store_unreachable(variables: dict[str, str]) -> Iterator[None]:
     """The store refuses connections: its address is a port that we hold and do not listen on."""
     with socket.socket() as unused_socket:
         unused_socket.bind(("127.0.0.1", 0))
-        with use(variables | {"MULIN_S3_ENDPOINT": f"http://127.0.0.1:{unused_socket.getsockname()[1]}"}):
+        with use_storage(variables | {"MULIN_S3_ENDPOINT": f"http://127.0.0.1:{unused_socket.getsockname()[1]}"}):
             yield

@@ -10,26 +10,22 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 
 
-def waiting_for(person: Person, now: datetime) -> list[str]:
+def list_pending_texts(person: Person, now: datetime) -> list[str]:
     """Return a person's pending notifications as they would be read out at that moment."""
-    return [
-        row.text
-        for row in kinds.refresh_notification_wording(
-            Notification.objects.filter(person=person, done_at=None).order_by("pk"), now
-        )
-    ]
+    pending = Notification.objects.filter(person=person, done_at=None).order_by("pk")
+    return [notification.text for notification in kinds.refresh_notification_wording(pending, now)]
 
 
-def ring(person: Person, now: datetime) -> list[str]:
+def deliver_pending_notifications(person: Person, now: datetime) -> list[str]:
     """Mark a person's pending notifications as told, and return their texts."""
-    texts = waiting_for(person, now)
+    texts = list_pending_texts(person, now)
     delivery_records.mark_pending_as_delivered(
         Notification.objects.filter(person=person), outcome="told", by_ref="login:worker", now=now
     )
     return texts
 
 
-def ring_everybody(now: datetime) -> None:
+def deliver_all_notifications(now: datetime) -> None:
     delivery_records.mark_pending_as_delivered(
         Notification.objects.all(), outcome="told", by_ref="login:worker", now=now
     )
@@ -37,7 +33,6 @@ def ring_everybody(now: datetime) -> None:
 
 def read_call_list(worker: Viewer, now: datetime) -> list[tuple[str, str]]:
     """The names and words on a worker's list, sorted."""
-    return sorted(
-        (line.contact.name, line.words)
-        for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(worker)), worker, now)
-    )
+    recipients = list(queries.list_recipients_to_call_or_visit(worker))
+    rows = queries.build_recipient_rows(recipients, worker, now)
+    return sorted((row.contact.name, row.words) for row in rows)

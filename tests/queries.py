@@ -14,7 +14,7 @@ VALUE_LIST = re.compile(r"\((%s, )*%s\)")
 
 
 @contextmanager
-def statements() -> Iterator[list[str]]:
+def record_statements() -> Iterator[list[str]]:
     """Collect the SQL sent in the block, without its values; Django's own log costs a second query for each."""
     sent: list[str] = []
 
@@ -35,6 +35,6 @@ def find_repeats(sent: Sequence[str], most: int = MOST_REPEATS) -> dict[str, int
 @contextmanager
 def no_query_per_row() -> Iterator[list[str]]:
     """Fail if the block repeats a statement; yield the statements, so that a test can also compare two sizes."""
-    with statements() as sent:
+    with record_statements() as sent:
         yield sent
     assert find_repeats(sent) == {}

@@ -54,7 +54,8 @@ def read_households(number: str) -> list[tuple[str, dict[str, str]]]:
     households: dict[int | None, tuple[str, dict[str, str]]] = {}
     for person in Person.objects.filter(place__name=f"3幢{number}", left_on=None).order_by("pk"):
         listed_number = person.household.number if person.household else "none"
-        households.setdefault(person.household_id, (listed_number, {}))[1][person.name] = person.relation
+        _number, relations = households.setdefault(person.household_id, (listed_number, {}))
+        relations[person.name] = person.relation
     return list(households.values())
 
 
@@ -62,7 +63,8 @@ def save_cell(page: Page, name: str, column: str, value: str, was: str = "") -> 
     """Send one cell of the residents' list as its script does, and return the result."""
     changes = json.dumps([[str(get_person(name).uuid), column, value, was]])
     data = {"do": "cells", "changes": changes}
-    return page.client.post("/desk/people/", data, headers={"Accept": "application/json"}).json()["results"][0]
+    response = page.client.post("/desk/people/", data, headers={"Accept": "application/json"})
+    return response.json()["results"][0]
 
 
 def read_csv(download: Page) -> list[list[str]]:

@@ -22,34 +22,38 @@ def get_stop(name: str, kind: str = "") -> Stop:
     return Stop.objects.filter(person__name=name, round__kind__startswith=kind).latest("pk")
 
 
-def knock(street: NewStreet, name: str, role: str = "worker", kind: str = "") -> Page:
+def open_stop_door(street: NewStreet, name: str, role: str = "worker", kind: str = "") -> Page:
     """Open the door at which a resident has a stop."""
     return street.open(f"/desk/rounds/doors/{get_stop(name, kind).uuid}/", role)
 
 
-def pick(page: Page, answers: dict[str, str]) -> dict[str, str]:
+def pick_answers(page: Page, answers: dict[str, str]) -> dict[str, str]:
     """Return the form's values for answers given by the first words of their questions: an option, or typed text."""
     values = {}
     for question, answer in answers.items():
         fieldsets = page.main.xpath(".//fieldset[starts-with(normalize-space(legend), $words)]", words=question)
         assert fieldsets, f"no question {question} in: {page.text}"
         options = fieldsets[0].xpath(".//label[normalize-space()=$answer]//input", answer=answer)
-        field = (options or fieldsets[0].xpath('.//input[@type="text"]'))[0]
-        values[field.name] = field.get("value") if options else answer
+        if options:
+            values[options[0].name] = options[0].get("value")
+        else:
+            text_field = fieldsets[0].xpath('.//input[@type="text"]')[0]
+            values[text_field.name] = answer
     return values
 
 
 def answer_door(door: Page, answers: dict[str, str], **more: Any) -> Page:
     """Answer questions at a door and press its main button; return the page that follows."""
     (button,) = door.main.xpath('.//form[@data-door]//button[contains(@class, "button--primary")]')
-    return door.send(do=button.get("value"), **pick(door, answers), **more)
+    return door.send(do=button.get("value"), **pick_answers(door, answers), **more)
 
 
 def type_cell(table: Page, name: str, column: str, value: str, was: str = "") -> dict[str, str]:
     """Send one cell of a round's table as its script does, and return the result."""
     stop = Stop.objects.get(person__name=name, round__uuid=table.url.split("/")[3])
     data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was]])}
-    return table.client.post(table.url, data, headers={"Accept": "application/json"}).json()["results"][0]
+    response = table.client.post(table.url, data, headers={"Accept": "application/json"})
+    return response.json()["results"][0]
 
 
 def read_table(table: Page) -> dict[str, str]:
@@ -58,9 +62,11 @@ def read_table(table: Page) -> dict[str, str]:
     for hidden in page.main.find_class("visually-hidden"):
         hidden.drop_tree()
 
-    rows = page.main.xpath(".//tbody/tr")
-    cells = ([" ".join(cell.text_content().split()) for cell in row.xpath("./*[not(.//input)]")] for row in rows)
-    return {first: " ".join(filter(None, others)) for first, *others in cells}
+    texts_by_first_cell = {}
+    for row in page.main.xpath(".//tbody/tr"):
+        first, *others = [" ".join(cell.text_content().split()) for cell in row.xpath("./*[not(.//input)]")]
+        texts_by_first_cell[first] = " ".join(filter(None, others))
+    return texts_by_first_cell
 
 
 def list_walk(street: NewStreet, role: str = "worker", query: str = "") -> list[str]:

@@ -50,7 +50,7 @@ class Roll:
         return self.people[key]
 
 
-def _place(kind: str, code: str, name: str, parent: Place) -> Place:
+def _get_or_create_place(kind: str, code: str, name: str, parent: Place) -> Place:
     defaults = {"kind": kind, "code": code, "name": name, "name_key": build_name_key(name), "parent": parent}
     return Place.objects.get_or_create(path=f"{parent.path}{code}/", defaults=defaults)[0]
 
@@ -73,7 +73,8 @@ def _add_marks(person: Person, marks: str) -> None:
 @prebuilt
 def build_roll(world: World) -> Roll:
     """Add the twelve to a world, whose own residents stay. `lu` is a member of the party branch."""
-    hb, qs = (_place("community", *one, world.street) for one in (("HB", "河埠头社区"), ("QS", "青石桥社区")))
+    hb = _get_or_create_place("community", "HB", "河埠头社区", world.street)
+    qs = _get_or_create_place("community", "QS", "青石桥社区", world.street)
     roll = Roll({}, {}, {}, hb, qs)
 
     for position, line in enumerate(PEOPLE.strip().splitlines(), 1):
@@ -82,9 +83,9 @@ def build_roll(world: World) -> Roll:
         household = None
         if home != "-":
             estate, building, door = home.split("/")
-            compound = _place("compound", ESTATES[estate], estate, world.gh)
-            roll.buildings[building] = _place("building", building, f"{building}幢", compound)
-            place = _place("door", door, door, roll.buildings[building])
+            compound = _get_or_create_place("compound", ESTATES[estate], estate, world.gh)
+            roll.buildings[building] = _get_or_create_place("building", building, f"{building}幢", compound)
+            place = _get_or_create_place("door", door, door, roll.buildings[building])
             household = Household.objects.get_or_create(door=place, label="")[0]
 
         person = roll.people[key] = Person.objects.create(

@@ -25,7 +25,7 @@ DUMP = ROOT / "src/mulin/operations/installing/tables.sql"
 SHELF = ROOT / ".pytest_cache" / "migrated"
 
 
-def _kept(vendor: str) -> Path:
+def _get_cache_path(vendor: str) -> Path:
     """Return the path at which an earlier run would have cached the tables."""
     digest = hashlib.sha256(repr(django.VERSION).encode())
     for path in sorted((ROOT / "src").rglob("migrations/*.py")):
@@ -34,14 +34,14 @@ def _kept(vendor: str) -> Path:
     return SHELF / f"{digest.hexdigest()[:16]}.{vendor}"
 
 
-def _put(partial_file: Path, cache_path: Path) -> None:
+def _store_in_cache(partial_file: Path, cache_path: Path) -> None:
     """Move a finished file into the cache, and delete the older ones."""
     partial_file.replace(cache_path)
     for old_file in {*SHELF.glob(f"*{cache_path.suffix}")} - {cache_path}:
         old_file.unlink(missing_ok=True)
 
 
-def _postgres(program: str, *arguments: str) -> None:
+def _run_postgres_program(program: str, *arguments: str) -> None:
     """Run one of PostgreSQL's programs with the tests' connection settings."""
     database_settings = connection.settings_dict
     names = {"PGHOST": "HOST", "PGPORT": "PORT", "PGUSER": "USER", "PGPASSWORD": "PASSWORD"}
@@ -49,18 +49,17 @@ def _postgres(program: str, *arguments: str) -> None:
     subprocess.run([binaries() / program, *arguments], env=env, check=True, stdout=subprocess.DEVNULL)
 
 
-def _settle(url: str, source: str, target: str) -> None:
+def _move_schema(url: str, source: str, target: str) -> None:
     with psycopg.connect(url) as database:
         schemas.move_schema_contents(database.cursor(), source=source, target=target)
 
 
-def _load(database: str, url: str) -> None:
-    """Load the tables into a PostgreSQL database.
+def _load_postgres_tables(database: str, url: str) -> None:
+    """Load the tables into a PostgreSQL database. The first process to ask migrates, on the server of that address.
 
-    The first process to ask runs the migrations, on the server at `url`. It migrates into a schema, which is the
-    harder case, so that other tests can start from a street in one.
+    It migrates the harder way, in a schema, so that other tests can start from a street in one.
     """
-    cache_path = _kept("postgresql")
+    cache_path = _get_cache_path("postgresql")
     with (SHELF / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not cache_path.exists():
@@ -69,23 +68,23 @@ def _load(database: str, url: str) -> None:
                 subprocess.run(
                     [sys.executable, "-m", "mulin", "migrate"], env=env, check=True, stdout=subprocess.DEVNULL
                 )
-                _settle(new_url, "street", schemas.DEFAULT)
-                _postgres("pg_dump", "--no-owner", "-f", str(SHELF / "part"), new_url)
-            _put(SHELF / "part", cache_path)
+                _move_schema(new_url, "street", schemas.DEFAULT)
+                _run_postgres_program("pg_dump", "--no-owner", "-f", str(SHELF / "part"), new_url)
+            _store_in_cache(SHELF / "part", cache_path)
 
-    _postgres("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", database, "-f", str(cache_path))
+    _run_postgres_program("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", database, "-f", str(cache_path))
 
 
-def lend() -> bool:
+def create_database_from_cache() -> bool:
     """Create the test database from the cache; return False if it has yet to be migrated and cached."""
     name = connection.creation._get_test_db_name()
     if connection.vendor == "postgresql":
-        _postgres("dropdb", "--if-exists", "--force", name)
-        _postgres("createdb", name)
-        _load(name, os.environ["DATABASE_URL"])
+        _run_postgres_program("dropdb", "--if-exists", "--force", name)
+        _run_postgres_program("createdb", name)
+        _load_postgres_tables(name, os.environ["DATABASE_URL"])
         return True
 
-    cache_path = _kept("sqlite")
+    cache_path = _get_cache_path("sqlite")
     Path(name).unlink(missing_ok=True)
     if cache_path.exists():
         shutil.copyfile(cache_path, name)
@@ -97,21 +96,21 @@ def lend() -> bool:
     return False
 
 
-def furnish(home: Path, url: str = "", schema: str = "") -> None:
+def create_home_tables(home: Path, url: str = "", schema: str = "") -> None:
     """Give a new home its tables: at that PostgreSQL address, or in its folder once `django_db_setup` has made them."""
     home.mkdir(exist_ok=True)
     if not url:
-        shutil.copyfile(_kept("sqlite"), home / "mulin.sqlite3")
+        shutil.copyfile(_get_cache_path("sqlite"), home / "mulin.sqlite3")
         return
-    _load(url, url)
+    _load_postgres_tables(url, url)
     if schema:
-        _settle(url, schemas.DEFAULT, schema)
+        _move_schema(url, schemas.DEFAULT, schema)
 
 
-def keep() -> None:
+def cache_sqlite_tables() -> None:
     """Cache the tables that the migrations have just created on SQLite."""
-    cache_path = _kept("sqlite")
+    cache_path = _get_cache_path("sqlite")
     partial_file = SHELF / f"{os.getpid()}.part"
     with connection.cursor() as cursor:
         cursor.execute("VACUUM INTO %s", [str(partial_file)])
-    _put(partial_file, cache_path)
+    _store_in_cache(partial_file, cache_path)

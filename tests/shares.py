@@ -54,7 +54,7 @@ LONGEST = (
 )
 
 
-def share(nodeid: str) -> str:
+def get_share(nodeid: str) -> str:
     """Return the share (the group run by one worker) that a test belongs to."""
     file = nodeid.partition("::")[0]
     if file in ALONE:
@@ -62,21 +62,21 @@ def share(nodeid: str) -> str:
     return next((name for prefix, name in TOGETHER.items() if file.startswith(prefix)), file)
 
 
-def turn(nodeid: str) -> int:
+def get_start_rank(nodeid: str) -> int:
     """Return the rank at which a test's share starts; the longest shares come first."""
-    name = share(nodeid)
+    name = get_share(nodeid)
     return next((rank for rank, prefix in enumerate(LONGEST) if name.startswith(prefix)), len(LONGEST))
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Put the longest shares first; within a share the order stays."""
-    items.sort(key=lambda item: turn(item.nodeid))
+    items.sort(key=lambda item: get_start_rank(item.nodeid))
 
 
 def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> None:
     """Free the syntax trees after the last scan of the source."""
-    if share(item.nodeid) == "the source" and not (nextitem and share(nextitem.nodeid) == "the source"):
+    if get_share(item.nodeid) == "the source" and not (nextitem and get_share(nextitem.nodeid) == "the source"):
         from tests.source_code import list_nodes  # noqa: PLC0415 - only where it is used
 
         list_nodes.cache_clear()
@@ -89,7 +89,7 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
 
     class Shares(LoadScopeScheduling):
         def _split_scope(self, nodeid: str) -> str:
-            return share(nodeid)
+            return get_share(nodeid)
 
     config.option.loadscopereorder = False
     return Shares(config, log)

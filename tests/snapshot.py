@@ -95,6 +95,6 @@ class _Rows:
 Snapshot = _Pages | _Rows
 
 
-def taken() -> Snapshot:
+def take_snapshot() -> Snapshot:
     """Take a snapshot of the test database; its `restore` brings the contents back."""
     return _Pages() if connection.vendor == "sqlite" else _Rows()

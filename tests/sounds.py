@@ -10,7 +10,7 @@ import wave
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 
-def wav(seconds: float = 1, *, loud: int = 8000, offset: int = 0) -> bytes:
+def build_wav(seconds: float = 1, *, loud: int = 8000, offset: int = 0) -> bytes:
     """A tone of 400 Hz, at 8,000 samples a second."""
     period = b"".join(struct.pack("<h", offset + round(loud * math.sin(sample * math.pi / 10))) for sample in range(20))
     buffer = io.BytesIO()
@@ -20,7 +20,7 @@ def wav(seconds: float = 1, *, loud: int = 8000, offset: int = 0) -> bytes:
     return buffer.getvalue()
 
 
-def amr(seconds: float = 1) -> bytes:
+def build_amr(seconds: float = 1) -> bytes:
     """Frames of 12.2 kbit/s as WeChat sends them, which decode to noise."""
     frames = (
         b"\x3c" + bytes((frame * 37 + position * 101) % 256 for position in range(31))
@@ -29,5 +29,5 @@ def amr(seconds: float = 1) -> bytes:
     return b"#!AMR\n" + b"".join(frames)
 
 
-def upload(data: bytes) -> SimpleUploadedFile:
+def build_recording_upload(data: bytes) -> SimpleUploadedFile:
     return SimpleUploadedFile("recording", data)

@@ -176,16 +176,16 @@ NO_POLICY = {
 }
 
 
-def own_models() -> list[type[Model]]:
+def list_own_models() -> list[type[Model]]:
     return [model for model in apps.get_models() if model.__module__.startswith("mulin.")]
 
 
-def layer(model: type[Model]) -> str:
+def get_layer(model: type[Model]) -> str:
     return model.__module__.split(".")[1]
 
 
-def foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
-    for model in own_models():
+def list_foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
+    for model in list_own_models():
         for field in model._meta.get_fields():
             target = field.related_model
             is_outgoing = not field.auto_created and field.is_relation and isinstance(target, type)
@@ -193,7 +193,7 @@ def foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
                 yield model, target, f"{model._meta.label}.{field.name} -> {target._meta.label}"
 
 
-def sources(*suffixes: str) -> list[Path]:
+def list_source_files(*suffixes: str) -> list[Path]:
     return [
         path
         for path in sorted(SOURCE.rglob("*"))
@@ -217,14 +217,16 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
 
 
 def test_foreign_key_of_an_app_goes_only_to_itself_or_core_or_voice() -> None:
-    keys = list(foreign_keys())
+    keys = list(list_foreign_keys())
 
-    assert any(layer(model) == "apps" and layer(target) == "core" for model, target, _name in keys), "nothing was seen"
+    assert any(get_layer(model) == "apps" and get_layer(target) == "core" for model, target, _name in keys), (
+        "nothing was seen"
+    )
 
     stray_keys = [
         name
         for model, target, name in keys
-        if layer(model) == "apps"
+        if get_layer(model) == "apps"
         and not (model._meta.app_label == target._meta.app_label or target.__module__.startswith("mulin.core."))
         and not (model._meta.app_label in ON_VOICE and target._meta.app_label == "voice")
     ]
@@ -232,7 +234,7 @@ def test_foreign_key_of_an_app_goes_only_to_itself_or_core_or_voice() -> None:
 
 
 def test_foreign_keys_inside_core_go_down() -> None:
-    keys = [(model, target, name) for model, target, name in foreign_keys() if layer(model) == "core"]
+    keys = [(model, target, name) for model, target, name in list_foreign_keys() if get_layer(model) == "core"]
 
     assert {model._meta.app_label for model, _target, _name in keys} >= {"people", "groups", "access", "meetings"}
 
@@ -269,19 +271,19 @@ def test_what_a_link_declares_can_be_undone_and_verified() -> None:
 
 
 def test_every_core_noun_is_in_the_order() -> None:
-    assert {model._meta.app_label for model in own_models() if layer(model) == "core"} == set(CORE)
+    assert {model._meta.app_label for model in list_own_models() if get_layer(model) == "core"} == set(CORE)
 
 
 def test_every_module_can_be_imported() -> None:
-    paths = [path.relative_to(SOURCE.parent) for path in sources(".py") if path.name != "__main__.py"]
+    paths = [path.relative_to(SOURCE.parent) for path in list_source_files(".py") if path.name != "__main__.py"]
     names = [".".join(path.with_suffix("").parts).removesuffix(".__init__") for path in paths]
 
     assert len(names) > 2000
     assert [import_module(name).__name__ for name in names] == names
 
 
-def test_no_module_is_named_by_nothing() -> None:
-    paths = sources(".py")
+def test_no_module_has_a_meaningless_name() -> None:
+    paths = list_source_files(".py")
     assert paths
     assert not [str(path.relative_to(ROOT)) for path in paths if path.stem in BANNED]
     assert not [str(path.relative_to(ROOT)) for path in paths if set(path.parts) & BANNED]
@@ -304,7 +306,7 @@ def test_every_app_keeps_its_staff_pages_in_desk() -> None:
 
 
 def test_no_template_carries_a_style_attribute() -> None:
-    templates = sources(".html", ".svg")
+    templates = list_source_files(".html", ".svg")
     assert templates
 
     pattern = re.compile(r"<[^>]*\sstyle\s*=", re.DOTALL)
@@ -313,7 +315,10 @@ def test_no_template_carries_a_style_attribute() -> None:
 
 def test_few_template_lines_are_long() -> None:
     lines = [
-        line for path in sources(".html") for line in path.read_text(encoding="utf-8").splitlines() if line.strip()
+        line
+        for path in list_source_files(".html")
+        for line in path.read_text(encoding="utf-8").splitlines()
+        if line.strip()
     ]
     long_lines = [line for line in lines if len(line) > 200]
 
@@ -322,27 +327,27 @@ def test_few_template_lines_are_long() -> None:
 
 def test_every_model_has_a_policy_or_a_reason() -> None:
     covered = {model._meta.label for model in gate.get_registered_policies()}
-    known = {model._meta.label for model in own_models()}
+    known = {model._meta.label for model in list_own_models()}
 
     assert not known - covered - set(NO_POLICY), "a model without a policy and without a reason"
     assert not covered & set(NO_POLICY), "a reason for a model that has a policy"
     assert not set(NO_POLICY) - known, "a reason for a model that is not there"
 
 
-def links(page: Path) -> Iterator[str]:
+def list_file_links(page: Path) -> Iterator[str]:
     text = re.sub(r"```.*?```", "", page.read_text(encoding="utf-8"), flags=re.DOTALL)
     for target in re.findall(r"\]\(([^)\s]+)\)", text):
         if not re.match(r"[a-z]+:|#", target):
             yield unquote(target.partition("#")[0])
 
 
-def prose() -> list[Path]:
+def list_prose_pages() -> list[Path]:
     return sorted([*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md")])
 
 
-@pytest.mark.parametrize("text", prose(), ids=lambda text: str(text.relative_to(ROOT)))
+@pytest.mark.parametrize("text", list_prose_pages(), ids=lambda text: str(text.relative_to(ROOT)))
 def test_every_link_of_the_prose_leads_to_a_file(text: Path) -> None:
-    assert not [target for target in links(text) if not (text.parent / target).exists()]
+    assert not [target for target in list_file_links(text) if not (text.parent / target).exists()]
 
 
 def test_every_module_that_the_prose_names_is_there() -> None:
@@ -350,16 +355,18 @@ def test_every_module_that_the_prose_names_is_there() -> None:
     files = [path.parts for top in ("src", "tests", "tools") for path in (ROOT / top).rglob("*.py")]
     known_paths = {"/".join(parts[start:]) for parts in files for start in range(len(parts))}
     named_paths = {
-        name for page in prose() for name in re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8"))
+        name
+        for page in list_prose_pages()
+        for name in re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8"))
     }
 
     assert len(named_paths) > 100
     assert not named_paths - known_paths
 
 
-def test_readme_names_both_languages_and_the_way_in() -> None:
+def test_both_readmes_link_to_the_main_documents() -> None:
     for page in ("README.md", "README.zh-CN.md"):
-        targets = set(links(ROOT / page))
+        targets = set(list_file_links(ROOT / page))
         assert {"ARCHITECTURE.md", "GLOSSARY.md", "CONTRIBUTING.md", "LICENSE"} <= targets
 
 
@@ -390,19 +397,18 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
     assert not packages - set(re.findall(r"\w+", picture[1])), "a package of core is missing from the picture"
 
     pyproject = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
-    for upper, lower in pairwise(
-        [
-            "mulin.core.meetings",
-            "mulin.core.notifications",
-            "mulin.core.access",
-            "mulin.core.groups",
-            "mulin.core.people",
-        ]
-    ):
+    core_order = [
+        "mulin.core.meetings",
+        "mulin.core.notifications",
+        "mulin.core.access",
+        "mulin.core.groups",
+        "mulin.core.people",
+    ]
+    for upper, lower in pairwise(core_order):
         assert f'"{upper}", "{lower}"' in pyproject
 
 
-def test_decisions_are_numbered_sentences() -> None:
+def test_decision_records_are_numbered_short_and_have_the_same_headings() -> None:
     records = sorted((ROOT / "docs" / "adr").glob("*.md"))
 
     assert [int(path.name[:4]) for path in records] == list(range(1, len(records) + 1))
@@ -447,11 +453,12 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
 
 def test_every_action_that_is_labelled_as_an_edit_merges_concurrent_ones() -> None:
     unmerged_actions = []
-    for path in sources(".py"):
+    for path in list_source_files(".py"):
         for node in list_nodes(path.read_text(encoding="utf-8")):
             is_action = isinstance(node, ast.Call) and len(node.args) > 2 and not ast.unparse(node.func).endswith("ink")
             if is_action and ast.unparse(node.args[0]).startswith("_('编辑"):
                 options = {keyword.arg for keyword in node.keywords}
-                unmerged_actions += [] if "edits" in options else [f"{path.name}:{node.lineno}"]
+                if "edits" not in options:
+                    unmerged_actions.append(f"{path.name}:{node.lineno}")
 
     assert unmerged_actions == []

@@ -18,7 +18,7 @@ def source(tmp_path, monkeypatch):
     compiled.load_c_library.cache_clear()
 
 
-def test_a_new_source_is_built_and_never_answered_by_an_old_library(source):
+def test_changed_source_is_rebuilt(source):
     library = compiled.load_c_library(source)
 
     assert library is not None
@@ -32,12 +32,12 @@ def test_a_new_source_is_built_and_never_answered_by_an_old_library(source):
     assert rebuilt_library.half(ctypes.c_int(84)) == 83
 
 
-def test_a_running_service_builds_nothing(source, monkeypatch):
+def test_nothing_is_compiled_in_production(source, monkeypatch):
     monkeypatch.setenv("MULIN_MODE", "production")
     assert compiled.load_c_library(source) is None
 
 
-def test_turned_off(source, monkeypatch):
+def test_nothing_is_compiled_when_kernels_are_turned_off(source, monkeypatch):
     monkeypatch.setenv("MULIN_KERNEL", "0")
     assert compiled.load_c_library(source) is None
 
@@ -50,7 +50,7 @@ def test_a_folder_others_can_write_to_is_not_trusted(source, monkeypatch, tmp_pa
     assert compiled.load_c_library(source) is None
 
 
-def test_a_compiler_that_fails_is_no_compiler(source, monkeypatch, tmp_path):
+def test_failing_compiler_gives_no_library(source, monkeypatch, tmp_path):
     compiler = tmp_path / "cc"
     compiler.write_text("#!/bin/sh\nexit 1\n")
     compiler.chmod(0o755)

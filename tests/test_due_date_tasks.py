@@ -40,7 +40,7 @@ UNWATCHED = {
 }
 
 
-def due_days() -> set[str]:
+def list_due_day_fields() -> set[str]:
     """List the deadline fields; `ends_on` beside `starts_on` ends a rule's or office's period and is not one."""
     due_fields = set()
     for model in apps.get_models():
@@ -51,12 +51,12 @@ def due_days() -> set[str]:
     return due_fields
 
 
-def test_no_due_day_is_stored_that_nobody_registered() -> None:
+def test_every_due_day_field_has_a_task_type_or_a_reason() -> None:
     covered_fields = {name for kind in tasks.list_task_types() for name in kind.covers}
-    assert due_days() - covered_fields == set().union(*UNWATCHED.values())
+    assert list_due_day_fields() - covered_fields == set().union(*UNWATCHED.values())
 
 
-def test_kinds_cover_only_days_that_exist() -> None:
+def test_task_types_cover_only_existing_date_fields() -> None:
     for name in (name for kind in tasks.list_task_types() for name in kind.covers):
         model, _dot, field = name.rpartition(".")
         assert isinstance(apps.get_model(model)._meta.get_field(field), DateField), name

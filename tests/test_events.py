@@ -44,12 +44,12 @@ class Line(NamedTuple):
     handler: str
 
 
-def lines() -> list[Line]:
+def read_table_lines() -> list[Line]:
     cells = [[cell.strip() for cell in row.strip("|\n").split("|")] for row in TABLE.open() if row.startswith("| ")]
     return [Line(*row) for row in cells[1:]]
 
 
-def handler(line: Line) -> Callable[[Any], None]:
+def import_handler(line: Line) -> Callable[[Any], None]:
     module, _dot, name = line.handler.strip("`").rpartition(".")
     function: Callable[[Any], None] = getattr(import_module(f"mulin.{module}"), name)
     return function
@@ -57,20 +57,20 @@ def handler(line: Line) -> Callable[[Any], None]:
 
 @pytest.mark.parametrize("event", EVENTS)
 def test_every_event_says_for_each_app_what_follows(event: str) -> None:
-    apps = [line.app for line in lines() if line.event == event]
+    apps = [line.app for line in read_table_lines() if line.event == event]
 
     assert len(apps) == len(set(apps))
     assert set(apps) - {"others"} <= APPS
     assert "others" in apps or set(apps) == APPS
-    assert all(line.follows for line in lines() if line.event == event)
+    assert all(line.follows for line in read_table_lines() if line.event == event)
 
 
 def test_no_line_is_about_an_event_that_does_not_exist() -> None:
-    assert {line.event for line in lines()} == set(EVENTS)
+    assert {line.event for line in read_table_lines()} == set(EVENTS)
 
 
 @pytest.mark.parametrize("event", EVENTS)
 def test_exactly_the_handlers_of_the_table_listen(event: str) -> None:
-    documented_handlers = {handler(line) for line in lines() if line.event == event and line.handler}
+    documented_handlers = {import_handler(line) for line in read_table_lines() if line.event == event and line.handler}
     assert documented_handlers == set(events.list_event_handlers(EVENTS[event]))
-    assert all(line.app in line.handler for line in lines() if line.handler)
+    assert all(line.app in line.handler for line in read_table_lines() if line.handler)

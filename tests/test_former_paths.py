@@ -78,13 +78,13 @@ def test_the_warning_names_the_callers_line() -> None:
     assert "<string>:2: DeprecationWarning: mulin.portal.page_cache.kept was renamed to " in process.stderr
 
 
-def test_replace_lives_on() -> None:
+def test_removed_replace_still_works_with_a_warning() -> None:
     with pytest.warns(DeprecationWarning, match="was removed"):
         assert import_module("mulin.core.frozen").replace is dataclasses.replace
 
 
 @pytest.mark.django_db
-def test_prepared_lives_on() -> None:
+def test_removed_prepared_module_still_works_with_a_warning() -> None:
     with pytest.warns(DeprecationWarning, match="was removed"):
         module = import_module("mulin.core.prepared")
     sealed = Sealed.objects.create(text="路灯")

@@ -14,7 +14,7 @@ from django.utils import translation
 from mulin import __version__
 from mulin.core.records import numbering
 from mulin.core.web import menu
-from tests.test_architecture import ROOT, SOURCE, links, prose
+from tests.test_architecture import ROOT, SOURCE, list_file_links, list_prose_pages
 
 DOCS = ROOT / "docs"
 COMPOUND_NAME = re.compile(r"_?[a-z][a-z0-9]*(_[a-z0-9]+)+|([A-Z][a-z0-9]+){2,}")  # snake_case or CamelCase
@@ -43,14 +43,13 @@ def list_quoted_names(text: str) -> set[str]:
     blocks = "".join(re.findall(r"(?s)```python\n(.*?)```", text))
     spans = re.findall(r"`([^`]+)`", re.sub(r"(?s)```.*?```", "", text))
     defined_names = re.findall(r"(?:def|class) (\w+)", blocks)
-    return {word for word in split_words(" ".join([blocks, *spans])) if COMPOUND_NAME.fullmatch(word)} - {
-        *defined_names
-    }
+    words = split_words(" ".join([blocks, *spans]))
+    return {word for word in words if COMPOUND_NAME.fullmatch(word)} - set(defined_names)
 
 
 def test_every_name_in_the_manual_occurs_in_the_code() -> None:
     # The changelog tells of earlier versions, and test_tutorial.py runs the tutorial's code.
-    pages = [page for page in prose() if page.name not in {"CHANGELOG.md", "tutorial.md"}]
+    pages = [page for page in list_prose_pages() if page.name not in {"CHANGELOG.md", "tutorial.md"}]
     quoted_names = {(page.name, name) for page in pages for name in list_quoted_names(page.read_text(encoding="utf-8"))}
     words = read_code_words() | FOREIGN_NAMES
 
@@ -60,7 +59,7 @@ def test_every_name_in_the_manual_occurs_in_the_code() -> None:
 
 def test_the_sample_number_has_the_right_check_digit() -> None:
     sources = [SOURCE / "core/records/numbering.py", SOURCE / "apps/voice/forms/intake.py"]
-    texts = [path.read_text(encoding="utf-8") for path in [*prose(), *sources]]
+    texts = [path.read_text(encoding="utf-8") for path in [*list_prose_pages(), *sources]]
     numbers = {match[0] for text in texts for match in numbering.PATTERN.finditer(text)}
 
     assert "GH-2026-000123-4" in numbers
@@ -74,7 +73,7 @@ def test_names_are_found_in_backticks_and_python_blocks() -> None:
 
 def test_the_index_lists_every_page() -> None:
     pages = {page.relative_to(DOCS).as_posix() for page in DOCS.rglob("*.md") if page.parent.name != "adr"}
-    assert pages - set(links(DOCS / "README.md")) == {"README.md"}
+    assert pages - set(list_file_links(DOCS / "README.md")) == {"README.md"}
 
 
 def test_the_guides_name_every_menu_entry() -> None:
@@ -84,20 +83,21 @@ def test_the_guides_name_every_menu_entry() -> None:
 
 
 def test_every_make_target_in_the_manual_exists() -> None:
-    text = "".join(page.read_text(encoding="utf-8") for page in prose())
+    text = "".join(page.read_text(encoding="utf-8") for page in list_prose_pages())
     named_targets = set(re.findall(r"(?m)(?:^|`)make ([\w-]+)(?=`| +#|$)", text))
 
-    assert (
-        {"demo", "test", "test-full"}
-        <= named_targets
-        <= set(re.findall(r"(?m)^([\w-]+):", (ROOT / "Makefile").read_text(encoding="utf-8")))
-    )
+    makefile = (ROOT / "Makefile").read_text(encoding="utf-8")
+    defined_targets = set(re.findall(r"(?m)^([\w-]+):", makefile))
+
+    assert {"demo", "test", "test-full"} <= named_targets <= defined_targets
 
 
 def test_unreleased_changes_have_a_version_of_their_own() -> None:
-    assert tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"] == __version__
-    released = f"## {__version__} " in (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
-    assert not (released and list((ROOT / "changelog.d").glob("*.md")))
+    pyproject = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
+    assert pyproject["project"]["version"] == __version__
+
+    is_released = f"## {__version__} " in (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    assert not (is_released and list((ROOT / "changelog.d").glob("*.md")))
 
 
 def read_figures(benchmark: str) -> dict[str, float]:
@@ -122,7 +122,7 @@ def test_every_link_to_a_heading_finds_it() -> None:
 
     heading_links = [
         (page.parent / file if file else page, unquote(anchor))
-        for page in prose()
+        for page in list_prose_pages()
         for file, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", page.read_text(encoding="utf-8"))
     ]
     assert heading_links

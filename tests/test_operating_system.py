@@ -13,7 +13,7 @@ import pytest
 from mulin import operating_system
 from mulin.project import cli
 from tests.source_code import list_nodes
-from tests.trust.test_forbidden_code import SOURCE, modules, named
+from tests.trust.test_forbidden_code import SOURCE, get_dotted_name, list_modules
 
 UNIX_MODULES = {"fcntl", "grp", "gunicorn", "pty", "pwd", "resource", "termios"}
 UNIX_NAMES = {
@@ -39,14 +39,14 @@ def list_unix_uses(source: str) -> set[str]:
         elif isinstance(node, ast.ImportFrom):
             uses |= {(node.module or "").partition(".")[0]} & UNIX_MODULES
         elif isinstance(node, ast.Attribute):
-            uses |= {named(node)} & UNIX_NAMES
+            uses |= {get_dotted_name(node)} & UNIX_NAMES
 
     return uses
 
 
 def test_only_three_modules_use_what_windows_lacks() -> None:
     unix_modules = {
-        path.relative_to(SOURCE).as_posix() for path in modules() if list_unix_uses(path.read_text("utf-8"))
+        path.relative_to(SOURCE).as_posix() for path in list_modules() if list_unix_uses(path.read_text("utf-8"))
     }
 
     # compiled.py asks for the system first, and Windows never imports the last.

@@ -15,7 +15,7 @@ from mulin.core import events, gate
 from mulin.core.registry import DeprecatedList, Registry
 from mulin.portal.api import endpoints
 from tests.source_code import list_nodes, parse_module
-from tests.test_architecture import ROOT, SOURCE, sources
+from tests.test_architecture import ROOT, SOURCE, list_source_files
 
 PAGE = ROOT / "docs" / "registration-points.md"
 OTHERWISE_NAMED = (events.subscribe, endpoints.api_endpoint)  # the usual name for events, and a decorator
@@ -100,12 +100,12 @@ def read_module(text: str) -> Module:
 
 @cache
 def read_modules() -> dict[str, Module]:
-    return {
-        ".".join(path.relative_to(SOURCE.parent).with_suffix("").parts).removesuffix(".__init__"): read_module(
-            path.read_text(encoding="utf-8")
-        )
-        for path in sources(".py")
-    }
+    modules = {}
+    for path in list_source_files(".py"):
+        parts = path.relative_to(SOURCE.parent).with_suffix("").parts
+        dotted_path = ".".join(parts).removesuffix(".__init__")
+        modules[dotted_path] = read_module(path.read_text(encoding="utf-8"))
+    return modules
 
 
 def list_points() -> set[str]:
@@ -153,17 +153,20 @@ def test_every_row_of_the_page_names_one_registration_point() -> None:
 
 
 def test_every_registry_is_private_and_filled_by_a_register_function() -> None:
-    assert not [
+    unconventional_registries = [
         f"{path}.{name}"
         for path, module in read_modules().items()
         for name, functions in module.registries.items()
         if not (name.startswith("_") and functions)
     ]
-    assert not [
+    assert not unconventional_registries
+
+    misnamed_functions = [
         path
         for path in list_points()
         if not re.search(r"\.register(_\w+)?$", path) and resolve_name(path) not in OTHERWISE_NAMED
     ]
+    assert not misnamed_functions
 
 
 def test_no_register_function_fills_a_plain_collection() -> None:

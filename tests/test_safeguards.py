@@ -24,8 +24,8 @@ ON_POSTGRESQL = (
 )
 
 
-def marks(thing: object) -> set[str]:
-    pytestmark = getattr(thing, "pytestmark", [])
+def get_mark_names(test_or_module: object) -> set[str]:
+    pytestmark = getattr(test_or_module, "pytestmark", [])
     return {mark.name for mark in (pytestmark if isinstance(pytestmark, list) else [pytestmark])}
 
 
@@ -38,4 +38,9 @@ def test_a_safeguard_has_its_test(row: str) -> None:
     for path, name in named_tests:
         assert path.startswith(ON_POSTGRESQL)
         module = import_module(path.replace("/", "."))
-        assert not (marks(module) | marks(getattr(module, name))) & {"once", "browser", "soak", "postgresql"}
+        assert not (get_mark_names(module) | get_mark_names(getattr(module, name))) & {
+            "once",
+            "browser",
+            "soak",
+            "postgresql",
+        }

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.schema_dump import ROOT, furnish
+from tests.schema_dump import ROOT, create_home_tables
 
 PAGE = (ROOT / "docs" / "tutorial.md").read_text(encoding="utf-8")
 
@@ -32,7 +32,7 @@ def test_the_tutorial_builds_an_app_whose_tests_pass(tmp_path: Path) -> None:
     write_files(tmp_path)
     # Empty tables stand in for the demo's data, and spare the tutorial's test run its migrations.
     home = tmp_path / ".mulin"
-    furnish(home)
+    create_home_tables(home)
     shutil.copyfile(home / "mulin.sqlite3", home / "test.sqlite3")
     env = {name: value for name, value in os.environ.items() if not name.startswith(("MULIN_", "DATABASE_URL"))}
     env |= {"DJANGO_SETTINGS_MODULE": "settings", "PYTHONPATH": str(ROOT / "src")}

@@ -22,7 +22,7 @@ from tests.prebuilt import prebuilt
 NOON = datetime(2026, 3, 2, 4, 0, tzinfo=UTC)  # a Monday, 12:00 in Shanghai
 
 
-def _place(kind: str, code: str, name: str, parent: Place | None, **more: object) -> Place:
+def _create_place(kind: str, code: str, name: str, parent: Place | None, **more: object) -> Place:
     return Place.objects.create(
         kind=kind,
         code=code,
@@ -34,7 +34,7 @@ def _place(kind: str, code: str, name: str, parent: Place | None, **more: object
     )
 
 
-def _group(key: str, kind: str, name: str, place: Place, level: int) -> Group:
+def _create_group(key: str, kind: str, name: str, place: Place, level: int) -> Group:
     return Group.objects.create(
         key=key,
         kind=kind,
@@ -70,7 +70,7 @@ class World:
     water_unit: Viewer
 
 
-def _viewer(name: str, role: str | None, place: Place, group: Group | None) -> Viewer:
+def _create_viewer(name: str, role: str | None, place: Place, group: Group | None) -> Viewer:
     login = Login.objects.create(
         username=name,
         display_name=name,
@@ -87,7 +87,7 @@ def _viewer(name: str, role: str | None, place: Place, group: Group | None) -> V
     )
 
 
-def _person(name: str, door: Place, year: int) -> Person:
+def _create_person(name: str, door: Place, year: int) -> Person:
     household = Household.objects.create(door=door)
     person = Person.objects.create(
         name=name,
@@ -104,20 +104,20 @@ def _person(name: str, door: Place, year: int) -> Person:
 
 
 @prebuilt
-def build() -> World:
+def build_world() -> World:
     """Create the test street."""
-    street = _place(PlaceKind.STREET, "BG", "百果街道", None, phone="000-12345678")
-    gh = _place(PlaceKind.COMMUNITY, "GH", "桂花新村社区", street)
-    yx = _place(PlaceKind.COMMUNITY, "YX", "银杏里社区", street)
-    building = _place(PlaceKind.BUILDING, "3", "3 幢", gh)
-    door = _place(PlaceKind.DOOR, "201", "3 幢 201", building)
-    other_door = _place(PlaceKind.DOOR, "202", "3 幢 202", building)
+    street = _create_place(PlaceKind.STREET, "BG", "百果街道", None, phone="000-12345678")
+    gh = _create_place(PlaceKind.COMMUNITY, "GH", "桂花新村社区", street)
+    yx = _create_place(PlaceKind.COMMUNITY, "YX", "银杏里社区", street)
+    building = _create_place(PlaceKind.BUILDING, "3", "3 幢", gh)
+    door = _create_place(PlaceKind.DOOR, "201", "3 幢 201", building)
+    other_door = _create_place(PlaceKind.DOOR, "202", "3 幢 202", building)
 
-    office = _group("street:office", GroupKind.OFFICE, "街道办事处", street, EscalationLevel.STREET)
-    committee = _group("GH:committee", GroupKind.COMMITTEE, "桂花新村居委会", gh, EscalationLevel.COMMUNITY)
-    _group("YX:committee", GroupKind.COMMITTEE, "银杏里居委会", yx, EscalationLevel.COMMUNITY)
-    property_unit = _group("GH:property", GroupKind.PROPERTY, "桂花新村物业", gh, EscalationLevel.UNIT)
-    water = _group("street:water", GroupKind.UNIT, "自来水营业所", street, EscalationLevel.UNIT)
+    office = _create_group("street:office", GroupKind.OFFICE, "街道办事处", street, EscalationLevel.STREET)
+    committee = _create_group("GH:committee", GroupKind.COMMITTEE, "桂花新村居委会", gh, EscalationLevel.COMMUNITY)
+    _create_group("YX:committee", GroupKind.COMMITTEE, "银杏里居委会", yx, EscalationLevel.COMMUNITY)
+    property_unit = _create_group("GH:property", GroupKind.PROPERTY, "桂花新村物业", gh, EscalationLevel.UNIT)
+    water = _create_group("street:water", GroupKind.UNIT, "自来水营业所", street, EscalationLevel.UNIT)
 
     return World(
         street=street,
@@ -128,19 +128,19 @@ def build() -> World:
         committee=committee,
         property=property_unit,
         water=water,
-        wang=_person("王桂芳", door, 1944),
-        li=_person("李志强", other_door, 1970),
-        worker=_viewer("gh-worker", "worker", gh, committee),
-        colleague=_viewer("gh-colleague", "worker", gh, committee),
-        stranger=_viewer("yx-worker", "worker", yx, None),
-        callback=_viewer("callback", "callback", street, None),
-        clerk=_viewer("office-1", "office", street, office),
-        unit=_viewer("unit-gh-property", None, gh, property_unit),
-        water_unit=_viewer("unit-water", None, street, water),
+        wang=_create_person("王桂芳", door, 1944),
+        li=_create_person("李志强", other_door, 1970),
+        worker=_create_viewer("gh-worker", "worker", gh, committee),
+        colleague=_create_viewer("gh-colleague", "worker", gh, committee),
+        stranger=_create_viewer("yx-worker", "worker", yx, None),
+        callback=_create_viewer("callback", "callback", street, None),
+        clerk=_create_viewer("office-1", "office", street, office),
+        unit=_create_viewer("unit-gh-property", None, gh, property_unit),
+        water_unit=_create_viewer("unit-water", None, street, water),
     )
 
 
-def photo(colour: str = "olive", size: tuple[int, int] = (40, 30)) -> bytes:
+def build_jpeg(colour: str = "olive", size: tuple[int, int] = (40, 30)) -> bytes:
     """A small JPEG."""
     buffer = io.BytesIO()
     Image.new("RGB", size, colour).save(buffer, "JPEG")

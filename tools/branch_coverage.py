@@ -19,7 +19,8 @@ def run_coverage(*arguments: str) -> int:
 
 
 def format_share(covered: int, total: int) -> str:
-    return f"{covered:>6}/{total:<6}{100 * covered // total if total else 100:>4}%"
+    percent = 100 * covered // total if total else 100
+    return f"{covered:>6}/{total:<6}{percent:>4}%"
 
 
 def print_packages() -> None:
@@ -38,7 +39,8 @@ def print_packages() -> None:
     for package, totals in sorted(packages.items()):
         if totals["num_statements"]:
             lines = format_share(totals["covered_lines"], totals["num_statements"])
-            print(f"{package:<22}{lines}{format_share(totals['covered_branches'], totals['num_branches'])}")
+            branches = format_share(totals["covered_branches"], totals["num_branches"])
+            print(f"{package:<22}{lines}{branches}")
 
 
 def main(app: str = "") -> int:

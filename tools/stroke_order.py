@@ -34,13 +34,15 @@ def main(unihan: str, rime: str) -> None:
                 candidates = sorted(
                     spellings[character], key=lambda spelling: (abs(len(spelling) - int(count)), spelling)
                 )
-                characters_by_count[int(count)].append((candidates[0] if candidates else "6", character))
+                # "6" sorts after every kind of stroke, so a character without a known spelling comes last.
+                spelling = candidates[0] if candidates else "6"
+                characters_by_count[int(count)].append((spelling, character))
 
-    text = "".join(
-        "".join(character for _way, character in sorted(characters_by_count[n])) + "\n"
-        for n in range(1, max(characters_by_count) + 1)
-    )
-    TARGET.write_text(HEAD + text, encoding="utf-8")
+    lines = []
+    for stroke_count in range(1, max(characters_by_count) + 1):
+        characters = [character for _spelling, character in sorted(characters_by_count[stroke_count])]
+        lines.append("".join(characters) + "\n")
+    TARGET.write_text(HEAD + "".join(lines), encoding="utf-8")
 
 
 if __name__ == "__main__":

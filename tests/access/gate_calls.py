@@ -38,24 +38,26 @@ class GateCall(NamedTuple):
     module: str
 
 
-def _lookup(node: ast.expr, names: dict[str, Any]) -> Any:
+def _resolve_dotted_name(node: ast.expr, names: dict[str, Any]) -> Any:
     """The object that a dotted name stands for in a module."""
     if isinstance(node, ast.Name):
         return names.get(node.id)
-    return getattr(_lookup(node.value, names), node.attr, None) if isinstance(node, ast.Attribute) else None
+    return (
+        getattr(_resolve_dotted_name(node.value, names), node.attr, None) if isinstance(node, ast.Attribute) else None
+    )
 
 
-def _strings(node: ast.expr, names: dict[str, Any]) -> list[str]:
+def _list_possible_strings(node: ast.expr, names: dict[str, Any]) -> list[str]:
     """The texts that an expression can have: a literal, a constant, a collection of them, or either side of an `if`."""
     if isinstance(node, ast.IfExp):
-        return _strings(node.body, names) + _strings(node.orelse, names)
+        return _list_possible_strings(node.body, names) + _list_possible_strings(node.orelse, names)
     if isinstance(node, ast.Set | ast.Tuple | ast.List):
-        return [text for item in node.elts for text in _strings(item, names)]
-    value = node.value if isinstance(node, ast.Constant) else _lookup(node, names)
+        return [text for item in node.elts for text in _list_possible_strings(item, names)]
+    value = node.value if isinstance(node, ast.Constant) else _resolve_dotted_name(node, names)
     return [value] if isinstance(value, str) else []
 
 
-def _annotated(annotation: Any, names: dict[str, Any]) -> type | None:
+def _find_annotated_class(annotation: Any, names: dict[str, Any]) -> type | None:
     """The class in `Row`, `Row | None` or `QuerySet[Row]`."""
     if annotation is None or isinstance(annotation, type):
         return annotation
@@ -64,13 +66,13 @@ def _annotated(annotation: Any, names: dict[str, Any]) -> type | None:
     if not isinstance(annotation, ast.expr):
         return next((argument for argument in getattr(annotation, "__args__", ()) if isinstance(argument, type)), None)
     if isinstance(annotation, ast.BinOp | ast.Subscript):
-        return _annotated(annotation.left if isinstance(annotation, ast.BinOp) else annotation.slice, names)
+        return _find_annotated_class(annotation.left if isinstance(annotation, ast.BinOp) else annotation.slice, names)
 
-    target = _lookup(annotation, names)
+    target = _resolve_dotted_name(annotation, names)
     return target if isinstance(target, type) else None
 
 
-def _attribute(owner: type | None, name: str) -> type | None:
+def _find_attribute_class(owner: type | None, name: str) -> type | None:
     """The class behind an attribute. A manager or a method of a queryset keeps its model."""
     if owner is None:
         return None
@@ -78,7 +80,7 @@ def _attribute(owner: type | None, name: str) -> type | None:
         with suppress(FieldDoesNotExist):
             return owner._meta.get_field(name).related_model
         return owner
-    return _annotated(inspect.get_annotations(owner).get(name), vars(import_module(owner.__module__)))
+    return _find_annotated_class(inspect.get_annotations(owner).get(name), vars(import_module(owner.__module__)))
 
 
 class _Function:
@@ -86,7 +88,9 @@ class _Function:
 
     def __init__(self, node: ast.FunctionDef, names: dict[str, Any]) -> None:
         self.names = names
-        self.known = {arg.arg: _annotated(arg.annotation, names) for arg in [*node.args.args, *node.args.kwonlyargs]}
+        self.known = {
+            arg.arg: _find_annotated_class(arg.annotation, names) for arg in [*node.args.args, *node.args.kwonlyargs]
+        }
         for statement in ast.walk(node):
             if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
                 name = statement.targets[0].id
@@ -102,16 +106,16 @@ class _Function:
                 return self.infer(node.args[0])
             return self.infer(node.func)
 
-        target = _lookup(node, self.names)
+        target = _resolve_dotted_name(node, self.names)
         if isinstance(target, type):
             return target
         if inspect.isfunction(target):
-            return _annotated(target.__annotations__.get("return"), inspect.unwrap(target).__globals__)
+            return _find_annotated_class(target.__annotations__.get("return"), inspect.unwrap(target).__globals__)
 
-        return _attribute(self.infer(node.value), node.attr) if isinstance(node, ast.Attribute) else None
+        return _find_attribute_class(self.infer(node.value), node.attr) if isinstance(node, ast.Attribute) else None
 
 
-def _calls_in(function: ast.FunctionDef, module: str) -> Iterator[GateCall]:
+def _find_calls_in(function: ast.FunctionDef, module: str) -> Iterator[GateCall]:
     names = vars(import_module(module))
     for call in ast.walk(function):
         if isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute):
@@ -120,7 +124,10 @@ def _calls_in(function: ast.FunctionDef, module: str) -> Iterator[GateCall]:
                 kind, rows_position, word_position = signature
                 inferred = _Function(function, names).infer(call.args[rows_position])
                 model = inferred if inferred and issubclass(inferred, Model) else None
-                yield from (GateCall(kind, text, model, module) for text in _strings(call.args[word_position], names))
+                yield from (
+                    GateCall(kind, text, model, module)
+                    for text in _list_possible_strings(call.args[word_position], names)
+                )
 
 
 def find_gate_calls() -> set[GateCall]:
@@ -132,7 +139,7 @@ def find_gate_calls() -> set[GateCall]:
             module = ".".join(path.relative_to(SOURCE.parent).with_suffix("").parts).removesuffix(".__init__")
             for node in list_nodes(text):
                 if isinstance(node, ast.FunctionDef):
-                    calls.update(_calls_in(node, module))
+                    calls.update(_find_calls_in(node, module))
 
     return calls
 
@@ -143,4 +150,4 @@ def find_special_cases(policy: object) -> Iterator[tuple[str, str]]:
         names = vars(import_module(cls.__module__))
         for node in ast.walk(ast.parse(textwrap.dedent(inspect.getsource(cls)))):
             if isinstance(node, ast.Compare) and (kind := PARAMETERS.get(getattr(node.left, "id", ""))):
-                yield from ((kind, text) for text in _strings(node.comparators[0], names))
+                yield from ((kind, text) for text in _list_possible_strings(node.comparators[0], names))

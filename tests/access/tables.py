@@ -64,6 +64,7 @@ def parse_table(text: str) -> dict[Question, dict[str, set[str]]]:
             row = "any" if row == "any other" else row
             assert row not in lines, f"two lines for {row}"
             lines[row] = parse_roles(roles)
+
     return table
 
 
@@ -77,29 +78,32 @@ class Table:
         """One line for each question and row to which some role gets the wrong answer."""
         assert {type(row) for row in rows.values()} == set(self.models), "every model needs a row"
         assert self.functions.keys() == {word for kind, word in self.expected if kind in {"query", "check"}}
+
         for (kind, word), lines in self.expected.items():
             assert lines.keys() - {"any"} <= rows.keys(), f"no such row: {lines.keys() - rows.keys()}"
             assert "any" in lines or lines.keys() == rows.keys(), f"no line for {rows.keys() - lines.keys()}"
             answers = {role: self._ask(kind, word, viewer, rows) for role, viewer in viewers.items()}
             for name in rows:
-                wanted = lines[name] if name in lines else lines["any"]
-                got = {role for role, names in answers.items() if name in names}
-                if got != wanted:
-                    yield f"{kind} {word}, {name}: let in {sorted(got - wanted)}, kept out {sorted(wanted - got)}"
+                expected_roles = lines[name] if name in lines else lines["any"]
+                admitted_roles = {role for role, names in answers.items() if name in names}
+                if admitted_roles != expected_roles:
+                    let_in = sorted(admitted_roles - expected_roles)
+                    kept_out = sorted(expected_roles - admitted_roles)
+                    yield f"{kind} {word}, {name}: let in {let_in}, kept out {kept_out}"
 
     def _ask(self, kind: str, word: str, viewer: Viewer, rows: Rows) -> set[str]:
         """The names of the rows for which the viewer gets a yes."""
         if kind == "may":
             return {name for name, row in rows.items() if gate.has_permission(viewer, word, row)}
         if kind == "check":
-            return {name for name, row in rows.items() if _unless_404(self.functions[word], viewer, row)}
+            return {name for name, row in rows.items() if _call_unless_404(self.functions[word], viewer, row)}
         if kind == "query":
-            found = list(_unless_404(self.functions[word], viewer) or ())
-            return {name for name, row in rows.items() if row in found}
+            query_rows = list(_call_unless_404(self.functions[word], viewer) or ())
+            return {name for name, row in rows.items() if row in query_rows}
         return {name for model in self.models for name in _find_visible(model, word, viewer, rows)}
 
 
-def _unless_404(function: Callable[..., Any], *arguments: object) -> Any:
+def _call_unless_404(function: Callable[..., Any], *arguments: object) -> Any:
     try:
         return function(*arguments)
     except Http404:
@@ -108,11 +112,15 @@ def _unless_404(function: Callable[..., Any], *arguments: object) -> Any:
 
 def _find_visible(model: type[Model], purpose: str, viewer: Viewer, rows: Rows) -> list[str]:
     names = {row.pk: name for name, row in rows.items() if type(row) is model}
-    offered = model._default_manager.filter(pk__in=list(names))
-    shown = gate.filter_visible(offered, viewer, purpose)
-    keys = list(names if shown is offered else shown.values_list("pk", flat=True))
-    assert len(keys) == len(names.keys() & keys), f"{purpose} gives a row twice, or one that was not offered"
-    return [names[key] for key in keys]
+    offered_rows = model._default_manager.filter(pk__in=list(names))
+    visible_rows = gate.filter_visible(offered_rows, viewer, purpose)
+    visible_ids = list(names if visible_rows is offered_rows else visible_rows.values_list("pk", flat=True))
+
+    assert len(visible_ids) == len(names.keys() & visible_ids), (
+        f"{purpose} gives a row twice, or one that was not offered"
+    )
+
+    return [names[row_id] for row_id in visible_ids]
 
 
 def access_table(

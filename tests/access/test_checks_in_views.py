@@ -23,7 +23,7 @@ from mulin.core.records.models import Attachment, Thread
 from tests.access.tables import access_table
 from tests.access.town import HOUR, NOW
 from tests.access.views import passes_checks, send_request
-from tests.world import photo
+from tests.world import build_jpeg
 
 
 def pages_table(model, roles, **checks):
@@ -146,9 +146,8 @@ def test_page_of_a_helpers_absence(town):
 @pages_table(Visit, "STAFF", move=passes_checks("care:wrong_person", "uuid"))
 def test_page_for_moving_a_visit(town):
     add_readers_from_elsewhere(town)
-    return {
-        "here": town.make(Visit, pair=town.pairs["helper"], planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
-    }
+    visit = town.make(Visit, pair=town.pairs["helper"], planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
+    return {"here": visit}
 
 
 @pages_table(
@@ -184,7 +183,9 @@ def test_photo_of_a_voice(town):
     def add_photo(state, undone_at=None):
         voice = town.make(Voice, speaker=town.resident, state=state)
         town.make(VoiceLink, voice=voice, matter=matter, undone_at=undone_at)
-        return attachments.create_attachment(voice.thread, photo(), role="said", audience=Attachment.STAFF, now=NOW)
+        return attachments.create_attachment(
+            voice.thread, build_jpeg(), role="said", audience=Attachment.STAFF, now=NOW
+        )
 
     rows = {state: add_photo(state) for state in ("linked", "withdrawn", "mistake")}
     return rows | {"unlinked": add_photo("waiting", undone_at=NOW)}
@@ -220,15 +221,14 @@ def test_lists_of_a_payout(town):
 
 @pages_table(Statement, "secretary office", wall=passes_checks("collective:wall", "thread.number"))
 def test_printed_list_of_members(town):
-    return {
-        "here": town.make(
-            Statement,
-            books=make_books(town),
-            thread=town.make(Thread, title="成员名单"),
-            kind="members",
-            content='{"stakes": [], "shares": 0}',
-        )
-    }
+    statement = town.make(
+        Statement,
+        books=make_books(town),
+        thread=town.make(Thread, title="成员名单"),
+        kind="members",
+        content='{"stakes": [], "shares": 0}',
+    )
+    return {"here": statement}
 
 
 @pages_table(

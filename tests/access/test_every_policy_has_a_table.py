@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 
 
 @pytest.fixture(scope="module")
-def asked() -> dict[type[Model], set[Question]]:
+def table_questions() -> dict[type[Model], set[Question]]:
     """The questions that the tables put about each model."""
     questions_by_model = defaultdict(set)
     for path in ROOT.glob("tests/**/test_policies*.py"):
@@ -33,13 +33,15 @@ def asked() -> dict[type[Model], set[Question]]:
     return questions_by_model
 
 
-def test_every_policy_has_a_table_for_seeing_and_for_doing(asked):
-    kinds = {model._meta.label: {kind for kind, _word in asked[model]} for model in gate.get_registered_policies()}
+def test_every_policy_has_a_table_for_seeing_and_for_doing(table_questions):
+    kinds = {
+        model._meta.label: {kind for kind, _word in table_questions[model]} for model in gate.get_registered_policies()
+    }
     assert len(kinds) > 90
     assert [label for label, model_kinds in kinds.items() if not model_kinds >= {"visible", "may"}] == []
 
 
-def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(asked):
+def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(table_questions):
     special_cases = {
         (model, question)
         for model, policy in gate.get_registered_policies().items()
@@ -47,12 +49,16 @@ def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(asked):
     }
     assert (Visit, ("visible", "confirm")) in special_cases
     assert (
-        sorted((model._meta.label, *question) for model, question in special_cases if question not in asked[model])
+        sorted(
+            (model._meta.label, *question)
+            for model, question in special_cases
+            if question not in table_questions[model]
+        )
         == []
     )
 
 
-def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(asked):
+def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(table_questions):
     """Where the model of a call is unknown, a table of the same app or of core must have the question."""
     calls = find_gate_calls()
     assert {("visible", "export", Visit), ("may", "answer", Matter)} <= {call[:3] for call in calls}
@@ -60,13 +66,15 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(asked):
 
     def candidates(module: str) -> list[type[Model]]:
         app = ".".join(module.split(".")[:3]) if module.startswith("mulin.apps.") else "mulin"
-        return [model for model in asked if model.__module__.startswith((app, "mulin.core."))]
+        return [model for model in table_questions if model.__module__.startswith((app, "mulin.core."))]
 
-    missing_questions = [
-        f"{call.module}: {call.kind} {call.word} of {call.model._meta.label if call.model else 'some model'}"
-        for call in calls
-        if not any(call[:2] in asked[model] for model in ([call.model] if call.model else candidates(call.module)))
-    ]
+    missing_questions = []
+    for call in calls:
+        models = [call.model] if call.model else candidates(call.module)
+        if not any((call.kind, call.word) in table_questions[model] for model in models):
+            label = call.model._meta.label if call.model else "some model"
+            missing_questions.append(f"{call.module}: {call.kind} {call.word} of {label}")
+
     assert sorted(missing_questions) == []
 
 

@@ -57,7 +57,7 @@ AUDIENCES = {
 }
 
 
-def read_expected() -> dict[str, str]:
+def read_expected_audiences() -> dict[str, str]:
     """The audience of each URL name."""
     table = ConfigParser()
     table.read(Path(__file__).with_name("pages.ini"), encoding="utf-8")
@@ -81,17 +81,20 @@ def find_views(resolver: URLResolver, namespace: str = "portal") -> Iterator[tup
             yield f"{namespace}:{pattern.name}", pattern.callback
 
 
-def describe(view: View) -> str:
+def describe_audience(view: View) -> str:
     """The audience that a view declares, in the words of the table."""
-    declared = view.admission
-    words = {"everybody": declared.everybody, "signed in": declared.signed_in, "unit": declared.unit}
-    found = " or ".join([*filter(words.get, words), *filter(None, [declared.verb, declared.or_verb])])
-    return f"program of {found}".removesuffix(" of everybody") if view.csrf_exempt else found
+    admission = view.admission
+    flags = {"everybody": admission.everybody, "signed in": admission.signed_in, "unit": admission.unit}
+    words = [word for word, is_set in flags.items() if is_set]
+    words += [verb for verb in (admission.verb, admission.or_verb) if verb]
+
+    audience = " or ".join(words)
+    return f"program of {audience}".removesuffix(" of everybody") if view.csrf_exempt else audience
 
 
 def test_every_address_declares_the_audience_of_its_line():
-    declared = {(name, describe(view)) for name, view in find_views(get_resolver())}
-    expected = set(read_expected().items())
+    declared = {(name, describe_audience(view)) for name, view in find_views(get_resolver())}
+    expected = set(read_expected_audiences().items())
 
     assert not declared - expected, "these addresses need a line in pages.ini, or declare another audience"
     assert not expected - declared, "these lines of pages.ini have no such address"
@@ -100,10 +103,10 @@ def test_every_address_declares_the_audience_of_its_line():
 def test_every_view_admits_its_audience_and_turns_away_the_others(db):
     """A visitor who is not signed in is sent to the sign-in page; everybody else, and every form, gets 404."""
     viewers = Town().viewers
-    expected = read_expected()
+    expected = read_expected_audiences()
     requests = {"GET": RequestFactory().get("/"), "POST": RequestFactory().post("/")}
     for name, view in find_views(get_resolver()):
-        admitted_roles = parse_roles(AUDIENCES[expected.get(name, describe(view))])
+        admitted_roles = parse_roles(AUDIENCES[expected.get(name, describe_audience(view))])
 
         assert {role for role, viewer in viewers.items() if view.admission.admits(viewer)} == admitted_roles, name
 

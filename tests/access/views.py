@@ -20,7 +20,8 @@ def page_of_row(name: str, *attributes: str) -> Callable[[Viewer, Model], bool]:
     """A check of whether the page is shown. The attributes of the row are the arguments of its address."""
 
     def is_shown(viewer: Viewer, row: Model) -> bool:
-        return send_request(viewer, reverse(name, args=[attrgetter(one)(row) for one in attributes])).status_code == 200
+        url = reverse(name, args=[attrgetter(attribute)(row) for attribute in attributes])
+        return send_request(viewer, url).status_code == 200
 
     return is_shown
 
@@ -34,7 +35,11 @@ def passes_checks(
     """
 
     def passes(viewer: Viewer, row: Model) -> bool:
-        path = reverse(name, args=[*(attrgetter(one)(row) for one in attributes), *filter(None, [last])])
+        arguments = [attrgetter(attribute)(row) for attribute in attributes]
+        if last:
+            arguments.append(last)
+
+        path = reverse(name, args=arguments)
         response = send_request(viewer, f"{path}?{query}", post, keep=False)
         return not response.get("Location", "").startswith("/in/")
 

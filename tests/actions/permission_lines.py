@@ -99,10 +99,10 @@ class Line:
         )
 
     def near_misses(self, name: str, viewer: Viewer) -> dict[str, tuple[Grant, ...]]:
-        """The widest grants with which she must still be refused, by what they lack.
+        """Return the widest grants with which the viewer must still be refused, keyed by what they lack.
 
-        They hold every other verb in the whole street, so a check of the wrong verb lets her in. They hold the lacking
-        verbs in the wrong place, so a check that ignores the place lets her in too.
+        They hold every other verb in the whole street, so a check of the wrong verb passes. They hold the lacking
+        verbs in the wrong place, so a check that ignores the place passes too.
         """
         misses = {}
         for lacking_verbs in product(*(way.verbs for way in self.ways if way.is_open_to(name, viewer))):

@@ -30,14 +30,14 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.actions.permission_lines import EVERY_VERB, Action, Line
-from tests.world import _viewer
+from tests.world import _create_viewer
 
 
-def name_of(action: Action) -> str:
+def get_action_name(action: Action) -> str:
     return f"{action.__module__}.{action.__name__}"
 
 
-def resident(person: Person) -> Viewer:
+def build_resident_viewer(person: Person) -> Viewer:
     """Return the viewer of a person who is signed in with a card."""
     return Viewer(ref=f"login:{person.uuid}", name=person.name, person=str(person.uuid))
 
@@ -48,18 +48,18 @@ class Scene:
     def __init__(self, table: Mapping[Action, str]) -> None:
         self.table = table
         self.now = timezone.now()
-        self.world = world.build()
+        self.world = world.build_world()
         town = self.world
         self.worker = town.worker
         self.colleague = town.colleague
         self.clerk = town.clerk
-        self.secretary = _viewer("gh-secretary", "secretary", town.gh, None)
-        self.steward = _viewer("steward", "steward", town.street, None)
+        self.secretary = _create_viewer("gh-secretary", "secretary", town.gh, None)
+        self.steward = _create_viewer("steward", "steward", town.street, None)
         self._staff = town.stranger
         other_units = {str(town.water.uuid), str(Group.objects.get(key="YX:committee").uuid)}
         self._parties = {
             "passer-by": ANONYMOUS,
-            "neighbour": replace(resident(self.person("邻居老孙")), home=town.gh.path),
+            "neighbour": replace(build_resident_viewer(self.person("邻居老孙")), home=town.gh.path),
             "other unit": replace(town.water_unit, groups=frozenset(other_units)),
         }
         self.faults: list[str] = []
@@ -83,7 +83,7 @@ class Scene:
 
     def party(self, name: str, who: Person | Viewer) -> Viewer:
         """Add a party who from now on tries every call too, and is refused unless the line names them."""
-        self._parties[name] = resident(who) if isinstance(who, Person) else who
+        self._parties[name] = build_resident_viewer(who) if isinstance(who, Person) else who
         return self._parties[name]
 
     def dismiss(self, *names: str) -> None:
@@ -130,12 +130,16 @@ class Scene:
                 transaction.set_rollback(True)
             if accepted != expected:
                 outcome = "accepted" if accepted else "refused"
-                self.faults.append(f'{name_of(action)} {outcome} {label}{reason}, but its line is "{line.text}"')
+                self.faults.append(
+                    f'{get_action_name(action)} {outcome} {label}{reason}, but its line is "{line.text}"'
+                )
 
-        if not any(line.allows(name, by) for name in ("", *(n for n, one in self._parties.items() if one == by))):
-            self.faults.append(f'{name_of(action)} is played by {by.name}, but its line is "{line.text}"')
+        names_of_caller = [name for name, party in self._parties.items() if party == by]
+        if not any(line.allows(name, by) for name in ("", *names_of_caller)):
+            self.faults.append(f'{get_action_name(action)} is played by {by.name}, but its line is "{line.text}"')
+
         result = action(*args, by=by, **kwargs)
-        assert succeeded(result), f"{name_of(action)} refused the rightful call: {result}"
+        assert succeeded(result), f"{get_action_name(action)} refused the rightful call: {result}"
         return result
 
     def _callers(self, line: Line) -> Iterator[tuple[str, Viewer, bool]]:
@@ -153,10 +157,11 @@ class Scene:
             yield f"staff with {label}", replace(self._staff, grants=grants), False
 
     def unplayed(self) -> list[str]:
-        return sorted(
-            f"{name_of(action)} was never called{party and f' while {party} was there'}"
-            for action, party in self._unplayed
-        )
+        messages = []
+        for action, party in self._unplayed:
+            condition = f" while {party} was there" if party else ""
+            messages.append(f"{get_action_name(action)} was never called{condition}")
+        return sorted(messages)
 
 
 def who_may(table: Mapping[Action, str]) -> Callable[[Callable[[Scene], None]], Callable[[], None]]:

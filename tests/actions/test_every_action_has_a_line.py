@@ -10,7 +10,7 @@ from importlib import import_module
 from pathlib import Path
 
 from tests.actions.permission_lines import Action, Open, Step
-from tests.actions.scenarios import name_of
+from tests.actions.scenarios import get_action_name
 from tests.source_code import parse_module
 
 ROOT = Path(__file__).parents[2]
@@ -18,7 +18,7 @@ ONLY_RUN_BY_THE_OPERATOR = ("mulin.bench.", "mulin.demo.")
 LAZY = ("Iterator[", "Generator[", "AbstractContextManager[")
 
 
-def module_name(path: Path, root: Path) -> str:
+def get_module_name(path: Path, root: Path) -> str:
     return ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
 
 
@@ -33,11 +33,11 @@ def is_action(function: ast.FunctionDef) -> bool:
 
 
 @cache
-def actions_in_source() -> set[str]:
+def find_actions_in_source() -> set[str]:
     action_names = set()
     for path in (ROOT / "src/mulin").rglob("*.py"):
         text = path.read_text(encoding="utf-8")
-        module = module_name(path, ROOT / "src")
+        module = get_module_name(path, ROOT / "src")
         if "Viewer" in text and not module.startswith(ONLY_RUN_BY_THE_OPERATOR):
             functions = (node for node in parse_module(text).body if isinstance(node, ast.FunctionDef))
             action_names |= {f"{module}.{function.name}" for function in functions if is_action(function)}
@@ -45,17 +45,17 @@ def actions_in_source() -> set[str]:
 
 
 @cache
-def lines() -> list[tuple[Action, str | Open | Step]]:
+def list_permission_lines() -> list[tuple[Action, str | Open | Step]]:
     permission_lines = []
     for path in (ROOT / "tests").rglob("test_action_permissions.py"):
-        module = vars(import_module(module_name(path, ROOT)))
+        module = vars(import_module(get_module_name(path, ROOT)))
         tables = [test.table for name, test in module.items() if name.startswith("test_")]
         permission_lines += [line for table in (*tables, module.get("UNCHECKED", {})) for line in table.items()]
     return permission_lines
 
 
 def test_every_action_has_a_line() -> None:
-    missing = sorted(actions_in_source() - {name_of(action) for action, _line in lines()})
+    missing = sorted(find_actions_in_source() - {get_action_name(action) for action, _line in list_permission_lines()})
 
     assert not missing, (
         "Give each of these a line in the test_action_permissions.py of its package "
@@ -66,12 +66,12 @@ def test_every_action_has_a_line() -> None:
 
 
 def test_no_action_has_two_lines() -> None:
-    line_counts = Counter(name_of(action) for action, _line in lines())
+    line_counts = Counter(get_action_name(action) for action, _line in list_permission_lines())
     assert [name for name, count in line_counts.items() if count > 1] == []
 
 
 def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
-    assert actions_in_source() >= {
+    assert find_actions_in_source() >= {
         "mulin.apps.sharing.actions.lending.lend_copy",
         "mulin.apps.mediation.actions.record_agreement_signing",
         "mulin.core.access.actions.roles.grant_role",
@@ -82,7 +82,7 @@ def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
 
 def test_the_caller_of_a_step_calls_it() -> None:
     faults = []
-    for action, line in lines():
+    for action, line in list_permission_lines():
         if isinstance(line, Step):
             caller = inspect.unwrap(line.caller)
             names = {
@@ -91,6 +91,6 @@ def test_the_caller_of_a_step_calls_it() -> None:
                 if isinstance(node, ast.Attribute | ast.Name)
             }
             if action.__name__ not in names:
-                faults.append(f"{name_of(caller)} does not call {name_of(action)}")
+                faults.append(f"{get_action_name(caller)} does not call {get_action_name(action)}")
 
     assert faults == []

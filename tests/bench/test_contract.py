@@ -54,7 +54,7 @@ def test_every_bench_has_a_title_and_its_names_are_promised() -> None:
         assert bench.load_benchmark(name).TITLE
 
 
-def test_measured_ends_with_0_and_says_what_the_run_cost(fake: SimpleNamespace, tmp_path: Path) -> None:
+def test_successful_run_exits_with_0_and_reports_its_cost(fake: SimpleNamespace, tmp_path: Path) -> None:
     file = tmp_path / "f.json"
 
     assert cli.main(["bench", "ledger", "--quick", "--json", str(file)]) == 0
@@ -75,7 +75,7 @@ def test_measured_ends_with_0_and_says_what_the_run_cost(fake: SimpleNamespace, 
     assert fake.bench.figures == (PLAIN, NO_PEER)
 
 
-def test_what_cannot_be_measured_ends_with_2(fake: SimpleNamespace, capsys: pytest.CaptureFixture[str]) -> None:
+def test_bench_that_cannot_measure_exits_with_2(fake: SimpleNamespace, capsys: pytest.CaptureFixture[str]) -> None:
     fake.bench = Fake(missing="install it")
     assert cli.main(["bench", "ledger", "--quick"]) == 2
     assert "install it" in capsys.readouterr().out
@@ -125,7 +125,7 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     monkeypatch.setattr("django.setup", lambda: None)  # the test's own database stands for the given one
     url = "postgresql:///given"
     town.set_up_django_in_folder(tmp_path, url)
-    world.build()
+    world.build_world()
     with pytest.raises(bench.Missing, match="DATABASE_URL"):
         town.set_up_django_in_folder(tmp_path, url)
 

@@ -34,12 +34,8 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     assert Matter.objects.count() == TINY.matters
 
     figures = list(pages.bench_all_pages(TINY, rounds=1, times=1))
-    assert (
-        contract.list_missing_benchmark_measurements(
-            "pages", (figure.name for figure in figures if figure.value is not None)
-        )
-        == []
-    )
+    measured_names = (figure.name for figure in figures if figure.value is not None)
+    assert contract.list_missing_benchmark_measurements("pages", measured_names) == []
 
     targets = {figure.name: figure.target for figure in figures if figure.name.endswith(".ratio_to_list")}
     assert {name for name, target in targets.items() if target == 10} == {

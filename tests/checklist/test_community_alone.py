@@ -24,8 +24,8 @@ from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.core.web.public_links import to_public_url
-from tests.checklist.test_steps import press, save
-from tests.engines.typeset.pdf_text import text_of
+from tests.checklist.test_steps import save_setup_step, submit_first_form
+from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
 def get_secretary_viewer() -> Viewer:
@@ -43,11 +43,11 @@ def open_matter(unit: Group | None = None) -> str:
 
 
 def test_the_checklist_invents_no_office_and_asks_for_no_community(secretary, django_capture_on_commit_callbacks):
-    save(secretary, "staff", lines="王芳 书记 稻香社区\n李明 社工")
-    save(secretary, "units", lines="安和物业 稻香社区")
+    save_setup_step(secretary, "staff", lines="王芳 书记 稻香社区\n李明 社工")
+    save_setup_step(secretary, "units", lines="安和物业 稻香社区")
     with django_capture_on_commit_callbacks(execute=True):
-        save(secretary, "routes")
-        press(secretary, secretary.get("/desk/setup/phones/"), phone_DXA_DX="0571-88001234")
+        save_setup_step(secretary, "routes")
+        submit_first_form(secretary, secretary.get("/desk/setup/phones/"), phone_DXA_DX="0571-88001234")
 
     assert sorted(Group.objects.values_list("name", "place_path")) == [
         ("安和物业", "DXA/DX/"),
@@ -60,7 +60,7 @@ def test_the_checklist_invents_no_office_and_asks_for_no_community(secretary, dj
 
 def test_a_new_account_is_asked_neither_for_a_place_nor_offered_the_office(secretary):
     page = secretary.get("/desk/logins/new/staff/")
-    press(secretary, page, display_name="李明", username="liming", role="worker")
+    submit_first_form(secretary, page, display_name="李明", username="liming", role="worker")
 
     assert 'name="place"' not in page.text
     assert 'value="office"' not in page.text
@@ -76,14 +76,14 @@ def test_a_new_name_is_that_of_the_whole_installation(secretary):
 
 
 def test_a_returned_matter_is_handed_outside_and_stays_open(secretary):
-    save(secretary, "units", lines="安和物业")
+    save_setup_step(secretary, "units", lines="安和物业")
     number = open_matter(Group.objects.get(name="安和物业"))
     unit_actions.decline_matter(number=number, reason="是市政的灯", by=get_secretary_viewer(), now=timezone.now())
     due = timezone.localdate() + timedelta(days=5)
 
     form = secretary.get(f"/desk/matter/{number}/?do=refer")
-    page = press(secretary, form, where="青禾街道城管科", due=str(due))
-    press(secretary, form, where="青禾街道城管科", due=str(due))
+    page = submit_first_form(secretary, form, where="青禾街道城管科", due=str(due))
+    submit_first_form(secretary, form, where="青禾街道城管科", due=str(due))
 
     matter = Matter.objects.get()
     assert (matter.phase, matter.holder.name) == ("promised", "稻香社区居委会")
@@ -101,7 +101,7 @@ def test_the_committee_cannot_return_a_matter(secretary):
         unit_actions.decline_matter(number=number, reason="办不了", by=get_secretary_viewer(), now=timezone.now())
 
 
-def test_what_is_not_solved_comes_back_to_the_committee(secretary):
+def test_unsolved_matter_comes_back_to_the_committee(secretary):
     number = open_matter(Group.objects.get())
     now = timezone.now()
     finishing.finish_matter(
@@ -131,7 +131,7 @@ def test_receipt_and_group_text_give_number_and_telephone_and_no_link(secretary)
     receipt_page = resident.post("/say/", {"kind": "complaint", "key": "a" * 32, "words": "门坏了"})["Location"]
     number = open_matter()
 
-    receipt = text_of(resident.get(f"{receipt_page}slip.pdf").content)
+    receipt = extract_pdf_text(resident.get(f"{receipt_page}slip.pdf").content)
     page = lxml.html.fromstring(secretary.get(f"/post/{number}/").text)
     post = page.xpath("string(//main//textarea)")
     picture = secretary.get(page.xpath("//main//img/@src")[0])
@@ -161,7 +161,7 @@ def test_no_page_asks_which_community(secretary, path):
 
 
 def test_a_resident_is_registered_in_the_only_community(secretary):
-    press(secretary, secretary.get("/desk/people/new/"), name="赵桂明")
+    submit_first_form(secretary, secretary.get("/desk/people/new/"), name="赵桂明")
 
     assert Person.objects.get(name="赵桂明").place.path == "DXA/DX/"
 
@@ -181,7 +181,7 @@ def test_the_community_s_own_telephone_is_not_given_as_that_of_the_office(secret
 
 def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
     form = secretary.get("/desk/rules/ordinary/?do=set")
-    press(secretary, form, tell_community="100", source="本地规定")
+    submit_first_form(secretary, form, tell_community="100", source="本地规定")
 
     rule = ResponseClass.objects.filter(code="ordinary").latest("pk")
     assert "上报街道" not in form.text

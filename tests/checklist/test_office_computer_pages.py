@@ -13,7 +13,7 @@ from mulin.core.jobs.models import Job
 from mulin.operations.backup import status
 from mulin.operations.desktop import sharing
 from mulin.operations.serving import one_process
-from tests.checklist.test_steps import list_ticks, press
+from tests.checklist.test_steps import list_done_steps, submit_first_form
 
 pytestmark = pytest.mark.once
 
@@ -26,16 +26,17 @@ def read_recovery_key(browser: Client) -> str:
 
 
 def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(secretary, tmp_path, monkeypatch):
-    (disk := tmp_path / "E").mkdir()
+    disk = tmp_path / "E"
+    disk.mkdir()
     monkeypatch.setattr(operating_system, "list_other_disks", lambda: [disk])
 
-    page = press(secretary, secretary.get("/desk/setup/backup/place/"), disk=str(disk))
+    page = submit_first_form(secretary, secretary.get("/desk/setup/backup/place/"), disk=str(disk))
     disk = disk.rename(tmp_path / "F")
 
     assert "与数据在同一块硬盘上" in page.text
     assert Job.objects.get().kind == "backup"
     assert status.read_backup_settings().sets_copy == tmp_path / "F/睦邻备份-DXA"
-    assert "second_place" in list_ticks(secretary)
+    assert "second_place" in list_done_steps(secretary)
 
 
 @pytest.mark.parametrize(
@@ -47,12 +48,12 @@ def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(s
         ("{tmp}", "另一套睦邻的备份"),
     ],
 )
-def test_a_place_that_is_of_no_use_is_refused(secretary, tmp_path, typed, cause):
+def test_unusable_backup_folder_is_refused(secretary, tmp_path, typed, cause):
     foreign_backup = tmp_path / "睦邻备份-DXA/sets/20260101T000000Z"
     foreign_backup.mkdir(parents=True)
     (foreign_backup / "manifest.json").write_text('{"first": "another", "heads": {}, "sequence": 1}')
 
-    page = press(secretary, secretary.get("/desk/setup/backup/place/"), folder=typed.format(tmp=tmp_path))
+    page = submit_first_form(secretary, secretary.get("/desk/setup/backup/place/"), folder=typed.format(tmp=tmp_path))
 
     assert cause in page.text
     assert status.read_backup_settings().sets_copy is None
@@ -99,13 +100,13 @@ def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, sett
 
     form = secretary.get("/desk/setup/network/")
     assert "传输内容不加密" in form.text
-    assert press(secretary, form).status_code == 422
+    assert submit_first_form(secretary, form).status_code == 422
 
-    press(secretary, form, understood="on")
-    page = press(secretary, form, understood="on")
+    submit_first_form(secretary, form, understood="on")
+    page = submit_first_form(secretary, form, understood="on")
     assert "http://192.168.1.20:" in page.text
     assert sharing.apply_sharing("127.0.0.1:8000") == "0.0.0.0:8000"
 
-    press(secretary, page)
+    submit_first_form(secretary, page)
     assert sharing.apply_sharing("127.0.0.1:8000") == "127.0.0.1:8000"
     assert len(restarts) == 2

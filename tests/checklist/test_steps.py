@@ -32,7 +32,7 @@ def admin(db):
     return client
 
 
-def press(client, answer, **typed):
+def submit_first_form(client, answer, **typed):
     """Send the page's first form as a browser would."""
     page = lxml.html.fromstring(answer.content.decode())
     form = page.xpath("//main//form[@method='post']")[0]
@@ -40,76 +40,79 @@ def press(client, answer, **typed):
     return client.post(f"{answer.request['PATH_INFO']}?{query}", dict(form.form_values()) | typed, follow=True)
 
 
-def save(client, step, **typed):
-    preview = press(client, client.get(f"/desk/setup/{step}/"), **typed)
+def save_setup_step(client, step, **typed):
+    preview = submit_first_form(client, client.get(f"/desk/setup/{step}/"), **typed)
     assert "尚未保存" in preview.text
-    return press(client, preview)
+    return submit_first_form(client, preview)
 
 
-def list_ticks(client):
+def list_done_steps(client):
     return [step.name for step in client.get("/desk/setup/").context["steps"] if step.done]
 
 
-def suggest(path, category):
-    return suggest_responsible_units(path, [category], units=list_units_for_place(path), day=timezone.localdate())[
-        category
-    ].unit.name
+def suggest_unit_name(path, category):
+    suggestions = suggest_responsible_units(
+        path, [category], units=list_units_for_place(path), day=timezone.localdate()
+    )
+    return suggestions[category].unit.name
 
 
 def test_a_backup_from_before_the_residents_ticks_nothing(admin):
-    press(admin, admin.get("/desk/setup/backup/"))
+    submit_first_form(admin, admin.get("/desk/setup/backup/"))
     Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now())
 
-    assert list_ticks(admin) == []
+    assert list_done_steps(admin) == []
     assert "导入名单后请重新备份" in admin.get("/desk/setup/").text
     assert 'href="/desk/practices/">功能开关</a></p>' in admin.get("/desk/setup/").text
 
 
-def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks, settings, monkeypatch, tmp_path):
-    assert (pending_sign_in.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
+def test_each_step_is_ticked_once_it_is_done(
+    admin, django_capture_on_commit_callbacks, settings, monkeypatch, tmp_path
+):
+    assert (pending_sign_in.get_landing_url(Login.objects.get()), list_done_steps(admin)) == ("/desk/setup/", [])
 
-    save(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
+    save_setup_step(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
     assert sorted(Place.objects.values_list("path", "kind")) == [
         ("BG/", "street"),
         ("BG/GH/", "community"),
         ("BG/HT/", "village"),
     ]
 
-    slips_page = save(admin, "staff", lines="王芳 书记 桂花社区")
-    assert list_ticks(admin) == ["communities"]
-    press(admin, slips_page)
+    slips_page = save_setup_step(admin, "staff", lines="王芳 书记 桂花社区")
+    assert list_done_steps(admin) == ["communities"]
+    submit_first_form(admin, slips_page)
 
-    upload_page = press(admin, admin.get("/desk/setup/office/?then=imports:people"))
+    upload_page = submit_first_form(admin, admin.get("/desk/setup/office/?then=imports:people"))
     assert upload_page.request["PATH_INFO"] == "/desk/import/people/"
     rows = "姓名,社区,住址\n赵春兰,桂花社区,桂花园3幢2单元201室\n钱秋生,桂花社区,银河苑3幢101\n孙冬梅,荷塘村,六组1号\n"
     preview = admin.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())}, follow=True)
     assert "桂花社区 · 桂花园" in preview.text
-    press(admin, preview, do="store")
+    submit_first_form(admin, preview, do="store")
     assert Place.objects.filter(kind="door").count() == 3
 
-    save(admin, "units", lines="安和物业 0571-88005678 桂花园")
+    save_setup_step(admin, "units", lines="安和物业 0571-88005678 桂花园")
     names = {"安和物业", "百果街道办事处", "桂花社区居委会", "荷塘村委会"}
     assert set(Group.objects.values_list("name", flat=True)) == names
 
     with django_capture_on_commit_callbacks(execute=True):
-        save(admin, "routes")
-    assert suggest("BG/GH/GHY/", "shared") == "安和物业"
-    assert suggest("BG/GH/YHY/", "shared") == suggest("BG/GH/GHY/", "property") == "桂花社区居委会"
-    assert suggest("BG/HT/", "school") == "百果街道办事处"
+        save_setup_step(admin, "routes")
+    assert suggest_unit_name("BG/GH/GHY/", "shared") == "安和物业"
+    assert suggest_unit_name("BG/GH/YHY/", "shared") == suggest_unit_name("BG/GH/GHY/", "property") == "桂花社区居委会"
+    assert suggest_unit_name("BG/HT/", "school") == "百果街道办事处"
 
     route_count = Route.objects.count()
-    save(admin, "routes")
+    save_setup_step(admin, "routes")
     assert Route.objects.count() == route_count
 
     with django_capture_on_commit_callbacks(execute=True):
-        save(admin, "routes", category_shared="committee")
-    assert suggest("BG/GH/GHY/", "shared") == "桂花社区居委会"
+        save_setup_step(admin, "routes", category_shared="committee")
+    assert suggest_unit_name("BG/GH/GHY/", "shared") == "桂花社区居委会"
 
-    press(admin, admin.get("/desk/setup/phones/"), phone_BG="0571-88000000", phone_BG_HT="0571-88003333")
+    submit_first_form(admin, admin.get("/desk/setup/phones/"), phone_BG="0571-88000000", phone_BG_HT="0571-88003333")
     assert Group.objects.get(name="荷塘村委会").phone == "0571-88003333"
 
-    press(admin, admin.get("/desk/setup/backup/"))
-    assert list_ticks(admin) == ["communities", "staff", "residents", "units", "routes", "phones"]
+    submit_first_form(admin, admin.get("/desk/setup/backup/"))
+    assert list_done_steps(admin) == ["communities", "staff", "residents", "units", "routes", "phones"]
     assert Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now()) == 1
 
     report_fields = {
@@ -119,23 +122,23 @@ def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks, se
         "words": "路灯不亮了",
     }
     assert Client().post("/say/", report_fields).status_code == 302
-    assert len(list_ticks(admin)) == 8
+    assert len(list_done_steps(admin)) == 8
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/setup/"
 
     settings.HOME = tmp_path
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
     admin.post("/desk/setup/backup/key/", {"ending": derive_recovery_key(settings.SECRET_KEY)[-4:]})
-    assert len(list_ticks(admin)) == 10
+    assert len(list_done_steps(admin)) == 10
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
 
-def test_an_upgraded_installation_does_not_land_there(admin):
+def test_upgraded_installation_does_not_land_on_the_checklist(admin):
     Setup.objects.all().delete()
     create_or_reset_admin(name="周敏", username="steward", street_name="", code="", now=timezone.now())
     assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/"
 
 
-def test_she_can_put_the_checklist_away(admin):
+def test_administrator_can_dismiss_the_checklist(admin):
     admin.post("/desk/setup/end/")
     assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/"
 
@@ -148,7 +151,7 @@ def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
 
 
 @pytest.mark.parametrize(
-    ("line", "stored"),
+    ("line", "expected_places"),
     [
         ("桂花社区居委会\t0571-8800 1234", [("桂花社区", "community", "GH")]),
         ("荷塘村村民委员会 hta", [("荷塘村", "village", "HTA")]),
@@ -156,21 +159,21 @@ def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
         ("桂花社区、观湖社区", [("桂花社区", "community", "GH"), ("观湖社区", "community", "GHA")]),
     ],
 )
-def test_communities_are_read_as_people_write_them(admin, line, stored):
-    save(admin, "communities", lines=line)
-    assert list(Place.objects.order_by("path").values_list("name", "kind", "code"))[1:] == stored
+def test_communities_are_read_as_people_write_them(admin, line, expected_places):
+    save_setup_step(admin, "communities", lines=line)
+    assert list(Place.objects.order_by("path").values_list("name", "kind", "code"))[1:] == expected_places
     assert "所填内容均已登记" in admin.post("/desk/setup/communities/", {"lines": line}).text
 
 
 def test_lines_changed_after_the_preview_are_shown_again(admin):
-    preview = press(admin, admin.get("/desk/setup/communities/"), lines="荷塘村")
-    assert "尚未保存" in press(admin, preview, lines="柳园社区").text
+    preview = submit_first_form(admin, admin.get("/desk/setup/communities/"), lines="荷塘村")
+    assert "尚未保存" in submit_first_form(admin, preview, lines="柳园社区").text
     assert Place.objects.count() == 1
 
 
 def test_the_administrator_of_one_community_has_no_checklist(admin):
-    save(admin, "communities", lines="荷塘村")
-    save(admin, "staff", lines="王芳 管理员 荷塘村 wangfang")
+    save_setup_step(admin, "communities", lines="荷塘村")
+    save_setup_step(admin, "staff", lines="王芳 管理员 荷塘村 wangfang")
     login = Login.objects.get(username="wangfang")
     local_admin = sign_in(Client(), login)
 
@@ -179,9 +182,9 @@ def test_the_administrator_of_one_community_has_no_checklist(admin):
         assert local_admin.get(f"/desk/setup/{step}").status_code == 404, step
 
 
-def test_a_route_that_was_added_by_itself_is_kept(admin):
-    save(admin, "communities", lines="荷塘村")
-    save(admin, "units", lines="自来水公司")
+def test_manually_added_route_is_kept(admin):
+    save_setup_step(admin, "communities", lines="荷塘村")
+    save_setup_step(admin, "units", lines="自来水公司")
     water = Group.objects.get(name="自来水公司")
     village = Place.objects.get(code="HT")
     now = timezone.now()
@@ -189,6 +192,6 @@ def test_a_route_that_was_added_by_itself_is_kept(admin):
     add_assignment_route(
         place=village, category="school", unit=water, starts_on=timezone.localdate(), source="村里定的", by=by, now=now
     )
-    save(admin, "routes")
+    save_setup_step(admin, "routes")
 
     assert list(Route.objects.filter(category="school").values_list("unit__name", "ends_on")) == [("自来水公司", None)]

@@ -47,27 +47,27 @@ class Street:
         return get_or_create_door(community=community or self.gh, text=text, by=SYSTEM, now=NOW)
 
 
-def place(parent: Place | None, kind: str, code: str, name: str, **fields: Any) -> Place:
+def make_place(parent: Place | None, kind: str, code: str, name: str, **fields: Any) -> Place:
     return add_place(parent=parent, kind=kind, code=code, name=name, by=SYSTEM, now=NOW, **fields)
 
 
-def group(at: Place, key: str, kind: str, name: str) -> Group:
+def make_group(at: Place, key: str, kind: str, name: str) -> Group:
     return create_group(key=key, kind=kind, name=name, place=at, by=SYSTEM, now=NOW)
 
 
-def viewer(role: str, at: Place) -> Viewer:
+def make_viewer(role: str, at: Place) -> Viewer:
     return Viewer(ref=f"login:{role}", name=role, grants=tuple(Grant(verb, at.path) for verb in ROLES[role].verbs))
 
 
 @prebuilt
 def build() -> Street:
-    street = place(None, Kind.STREET, "BG", "百果街道")
-    gh = place(street, Kind.COMMUNITY, "GH", "桂花新村社区")
-    yx = place(street, Kind.VILLAGE, "YX", "银杏村")
-    three = place(gh, Kind.BUILDING, "3", "3幢")
-    place(gh, Kind.BUILDING, "4", "4幢")
-    place(yx, Kind.BUILDING, "6", "6组")
-    committee = group(gh, "GH:committee", GroupKind.COMMITTEE, "桂花新村居委会")
+    street = make_place(None, Kind.STREET, "BG", "百果街道")
+    gh = make_place(street, Kind.COMMUNITY, "GH", "桂花新村社区")
+    yx = make_place(street, Kind.VILLAGE, "YX", "银杏村")
+    three = make_place(gh, Kind.BUILDING, "3", "3幢")
+    make_place(gh, Kind.BUILDING, "4", "4幢")
+    make_place(yx, Kind.BUILDING, "6", "6组")
+    committee = make_group(gh, "GH:committee", GroupKind.COMMITTEE, "桂花新村居委会")
     return Street(
         street=street,
         gh=gh,
@@ -75,19 +75,19 @@ def build() -> Street:
         three=three,
         door=get_or_create_door(community=gh, text="3-201", by=SYSTEM, now=NOW),
         committee=committee,
-        property=group(gh, "GH:property", GroupKind.PROPERTY, "桂花物业"),
-        bureau=group(street, "street:roads", GroupKind.BUREAU, "城管科"),
-        office=group(street, "street:office", GroupKind.OFFICE, "百果街道办事处"),
-        secretary=viewer("secretary", gh),
-        worker=viewer("worker", gh),
-        stranger=viewer("worker", yx),
+        property=make_group(gh, "GH:property", GroupKind.PROPERTY, "桂花物业"),
+        bureau=make_group(street, "street:roads", GroupKind.BUREAU, "城管科"),
+        office=make_group(street, "street:office", GroupKind.OFFICE, "百果街道办事处"),
+        secretary=make_viewer("secretary", gh),
+        worker=make_viewer("worker", gh),
+        stranger=make_viewer("worker", yx),
         head=appoint_to_office(
             group=committee, title="主任", holder_name="俞主任", starts_on=date(2024, 1, 1), by=SYSTEM, now=NOW
         ),
     )
 
 
-def client(role: str, at: Place, username: str = "") -> Client:
+def sign_in_with_role(role: str, at: Place, username: str = "") -> Client:
     """A browser that is signed in with a role."""
     login = Login.objects.create(
         username=username or f"{role}-{at.code}".lower(), display_name=role, kind=Login.Kind.STAFF, created_at=NOW

@@ -32,7 +32,7 @@ def test_a_sparkline_says_it_in_words_and_ends_in_a_dot() -> None:
     assert 'cx="116" cy="15"' in svg
 
 
-def test_nothing_to_show_is_no_error() -> None:
+def test_empty_data_renders_without_an_error() -> None:
     assert "<polyline" in render_sparkline("空", [], says="没有")
     assert "chart__value" not in render_trend_chart("空", ["1月"], bars=[0], dashed=[0], solid=[0])
 

@@ -24,14 +24,14 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from tests.browsers import signed_in
 from tests.source_code import list_nodes
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 SOURCE = Path(mulin.__file__).parent
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture(scope="module")
@@ -39,12 +39,12 @@ def sources() -> dict[str, str]:
     return {path.relative_to(SOURCE).as_posix(): path.read_text(encoding="utf-8") for path in SOURCE.rglob("*.py")}
 
 
-def calls_of(name: str, text: str) -> list[ast.Call]:
+def find_calls(name: str, text: str) -> list[ast.Call]:
     nodes = list_nodes(text) if f"{name}(" in text else ()
     return [node for node in nodes if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name]
 
 
-def logged() -> list[tuple[object, str, str]]:
+def list_logged_accesses() -> list[tuple[object, str, str]]:
     return list(Look.objects.order_by("pk").values_list("subject", "field", "purpose"))
 
 
@@ -65,14 +65,14 @@ def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, 
     assert "voice/slips.html" in printouts
 
     declaring_calls = " ".join(
-        ast.unparse(call) for text in sources.values() for call in calls_of("render_printout", text)
+        ast.unparse(call) for text in sources.values() for call in find_calls("render_printout", text)
     )
     all_source = " ".join(sources.values())
     assert [name for name in printouts if all_source.count(f'"{name}"') != declaring_calls.count(f"'{name}'")] == []
 
 
 def test_every_declared_field_has_a_name_that_residents_understand(sources: dict[str, str]) -> None:
-    field_arguments = [call.args[1] for text in sources.values() for call in calls_of("Disclosure", text)]
+    field_arguments = [call.args[1] for text in sources.values() for call in find_calls("Disclosure", text)]
     used_fields = {node.value for node in field_arguments if isinstance(node, ast.Constant)}
 
     assert "resident" in used_fields
@@ -99,10 +99,10 @@ def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> N
     worker.get("/desk/people/")
     worker.head("/desk/people/?save=csv")
     signed_in("yx-worker", "worker", world.yx).get("/desk/people/?save=csv")
-    assert logged() == []
+    assert list_logged_accesses() == []
 
     assert "李志强" not in worker.get("/desk/people/?q=王桂芳&save=csv").text
-    assert logged() == [(world.wang.uuid, "resident", "导出居民名单")]
+    assert list_logged_accesses() == [(world.wang.uuid, "resident", "导出居民名单")]
     assert Look.objects.get().viewer == world.worker.ref
 
     resident_client = Client()
@@ -163,9 +163,10 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
         ("/desk/matters.json", None, []),
     ]
     for path, form_data, expected in cases:
-        count_before = len(logged())
-        assert (worker.post(path, form_data) if form_data else worker.get(path)).status_code == 200, path
-        assert logged()[count_before:] == expected, path
+        count_before = len(list_logged_accesses())
+        response = worker.post(path, form_data) if form_data else worker.get(path)
+        assert response.status_code == 200, path
+        assert list_logged_accesses()[count_before:] == expected, path
 
     assert list(checks.run_integrity_checks()) == []
 

@@ -63,7 +63,7 @@ def test_what_cannot_be_read_is_shown_as_it_was_typed() -> None:
     assert 'type="text" name="count" value="十几个"' in page
 
 
-def test_bounds_and_empty_fields_stay() -> None:
+def test_bounds_are_enforced_and_blank_fields_are_valid() -> None:
     assert Everything({"count": "101"}).errors["count"]
     assert Everything({"day": " ", "count": ""}).is_valid()
 

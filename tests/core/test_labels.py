@@ -10,22 +10,24 @@ from mulin.apps.surveys.models import SurveyAnswer
 from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.people import merging
 from tests.apps.surveys import surveys
-from tests.apps.surveys.test_surveys import say
-from tests.world import build
+from tests.apps.surveys.test_surveys import record_answer
+from tests.world import build_world
 
 
 def test_a_model_is_stored_under_the_app_that_made_its_table() -> None:
     for model in apps.get_models(include_auto_created=True):
         assert get_model_by_stored_label(get_stored_label(model)) is model
         if model.__module__.startswith("mulin.apps."):
-            assert get_stored_label(model).partition(".")[0] == model._meta.db_table.partition("_")[0], model
+            stored_app = get_stored_label(model).partition(".")[0]
+            table_prefix = model._meta.db_table.partition("_")[0]
+            assert stored_app == table_prefix, model
 
 
-def test_a_merge_from_before_the_move_is_taken_apart(db: None) -> None:
-    world = build()
-    surveys.homes(12)
-    survey = surveys.drawn(world, 12)
-    say(survey, surveys.codes(survey)[0])
+def test_merge_stored_under_a_former_label_can_be_undone(db: None) -> None:
+    world = build_world()
+    surveys.create_households(12)
+    survey = surveys.open_street_survey(world, 12)
+    record_answer(survey, surveys.list_invitation_codes(survey)[0])
     SurveyAnswer.objects.update(person=world.wang)
     step = ["voice.SurveyAnswer", "person", str(world.wang.pk), [[None, [SurveyAnswer.objects.get().pk]]]]
 

@@ -20,7 +20,7 @@ from mulin.core.publications import news
         ("2001-02-28 10:00:59", "2001年2月28日 10:00", "28 Feb 2001 10:00"),
     ],
 )
-def test_a_deadline_names_its_time_only_where_it_ends_before_the_day(end: str, chinese: str, english: str) -> None:
+def test_deadline_shows_its_time_unless_it_is_the_end_of_a_day(end: str, chinese: str, english: str) -> None:
     moment = timezone.make_aware(datetime.fromisoformat(end))
     assert language.format_deadline(moment) == chinese
 
@@ -28,7 +28,7 @@ def test_a_deadline_names_its_time_only_where_it_ends_before_the_day(end: str, c
         assert language.format_deadline(moment) == english
 
 
-def test_hours_and_sections_are_english_where_they_are_understood() -> None:
+def test_recognised_opening_hours_and_section_titles_are_translated() -> None:
     assert translate_opening_hours("周一到周五 8:30-17:00") == "周一到周五 8:30-17:00"
 
     with translation.override("en"):

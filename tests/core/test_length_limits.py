@@ -43,11 +43,11 @@ READERS: tuple[Callable[[str], object], ...] = (
 )
 
 
-def forms_below(form: type[forms.BaseForm]) -> Iterator[type[forms.BaseForm]]:
-    for subclass in form.__subclasses__():
+def list_form_subclasses(form_class: type[forms.BaseForm]) -> Iterator[type[forms.BaseForm]]:
+    for subclass in form_class.__subclasses__():
         if subclass.__module__.startswith("mulin."):
             yield subclass
-        yield from forms_below(subclass)
+        yield from list_form_subclasses(subclass)
 
 
 def has_limit(field: forms.Field) -> bool:
@@ -70,7 +70,7 @@ def test_every_field_of_every_form_has_a_limit() -> None:
 
     fields = {
         f"{form.__module__}.{form.__name__}.{name}": field
-        for form in forms_below(forms.BaseForm)
+        for form in list_form_subclasses(forms.BaseForm)
         for name, field in getattr(form, "base_fields", {}).items()
         if not isinstance(field, NO_TEXT)
     }
@@ -79,26 +79,28 @@ def test_every_field_of_every_form_has_a_limit() -> None:
 
 
 def test_a_text_field_that_a_form_adds_later_has_a_limit_too() -> None:
-    char_fields = [
-        (f"{path.name}:{node.lineno}", {keyword.arg for keyword in node.keywords})
-        for path in Path(mulin.__file__).parent.rglob("*.py")
-        if "forms.CharField(" in (source := path.read_text("utf-8"))
-        for node in list_nodes(source)
-        if isinstance(node, ast.Call) and ast.unparse(node.func) == "forms.CharField"
-    ]
+    char_fields = []
+    for path in Path(mulin.__file__).parent.rglob("*.py"):
+        source = path.read_text("utf-8")
+        if "forms.CharField(" not in source:
+            continue
+        for node in list_nodes(source):
+            if isinstance(node, ast.Call) and ast.unparse(node.func) == "forms.CharField":
+                keywords = {keyword.arg for keyword in node.keywords}
+                char_fields.append((f"{path.name}:{node.lineno}", keywords))
 
     assert len(char_fields) > 100
     assert [location for location, keywords in char_fields if "max_length" not in keywords] == []
 
 
 @pytest.mark.parametrize("read", READERS, ids=lambda read: read.__name__)
-def test_a_reader_refuses_a_long_text_unread(read: Callable[[str], object]) -> None:
+def test_parser_refuses_overlong_text(read: Callable[[str], object]) -> None:
     for text in ("1" * 101, "1 " * 5000, "一" * 100_000):
         with pytest.raises(Refusal, match="过长"):
             read(text)
 
 
-def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
+def test_blanks_are_collapsed_before_parsing() -> None:
     blanks = " " * 100_000
 
     assert amounts.parse_amount(f"1.2{blanks}万") == 1_200_000
@@ -111,12 +113,12 @@ def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
         amounts.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
 
 
-def test_long_doors_and_hours_are_not_read() -> None:
+def test_overlong_addresses_and_opening_hours_are_not_parsed() -> None:
     assert address.parse_address("院" * 120 + "3-201") is None
     with pytest.raises(Refusal):
         parse_opening_hours("8:00-17:00" + " " * 100_000)
 
 
-def test_a_long_cell_of_a_list_is_a_fault() -> None:
+def test_overlong_spreadsheet_cell_is_reported_as_a_fault() -> None:
     sheet = spreadsheet.read_spreadsheet(f"姓名,门牌\n王桂芳,{'3' * 2001}\n".encode())
     assert "2000" in sheet.lines[0].cells[1].fault

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("path", ["", "BG/", "BG/GH/", "BG/GH", "BG/G_/", "BG/%/", "XX/YY/"])
-def test_it_finds_what_a_prefix_finds(path: str) -> None:
+def test_below_lookup_matches_paths_by_prefix(path: str) -> None:
     town = build()
     Place.objects.create(parent=town.gh, kind=Kind.BUILDING, code="0", path="BG/GH0/", name="旁边", name_key="旁边")
 
@@ -21,7 +21,7 @@ def test_it_finds_what_a_prefix_finds(path: str) -> None:
     assert {place.path for place in Place.objects.filter(path__below=path)} == expected_paths
 
 
-def test_it_goes_by_the_index() -> None:
+def test_below_lookup_uses_the_index() -> None:
     if connection.vendor == "sqlite":
         assert "USING INDEX" in Place.objects.filter(path__below="BG/GH/").explain()
     else:

@@ -12,12 +12,12 @@ from mulin.core.web.pages import declare_page_access
 
 
 @declare_page_access(everybody=True, post=True, program=True)
-def refused(_request: HttpRequest) -> HttpResponse:
+def raise_data_error(_request: HttpRequest) -> HttpResponse:
     raise DataError
 
 
 @pytest.mark.parametrize(("sent", "error"), [("话\x00话", BadRequest), ("话%00话", DataError)])
-def test_it_is_a_bad_request_and_other_errors_of_data_stay_ours(sent: str, error: type[Exception]) -> None:
+def test_nul_byte_is_a_bad_request_and_other_data_errors_propagate(sent: str, error: type[Exception]) -> None:
     for build_request in (RequestFactory().get, RequestFactory().post):
         with pytest.raises(error):
-            refused(build_request("/", {"matter": ["GH-1", sent]}))
+            raise_data_error(build_request("/", {"matter": ["GH-1", sent]}))

@@ -14,7 +14,7 @@ from mulin.core.dates import ZONE
 from mulin.core.refusals import Refusal
 
 DAYS = st.dates(date(1900, 1, 1), date(2100, 12, 31))
-CHINESE = "〇一二三四五六七八九"
+CHINESE_DIGITS = "〇一二三四五六七八九"
 
 
 @pytest.mark.parametrize(
@@ -39,7 +39,7 @@ CHINESE = "〇一二三四五六七八九"
         "“2026-11-03”",
     ],
 )
-def test_the_ways_to_write_one_day(text: str) -> None:
+def test_common_date_spellings_are_parsed(text: str) -> None:
     assert parsing.parse_typed_date(text) == date(2026, 11, 3)
 
 
@@ -64,22 +64,29 @@ def test_the_ways_to_write_one_day(text: str) -> None:
         (" ", "请填写此项"),
     ],
 )
-def test_what_is_no_single_day_is_asked_about(text: str, why: str) -> None:
+def test_ambiguous_or_invalid_date_is_refused_with_a_reason(text: str, why: str) -> None:
     with pytest.raises(Refusal, match=why) as refusal:
         parsing.parse_typed_date(text)
     assert text.strip() in str(refusal.value)
 
 
 @given(DAYS)
-def test_a_day_written_in_any_way_is_that_day(day: date) -> None:
-    by_hand = "".join(CHINESE[int(sign)] for sign in str(day.year)) + f"年{_counted(day.month)}月{_counted(day.day)}日"
-    for text in (f"{day:%Y%m%d}", f"{day.year}.{day.month}.{day.day}", f"{day:%Y年%m月%d日}", by_hand):
+def test_any_date_is_parsed_back_from_each_spelling(day: date) -> None:
+    year = "".join(CHINESE_DIGITS[int(digit)] for digit in str(day.year))
+    in_chinese = f"{year}年{_spell_in_chinese(day.month)}月{_spell_in_chinese(day.day)}日"
+
+    for text in (f"{day:%Y%m%d}", f"{day.year}.{day.month}.{day.day}", f"{day:%Y年%m月%d日}", in_chinese):
         assert parsing.parse_typed_date(text) == day, text
 
 
-def _counted(number: int) -> str:
+def _spell_in_chinese(number: int) -> str:
     tens, ones = divmod(number, 10)
-    return ("" if tens < 1 else "十" if tens == 1 else f"{CHINESE[tens]}十") + (CHINESE[ones] if ones else "")
+    ones_text = CHINESE_DIGITS[ones] if ones else ""
+    if tens < 1:
+        return ones_text
+    if tens == 1:
+        return f"十{ones_text}"
+    return f"{CHINESE_DIGITS[tens]}十{ones_text}"
 
 
 @pytest.mark.parametrize(
@@ -104,7 +111,7 @@ def _counted(number: int) -> str:
         ("2026-11-03", time()),
     ],
 )
-def test_the_ways_to_write_one_moment(text: str, clock: time) -> None:
+def test_common_datetime_spellings_are_parsed(text: str, clock: time) -> None:
     moment = parsing.parse_typed_datetime(text)
     assert moment == datetime.combine(date(2026, 11, 3), clock, tzinfo=timezone(timedelta(hours=8)))
     assert moment.tzinfo is ZONE
@@ -115,15 +122,14 @@ def test_the_end_of_a_day_is_the_next_midnight() -> None:
 
 
 @pytest.mark.parametrize("text", ["8", "25:00", "上午12点", "晚上1点", "9:00-10:00", "0900-1000"])
-def test_a_time_that_could_be_two_is_asked_about(text: str) -> None:
+def test_ambiguous_or_invalid_time_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match="无法识别时间"):
         parsing.parse_typed_datetime(f"2026-11-03 {text}")
 
 
-def test_a_time_alone() -> None:
-    assert [parsing.parse_time_of_day(text) for text in ("8:05", "０８：０５", "0805", "8点5分", "八点零五分")] == [
-        time(8, 5)
-    ] * 5
+def test_time_without_a_date_is_parsed_or_refused() -> None:
+    spellings = ("8:05", "０８：０５", "0805", "8点5分", "八点零五分")
+    assert [parsing.parse_time_of_day(text) for text in spellings] == [time(8, 5)] * 5
 
     for text in ("24:00", "8", "830", "上午20点", ""):
         with pytest.raises(Refusal):
@@ -134,17 +140,17 @@ def test_a_time_alone() -> None:
     "text",
     ["1944", "1944年", "1944.3", "1944.10", "1944年3月", "194403", "19440305", "1944-3-5 0:00:00", "一九四四年三月生"],
 )
-def test_the_ways_to_write_a_year_of_birth(text: str) -> None:
+def test_common_birth_year_spellings_are_parsed(text: str) -> None:
     assert parsing.parse_birth_year(text) == 1944
 
 
 @pytest.mark.parametrize("text", ["44", "44年", "82岁", "1944.13", "19440230", "13800001234", "330106194403051234", ""])
-def test_a_year_that_is_none_is_asked_about(text: str) -> None:
+def test_invalid_birth_year_is_refused(text: str) -> None:
     with pytest.raises(Refusal):
         parsing.parse_birth_year(text)
 
 
-def test_whole_numbers() -> None:
+def test_whole_numbers_are_parsed_and_others_refused() -> None:
     numbers_by_text = {
         "１２": 12,
         "12。": 12,

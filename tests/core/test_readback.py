@@ -16,10 +16,10 @@ from mulin.apps.collective.member_forms import SharesField
 from mulin.apps.nearby.forms.desk import HoursField
 from mulin.core.forms.fields import AmountField, AreaField, ClockField, MomentField, PhoneField
 from mulin.core.places.fields import DoorField
-from tests.world import build
+from tests.world import build_world
 
 
-class Everything(forms.Form):
+class AllFieldsForm(forms.Form):
     sum = AmountField(required=False)
     area = AreaField()
     rise = RentIncreaseField(required=False)
@@ -33,10 +33,10 @@ class Everything(forms.Form):
     phone = PhoneField()
 
 
-def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str) -> Everything:
+def submit_form(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str) -> AllFieldsForm:
     """Send the page of a form as a browser without JavaScript does."""
     inputs = html.fromstring(f"<form>{shown.as_div()}</form>").inputs
-    return Everything({element.name: element.value or "" for element in inputs} | typed, initial=initial)
+    return AllFieldsForm({element.name: element.value or "" for element in inputs} | typed, initial=initial)
 
 
 @pytest.mark.parametrize(
@@ -58,14 +58,14 @@ def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str
     ],
 )
 def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
-    form = press(Everything(), **{name: text})
+    form = submit_form(AllFieldsForm(), **{name: text})
 
     assert form.errors == {name: [f"{text} → {reading}"]}
 
     page = form.as_div()
     assert "尚未保存" in page
     assert "需要修改" not in page
-    assert press(form).is_valid()
+    assert submit_form(form).is_valid()
 
 
 @pytest.mark.parametrize(
@@ -84,50 +84,50 @@ def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
     ],
 )
 def test_what_is_typed_plainly_goes_through_at_once(name: str, text: str) -> None:
-    assert press(Everything(), **{name: text}).errors == {}
+    assert submit_form(AllFieldsForm(), **{name: text}).errors == {}
 
 
 def test_a_changed_text_is_read_back_again() -> None:
-    changed_form = press(press(Everything(), sum="1.2万"), sum="12万")
+    changed_form = submit_form(submit_form(AllFieldsForm(), sum="1.2万"), sum="12万")
     assert changed_form.errors == {"sum": ["12万 → 120,000 元"]}
 
-    confirmed_form = press(changed_form)
+    confirmed_form = submit_form(changed_form)
     assert confirmed_form.is_valid()
     assert confirmed_form.cleaned_data["sum"] == 12_000_000
 
 
 def test_a_reading_stays_confirmed_while_a_mistake_is_mended() -> None:
-    first_attempt = press(Everything(), sum="1.2万", phone="没有")
+    first_attempt = submit_form(AllFieldsForm(), sum="1.2万", phone="没有")
 
     assert "需要修改" in first_attempt.as_div()
 
-    second_attempt = press(first_attempt, phone="还是没有")
+    second_attempt = submit_form(first_attempt, phone="还是没有")
     assert list(second_attempt.errors) == ["phone"]
     assert "→ 12,000 元" in second_attempt.as_div()
-    assert press(second_attempt, phone="").is_valid()
+    assert submit_form(second_attempt, phone="").is_valid()
 
 
 def test_a_form_posted_without_the_page_goes_through_at_once() -> None:
-    form = Everything({"sum": "1.2万", "hours": "朝九晚五", "clock": "02:00"})
+    form = AllFieldsForm({"sum": "1.2万", "hours": "朝九晚五", "clock": "02:00"})
     assert form.is_valid()
     assert [form.cleaned_data[name] for name in ("sum", "hours", "clock")] == [1_200_000, "Mo-Su 09:00-17:00", time(2)]
 
 
 def test_what_the_form_was_opened_with_is_not_questioned() -> None:
     initial = {"clock": time(2), "phone": "0571-1"}
-    assert press(Everything(initial=initial), initial).is_valid()
-    assert list(press(Everything(initial=initial), initial, phone="0571-2").errors) == ["phone"]
+    assert submit_form(AllFieldsForm(initial=initial), initial).is_valid()
+    assert list(submit_form(AllFieldsForm(initial=initial), initial, phone="0571-2").errors) == ["phone"]
 
 
 def test_a_chosen_file_is_asked_for_again() -> None:
-    form = press(Everything(), sum="1.2万")
+    form = submit_form(AllFieldsForm(), sum="1.2万")
     assert "请重新选择" not in form.as_div()
-    assert "请重新选择" in Everything(form.data, {"receipt": object()}).as_div()
+    assert "请重新选择" in AllFieldsForm(form.data, {"receipt": object()}).as_div()
 
 
 @pytest.mark.django_db
 def test_a_resident_is_shown_a_door_that_could_be_misheard() -> None:
-    world = build()
+    world = build_world()
     fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
     response = Client().post("/say/", {**fields, "door": "三幢二百一", "key": uuid4().hex})
 

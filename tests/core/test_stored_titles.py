@@ -25,14 +25,14 @@ from mulin.core.i18n.stored_titles import translate_stored_text
         ("电梯", "电梯"),
     ],
 )
-def test_retold_in_english_alone(written: str, english: str) -> None:
+def test_stored_title_is_translated_only_in_english(written: str, english: str) -> None:
     with translation.override("en"):
         assert translate_stored_text(written) == english
     with translation.override("zh-hans"):
         assert translate_stored_text(written) == written
 
 
-def test_every_form_is_still_written_somewhere() -> None:
+def test_every_known_phrase_still_occurs_in_the_source() -> None:
     root = Path(mulin.__file__).parent
     paths = [*root.glob("*/*/actions/*.py"), *root.glob("apps/*/actions.py"), *root.glob("apps/*/models.py")]
     source = "".join(path.read_text("utf-8") for path in paths)

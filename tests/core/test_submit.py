@@ -11,29 +11,29 @@ from mulin.core.refusals import Changed, Refusal
 from mulin.core.web.submit import refusal_as_form_error, update_form_version
 
 
-class Letter(forms.Form):
+class LetterForm(forms.Form):
     words = forms.CharField()
     based_on = forms.CharField()
     photo = forms.FileField(required=False)
 
 
-def sent() -> Letter:
-    return Letter(QueryDict("words=路灯&based_on=1"))
+def build_bound_form() -> LetterForm:
+    return LetterForm(QueryDict("words=路灯&based_on=1"))
 
 
 @pytest.mark.parametrize(
     ("refusal", "files", "field"),
     [(Refusal("不行"), "photo", "words"), (BadFile("不行"), "photo", "photo"), (BadFile("不行"), "", "words")],
 )
-def test_a_refusal_stands_at_its_field(refusal: Refusal, files: str, field: str) -> None:
-    form = sent()
+def test_refusal_becomes_an_error_of_its_field(refusal: Refusal, files: str, field: str) -> None:
+    form = build_bound_form()
     with refusal_as_form_error(form, "words", files=files):
         raise refusal
     assert form.errors == {field: ["不行"]}
 
 
-def test_what_was_typed_stays_over_the_new_version() -> None:
-    form = sent()
+def test_typed_text_is_kept_when_the_version_is_updated() -> None:
+    form = build_bound_form()
     with refusal_as_form_error(form) as attempt:
         raise Changed("别人改过了")
     update_form_version(form, 2)
@@ -42,6 +42,6 @@ def test_what_was_typed_stays_over_the_new_version() -> None:
     assert (form["words"].value(), form["based_on"].value()) == ("路灯", "2")
 
 
-def test_a_hidden_row_is_no_error_of_the_form() -> None:
-    with pytest.raises(Http404), refusal_as_form_error(sent()):
+def test_not_found_propagates_instead_of_becoming_a_form_error() -> None:
+    with pytest.raises(Http404), refusal_as_form_error(build_bound_form()):
         raise Http404

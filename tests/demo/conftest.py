@@ -19,7 +19,7 @@ from mulin.demo import build, routine_repairs, stories, year
 from mulin.project.settings import build_database_settings
 
 TODAY = to_local_date(timezone.now())  # as in `make demo`, so that code reading the clock sees the demo's day
-FEW = build.DemoOptions(TODAY, seed=3, residents=220, communities=("HB", "CP"))
+SMALL_DEMO_OPTIONS = build.DemoOptions(TODAY, seed=3, residents=220, communities=("HB", "CP"))
 
 
 @dataclass(frozen=True)
@@ -31,20 +31,20 @@ class Home:
     built: build.DemoInfo | None = None
 
 
-def _part() -> None:
+def _drop_connection() -> None:
     """Drop the default connection, so that the next use reconnects with the current settings."""
     connections["default"].close()
     del connections["default"]
 
 
 @contextmanager
-def lives_in(home: Home) -> Iterator[None]:
+def use_demo_home(home: Home) -> Iterator[None]:
     """Switch the default database and MEDIA_ROOT to those of `home` for the block."""
     database_settings = connections.settings["default"]
     original_settings = dict(database_settings)
     original_media_root = plain_settings.MEDIA_ROOT
 
-    _part()
+    _drop_connection()
     database_settings.update({**build_database_settings(""), "NAME": home.database})
     plain_settings.MEDIA_ROOT = home.files
     cache.clear()
@@ -52,7 +52,7 @@ def lives_in(home: Home) -> Iterator[None]:
     try:
         yield
     finally:
-        _part()
+        _drop_connection()
         database_settings.clear()
         database_settings.update(original_settings)
         plain_settings.MEDIA_ROOT = original_media_root
@@ -64,7 +64,7 @@ def demo_home(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: Djang
     """The whole demo, verified, in a folder of its own."""
     folder = tmp_path_factory.mktemp("demo")
     home = Home(folder / "mulin.sqlite3", folder / "files")
-    with django_db_blocker.unblock(), lives_in(home):
+    with django_db_blocker.unblock(), use_demo_home(home):
         demo_info = build.build_demo(build.DemoOptions(TODAY, showcase=True))
     return Home(home.database, home.files, demo_info)
 
@@ -74,7 +74,7 @@ def demo(
     demo_home: Home, django_db_blocker: DjangoDbBlocker, _files_in_a_folder_of_their_own: None
 ) -> Iterator[build.DemoInfo]:
     """Run the test in the shared demo. Writes persist, so a test may write nothing but sessions."""
-    with django_db_blocker.unblock(), lives_in(demo_home):
+    with django_db_blocker.unblock(), use_demo_home(demo_home):
         assert demo_home.built is not None
         yield demo_home.built
 

@@ -12,35 +12,36 @@ from django.urls import resolve, reverse
 from mulin.core.gate import ANONYMOUS
 from mulin.core.web.pages import may_open_url
 from mulin.demo.start_page import DemoRole
-from tests.queries import MOST_REPEATS, find_repeats, statements
+from tests.queries import MOST_REPEATS, find_repeats, record_statements
 from tests.trust.crawler import Page
 
-REPEATS = {
+ALLOWED_REPEATS = {
     "desk": 4,  # each kind of task has its query, and four kinds list setbacks
     "tasks": 4,  # the same list
     "nearby:standing": 5,  # it asks for the map of today and of four quarters before
     "people:person": 4,  # it logs one look each for the person's record, care, ethnicity and marks
 }
-PASSED_BY = {"demo-step", "set-language", "set-size"}  # these change the visitor's role or settings
+SKIPPED_VIEWS = {"demo-step", "set-language", "set-size"}  # these change the visitor's role or settings
 
 
 @cache
-def _view(path: str) -> tuple[str, bool]:
+def _resolve_view(path: str) -> tuple[str, bool]:
     """Return the view's name and whether it is public. Cached, as most links are on every page."""
     return resolve(urlsplit(path).path).view_name, may_open_url(path, ANONYMOUS)
 
 
-def _repeats(client: Client, path: str) -> dict[str, int]:
+def _find_repeated_queries(client: Client, path: str) -> dict[str, int]:
     """Return the queries that a second request repeats; the first also fills the shared caches."""
-    with statements() as queries:
+    with record_statements() as queries:
         client.get(path)
-    return find_repeats(queries, REPEATS.get(_view(path)[0], MOST_REPEATS))
+    view_name, _is_public = _resolve_view(path)
+    return find_repeats(queries, ALLOWED_REPEATS.get(view_name, MOST_REPEATS))
 
 
-def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
-    """Every link leads to a page that opens, every form to one that lets her in, and no page sends a query per row.
+def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
+    """Assert that every link opens, every form admits the role, and no page sends a query per row.
 
-    Of each view so many pages are opened. Only who strolls follows links from one public page to another.
+    `each` pages of every view are opened. Links between public pages are followed only with `strolls`.
     """
     client = Client()
     start_path = client.post(reverse("demo-step", args=[role.key]))["Location"]
@@ -53,13 +54,15 @@ def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
 
     while queue:
         path, referrer = queue.popleft()
-        view_name, is_public = _view(path)
-        if path in seen_paths or view_name in PASSED_BY or pages_per_view[view_name] == each:
+        view_name, is_public = _resolve_view(path)
+        if path in seen_paths or view_name in SKIPPED_VIEWS or pages_per_view[view_name] == each:
             continue
-        if is_public and referrer and not strolls and _view(referrer)[1]:
-            continue
+        if is_public and referrer and not strolls:
+            _referrer_view, referrer_is_public = _resolve_view(referrer)
+            if referrer_is_public:
+                continue
 
-        with statements() as queries:
+        with record_statements() as queries:
             response = client.get(path)
 
         seen_paths.add(path)
@@ -68,8 +71,10 @@ def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
             access_failures.append(f"{response.status_code} {path} on {referrer}")
         if response.status_code != 200 or not response.headers["Content-Type"].startswith("text/html"):
             continue
-        if find_repeats(queries) and (repeated_queries := _repeats(client, path)):
-            query_failures.append(f"{path}: {repeated_queries}")
+        if find_repeats(queries):
+            repeated_queries = _find_repeated_queries(client, path)
+            if repeated_queries:
+                query_failures.append(f"{path}: {repeated_queries}")
 
         page = Page(path, {}, response)
         queue += [(link.partition("#")[0], path) for link in page.links()]

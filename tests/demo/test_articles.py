@@ -11,13 +11,12 @@ from mulin.core.records import figures
 from mulin.demo import articles, build, stories
 from mulin.demo.layout import COMMUNITIES
 
-NAMED = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | {"百果街道": "BG/"}
+PLACE_PATHS_BY_NAME = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | {"百果街道": "BG/"}
 
 
-def test_every_article_reads_as_it_is_meant() -> None:
-    vocabulary = article_markup.MarkupVocabulary(
-        {str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/"
-    )
+def test_every_article_parses_and_refers_to_existing_photos_and_stories() -> None:
+    figure_keys = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
+    vocabulary = article_markup.MarkupVocabulary(figure_keys, PLACE_PATHS_BY_NAME, "BG/")
     story_keys = {story.key for story in stories.load_all_demo_stories()}
     block_types = set()
 
@@ -28,15 +27,14 @@ def test_every_article_reads_as_it_is_meant() -> None:
 
         photo_numbers = [block.photo for block in blocks if isinstance(block, Picture)]
         assert sorted(photo_numbers) == list(range(1, len(article.get("photos", ())) + 1)), article["title"]
-        assert {
-            found[1][1:] for found in articles.PLACEHOLDER.finditer(article["text"]) if found[1][0] == "#"
-        } <= story_keys
+        placeholders = [match[1] for match in articles.PLACEHOLDER.finditer(article["text"])]
+        assert {placeholder[1:] for placeholder in placeholders if placeholder[0] == "#"} <= story_keys
         assert len(article["title"]) <= 24, article["title"]
 
     assert {Heading, Quote, Points, Picture, LiveFigure} <= block_types
 
 
-def test_a_notice_leaves_a_night_and_names_the_right_day() -> None:
+def test_announced_weekday_is_two_to_eight_days_after_publication() -> None:
     for day in range(1, 15):
         published_on = date(2026, 11, day)
         next_thursday = articles.compute_next_weekday("周四", published_on)
@@ -44,7 +42,7 @@ def test_a_notice_leaves_a_night_and_names_the_right_day() -> None:
         assert 2 <= (next_thursday - published_on).days <= 8
 
 
-def test_a_year_of_the_paper(demo: build.DemoInfo) -> None:
+def test_demo_has_a_year_of_articles_in_every_state(demo: build.DemoInfo) -> None:
     assert demo.actions
 
     states = set(Article.objects.values_list("state", flat=True))

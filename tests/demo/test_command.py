@@ -22,11 +22,11 @@ from mulin.project.cli import parser
 from tests.demo.conftest import Home
 
 
-def mulin(*arguments: str) -> list[str]:
+def build_demo_command(*arguments: str) -> list[str]:
     return [sys.executable, "-m", "mulin", "demo", *arguments]
 
 
-def environment(home: Path, mode: str = "demo") -> dict[str, str]:
+def build_environment(home: Path, mode: str = "demo") -> dict[str, str]:
     inherited_variables = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
     return {
         **inherited_variables,
@@ -36,7 +36,7 @@ def environment(home: Path, mode: str = "demo") -> dict[str, str]:
     }
 
 
-def test_its_options_are_known() -> None:
+def test_options_are_parsed() -> None:
     args = parser().parse_args(["demo", "--port", "81", "--seed", "4", "--residents", "500", "--fresh", "--no-serve"])
     assert (args.port, args.seed, args.residents, args.fresh, args.no_serve) == (81, 4, 500, True, True)
 
@@ -54,7 +54,7 @@ def test_progress_without_a_terminal_is_a_line_for_each_stage(capsys: pytest.Cap
     assert capsys.readouterr().err == "  0%  database\n 28%  2026-05\n100%  done\n"
 
 
-def test_a_taken_port_is_passed_over() -> None:
+def test_port_in_use_is_skipped() -> None:
     with socket.socket() as listener:
         listener.bind((ports.LOOPBACK, 0))
         listener.listen()
@@ -62,15 +62,15 @@ def test_a_taken_port_is_passed_over() -> None:
         assert ports.find_free_port(port) > port
 
 
-def test_it_runs_nowhere_but_in_demo_mode(tmp_path: Path) -> None:
+def test_command_is_refused_outside_demo_mode(tmp_path: Path) -> None:
     process = subprocess.run(
-        mulin(), env=environment(tmp_path, "production"), capture_output=True, text=True, check=False
+        build_demo_command(), env=build_environment(tmp_path, "production"), capture_output=True, text=True, check=False
     )
     assert process.returncode == 2
     assert not (tmp_path / "mulin.sqlite3").exists()
 
 
-def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Path) -> None:
+def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -> None:
     """Run on a copy, because the worker closes whatever has fallen due since the demo's day."""
     home = tmp_path / "served"
     shutil.copytree(demo_home.database.parent, home)
@@ -79,8 +79,8 @@ def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Pat
         free_port = probe.getsockname()[1]
 
     process = subprocess.Popen(
-        mulin("--port", str(free_port)),
-        env=environment(home),
+        build_demo_command("--port", str(free_port)),
+        env=build_environment(home),
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
@@ -98,8 +98,8 @@ def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Pat
         address = re.search(r"http://127\.0\.0\.1:\d+/tour/", output)
         assert address is not None
         assert "baiguo-demo" in output
-        assert _answers(address[0]) == 200
-        assert _answers(address[0].replace("/tour/", "/demo/")) == 200
+        assert _wait_for_status(address[0]) == 200
+        assert _wait_for_status(address[0].replace("/tour/", "/demo/")) == 200
     finally:
         process.send_signal(signal.SIGINT)
         process.wait(30)
@@ -107,7 +107,7 @@ def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Pat
     assert process.returncode == 0
 
 
-def _answers(address: str) -> int:
+def _wait_for_status(address: str) -> int:
     for _ in range(150):
         try:
             with urllib.request.urlopen(address, timeout=10) as response:  # noqa: S310
@@ -118,7 +118,7 @@ def _answers(address: str) -> int:
 
 
 @pytest.mark.django_db
-def test_it_leaves_a_database_alone_that_holds_something_else() -> None:
+def test_database_with_other_data_is_left_alone() -> None:
     assert command._describe_database_problem(None, fresh=False, sqlite=True) == ""
 
     Place.objects.create(kind="street", code="XX", path="XX/", name="真的街道", name_key="真的街道")

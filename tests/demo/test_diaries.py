@@ -27,9 +27,8 @@ def test_two_diaries_are_written_through_the_whole_year(demo: build.DemoInfo) ->
 
 
 def test_every_door_of_the_diaries_is_one_of_the_demo(demo: build.DemoInfo) -> None:
-    assert not [
-        row.door for row in DiaryEntry.objects.exclude(door="").select_related("place") if row.place.kind != "door"
-    ]
+    entries_with_door = DiaryEntry.objects.exclude(door="").select_related("place")
+    assert not [entry.door for entry in entries_with_door if entry.place.kind != "door"]
 
     tagged_entries = [entry for name in WRITERS for entry in load_diary_entries(name) if entry.get("tag")]
     assert DiaryEntry.objects.filter(people__isnull=False).distinct().count() == len(tagged_entries)
@@ -43,11 +42,10 @@ def test_voices_drawn_from_them_were_answered_or_became_matters(demo: build.Demo
     assert Matter.objects.filter(thread__number__in=diary_voices.values("thread__number")).count() == 2
 
 
-def test_something_is_late_and_something_due(demo: build.DemoInfo) -> None:
-    late = [
-        one.late
-        for author in set(DiaryEntry.objects.values_list("author", flat=True))
-        for one in load_due_diary_items(select_open_diary_items(Viewer(ref=author, name="")), today=demo.today)
-    ]
+def test_diaries_have_both_overdue_and_due_items(demo: build.DemoInfo) -> None:
+    late_flags = []
+    for author in set(DiaryEntry.objects.values_list("author", flat=True)):
+        open_items = select_open_diary_items(Viewer(ref=author, name=""))
+        late_flags += [due_item.late for due_item in load_due_diary_items(open_items, today=demo.today)]
 
-    assert set(late) == {True, False}
+    assert set(late_flags) == {True, False}

@@ -11,7 +11,7 @@ from mulin.demo import briefs, build, stories, year
 MOST_ACTIONS = 60
 
 
-def test_the_office_finds_the_hot_topics_that_were_told(demo: build.DemoInfo) -> None:
+def test_each_seeded_burst_becomes_a_hot_topic(demo: build.DemoInfo) -> None:
     groups, voices, _called = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
     topics = [{voices[index].pk for index in group.members} for group in groups[:3]]
     bursts = [
@@ -29,7 +29,7 @@ def test_the_office_finds_the_hot_topics_that_were_told(demo: build.DemoInfo) ->
     assert min(heats[:3]) > 2 * max([0.0, *heats[3:]])
 
 
-def test_they_cost_few_actions() -> None:
+def test_bursts_take_few_actions_to_seed() -> None:
     bursts = stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")
     assert sum(2 + 2 * len(story.also) + len(story.steps) for story in bursts) <= MOST_ACTIONS
 

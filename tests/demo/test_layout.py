@@ -10,18 +10,19 @@ from mulin.demo import layout, neighbourhood
 from mulin.demo.layout import CommunityLayout, Ring, Spot
 
 
-def inside(spot: Spot, ring: Ring) -> bool:
+def is_inside(spot: Spot, ring: Ring) -> bool:
     """Return whether a convex, anticlockwise outline contains the spot."""
+    x, y = spot
     turns = [
-        (bx - ax) * (spot[1] - ay) - (by - ay) * (spot[0] - ax)
+        (bx - ax) * (y - ay) - (by - ay) * (x - ax)
         for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True)
     ]
     return all(turn > 0 for turn in turns)
 
 
-def apart(one: Ring, other: Ring) -> bool:
+def are_disjoint(first: Ring, second: Ring) -> bool:
     """Whether an edge of one of two convex outlines has the other wholly on its far side."""
-    for ring, other_ring in ((one, other), (other, one)):
+    for ring, other_ring in ((first, second), (second, first)):
         for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True):
             if all((bx - ax) * (y - ay) - (by - ay) * (x - ax) <= 0 for x, y in other_ring):
                 return True
@@ -34,19 +35,19 @@ def test_communities_do_not_overlap_and_hold_their_buildings(seed: int) -> None:
     areas = town.areas
     for index, area in enumerate(areas):
         for other in areas[index + 1 :]:
-            assert apart(area.outline, other.outline), (area.plan.code, other.plan.code)
+            assert are_disjoint(area.outline, other.outline), (area.plan.code, other.plan.code)
         for part in area.parts:
-            assert all(inside(house.at, part.outline) for house in part.buildings), part.name
-            assert all(inside(corner, area.outline) for corner in part.outline)
+            assert all(is_inside(house.at, part.outline) for house in part.buildings), part.name
+            assert all(is_inside(corner, area.outline) for corner in part.outline)
 
 
-def test_overlap_would_be_seen() -> None:
+def test_geometry_helpers_detect_overlap() -> None:
     square = ((0, 0), (10, 0), (10, 10), (0, 10))
-    assert not apart(square, ((9, 9), (20, 9), (20, 20), (9, 20)))
-    assert not inside((11, 5), square)
+    assert not are_disjoint(square, ((9, 9), (20, 9), (20, 20), (9, 20)))
+    assert not is_inside((11, 5), square)
 
 
-def test_it_is_as_large_as_it_says() -> None:
+def test_town_has_the_expected_size() -> None:
     town = layout.generate_town_layout(1)
     assert len(town.areas) == 15
     assert 550 <= sum(len(part.buildings) for area in town.areas for part in area.parts) <= 650

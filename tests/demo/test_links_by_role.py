@@ -1,6 +1,6 @@
-"""Whoever one is in the demo: every link leads to a page that opens, every form to one that lets her in.
+"""In every role of the demo, each link opens and each form admits the role.
 
-And every page asks the database at most twelve things, once what is asked once a minute is known.
+Every page also sends at most twelve queries, once the per-minute caches are warm.
 """
 
 from __future__ import annotations
@@ -11,24 +11,26 @@ import pytest
 
 from mulin.demo import build
 from mulin.demo.start_page import ROLES, DemoRole
-from tests.demo.link_crawler import walk
+from tests.demo.link_crawler import crawl_links
 
 # A stranger, a resident, and the role with most verbs; test_unusual_build_dates.py has a worker.
-STROLLING = {"slip", "card", "office"}
+ROLES_CRAWLING_PUBLIC_PAGES = {"slip", "card", "office"}
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
-def test_no_door_is_shown_that_stays_shut(
+def test_every_link_and_form_shown_to_a_role_opens(
     demo: build.DemoInfo, settings: Any, request: pytest.FixtureRequest, role: DemoRole
 ) -> None:
     settings.MULIN_MODE = "demo"
     if role.key != "office":  # the office has most PDFs; the other roles request them without typesetting
         request.getfixturevalue("_unset_paper")
-    walk(role, strolls=role.key in STROLLING)
+    crawl_links(role, strolls=role.key in ROLES_CRAWLING_PUBLIC_PAGES)
 
 
 @pytest.mark.soak
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)
-def test_nor_on_the_second_page_of_any_view(demo: build.DemoInfo, settings: Any, role: DemoRole) -> None:
+def test_links_and_forms_on_a_second_page_of_each_view_open(
+    demo: build.DemoInfo, settings: Any, role: DemoRole
+) -> None:
     settings.MULIN_MODE = "demo"
-    walk(role, each=2)
+    crawl_links(role, each=2)

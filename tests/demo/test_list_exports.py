@@ -65,16 +65,17 @@ def steward(office: Client) -> Client:
     return office
 
 
-def _table(client: Client, path: str) -> list[list[str]]:
-    answer = client.get(f"{path}{'&' if '?' in path else '?'}save=csv", follow=True)
-    assert answer.status_code == 200, path
-    return list(csv.reader(io.StringIO(answer.content.decode("utf-8-sig"))))
+def _download_table(client: Client, path: str) -> list[list[str]]:
+    separator = "&" if "?" in path else "?"
+    response = client.get(f"{path}{separator}save=csv", follow=True)
+    assert response.status_code == 200, path
+    return list(csv.reader(io.StringIO(response.content.decode("utf-8-sig"))))
 
 
 def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
     for path, first_heading in SAVED.items():
         page = office.get(path, follow=True)
-        lines = _table(office, path)
+        lines = _download_table(office, path)
         # The residents are over 5,000, too many for a workbook to be made within the request.
         assert ("save=xlsx" in page.content.decode()) == (path != "/desk/people/"), path
         assert lines[0][0] == first_heading, path
@@ -82,44 +83,45 @@ def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
         assert {len(line) for line in lines} == {len(lines[0])}, path
 
 
-def test_tables_that_are_longer_than_their_page(office: Client) -> None:
+def test_exports_with_more_lines_than_their_page_are_rectangular(office: Client) -> None:
     for path, first_heading in OTHERS.items():
-        lines = _table(office, path)
+        lines = _download_table(office, path)
         assert lines[0][0] == first_heading, path
         assert {len(line) for line in lines} == {len(lines[0])}, path
 
 
 def test_saved_voices_are_known_by_their_number(office: Client) -> None:
     """The number keeps a re-import from adding the same voices again."""
-    assert {"words", "number"} <= guess_column_mapping(VOICES, tuple(_table(office, "/desk/voices/")[0])).keys()
+    headings = tuple(_download_table(office, "/desk/voices/")[0])
+    assert {"words", "number"} <= guess_column_mapping(VOICES, headings).keys()
 
 
-def test_the_steward_saves_who_can_sign_in(steward: Client) -> None:
+def test_steward_exports_the_logins(steward: Client) -> None:
     page = steward.get("/desk/logins/")
-    lines = _table(steward, "/desk/logins/")
+    lines = _download_table(steward, "/desk/logins/")
 
     assert lines[0] == ["姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"]
     assert len(lines) - 1 == page.context["page"].paginator.count
 
 
-def test_who_belongs_to_a_team_and_who_may_come_to_a_meeting(office: Client) -> None:
+def test_team_members_and_meeting_roll_are_exported(office: Client) -> None:
     team = office.get("/desk/hours/teams/").context["page"][0]
 
-    assert _table(office, f"/desk/hours/teams/{team.uuid}/")[0] == ["姓名", "社区", "哪天参加"]
+    assert _download_table(office, f"/desk/hours/teams/{team.uuid}/")[0] == ["姓名", "社区", "哪天参加"]
 
     meeting_number = Listed.objects.values_list("meeting__thread__number", flat=True)[0]
-    lines = _table(office, f"/desk/meetings/{meeting_number}/roll/")
+    lines = _download_table(office, f"/desk/meetings/{meeting_number}/roll/")
     assert lines[0][0] == "姓名"
     assert len(lines) - 1 == Listed.objects.filter(meeting__thread__number=meeting_number).count()
 
 
-def test_what_was_promised_is_a_table_too(office: Client) -> None:
-    lines = _table(office, "/desk/matters/?list=promises")
+def test_commitments_are_exported(office: Client) -> None:
+    lines = _download_table(office, "/desk/matters/?list=promises")
 
     assert lines[0][4:7] == ["答应了什么", "哪天答应的", "哪天前办好"]
     assert len(lines) - 1 == Commitment.objects.count()
 
     office.post("/demo/step/unit/")
     unit = Group.objects.get(name="桂花新村物业")
-    assert {line[7] for line in _table(office, "/unit/")[1:]} == {unit.name}
+    assert {line[7] for line in _download_table(office, "/unit/")[1:]} == {unit.name}
     assert "save=xlsx" in office.get("/unit/").content.decode()

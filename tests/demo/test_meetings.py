@@ -22,7 +22,7 @@ def test_the_year_has_fifty_four_talks_and_over_twenty_hard_problems_solved(demo
     assert Matter.objects.filter(thread__number__in=agenda_numbers, outcome="solved").count() > 20
 
 
-def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.DemoInfo) -> None:
+def test_all_forty_voices_link_to_the_resolution_and_back(demo: build.DemoInfo) -> None:
     matter = Matter.objects.get(thread__number=get_story_reference_number("estate-parking"))
     resolution = Resolution.objects.get(matters__number=matter.thread.number)
     settled_numbers = resolution.matters.values("number")
@@ -79,9 +79,9 @@ def test_the_whole_leadership_sat_in_the_second_meeting(demo: build.DemoInfo) ->
 
 
 def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: build.DemoInfo) -> None:
-    """By hand: two thirds of those entitled must be there, and more than half of the base must be for it.
+    """Two thirds of those entitled must be present, and more than half of the base must vote yes.
 
-    A collective wants two thirds of all.
+    In a collective, two thirds of all those entitled must vote yes.
     """
     counted_motions = Motion.objects.filter(counted_at__isnull=False).prefetch_related("counts")
 
@@ -94,11 +94,10 @@ def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: bu
         assert 3 * motion.present >= 2 * motion.entitled
         assert votes_cast <= motion.present
 
-        has_majority = (
-            3 * yes_votes >= 2 * motion.entitled
-            if motion.procedure.startswith("member_delegates")
-            else 2 * yes_votes > base
-        )
+        if motion.procedure.startswith("member_delegates"):
+            has_majority = 3 * yes_votes >= 2 * motion.entitled
+        else:
+            has_majority = 2 * yes_votes > base
         assert (motion.state == "passed") == has_majority
 
 
@@ -109,11 +108,8 @@ def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.Dem
 
     assert (to_local_date(council.starts_at), len(state.roll)) == (demo.today, 9)  # type: ignore[arg-type]
 
-    blocking_codes = [
-        one.code
-        for one in list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", now)
-        if one.blocks
-    ]
+    violations = list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", now)
+    blocking_codes = [violation.code for violation in violations if violation.blocks]
     assert blocking_codes == [], "its doors are open"
     assert talk.starts_at > now  # type: ignore[operator]
     assert all(notice.photo for meeting in (council, talk) for notice in meetings.load_meeting_state(meeting).notices)

@@ -13,10 +13,10 @@ from mulin.demo.stories import Story
 YEAR = 2026
 
 
-def plan(residents: int, told: list[Story], seed: int = 1) -> list[list[PlannedResident]]:
+def plan_households(residents: int, all_stories: list[Story], seed: int = 1) -> list[list[PlannedResident]]:
     return people.generate_households(
         layout.generate_town_layout(seed),
-        list(stories.list_non_anonymous_story_voices(told)),
+        list(stories.list_non_anonymous_story_voices(all_stories)),
         residents=residents,
         seed=seed,
         year=YEAR,
@@ -25,7 +25,7 @@ def plan(residents: int, told: list[Story], seed: int = 1) -> list[list[PlannedR
 
 @pytest.mark.parametrize("residents", [3000, 50_000])
 def test_there_are_as_many_as_asked_and_each_household_has_its_door(residents: int, all_stories: list[Story]) -> None:
-    homes = plan(residents, all_stories)
+    homes = plan_households(residents, all_stories)
     assert residents * 0.99 < sum(len(home) for home in homes) <= residents
 
     doors = Counter((home[0].community, home[0].door) for home in homes)
@@ -33,22 +33,24 @@ def test_there_are_as_many_as_asked_and_each_household_has_its_door(residents: i
     assert {(person.community, person.door) for home in homes for person in home} == set(doors)
 
 
-def test_who_speaks_in_a_story_lives_as_it_says(all_stories: list[Story]) -> None:
+def test_story_speakers_are_residents_at_their_stated_doors(all_stories: list[Story]) -> None:
     residents = {
-        (person.community, person.door, person.name, person.born) for home in plan(3000, all_stories) for person in home
+        (person.community, person.door, person.name, person.born)
+        for home in plan_households(3000, all_stories)
+        for person in home
     }
     for voice in stories.list_non_anonymous_story_voices(all_stories):
         assert (voice.community, voice.door, voice.speaker, voice.born) in residents
 
 
 def test_many_are_old(all_stories: list[Story]) -> None:
-    birth_years = [person.born for home in plan(3000, all_stories) for person in home if person.born]
+    birth_years = [person.born for home in plan_households(3000, all_stories) for person in home if person.born]
     elderly_share = sum(YEAR - year >= 65 for year in birth_years) / len(birth_years)
     assert 0.2 < elderly_share < 0.45
 
 
-def test_some_share_a_name_and_some_names_are_hard(all_stories: list[Story]) -> None:
-    everybody = [person for home in plan(3000, all_stories) for person in home]
+def test_residents_include_namesakes_and_unusual_names(all_stories: list[Story]) -> None:
+    everybody = [person for home in plan_households(3000, all_stories) for person in home]
     namesakes = Counter((person.community, person.name) for person in everybody)
 
     assert sum(count > 1 for count in namesakes.values()) >= 15
@@ -57,5 +59,5 @@ def test_some_share_a_name_and_some_names_are_hard(all_stories: list[Story]) -> 
 
 
 def test_the_same_seed_gives_the_same_people(all_stories: list[Story]) -> None:
-    assert plan(400, all_stories) == plan(400, all_stories)
-    assert plan(400, all_stories) != plan(400, all_stories, seed=2)
+    assert plan_households(400, all_stories) == plan_households(400, all_stories)
+    assert plan_households(400, all_stories) != plan_households(400, all_stories, seed=2)

@@ -10,14 +10,14 @@ import pytest
 from django.core.management import call_command
 
 from mulin.operations.installing.schema_dump import migrate_database
-from tests.demo.conftest import Home, lives_in
+from tests.demo.conftest import Home, use_demo_home
 
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
 INDEXES_AND_TRIGGERS = "SELECT name, sql FROM sqlite_master WHERE type != 'table'"
 IN_ANOTHER_ORDER = {"auth_permission", "django_content_type", "django_migrations"}
 
 
-def contents(file: Path) -> dict[str, object]:
+def read_database_contents(file: Path) -> dict[str, object]:
     with closing(sqlite3.connect(file)) as database:
         contents: dict[str, object] = {query: set(database.execute(query)) for query in (COLUMNS, INDEXES_AND_TRIGGERS)}
         for (table,) in database.execute("SELECT name FROM pragma_table_list WHERE type = 'table'").fetchall():
@@ -32,8 +32,8 @@ def contents(file: Path) -> dict[str, object]:
 @pytest.mark.django_db(transaction=True)
 def test_the_dump_and_later_migrations_give_the_same_tables_and_rows(tmp_path: Path) -> None:
     dumped, migrated = (Home(tmp_path / name, tmp_path / "files") for name in ("dumped", "migrated"))
-    with lives_in(dumped):
+    with use_demo_home(dumped):
         migrate_database()
-    with lives_in(migrated):
+    with use_demo_home(migrated):
         call_command("migrate", verbosity=0)
-    assert contents(dumped.database) == contents(migrated.database)
+    assert read_database_contents(dumped.database) == read_database_contents(migrated.database)

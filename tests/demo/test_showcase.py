@@ -31,7 +31,7 @@ from mulin.core.worklog.queries import list_events
 from mulin.core.worklog.sources import EventQuery
 from mulin.demo import build, english, newspaper_issues, year
 from mulin.demo.context import get_story_reference_number
-from tests.demo.conftest import Home, lives_in
+from tests.demo.conftest import Home, use_demo_home
 
 LAMP = "七号楼二楼到三楼灯不亮、扶手断"
 LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
@@ -61,7 +61,9 @@ def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.D
 
     def read_heading(language: str) -> str:
         page = Client(headers={"accept-language": language}).get(address, follow=True).text
-        return re.sub("<[^>]+>", "", page.partition("<h1")[2].partition(">")[2].partition("</h1>")[0])
+        from_heading = page.partition("<h1")[2].partition(">")[2]
+        heading_html = from_heading.partition("</h1>")[0]
+        return re.sub("<[^>]+>", "", heading_html)
 
     assert read_heading("en") == LAMP
 
@@ -153,7 +155,7 @@ def test_the_worker_prints_one_issue_however_often_the_demo_starts(
 ) -> None:
     copy = shutil.copytree(demo_home.database.parent, tmp_path / "copy")
     newspaper_issues.register_newspaper_job()
-    with django_db_blocker.unblock(), lives_in(Home(copy / demo_home.database.name, copy / demo_home.files.name)):
+    with django_db_blocker.unblock(), use_demo_home(Home(copy / demo_home.database.name, copy / demo_home.files.name)):
         Job.objects.all().delete()  # last night's jobs, which would run first
         for _start in range(2):
             newspaper_issues.enqueue_latest_issue(8123)

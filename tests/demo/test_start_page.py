@@ -31,7 +31,7 @@ def test_outside_the_demo_it_does_not_exist(demo: build.DemoInfo, settings: obje
     assert client.post(path).status_code in {404, 405}
 
 
-def test_everybody_is_there_to_be(visitor: Client) -> None:
+def test_start_page_offers_every_role(visitor: Client) -> None:
     page = visitor.get("/demo/").content.decode()
     for role in ROLES:
         assert str(role.title) in page
@@ -51,7 +51,7 @@ def test_looking_at_a_role_does_not_step_into_it(visitor: Client) -> None:
     assert "_auth_user_id" not in visitor.session
 
 
-def test_another_role_leaves_nothing_of_the_one_before(visitor: Client) -> None:
+def test_switching_roles_ends_the_former_roles_access(visitor: Client) -> None:
     visitor.post("/demo/step/slip/")
     number, _secret = get_story_receipt(choose_story_for_demo_receipt())
 
@@ -61,11 +61,11 @@ def test_another_role_leaves_nothing_of_the_one_before(visitor: Client) -> None:
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 404
 
 
-def test_there_is_no_other_role(visitor: Client) -> None:
+def test_unknown_role_is_not_found(visitor: Client) -> None:
     assert visitor.post("/demo/step/mayor/").status_code == 404
 
 
-def test_it_gives_the_day_of_a_list_that_lets_one_elect_today(visitor: Client) -> None:
+def test_start_page_names_a_voter_list_date_that_allows_voting_today(visitor: Client) -> None:
     list_date = timezone.localdate() - timedelta(days=20)
     assert f"选民名单的公布日期填 {format_short_date(list_date)}" in visitor.get(reverse("demo")).text
 

@@ -55,7 +55,7 @@ def test_unknown_stop_is_not_found(visitor: Client) -> None:
     assert visitor.post("/tour/", {"stop": "steward"}).status_code == 404
 
 
-def test_the_button_shows_red_for_the_copies_and_green_for_the_original(visitor: Client) -> None:
+def test_tampering_page_marks_the_original_good_and_the_copies_bad(visitor: Client) -> None:
     entries_before = list(Entry.objects.order_by("seq").values_list("hash", "payload"))
     page = visitor.post("/tour/tamper/").content.decode()
 
@@ -90,12 +90,11 @@ def test_a_change_that_changes_nothing_is_not_caught(demo: build.DemoInfo) -> No
 
 
 def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> None:
-    assert (
-        tamper.simulate_tampering(
-            get_story_reference_number("flagship"), verb="promised", field="what", word="没有", other="有"
-        )
-        is None
+    tampering = tamper.simulate_tampering(
+        get_story_reference_number("flagship"), verb="promised", field="what", word="没有", other="有"
     )
+
+    assert tampering is None
 
 
 @pytest.mark.parametrize("path", ["/tour/", "/tour/fill/"])

@@ -15,20 +15,20 @@ from mulin.core.dates import start_of_day
 from mulin.demo import build
 from mulin.demo.start_page import KEEPER, ROLES, DemoRole
 from mulin.project.cli import main
-from tests.demo.conftest import Home, lives_in
-from tests.demo.link_crawler import walk
+from tests.demo.conftest import Home, use_demo_home
+from tests.demo.link_crawler import crawl_links
 
-HERE = [role for role in ROLES if role.key != KEEPER]  # the keeper's village is not in the small demo
+AVAILABLE_ROLES = [role for role in ROLES if role.key != KEEPER]  # the keeper's village is not in the small demo
 DAYS = {  # each with half of the roles
-    "New Year, a public holiday": (date(2026, 1, 1), HERE[::2]),
-    "29 February, a Sunday": pytest.param(date(2032, 2, 29), HERE[1::2], marks=pytest.mark.soak),
+    "New Year, a public holiday": (date(2026, 1, 1), AVAILABLE_ROLES[::2]),
+    "29 February, a Sunday": pytest.param(date(2032, 2, 29), AVAILABLE_ROLES[1::2], marks=pytest.mark.soak),
 }
 
 
 @pytest.mark.once
 @pytest.mark.usefixtures("_unset_paper")  # test_links_by_role.py typesets
 @pytest.mark.parametrize(("today", "roles"), DAYS.values(), ids=DAYS)
-def test_every_door_opens_on(
+def test_demo_builds_and_links_open_on_an_unusual_date(
     *,
     today: date,
     roles: Sequence[DemoRole],
@@ -42,10 +42,10 @@ def test_every_door_opens_on(
     settings.MULIN_MODE = "demo"
     monkeypatch.setenv("MULIN_MODE", "demo")
     monkeypatch.setattr(build, "DemoOptions", partial(build.DemoOptions, communities=("GH", "HB")))
-    with django_db_blocker.unblock(), lives_in(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
+    with django_db_blocker.unblock(), use_demo_home(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
         assert main(["demo", "--no-serve", "--residents", "220"]) == 0
         demo_info = build.find_installed_demo()
         assert demo_info is not None
         assert demo_info.today == today
         for role in roles:
-            walk(role, strolls=role.key in {"card", "worker"})
+            crawl_links(role, strolls=role.key in {"card", "worker"})

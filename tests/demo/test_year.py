@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from datetime import timedelta
+from typing import NamedTuple
 
 import pytest
 from django.utils import timezone
@@ -27,11 +28,13 @@ from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.demo import build, diaries, hotline, year
 from mulin.operations.tick import run_minute_tick
-from tests.demo.conftest import FEW, TODAY, Home, lives_in
+from tests.demo.conftest import SMALL_DEMO_OPTIONS, TODAY, Home, use_demo_home
 from tests.portal import indicator_recount
 
 
-def test_it_is_a_year_of_life(demo: build.DemoInfo, all_stories: list[object]) -> None:
+def test_demo_has_the_expected_matters_residents_and_communities(
+    demo: build.DemoInfo, all_stories: list[object]
+) -> None:
     outcomes = Counter(Matter.objects.values_list("outcome", flat=True))
     diary_matter_count = sum(
         "title" in entry for writer in diaries.WRITERS for entry in diaries.load_diary_entries(writer)
@@ -78,12 +81,11 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
     assert Measured.objects.values("month").distinct().count() == 12
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
 
-    assert (
-        indicator_recount.of(compute.compute_monthly_indicators(month, "BG/")) == indicator_recount.Recount(month).sums
-    )
+    indicators = compute.compute_monthly_indicators(month, "BG/")
+    assert indicator_recount.convert_to_sums(indicators) == indicator_recount.Recount(month).sums
 
 
-def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:
+def test_demo_passes_the_integrity_checks(demo: build.DemoInfo) -> None:
     assert list(checks.run_integrity_checks()) == []
     assert [note for note in checks.list_check_notes() if "高龄老人" in note.what] == [], "ages were known all year"
 
@@ -119,7 +121,7 @@ def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
     assert Meeting.objects.filter(state__in=HELD_STATES).count() >= 3
 
 
-def test_hotline_tickets_have_deadlines_that_rule(demo: build.DemoInfo) -> None:
+def test_hotline_ticket_deadline_overrides_the_promised_date(demo: build.DemoInfo) -> None:
     tickets = Voice.objects.filter(ticket_due_at__isnull=False).order_by("pk")
 
     assert [(ticket.replied_at is not None, ticket.confidential) for ticket in tickets] == [
@@ -144,7 +146,7 @@ def test_danger_is_answered_within_two_hours(demo: build.DemoInfo) -> None:
         assert first_answer.at - matter.clock_start <= timedelta(hours=2), matter
 
 
-def test_what_was_delivered_can_be_seen(demo: build.DemoInfo, demo_home: Home) -> None:
+def test_attachment_files_exist(demo: build.DemoInfo, demo_home: Home) -> None:
     attachments = Attachment.objects.all()
     assert attachments.count() >= 100
     assert all((demo_home.files / attachment.path).is_file() for attachment in attachments)
@@ -163,21 +165,26 @@ def test_nobody_who_owned_a_matter_judged_it(demo: build.DemoInfo) -> None:
     assert Counter(judging_actors)[f"login:{callback_login.uuid}"] >= 50
 
 
-Head = tuple[int, str, str]
+class Head(NamedTuple):
+    """The end of a register."""
+
+    seq: int
+    entry_hash: str
+    day_code: str
 
 
-def _head() -> Head:
+def _read_head() -> Head:
     last_entry = Entry.objects.latest("seq")
-    return last_entry.seq, last_entry.hash, Day.objects.latest("date").code
+    return Head(last_entry.seq, last_entry.hash, Day.objects.latest("date").code)
 
 
 @pytest.fixture(scope="module")
 def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Head:
     """The end of the register that the same seed and day gave in a file of its own."""
     folder = tmp_path_factory.mktemp("another")
-    with django_db_blocker.unblock(), lives_in(Home(folder / "mulin.sqlite3", folder / "files")):
-        build.build_demo(FEW)
-        return _head()
+    with django_db_blocker.unblock(), use_demo_home(Home(folder / "mulin.sqlite3", folder / "files")):
+        build.build_demo(SMALL_DEMO_OPTIONS)
+        return _read_head()
 
 
 @pytest.mark.postgresql
@@ -186,11 +193,11 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> 
     """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
     assert build.is_database_empty()
 
-    demo_info = build.seed_database(FEW)
+    demo_info = build.seed_database(SMALL_DEMO_OPTIONS)
     assert build.find_installed_demo() == demo_info
     assert not build.is_database_empty()
-    assert _head() == head_of_another
-    assert head_of_another[0] > 200
+    assert _read_head() == head_of_another
+    assert head_of_another.seq > 200
 
     entry_count = Entry.objects.count()
     run_minute_tick(start_of_day(TODAY) + year.MORNING)

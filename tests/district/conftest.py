@@ -6,12 +6,12 @@ import pytest
 
 from tests.browsers import signed_in
 from tests.district.mock_streets import mock_streets
-from tests.world import build
+from tests.world import build_world
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
 @pytest.fixture

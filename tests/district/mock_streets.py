@@ -24,7 +24,7 @@ from mulin.district.models import Street
 TOKEN = "a-token-of-22-signs_ab"
 
 
-def digest(text: str) -> str:
+def hash_text(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
@@ -35,7 +35,7 @@ class MockStreet:
         self.name = name
         self.address = ""
         self.tokens = list[str]()
-        self.entries = [digest(f"{name} {seq}") for seq in range(5)]
+        self.entries = [hash_text(f"{name} {seq}") for seq in range(5)]
         self.days = {"2026-01-01": "AAAA-AAAA-AAAA", "2026-01-02": "BBBB-BBBB-BBBB"}
         self.counts: dict[str, int] = {}  # of the last month asked for
         self.distances: list[dict[str, Any]] = []
@@ -58,7 +58,8 @@ class MockStreet:
             }
 
         if name == "figures":
-            months = [one.text for one in Period.ending_this_month(Month(parse_month(query["last"])).start, 12).months]
+            last_month = Month(parse_month(query["last"]))
+            months = [month.text for month in Period.ending_this_month(last_month.start, 12).months]
             return {
                 "months": months,
                 "least": 10,
@@ -84,7 +85,7 @@ class MockStreet:
 
 
 @contextmanager
-def serving(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[str]:
+def serve_street(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[str]:
     """Serve the street on loopback and yield its address."""
 
     class Handler(BaseHTTPRequestHandler):
@@ -104,7 +105,8 @@ def serving(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[s
                 self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
 
         def do_POST(self) -> None:
-            street.received.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["file"])
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            street.received.append(json.loads(body)["file"])
             self.do_GET()
 
         def log_message(self, *_args: object) -> None:
@@ -127,11 +129,11 @@ def mock_streets() -> Iterator[Callable[[str], MockStreet]]:
 
         def start(name: str) -> MockStreet:
             street = MockStreet(name)
-            street.address = stack.enter_context(serving(street))
+            street.address = stack.enter_context(serve_street(street))
             return street
 
         yield start
 
 
-def read_all() -> None:
+def poll_all_streets() -> None:
     polling.poll_streets(list(Street.objects.filter(removed_at=None)), timezone.now())

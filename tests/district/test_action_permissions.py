@@ -8,7 +8,7 @@ from mulin.district import actions
 from mulin.district.models import Alarm, MethodCard
 from mulin.district.street import offers
 from tests.actions.scenarios import Scene, who_may
-from tests.district.method_cards import card_file
+from tests.district.method_cards import build_card_file
 from tests.district.mock_streets import TOKEN, mock_streets
 
 RUN = "system.run at street"
@@ -27,11 +27,11 @@ SEE = "office.see at street"
         actions.forward_working_method_card: SEE,
     }
 )
-def test_the_district(s: Scene) -> None:
+def test_who_may_manage_streets_alarms_and_cards(s: Scene) -> None:
     with override_settings(MULIN_DISTRICT=True), mock_streets() as start:
         source = start("青石街道")
         target = start("乙街道")
-        source.files = [card_file()]
+        source.files = [build_card_file()]
         source.add()
         street = s.do(actions.connect_street_server, address=target.address, token=TOKEN, by=s.steward)
         s.do(actions.change_street_server_url, street=street, address=target.address, by=s.steward)
@@ -50,7 +50,7 @@ def test_the_district(s: Scene) -> None:
         offers.accept_working_method_card_offer: "press.publish at street",
     }
 )
-def test_an_offer(s: Scene) -> None:
-    offer = offers.store_working_method_card_offer(file=card_file(), now=s.now)
+def test_who_may_accept_or_decline_an_offer(s: Scene) -> None:
+    offer = offers.store_working_method_card_offer(file=build_card_file(), now=s.now)
     s.do(offers.decline_working_method_card_offer, offer=offer, by=s.clerk)
     s.do(offers.accept_working_method_card_offer, offer=offer, based_on=1, place=s.world.street, by=s.clerk)

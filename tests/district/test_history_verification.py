@@ -12,18 +12,18 @@ from mulin.district import actions, polling
 from mulin.district.fetching import PollRequest, fetch_street_poll_data
 from mulin.district.models import Alarm, Street, WitnessedCode
 from mulin.operations.upkeep.alerts import list_grave_problems
-from tests.district.mock_streets import TOKEN, digest, read_all
+from tests.district.mock_streets import TOKEN, hash_text, poll_all_streets
 
 ALERT = "有街道的历史记录与区级留存的不一致。"
 FAULTY = {"at": "2026-01-03T03:00:00+08:00", "findings": 2}
 
 
-def test_a_history_that_grows_raises_nothing(start):
+def test_growing_history_raises_no_alarm(start):
     street = start("甲街道")
     street.add()
     street.days["2026-01-03"] = "CCCC-CCCC-CCCC"
-    street.entries.append(digest("new"))
-    read_all()
+    street.entries.append(hash_text("new"))
+    poll_all_streets()
 
     assert (Alarm.objects.count(), WitnessedCode.objects.count(), Street.objects.get().head_seq) == (0, 3, 6)
 
@@ -35,7 +35,7 @@ def test_a_history_that_grows_raises_nothing(start):
         (lambda street: street.days.update({"2025-12-31": "ZZZZ-ZZZZ-ZZZZ"}), "changed", 1),
         (lambda street: street.days.clear(), "shortened", 2),
         (lambda street: street.entries.pop(), "shortened", 0),
-        (lambda street: street.entries.insert(3, digest("put in")), "changed", 0),
+        (lambda street: street.entries.insert(3, hash_text("put in")), "changed", 0),
         (lambda street: street.entries.reverse(), "replaced", 0),
         (lambda street: street.status.update(verification=FAULTY), "unverified", 0),
     ],
@@ -44,8 +44,8 @@ def test_a_change_raises_one_alarm(start, change, kind, days):
     street = start("甲街道")
     street.add()
     change(street)
-    read_all()
-    read_all()
+    poll_all_streets()
+    poll_all_streets()
 
     assert list(Alarm.objects.values_list("kind", "days")) == [(kind, days)]
 
@@ -54,7 +54,7 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
     street = start("甲街道")
     stored_street = street.add()
     street.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
-    read_all()
+    poll_all_streets()
     url = Alarm.objects.get().url
     pages = ("/desk/", "/desk/district/")
 
@@ -74,7 +74,7 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
         WitnessedCode.objects.update(code="")
 
     street.days["2026-01-02"] = "BBBB-BBBB-BBBB"
-    read_all()
+    poll_all_streets()
     assert Alarm.objects.count() == 2
     assert list(checks.run_integrity_checks()) == []
 
@@ -85,8 +85,8 @@ def test_an_overtaken_answer_is_dropped(start):
     stale_answer = fetch_street_poll_data(
         PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], stored_street.head_seq)
     )
-    street.entries.append(digest("new"))
-    read_all()
+    street.entries.append(hash_text("new"))
+    poll_all_streets()
     polling.store_poll_result(stored_street, stale_answer, timezone.now())
 
     assert (Alarm.objects.count(), Street.objects.get().head_seq) == (0, 6)

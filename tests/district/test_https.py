@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from mulin.core.refusals import Refusal
-from tests.district.mock_streets import MockStreet, serving
+from tests.district.mock_streets import MockStreet, serve_street
 
 
 def write_certificate(path):
@@ -30,12 +30,13 @@ def write_certificate(path):
 
 
 def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch):
-    write_certificate(pem := tmp_path / "street.pem")
+    pem = tmp_path / "street.pem"
+    write_certificate(pem)
     street = MockStreet("甲街道")
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(pem)
 
-    with serving(street, tls) as street.address:
+    with serve_street(street, tls) as street.address:
         with pytest.raises(Refusal, match="证书验证失败"):
             street.add()
         assert street.tokens == []

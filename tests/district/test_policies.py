@@ -17,7 +17,7 @@ from tests.access.tables import access_table
         any    NOBODY
     """,
 )
-def test_view(town):
+def test_who_sees_streets_alarms_and_cards(town):
     return {"street": town.make(Street), "alarm": town.make(Alarm), "card": town.make(MethodCard)}
 
 
@@ -28,5 +28,5 @@ def test_view(town):
         any    office
     """,
 )
-def test_offer(town):
+def test_who_sees_an_offer(town):
     return {"offer": town.make(Offer, place_path=town.street.path)}

@@ -20,18 +20,19 @@ from mulin.district.addresses import parse_street_url
 from mulin.district.models import Alarm, Street
 from mulin.operations.upkeep.alerts import list_grave_problems
 from tests.browsers import signed_in
-from tests.district.mock_streets import TOKEN, read_all, serving
-from tests.queries import statements
+from tests.district.mock_streets import TOKEN, poll_all_streets, serve_street
+from tests.queries import record_statements
 
 PAGE = "/desk/district/"
 
 
-def total(office, query=""):
+def read_totals(office, query=""):
     return [cell.text for cell in office.get(PAGE + query).context["total"]]
 
 
-def exported(office, query=""):
-    return list(csv.DictReader(io.StringIO(office.get(f"{PAGE}?save=csv{query}").content.decode("utf-8-sig"))))
+def download_rows(office, query=""):
+    response = office.get(f"{PAGE}?save=csv{query}")
+    return list(csv.DictReader(io.StringIO(response.content.decode("utf-8-sig"))))
 
 
 def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, office):
@@ -42,22 +43,22 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
     small_street.add()
     stored_large_street = large_street.add()
 
-    assert total(office) == [105, 6, 2, "—", "55%"]  # the two rates average 75%
-    assert [(row["街道"], row["受理"]) for row in exported(office)] == [
+    assert read_totals(office) == [105, 6, 2, "—", "55%"]  # the two rates average 75%
+    assert [(row["街道"], row["受理"]) for row in download_rows(office)] == [
         ("小街道", "10"),
         ("大街道", "95"),
         ("合计", "105"),
     ]
 
     large_street.counts["solved"] = 40
-    read_all()
-    assert total(office)[4] == "50%"
+    poll_all_streets()
+    assert read_totals(office)[4] == "50%"
 
     actions.change_street_display_position(street=stored_large_street, position=1, by=SYSTEM)
-    assert [row["街道"] for row in exported(office)] == ["大街道", "小街道", "合计"]
+    assert [row["街道"] for row in download_rows(office)] == ["大街道", "小街道", "合计"]
 
 
-def distance(key, version=1, amounts=(), **kept):
+def build_distance(key, version=1, amounts=(), **kept):
     days = {"first": "2026-01-01", "last": "2026-01-31", "distance": "care", "recounted": None}
     amount_counts = [{"amount": amount, "n": count} for amount, count in amounts]
     kept = {"good": 0, "silent": 0, "median": None, **kept}
@@ -68,10 +69,16 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
     first = start("甲街道")
     second = start("乙街道")
     newer = start("丙街道")
-    first.distances = [distance("helped", good=10, n=10), distance("walk", 2, amounts=[(2, 9), (4, 1)], n=10, median=2)]
-    second.distances = [distance("helped", good=10, n=40), distance("walk", 2, amounts=[(20, 3)], n=3, median=20)]
+    first.distances = [
+        build_distance("helped", good=10, n=10),
+        build_distance("walk", 2, amounts=[(2, 9), (4, 1)], n=10, median=2),
+    ]
+    second.distances = [
+        build_distance("helped", good=10, n=40),
+        build_distance("walk", 2, amounts=[(20, 3)], n=3, median=20),
+    ]
     second.distances[0]["recounted"] = {"good": 20, "n": 40, "silent": 0, "median": None}
-    newer.distances = [distance("helped", 99, good=50, n=50), distance("unheard-of", good=1, n=1)]
+    newer.distances = [build_distance("helped", 99, good=50, n=50), build_distance("unheard-of", good=1, n=1)]
     for street in (first, second, newer):
         street.add()
 
@@ -83,10 +90,10 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
         ("2 分钟", "13"),
     ]
     assert "丙街道" in care["lacking"]
-    assert [value for heading, value in exported(office)[-1].items() if "几分钟" in heading] == ["2", "13"]
+    assert [value for heading, value in download_rows(office)[-1].items() if "几分钟" in heading] == ["2", "13"]
 
 
-def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, office, world):
+def test_silent_street_is_stale_then_missing_but_never_zero(start, office, world):
     silent_street = start("甲街道")
     other_street = start("乙街道")
     silent_street.counts = {"opened": 7}
@@ -94,24 +101,24 @@ def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, offic
     answered_at = silent_street.add().answered_at
     other_street.add()
     silent_street.instead["status"] = 401
-    read_all()
+    poll_all_streets()
 
-    assert total(office)[0] == 12
+    assert read_totals(office)[0] == 12
     assert "数据截至其最近一次应答" in office.get(PAGE).text
-    assert exported(office)[-1]["数据情况"].startswith("旧数据：甲街道")
+    assert download_rows(office)[-1]["数据情况"].startswith("旧数据：甲街道")
     assert Street.objects.get(name="甲街道").answered_at == answered_at
     assert "已被街道作废" in office.get(f"{PAGE}streets/").text
 
     with time_machine.travel(timezone.now() + timedelta(days=32)):
-        read_all()
+        poll_all_streets()
         later_office = signed_in("office-1", "office", world.street)
-        rows = exported(later_office, "&span=1")
+        rows = download_rows(later_office, "&span=1")
         assert [(row["受理"], row["在办"]) for row in rows] == [("", ""), ("5", "3"), ("5", "3")]
         assert rows[-1]["数据情况"].startswith("缺：甲街道")
         assert "有街道超过一天未应答。" in list_grave_problems(timezone.now())
 
 
-def trickle(handler):
+def answer_slowly(handler):
     handler.send_response(200)
     handler.end_headers()
     for _turn in range(3000):
@@ -130,7 +137,7 @@ def trickle(handler):
         ("history", lambda _handler: None, "unreachable"),
         ("figures", {"months": []}, "invalid"),
         ("figures", b" " * 20_001, "too-large"),
-        ("distances", trickle, "slow"),
+        ("distances", answer_slowly, "slow"),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
@@ -142,9 +149,9 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5 if problem == "slow" else 20)
     street.counts = {"opened": 8}
     street.instead[part] = answer
-    read_all()
+    poll_all_streets()
 
-    assert (Street.objects.get().problem, total(office)[0], Alarm.objects.count()) == (problem, 7, 0)
+    assert (Street.objects.get().problem, read_totals(office)[0], Alarm.objects.count()) == (problem, 7, 0)
 
 
 @pytest.mark.parametrize("counts", [{"opened": -1}, {"opened": 1.5}, {"opened": True}, {"opened": "3"}, {"solved": 1}])
@@ -154,7 +161,7 @@ def test_impossible_counts_are_refused_and_the_history_is_still_witnessed(start,
     stored_street = street.add()
 
     assert (stored_street.problem, stored_street.figures, stored_street.codes.count()) == ("invalid", "", 2)
-    assert total(office) == ["—"] * 5
+    assert read_totals(office) == ["—"] * 5
 
 
 def test_a_newer_street_may_send_more_and_its_name_stays_text(start, office):
@@ -195,7 +202,7 @@ def test_the_token_does_not_follow_a_redirect(start):
         "https://[::1",
     ],
 )
-def test_addresses_that_are_refused_unasked(typed):
+def test_invalid_street_address_is_refused(typed):
     with pytest.raises(Refusal):
         parse_street_url(typed)
 
@@ -209,7 +216,7 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     assert street.add() == stored_street
     assert TOKEN not in stored_street.token
 
-    with serving(street) as second_address:
+    with serve_street(street) as second_address:
         with pytest.raises(Refusal, match="已接入"):
             actions.connect_street_server(address=second_address, token=TOKEN, **action_arguments)
         with pytest.raises(Refusal, match="台账与当前街道的不一致"):
@@ -225,11 +232,11 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     assert Alarm.objects.get().kind == "changed"
 
 
-def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(start, office):
+def test_hourly_job_polls_every_street_and_page_queries_do_not_grow(start, office):
     streets = [start(f"第{number}街道") for number in range(7)]
     streets[0].add()
     office.get(PAGE)
-    with statements() as queries_for_one:
+    with record_statements() as queries_for_one:
         office.get(PAGE)
 
     for street in streets:
@@ -242,9 +249,9 @@ def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(st
         polling.queue_hourly_poll(now)
 
     assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
-    assert (Job.objects.count(), total(office)[0]) == (1, 12)
+    assert (Job.objects.count(), read_totals(office)[0]) == (1, 12)
 
-    with statements() as queries_for_seven:
+    with record_statements() as queries_for_seven:
         office.get(PAGE)
     assert len(queries_for_seven) <= len(queries_for_one)
 
@@ -262,7 +269,7 @@ def test_the_administrator_adds_a_street_in_the_browser(start, world):
     assert "BBBB-BBBB-BBBB" in steward.post(f"{PAGE}streets/", fields, follow=True).text
 
 
-def test_an_ordinary_street_sees_none_of_it(office, settings):
+def test_district_pages_exist_only_in_a_district_installation(office, settings):
     polling.queue_hourly_poll(timezone.now())
 
     assert not Job.objects.exists()

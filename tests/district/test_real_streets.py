@@ -14,24 +14,24 @@ from mulin.core.places.actions import add_place
 from mulin.district.models import Alarm, Street
 from mulin.project import cli
 from tests.browsers import signed_in
-from tests.district.mock_streets import read_all
+from tests.district.mock_streets import poll_all_streets
 from tests.project.homes import new_home
-from tests.schema_dump import furnish
+from tests.schema_dump import create_home_tables
 from tests.trust.servers import server
 
 pytestmark = [pytest.mark.full, pytest.mark.django_db]
 FILL = """
-from tests.portal.api.sample_data import matter
-from tests.world import build
-world = build()
+from tests.portal.api.sample_data import create_matter
+from tests.world import build_world
+world = build_world()
 world.street.name = {name!r}
 world.street.save()
 for number in range({matters}):
-    matter(world, f"路灯 {{number}}")
+    create_matter(world, f"路灯 {{number}}")
 """
 
 
-def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
+def test_district_polls_two_real_streets_and_notices_a_revoked_token(tmp_path, settings, monkeypatch, capsys):
     settings.MULIN_DISTRICT = True
     district = add_place(parent=None, kind="street", code="QU", name="青山区", by=SYSTEM, now=timezone.now())
     Login.objects.create(username="clerk", display_name="区里", kind="staff", created_at=timezone.now(), password="!")
@@ -39,7 +39,7 @@ def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
     with ExitStack() as stack:
         for folder, name, matters in (("first", "百果街道", 2), ("second", "青石街道", 3)):
             home = stack.enter_context(new_home(tmp_path / folder))
-            furnish(home.folder, home.url)
+            create_home_tables(home.folder, home.url)
             home.ask(FILL.format(name=name, matters=matters))
             monkeypatch.setattr("sys.stdin", io.StringIO(home.succeeds("district", "token")))
             port = stack.enter_context(server(home.env(), threads=1)).port
@@ -54,7 +54,7 @@ def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
         ]
 
         home.succeeds("district", "revoke")
-        read_all()
+        poll_all_streets()
     assert list(Street.objects.order_by("pk").values_list("problem", flat=True)) == ["", "refused"]
 
     page = office.get("/desk/district/")

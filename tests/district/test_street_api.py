@@ -21,43 +21,50 @@ from mulin.core.records.models import Thread
 from mulin.district import api_schemas, validation
 from mulin.district.models import Delivery, MethodCard, Offer
 from tests.browsers import signed_in
-from tests.district.method_cards import UUID, card_file
-from tests.district.mock_streets import read_all
-from tests.portal.api.sample_data import NAME, PHONE, WORDS, make
-from tests.world import photo
+from tests.district.method_cards import UUID, build_card_file
+from tests.district.mock_streets import poll_all_streets
+from tests.portal.api.sample_data import NAME, PHONE, WORDS, create_sample_matters
+from tests.world import build_jpeg
 
 PARTS = ("status", "history", "figures", "distances", "methods")
 
 
-def issue(world, scope="district.read"):
+def issue_api_key(world, scope="district.read"):
     api_key = create_api_key(world.street, name="区里", scope=scope, by=SYSTEM, now=timezone.now())
     return api_key, Client(headers={"Authorization": f"Bearer {api_key.token}"})
 
 
-def statuses(client):
+def build_api_client(world, scope="district.read"):
+    _api_key, client = issue_api_key(world, scope)
+    return client
+
+
+def collect_statuses(client):
     return {client.get(f"{api_schemas.ROOT}/{part}").status_code for part in PARTS}
 
 
-def test_only_a_district_key_in_force_opens_it_and_its_use_is_shown(world, office):
-    api_key, district = issue(world)
+def test_only_a_valid_district_key_opens_the_api_and_its_use_is_shown(world, office):
+    api_key, district = issue_api_key(world)
 
-    assert (statuses(Client()), statuses(office), statuses(issue(world, "open311.post")[1])) == ({401},) * 3
-    assert statuses(district) == {200}
+    assert collect_statuses(Client()) == {401}
+    assert collect_statuses(office) == {401}
+    assert collect_statuses(build_api_client(world, "open311.post")) == {401}
+    assert collect_statuses(district) == {200}
 
     headers = district.get(f"{api_schemas.ROOT}/status").headers
     assert (headers["Cache-Control"], "Access-Control-Allow-Origin" in headers) == ("private, no-store", False)
     assert "来自 127.0.0.1，累计 6 次" in signed_in("gh-colleague", "steward", world.street).get("/desk/keys/").text
 
     revoke_api_key(api_key.row, world.street, by=SYSTEM, now=timezone.now())
-    assert statuses(district) == {401}
+    assert collect_statuses(district) == {401}
     assert api_schemas.ROOT not in Client().get("/api/").text
 
 
 def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words(world):
-    numbers = make(world)
+    numbers = create_sample_matters(world)
     now = timezone.now()
     promise = Commitment.objects.get(matter__thread__number=numbers[0])
-    photos = [unit_actions.Photo(photo())]
+    photos = [unit_actions.Photo(build_jpeg())]
     unit_actions.deliver_commitment(
         number=numbers[0], commitment=promise.uuid, text="换了", photos=photos, by=world.unit, now=now
     )
@@ -68,24 +75,22 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
     )
     Thread.objects.filter(number=numbers[2]).update(public=False)
 
-    district = issue(world)[1]
+    district = build_api_client(world)
 
     with time_machine.travel(now + timedelta(days=31)):
         compute.store_monthly_indicators(now=timezone.now())
         responses = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}
         overview = compute_overview(world.clerk, span=12, now=timezone.now())
 
-    figures = validation.validate_case_statistics_response(
+    figures = validation.validate_matter_statistics_response(
         responses["figures"].json(), [month.text for month in overview.year.months]
     )
     monthly_names = ("opened", "delivered", "judged", "solved")
     standing_names = ("running", "late")
     api_counts = [sum(row[name] for row in figures["monthly"]) for name in (*monthly_names, "due", "on_time")]
     api_counts += [sum(row[name] for row in figures["standing"]) for name in standing_names]
-    overview_counts = [
-        *map(overview.sum_period, monthly_names),
-        *(overview.counts[name, TOTAL] for name in ("due", "on-time", *standing_names)),
-    ]
+    overview_counts = [overview.sum_period(name) for name in monthly_names]
+    overview_counts += [overview.counts[name, TOTAL] for name in ("due", "on-time", *standing_names)]
 
     assert api_counts == overview_counts == [3, 1, 1, 1, 3, 1, 2, 2]
     assert {row["category"]: row["opened"] for row in figures["monthly"] if row["opened"]} == {"green": 1, "shared": 2}
@@ -101,28 +106,24 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
 
 
 @pytest.mark.parametrize("query", ["last=2026-13", "last=x", "months=0", "last=2999-12&months=25"])
-def test_a_bad_question_is_refused(world, query):
-    assert issue(world)[1].get(f"{api_schemas.ROOT}/figures?{query}").status_code == 400
+def test_invalid_period_is_a_bad_request(world, query):
+    assert build_api_client(world).get(f"{api_schemas.ROOT}/figures?{query}").status_code == 400
 
 
 def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(world, office):
-    district = issue(world)[1]
+    district = build_api_client(world)
 
-    def offer(body):
+    def post_offer(body):
         return district.post(f"{api_schemas.ROOT}/offers", body, content_type="application/json")
 
-    assert [offer(body).status_code for body in ("{", {}, {"file": "{}"}, {"file": card_file()})] == [
-        400,
-        400,
-        400,
-        200,
-    ]
-    assert offer({"file": card_file()}).json() == {"card": UUID, "revision": 1, "state": "waiting"}
+    bodies = ("{", {}, {"file": "{}"}, {"file": build_card_file()})
+    assert [post_offer(body).status_code for body in bodies] == [400, 400, 400, 200]
+    assert post_offer({"file": build_card_file()}).json() == {"card": UUID, "revision": 1, "state": "waiting"}
 
     url = f"/desk/method-offers/{Offer.objects.get().uuid}/"
     assert (url in office.get("/desk/").text, Method.objects.count()) == (True, 0)
 
-    offer({"file": card_file(2)})
+    post_offer({"file": build_card_file(2)})
     assert office.post(url, {"do": "accept", "place": "BG", "revision": 1}).status_code == 422
     assert "青石街道河东社区" in office.post(url, {"do": "accept", "place": "BG", "revision": 2}, follow=True).text
 
@@ -133,7 +134,7 @@ def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(wo
 def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
     source = start("青石街道")
     target = start("乙街道")
-    source.files = ["not a card", card_file()]
+    source.files = ["not a card", build_card_file()]
     source.add()
     stored_target = target.add()
     url = f"/desk/district/methods/{MethodCard.objects.get().uuid}/"
@@ -143,9 +144,9 @@ def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
         assert office.post(url, {"do": "send", "streets": [stored_target.uuid]}).status_code == 302
 
     running.run_next_job(timezone.now)
-    read_all()
-    assert (target.received, Delivery.objects.get().state) == ([card_file()], "waiting")
+    poll_all_streets()
+    assert (target.received, Delivery.objects.get().state) == ([build_card_file()], "waiting")
 
     source.files = []
-    read_all()
+    poll_all_streets()
     assert office.get(url).status_code == 404

@@ -16,7 +16,7 @@ from mulin.core.gate import SYSTEM
 from mulin.district import api_schemas
 from mulin.district.models import Street
 from mulin.district.totals import sum_street_figures
-from tests.portal.api.sample_data import matter
+from tests.portal.api.sample_data import create_matter
 
 OCTOBER, NOVEMBER, DECEMBER = (datetime(2026, month, 9, 2, tzinfo=UTC) for month in (10, 11, 12))
 
@@ -27,7 +27,7 @@ def street(world, time_machine) -> Street:
     numbers = []
     for moment, count in ((OCTOBER, 1), (NOVEMBER, 3), (DECEMBER, 2)):
         time_machine.move_to(moment, tick=False)
-        numbers += [matter(world, f"{moment:%m} 月的路灯 {index}") for index in range(count)]
+        numbers += [create_matter(world, f"{moment:%m} 月的路灯 {index}") for index in range(count)]
         if moment == NOVEMBER:
             matter_merging.merge_matters(
                 number=numbers[2], into=numbers[1], by=world.worker, now=moment, reason="同一盏"

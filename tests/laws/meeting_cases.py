@@ -1,4 +1,7 @@
-"""How `test_meetings` asks a procedure about a case. Each function says whether the case is accepted."""
+"""How `test_meetings` asks a procedure about a case.
+
+Each function is named after the procedure's field that it tests, and returns whether the case is accepted.
+"""
 
 from __future__ import annotations
 
@@ -24,29 +27,29 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
-from tests.core.meetings.procedures import START, meeting
+from tests.core.meetings.procedures import START, build_meeting_state
 
 DAY = START.date()  # a Tuesday, weeks away from any holiday
 
 
-def _roll(representatives, committee=0, affected=0):
+def _build_roll(representatives, committee=0, affected=0):
     lines = [RollLineState("representative", index < affected) for index in range(representatives)]
     return {str(index): line for index, line in enumerate([RollLineState("committee")] * committee + lines)}
 
 
-def _no(code, procedure, at=START, **facts):
-    return code not in {
-        one.code
-        for one in list_meeting_action_violations(procedure, meeting(procedure=procedure, **facts), "notice", at)
-    }
+def _lacks_violation(code, procedure, at=START, **facts):
+    violations = list_meeting_action_violations(
+        procedure, build_meeting_state(procedure=procedure, **facts), "notice", at
+    )
+    return code not in {violation.code for violation in violations}
 
 
 def notice_days(days, procedure):
-    return _no("notice", procedure, START - timedelta(days))
+    return _lacks_violation("notice", procedure, START - timedelta(days))
 
 
 def short_notice(reason, procedure):
-    return _no("notice", procedure, START - timedelta(1), urgent=reason)
+    return _lacks_violation("notice", procedure, START - timedelta(1), urgent=reason)
 
 
 def material_days(days, procedure):
@@ -67,14 +70,13 @@ def speech_seconds(seconds, procedure):
 
 
 def speeches_each(count, procedure):
-    meeting_state = meeting(procedure=procedure, seats={"a": Seat("member", "", START)})
+    meeting_state = build_meeting_state(procedure=procedure, seats={"a": Seat("member", "", START)})
     fact = {"item": 1, "seat": "a", "side": "for", "seconds": 60, "speech": "", "gist": None, "at": START.isoformat()}
     room = Room()
     try:
         for act in range(count):
-            room = speaking_queue.apply_speech_given(
-                room, meeting_state, EntryData("spoken", "", "", START, fact | {"act": str(act)})
-            )
+            entry = EntryData("spoken", "", "", START, fact | {"act": str(act)})
+            room = speaking_queue.apply_speech_given(room, meeting_state, entry)
     except Refusal:
         return False
 
@@ -94,44 +96,46 @@ def least_age(age, procedure):
 def quorum(present, procedure):
     """Of 48, who at a representatives' meeting are 41 representatives and 7 committee members."""
     plain_roll = {str(index): RollLineState(min(ELIGIBLE[procedure.eligible])) for index in range(48)}
-    roll = _roll(41, 7) if procedure.kind == "delegates" else plain_roll
+    roll = _build_roll(41, 7) if procedure.kind == "delegates" else plain_roll
     seats = {name: Seat(roll[name].capacity, "", START, listed=name) for name in list(roll)[:present]}
-    return compute_headcount_at(procedure, meeting(procedure=procedure, roll=roll, seats=seats), START).ok
+    return compute_headcount_at(procedure, build_meeting_state(procedure=procedure, roll=roll, seats=seats), START).ok
 
 
 def majority(yes, procedure):
     """40 of 48 vote."""
-    return compute_motion_verdict(
-        procedure, MotionTally(48, 40, (ChannelCount("hand", yes, 40 - yes, 0, area=100, area_yes=99),), 100)
-    ).ok
+    hands = ChannelCount("hand", yes, 40 - yes, 0, area=100, area_yes=99)
+    return compute_motion_verdict(procedure, MotionTally(48, 40, (hands,), 100)).ok
 
 
 def by_area(case, procedure):
     """All 48 owners of 3,000 square metres are there; of those who vote, all but one agree."""
     voters, area, agreed = case
-    return compute_motion_verdict(
-        procedure, MotionTally(48, 48, (ChannelCount("hand", voters - 1, 1, 0, area=area, area_yes=agreed),), 3000)
-    ).ok
+    hands = ChannelCount("hand", voters - 1, 1, 0, area=area, area_yes=agreed)
+    return compute_motion_verdict(procedure, MotionTally(48, 48, (hands,), 3000)).ok
 
 
 def representatives_share(count, procedure):
     """Beside 7 committee members."""
-    return not any(list_representative_roll_violations(procedure, meeting(roll=_roll(count, 7), women=count)))
+    return not any(
+        list_representative_roll_violations(procedure, build_meeting_state(roll=_build_roll(count, 7), women=count))
+    )
 
 
 def women_share(women, procedure):
-    return not any(list_representative_roll_violations(procedure, meeting(roll=_roll(41, 7), women=women)))
+    return not any(
+        list_representative_roll_violations(procedure, build_meeting_state(roll=_build_roll(41, 7), women=women))
+    )
 
 
 def representatives_least(count, procedure):
-    return _no("representatives", procedure, roll=_roll(count))
+    return _lacks_violation("representatives", procedure, roll=_build_roll(count))
 
 
 def affected_share(count, procedure):
-    return _no("affected", procedure, roll=_roll(15, affected=count))
+    return _lacks_violation("affected", procedure, roll=_build_roll(15, affected=count))
 
 
-def _needed(procedure):
+def _count_needed_signatures(procedure):
     """Among 1,000 adults and 41 representatives."""
     place = Place(kind="community")
     with mock.patch.multiple(
@@ -140,20 +144,16 @@ def _needed(procedure):
         count_electorate=lambda *_: {"adults": 1000, "households": 400},
         list_representatives=lambda *_: [ServingMember(None, "代表")] * 41,
     ):
-        return {
-            one.way: one.needed
-            for one in queries.count_valid_demand_signatures(
-                Demand(pk=0, place=place, area=place, body="assembly"), DAY
-            )
-        }
+        demand = Demand(pk=0, place=place, area=place, body="assembly")
+        return {count.way: count.needed for count in queries.count_valid_demand_signatures(demand, DAY)}
 
 
 def demand_share(signed, procedure):
-    return signed >= _needed(procedure)["adults"]
+    return signed >= _count_needed_signatures(procedure)["adults"]
 
 
 def demand_representatives(signed, procedure):
-    return signed >= _needed(procedure)["representatives"]
+    return signed >= _count_needed_signatures(procedure)["representatives"]
 
 
 def every_months(day, procedure):

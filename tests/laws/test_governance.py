@@ -13,14 +13,14 @@ from mulin.core.groups.office_holders import list_serving_members
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from mulin.portal.public_pages import get_thread_link
-from tests.apps.governance.meeting_setup import ACTING, Sitting, person, supervisor
+from tests.apps.governance.meeting_setup import ACTING, Sitting, add_resident, appoint_supervisor
 from tests.core.street_setup import TODAY, build, later
 from tests.laws.rule import Rule
 
 
-def dismissed_after(times, town):
+def is_dismissed_after(times, town):
     with transaction.atomic():
-        chair = supervisor(town.gh)
+        chair = appoint_supervisor(town.gh)
         for index in range(times):
             sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=index - 2)).open(chair)
             appraisals.record_committee_ratings(
@@ -32,14 +32,14 @@ def dismissed_after(times, town):
     return dismissed
 
 
-def called_in_time(days, town):
+def is_called_in_time(days, town):
     demand = demands.start_meeting_demand(
-        place=town.gh, body="assembly", topic="电梯", person=person(f"居民{days}", town.door), **ACTING
+        place=town.gh, body="assembly", topic="电梯", person=add_resident(f"居民{days}", town.door), **ACTING
     )
     return TODAY + timedelta(days) <= demand.due_on
 
 
-def mandate_lasts(until, town):
+def allows_mandate_until(until, town):
     try:
         mandates.record_mandate(
             place=town.gh, subjects=["report"], record="记录本", starts_on=TODAY, ends_on=until, **ACTING
@@ -51,7 +51,7 @@ def mandate_lasts(until, town):
 
 RULES = {
     "rating": [
-        Rule("dismissal", "连续两次被评议不称职", "《城市居民委员会组织法》第 37 条", dismissed_after, 2, 1),
+        Rule("dismissal", "连续两次被评议不称职", "《城市居民委员会组织法》第 37 条", is_dismissed_after, 2, 1),
         Rule(
             "unfit",
             "过半数",
@@ -61,8 +61,8 @@ RULES = {
             16,
         ),
     ],
-    "demand": [Rule("calling", "30 天内", "本地做法", called_in_time, 30, 31)],
-    "mandate": [Rule("term", "不超过五年", "本地做法", mandate_lasts, date(2031, 11, 24), date(2031, 11, 25))],
+    "demand": [Rule("calling", "30 天内", "本地做法", is_called_in_time, 30, 31)],
+    "mandate": [Rule("term", "不超过五年", "本地做法", allows_mandate_until, date(2031, 11, 24), date(2031, 11, 25))],
 }
 
 

@@ -18,26 +18,26 @@ from mulin.core.records.models import CalendarDay
 from mulin.project.cli import main
 from tests.browsers import signed_in
 from tests.laws.rule import Rule
-from tests.world import NOON, build
+from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db
 NOTICE = "国务院办公厅关于2027年部分节假日安排的通知"
 
 
-def works(day: str) -> bool:
+def is_working_day(day: str) -> bool:
     return calendar.load_working_calendar().is_working_day(date.fromisoformat(day))
 
 
 RULES = [
-    Rule("New Year", "1月1日", NOTICE, works, "2026-12-31", "2027-01-01"),
-    Rule("Sunday before the Spring Festival", "1月31日", NOTICE, works, "2027-01-31", "2027-01-30"),
-    Rule("Spring Festival begins", "2月5日", NOTICE, works, "2027-02-04", "2027-02-05"),
-    Rule("Spring Festival ends", "2月14日", NOTICE, works, "2027-02-14", "2027-02-12"),
-    Rule("Qingming", "4月5日", NOTICE, works, "2027-04-06", "2027-04-05"),
-    Rule("Labour Day", "5月5日", NOTICE, works, "2027-05-08", "2027-05-05"),
-    Rule("Dragon Boat", "6月9日", NOTICE, works, "2027-06-10", "2027-06-09"),
-    Rule("Mid-Autumn", "9月15日", NOTICE, works, "2027-09-26", "2027-09-15"),
-    Rule("National Day", "10月7日", NOTICE, works, "2027-10-09", "2027-10-07"),
+    Rule("New Year", "1月1日", NOTICE, is_working_day, "2026-12-31", "2027-01-01"),
+    Rule("Sunday before the Spring Festival", "1月31日", NOTICE, is_working_day, "2027-01-31", "2027-01-30"),
+    Rule("Spring Festival begins", "2月5日", NOTICE, is_working_day, "2027-02-04", "2027-02-05"),
+    Rule("Spring Festival ends", "2月14日", NOTICE, is_working_day, "2027-02-14", "2027-02-12"),
+    Rule("Qingming", "4月5日", NOTICE, is_working_day, "2027-04-06", "2027-04-05"),
+    Rule("Labour Day", "5月5日", NOTICE, is_working_day, "2027-05-08", "2027-05-05"),
+    Rule("Dragon Boat", "6月9日", NOTICE, is_working_day, "2027-06-10", "2027-06-09"),
+    Rule("Mid-Autumn", "9月15日", NOTICE, is_working_day, "2027-09-26", "2027-09-15"),
+    Rule("National Day", "10月7日", NOTICE, is_working_day, "2027-10-09", "2027-10-07"),
 ]
 DAYS = [
     {"name": "元旦", "date": "2060-01-01", "isOffDay": True},
@@ -45,17 +45,17 @@ DAYS = [
 ]
 
 
-def year_file(days: object = DAYS) -> str:
+def build_year_file(days: object = DAYS) -> str:
     return json.dumps({"year": 2060, "papers": ["https://example.org/notice"], "days": days})
 
 
-def bring(folder: Path, text: str, *options: str) -> int:
+def import_holidays(folder: Path, text: str, *options: str) -> int:
     (folder / "year.json").write_text(text)
     return main(["import", "holidays", str(folder / "year.json"), *options])
 
 
 def test_each_rule_holds_and_is_shown() -> None:
-    page = signed_in("office-1", "office", build().street).get("/desk/calendar/?year=2027").text
+    page = signed_in("office-1", "office", build_world().street).get("/desk/calendar/?year=2027").text
     for rule in RULES:
         rule.check()
         rule.check_shown(page)
@@ -68,29 +68,39 @@ def test_an_upgrade_completes_a_year_that_was_begun_by_hand() -> None:
     )
     calendar.seed_official_holidays(using="default")
 
-    assert (works("2027-01-01"), works("2027-02-05")) == (True, False)
+    assert (is_working_day("2027-01-01"), is_working_day("2027-02-05")) == (True, False)
 
 
-def test_the_command_brings_a_year_once_and_leaves_local_days(tmp_path: Path) -> None:
-    assert bring(tmp_path, year_file(), "--dry-run") == 0
-    assert works("2060-01-01")
-    assert bring(tmp_path, year_file()) == 0
-    assert (works("2060-01-01"), works("2060-01-04")) == (False, True)
+def test_command_imports_a_year_once_and_keeps_local_days(tmp_path: Path) -> None:
+    assert import_holidays(tmp_path, build_year_file(), "--dry-run") == 0
+    assert is_working_day("2060-01-01")
+    assert import_holidays(tmp_path, build_year_file()) == 0
+    assert (is_working_day("2060-01-01"), is_working_day("2060-01-04")) == (False, True)
 
     calendar.record_calendar_days(
-        year=2060, days=[calendar.EnteredDay(date(2060, 1, 1), works=True)], source="值班", by=build().clerk, now=NOON
+        year=2060,
+        days=[calendar.EnteredDay(date(2060, 1, 1), works=True)],
+        source="值班",
+        by=build_world().clerk,
+        now=NOON,
     )
-    assert bring(tmp_path, year_file()) == 0
+    assert import_holidays(tmp_path, build_year_file()) == 0
     assert CalendarDay.objects.filter(year=2060).count() == 3
 
 
 @pytest.mark.parametrize(
     "text",
-    ["404: Not Found", "[]", year_file([]), year_file(DAYS * 2), year_file([DAYS[0] | {"isOffDay": "no"}])],
+    [
+        "404: Not Found",
+        "[]",
+        build_year_file([]),
+        build_year_file(DAYS * 2),
+        build_year_file([DAYS[0] | {"isOffDay": "no"}]),
+    ],
     ids=["no JSON", "no object", "not out yet", "days twice", "no boolean"],
 )
 def test_a_wrong_file_stores_nothing(tmp_path: Path, text: str) -> None:
-    assert bring(tmp_path, text) == 2
+    assert import_holidays(tmp_path, text) == 2
     assert not CalendarDay.objects.filter(year=2060).exists()
 
 
@@ -101,8 +111,8 @@ def test_a_missing_year_is_named_beside_the_date_until_its_file_is_uploaded() ->
     assert "2060 年的节假日安排尚未录入" in Promising({"due": "2060-03-01"}).as_div()
     assert calendar.list_years_without_holidays(date(2059, 12, 1)) == [2059, 2060]
 
-    fields = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", year_file().encode())}
-    signed_in("office-1", "office", build().street).post("/desk/calendar/", fields)
+    fields = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", build_year_file().encode())}
+    signed_in("office-1", "office", build_world().street).post("/desk/calendar/", fields)
     cache.delete(calendar.KEY)
 
     assert "2060 年的节假日" not in Promising({"due": "2060-03-01"}).as_div()

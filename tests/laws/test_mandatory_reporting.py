@@ -20,7 +20,7 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.laws.rule import Rule
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 HELPER = Viewer(ref="login:helper")
@@ -29,19 +29,21 @@ SEEN = "胳膊上有伤"
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def noted(world: World, kind: str = "violence", by: Viewer = HELPER, key: str = "") -> Report:
+def create_report(world: World, kind: str = "violence", by: Viewer = HELPER, key: str = "") -> Report:
     return actions.create_mandatory_report(
         kind=kind, place=world.gh, name="王桂芳", text=SEEN, by=by, now=NOON, key=key
     )
 
 
-def counts(case: tuple[str, str], world: World) -> bool:
+def is_authority_accepted(case: tuple[str, str], world: World) -> bool:
+    kind, authority = case
     try:
+        report = create_report(world, kind)
         actions.record_report_to_authority(
-            uuid=noted(world, case[0]).uuid, authority=case[1], at=NOON, text="值班的", by=HELPER, now=NOON
+            uuid=report.uuid, authority=authority, at=NOON, text="值班的", by=HELPER, now=NOON
         )
     except Refusal:
         return False
@@ -50,24 +52,39 @@ def counts(case: tuple[str, str], world: World) -> bool:
 
 RULES = [
     Rule(
-        "a child", "公安、民政、教育", "《未成年人保护法》第 11 条", counts, ("child", "education"), ("child", "street")
+        "a child",
+        "公安、民政、教育",
+        "《未成年人保护法》第 11 条",
+        is_authority_accepted,
+        ("child", "education"),
+        ("child", "street"),
     ),
     Rule(
-        "violence", "向公安机关报案", "《反家庭暴力法》第 14 条", counts, ("violence", "police"), ("violence", "civil")
+        "violence",
+        "向公安机关报案",
+        "《反家庭暴力法》第 14 条",
+        is_authority_accepted,
+        ("violence", "police"),
+        ("violence", "civil"),
     ),
     Rule(
-        "hardship", "向街道办事处报告", "《社会救助法》第 39 条", counts, ("hardship", "street"), ("hardship", "police")
+        "hardship",
+        "向街道办事处报告",
+        "《社会救助法》第 39 条",
+        is_authority_accepted,
+        ("hardship", "street"),
+        ("hardship", "police"),
     ),
 ]
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_rule(rule: Rule, world: World) -> None:
+def test_rule_holds_and_is_shown(rule: Rule, world: World) -> None:
     rule.check(world)
     rule.check_shown(signed_in("gh-worker", "worker", world.gh).get("/must-report/").text)
 
 
-def test_it_stands_above_the_fields(world: World) -> None:
+def test_emergency_warning_stands_above_the_fields(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     pages = {"voice:say": "请立即打 110", "voice:intake": "请立即拨打 110", "diary:diary": "请立即拨打 110"}
     for name, warning in pages.items():
@@ -75,10 +92,10 @@ def test_it_stands_above_the_fields(world: World) -> None:
         assert page.index(warning) < re.search('<textarea|name="words"', page).start(), name
 
 
-def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) -> None:
-    report = noted(world, key="twice")
+def test_report_is_urgent_until_made_and_cannot_be_dismissed_afterwards(world: World) -> None:
+    report = create_report(world, key="twice")
 
-    assert noted(world, key="twice") == report
+    assert create_report(world, key="twice") == report
 
     [task] = tasks.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
@@ -98,8 +115,8 @@ def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) ->
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
 
 
-def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
-    report = noted(world, by=world.worker)
+def test_only_a_colleague_can_dismiss_a_report(world: World) -> None:
+    report = create_report(world, by=world.worker)
     with pytest.raises(Refusal, match="其他同事"):
         actions.dismiss_mandatory_report(uuid=report.uuid, text="记重了", by=world.worker, now=NOON)
     actions.dismiss_mandatory_report(uuid=report.uuid, text="记重了", by=world.colleague, now=NOON)
@@ -108,7 +125,7 @@ def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
 
 
 def test_neither_the_household_nor_the_public_learns_what_was_noted(world: World) -> None:
-    report = noted(world)
+    report = create_report(world)
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
 
     for viewer in (ANONYMOUS, world.stranger, world.unit, replace(world.worker, person=str(world.li.uuid))):

@@ -27,7 +27,7 @@ FACT = {
 }
 
 
-def takes(verb, fact=None, **state):
+def accepts_entry(verb, fact=None, **state):
     try:
         apply_mediation_entry(replace(DRAFTED, **state), EntryData(verb, "", "", NOW, FACT | (fact or {})))
     except Refusal:
@@ -35,11 +35,11 @@ def takes(verb, fact=None, **state):
     return True
 
 
-def signs(name):
-    return lambda value: takes("agreement_signed", {name: value})
+def build_signing_check(name):
+    return lambda value: accepts_entry("agreement_signed", {name: value})
 
 
-def law(articles):
+def cite_law(articles):
     return f"《人民调解法》第 {articles} 条"
 
 
@@ -47,32 +47,44 @@ RULES = [
     Rule(
         "consent",
         "任何一方拒绝的，不得调解",
-        law("17、23"),
-        lambda parties: takes("session_noted", agreed=parties),
+        cite_law("17、23"),
+        lambda parties: accepts_entry("session_noted", agreed=parties),
         BOTH,
         ONE,
     ),
     Rule(
-        "in public", "决定是否公开", law("17、23"), lambda parties: replace(DRAFTED, openly=parties).public, BOTH, ONE
+        "in public",
+        "决定是否公开",
+        cite_law("17、23"),
+        lambda parties: replace(DRAFTED, openly=parties).public,
+        BOTH,
+        ONE,
     ),
-    Rule("file", "立卷归档", law(27), lambda day: takes("agreement_drafted", session_on=day), TODAY, None),
-    Rule("parties sign", "各方签名", law(29), signs("parties"), [1, 2], [1]),
-    Rule("mediator signs", "调解员签名", law(29), signs("mediator"), accepted=True, refused=False),
-    Rule("seal", "调解委员会印章", law(29), signs("stamped"), accepted=True, refused=False),
+    Rule("file", "立卷归档", cite_law(27), lambda day: accepts_entry("agreement_drafted", session_on=day), TODAY, None),
+    Rule("parties sign", "各方签名", cite_law(29), build_signing_check("parties"), [1, 2], [1]),
+    Rule("mediator signs", "调解员签名", cite_law(29), build_signing_check("mediator"), accepted=True, refused=False),
+    Rule("seal", "调解委员会印章", cite_law(29), build_signing_check("stamped"), accepted=True, refused=False),
     Rule(
         "copies",
         "各执一份",
-        law(29),
-        lambda parties: takes("agreement_followed", signed_on=TODAY, copies=parties),
+        cite_law(29),
+        lambda parties: accepts_entry("agreement_followed", signed_on=TODAY, copies=parties),
         BOTH,
         ONE,
     ),
-    Rule("court", "30 天内", law(33), lambda days: takes("court_asked", signed_on=TODAY - timedelta(days)), 30, 31),
+    Rule(
+        "court",
+        "30 天内",
+        cite_law(33),
+        lambda days: accepts_entry("court_asked", signed_on=TODAY - timedelta(days)),
+        30,
+        31,
+    ),
     Rule(
         "jointly",
         "共同",
-        law(33),
-        lambda parties: takes("court_asked", {"parties": parties}, signed_on=TODAY),
+        cite_law(33),
+        lambda parties: accepts_entry("court_asked", {"parties": parties}, signed_on=TODAY),
         [1, 2],
         [2],
     ),
@@ -82,6 +94,6 @@ RULES = [
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_rule(rule, client):
+def test_rule_holds_and_is_shown(rule, client):
     rule.check()
     rule.check_shown(client.get("/mediation/").text)

@@ -189,19 +189,17 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
 
     assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
 
-    rows = dict(
-        re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', compact_markup(client.get(f"/procedures/{code}/").text))
-    )
-    html_by_rule = {
-        displayed_rule.name: rows[displayed_rule.title]
-        for displayed_rule in list_procedure_rules_for_display(procedure)
-    }
+    page = compact_markup(client.get(f"/procedures/{code}/").text)
+    html_by_title = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', page))
+    displayed_rules = list_procedure_rules_for_display(procedure)
+    html_by_rule = {displayed_rule.name: html_by_title[displayed_rule.title] for displayed_rule in displayed_rules}
 
     for rule in rules:
         rule.check(procedure)
         rule.check_shown(html_by_rule[rule.name])
         if "组织法" in rule.source:
-            assert re.search(f"{2025 if '集体' in rule.source else 2026}.*起.*法定要求", html_by_rule[rule.name])
+            year_in_force = 2025 if "集体" in rule.source else 2026
+            assert re.search(f"{year_in_force}.*起.*法定要求", html_by_rule[rule.name])
         elif rule.source in (LOCAL, UNREAD, NANTANG):
             assert "本地可调整" in html_by_rule[rule.name]
 

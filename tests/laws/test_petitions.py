@@ -31,9 +31,9 @@ from mulin.core.records.models import Sealed
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.laws.rule import Rule
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 TEXT = "补偿款少算了两个月"
@@ -78,15 +78,15 @@ class Complaint:
         ]
 
 
-def told(day: int, world: World) -> bool:
+def is_accepted_in_time(day: int, world: World) -> bool:
     return Complaint(world).send(ACCEPTED, day).in_time()
 
 
-def answered(day: int, world: World) -> bool:
+def is_answered_in_time(day: int, world: World) -> bool:
     return Complaint(world).send(ACCEPTED, 5).send(ANSWERED, 5 + day).in_time()
 
 
-def extended(total: int, world: World) -> bool:
+def allows_extension_to(total: int, world: World) -> bool:
     complaint = Complaint(world).send(ACCEPTED, 0).send(EXTENDED, 60, 20)
     try:
         return complaint.send(EXTENDED, 80, total - 80).send(ANSWERED, total).in_time()
@@ -94,29 +94,27 @@ def extended(total: int, world: World) -> bool:
         return False
 
 
-def reviewable(day: int, world: World) -> bool:
+def is_reviewable_after(day: int, world: World) -> bool:
     complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 10)
-    return (
-        to_local_date(later(days=10 + day))
-        <= compute_petition_state_from_entries(load_thread_entries(complaint.voice.thread)).review_by
-    )
+    state = compute_petition_state_from_entries(load_thread_entries(complaint.voice.thread))
+    return to_local_date(later(days=10 + day)) <= state.review_by
 
 
 RULES = [
-    Rule("told in writing", "15 天内", "《信访工作条例》第 22、23 条", told, 15, 16),
-    Rule("answered", "60 天内办结", "《信访工作条例》第 34 条", answered, 60, 61),
-    Rule("extended", "最多延长 30 天", "《信访工作条例》第 34 条", extended, 90, 91),
-    Rule("review", "30 天内请求复查", "《信访工作条例》第 35、36 条", reviewable, 30, 31),
+    Rule("told in writing", "15 天内", "《信访工作条例》第 22、23 条", is_accepted_in_time, 15, 16),
+    Rule("answered", "60 天内办结", "《信访工作条例》第 34 条", is_answered_in_time, 60, 61),
+    Rule("extended", "最多延长 30 天", "《信访工作条例》第 34 条", allows_extension_to, 90, 91),
+    Rule("review", "30 天内请求复查", "《信访工作条例》第 35、36 条", is_reviewable_after, 30, 31),
 ]
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_rule(rule: Rule, world: World) -> None:
+def test_rule_holds_and_is_shown(rule: Rule, world: World) -> None:
     rule.check(world)
     page = signed_in("office-1", "office", world.street).get("/desk/petitions/rules/").text
     rule.check_shown(page)
@@ -125,7 +123,7 @@ def test_rule(rule: Rule, world: World) -> None:
     assert not list(checks.run_integrity_checks())
 
 
-def test_it_is_owed_until_the_last_letter_is_served(world: World) -> None:
+def test_task_stays_open_until_the_last_letter_is_delivered(world: World) -> None:
     undelivered_petition = Complaint(world)
     delivered_petition = Complaint(world)
     undelivered_petition.write(DECLINED, 1)
@@ -145,8 +143,10 @@ def test_it_is_owed_until_the_last_letter_is_served(world: World) -> None:
 
 
 def test_the_printed_decision_tells_the_right_to_review(world: World) -> None:
-    address = f"/slip/{Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 9).number}/petition/2.pdf"
-    printed = "".join(text_of(signed_in("office-1", "office", world.street).get(address).content).split())
+    complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 9)
+    address = f"/slip/{complaint.number}/petition/2.pdf"
+    pdf = signed_in("office-1", "office", world.street).get(address).content
+    printed = "".join(extract_pdf_text(pdf).split())
 
     assert "30天内，向区人民政府请求复查" in printed
     for outsider in (Client(), signed_in("gh-worker", "worker", world.gh)):
@@ -213,13 +213,12 @@ def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> N
     Login.objects.filter(username="gh-worker").update(person=world.wang)
     for page in ("/", f"/slip/{number}/"):
         text = speaker.get(page).text
-        assert [words for words in ("待告知是否受理", "已转其他部门", "单位能看到") if words in text] == [
-            "待告知是否受理"
-        ]
+        phrases = ("待告知是否受理", "已转其他部门", "单位能看到")
+        assert [phrase for phrase in phrases if phrase in text] == ["待告知是否受理"]
 
 
-def test_the_list_of_calls_does_not_name_the_speaker_to_who_stands_aside() -> None:
-    world = build()
+def test_call_lists_hide_the_petition_from_recused_staff() -> None:
+    world = build_world()
     login = Login.objects.create(username="office-2", kind=Login.Kind.STAFF, created_at=NOON, password="!")
     accused, colleague = (signed_in(name, "office", world.street) for name in ("office-2", "office-1"))
     number = Complaint(world, f"login:{login.uuid}").number

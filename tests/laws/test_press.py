@@ -12,11 +12,11 @@ from mulin.apps.press.actions import issue_publishing, permits
 from mulin.apps.press.models import Permit
 from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
-from tests.apps.press.test_issues import SAID, begun, laid, published
-from tests.apps.press.test_redaction import on_paper, printed
+from tests.apps.press.test_issues import ARTICLE_TEXT, create_issue, lay_out_issue, publish_piece
+from tests.apps.press.test_redaction import publish_issue, read_printed_texts
 from tests.browsers import signed_in
 from tests.laws.rule import NOT_CHECKED, Rule
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 LAW = "《内部资料性出版物管理办法》"
@@ -33,7 +33,7 @@ INTERNAL = {
 REGISTERED = {"kind": "registered", "name": "桂花报", "number": "CN 00-0000", "record": "主管单位：街道办事处"}
 
 
-def entered(changes: dict[str, Any], world: World) -> bool:
+def try_create_permit(changes: dict[str, Any], world: World) -> bool:
     try:
         permits.create_printing_permit(permit=Permit(place=world.gh, **INTERNAL | changes), by=world.clerk, now=NOON)
     except Refusal:
@@ -41,21 +41,21 @@ def entered(changes: dict[str, Any], world: World) -> bool:
     return True
 
 
-def due(world: World, name: str) -> list[date]:
+def list_due_dates(world: World, name: str) -> list[date]:
     return [task.due for task in tasks.list_open_tasks(world.clerk, now=later(days=320), only=name)]
 
 
-def renewal_in_time(day: date, world: World) -> bool:
-    entered({}, world)
-    return day <= due(world, "press.permit")[0]
+def is_renewal_in_time(day: date, world: World) -> bool:
+    try_create_permit({}, world)
+    return day <= list_due_dates(world, "press.permit")[0]
 
 
-def sample_in_time(day: date, world: World) -> bool:
+def is_sample_in_time(day: date, world: World) -> bool:
     if not Permit.objects.exists():
-        entered({}, world)
-        published(world, "楼道灯亮了")
-        printed(world)
-    return day <= due(world, "press.sample")[0]
+        try_create_permit({}, world)
+        publish_piece(world, "楼道灯亮了")
+        publish_issue(world)
+    return day <= list_due_dates(world, "press.sample")[0]
 
 
 RULES = [
@@ -63,18 +63,18 @@ RULES = [
         "a permit's term",
         "1 年",
         f"{LAW}第 3、11、21 条",
-        entered,
+        try_create_permit,
         {"ends_on": date(2027, 3, 1)},
         {"ends_on": date(2027, 3, 2)},
     ),
-    Rule("renewal", "30 天", f"{LAW}第 3、11、21 条", renewal_in_time, date(2027, 1, 29), date(2027, 1, 30)),
-    Rule("the name", "××报", f"{LAW}第 14 条", entered, {"name": "报春花"}, {"name": "春花报"}),
-    Rule("the sample", "10 天", f"{LAW}第 18 条", sample_in_time, date(2026, 3, 14), date(2026, 3, 15)),
+    Rule("renewal", "30 天", f"{LAW}第 3、11、21 条", is_renewal_in_time, date(2027, 1, 29), date(2027, 1, 30)),
+    Rule("the name", "××报", f"{LAW}第 14 条", try_create_permit, {"name": "报春花"}, {"name": "春花报"}),
+    Rule("the sample", "10 天", f"{LAW}第 18 条", is_sample_in_time, date(2026, 3, 14), date(2026, 3, 15)),
     Rule(
         "a registered newspaper",
         "国内统一连续出版物号",
         NOT_CHECKED,
-        entered,
+        try_create_permit,
         REGISTERED,
         REGISTERED | {"number": "7"},
     ),
@@ -82,8 +82,8 @@ RULES = [
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_rule(rule: Rule) -> None:
-    world = build()
+def test_rule_holds_and_is_shown(rule: Rule) -> None:
+    world = build_world()
     rule.check_shown(signed_in("office-1", "office", world.street).get("/desk/newspaper/permits/").text)
     rule.check(world)
 
@@ -97,14 +97,16 @@ def test_rule(rule: Rule) -> None:
     ],
     ids=["leaflet", "internal", "registered"],
 )
-def test_what_is_printed_and_who_reads_it(permit: dict[str, str] | None, lines: list[str], status: int) -> None:
-    world = build()
+def test_permit_decides_the_printed_lines_and_who_may_read(
+    permit: dict[str, str] | None, lines: list[str], status: int
+) -> None:
+    world = build_world()
 
-    assert permit is None or entered(permit, world)
+    assert permit is None or try_create_permit(permit, world)
 
-    published(world, "楼道灯亮了")
-    issue = printed(world)
-    for text in on_paper(issue):
+    publish_piece(world, "楼道灯亮了")
+    issue = publish_issue(world)
+    for text in read_printed_texts(issue):
         assert [line for line in lines if line not in text] == []
         assert ("第1期" in text, "桂花报" in text) == (permit is not None, permit == REGISTERED)
 
@@ -115,11 +117,11 @@ def test_what_is_printed_and_who_reads_it(permit: dict[str, str] | None, lines: 
     assert ("楼道灯亮了" in Client().get("/newspaper/feed.atom").text) == (status == 200)
 
 
-def test_nothing_is_printed_on_a_lapsed_permit_or_as_a_newspaper_it_is_not() -> None:
-    world = build()
-    entered({"ends_on": date(2026, 3, 4)}, world)
-    published(world, "楼道灯亮了", f"本报讯：{SAID}")
-    issue = laid(begun(world))
+def test_publishing_is_refused_with_a_false_newspaper_claim_or_a_lapsed_permit() -> None:
+    world = build_world()
+    try_create_permit({"ends_on": date(2026, 3, 4)}, world)
+    publish_piece(world, "楼道灯亮了", f"本报讯：{ARTICLE_TEXT}")
+    issue = lay_out_issue(create_issue(world))
     for days, cause in ((2, "不得自称"), (3, "出版许可有变动")):
         with pytest.raises(Refusal, match=cause):
             issue_publishing.publish_newspaper_issue(
@@ -128,5 +130,5 @@ def test_nothing_is_printed_on_a_lapsed_permit_or_as_a_newspaper_it_is_not() -> 
 
 
 def test_the_rule_whose_text_was_not_read_has_no_source() -> None:
-    page = signed_in("office-1", "office", build().street).get("/desk/newspaper/permits/").text
+    page = signed_in("office-1", "office", build_world().street).get("/desk/newspaper/permits/").text
     assert "每期刊载版本记录。<small>尚未与原文核对" in page

@@ -25,7 +25,7 @@ from tests.browsers import signed_in
 from tests.laws.rule import Rule
 from tests.laws.test_retention import may_set
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 DECEMBER = start_of_day(date(2026, 12, 1))
@@ -33,29 +33,29 @@ DECEMBER = start_of_day(date(2026, 12, 1))
 
 @pytest.fixture
 def world() -> World:
-    new_world = build()
+    new_world = build_world()
     Person.objects.filter(pk=new_world.li.pk).update(birth_year=2018)
     return new_world
 
 
-def filled(kind: str, by: Viewer, year: int = 2026, **more: Any) -> Sheet:
+def create_sheet(kind: str, by: Viewer, year: int = 2026, **more: Any) -> Sheet:
     answers = dict.fromkeys(QUESTIONS[kind], "查过了")
     return actions.create_compliance_sheet(
         kind=kind, subject="结对帮扶", year=year, answers=answers, by=by, now=NOON, **more
     )
 
 
-def approve(row: Sheet, world: World, ref: str = "login:head") -> None:
+def approve_sheet(sheet: Sheet, world: World, ref: str = "login:head") -> None:
     actions.approve_or_return_compliance_sheet(
-        uuid=row.uuid, approved=True, note="", by=replace(world.clerk, ref=ref), now=NOON
+        uuid=sheet.uuid, approved=True, note="", by=replace(world.clerk, ref=ref), now=NOON
     )
 
 
-def tasks(viewer: Viewer) -> list[str]:
+def list_task_kinds(viewer: Viewer) -> list[str]:
     return [task.kind.name for task in list_tasks_starting_with(("privacy", "people"), viewer, now=DECEMBER)]
 
 
-def agrees_alone(born: int, world: World) -> bool:
+def may_consent_alone(born: int, world: World) -> bool:
     world.li.birth_year = born
     world.li.save()
     try:
@@ -65,20 +65,20 @@ def agrees_alone(born: int, world: World) -> bool:
     return True
 
 
-def audited(year: int, world: World) -> bool:
-    filled("audit", world.clerk, year)
-    return "privacy.audit" not in tasks(world.clerk)
+def settles_audit_task(year: int, world: World) -> bool:
+    create_sheet("audit", world.clerk, year)
+    return "privacy.audit" not in list_task_kinds(world.clerk)
 
 
 def passes_the_audit(approved_for: int, world: World) -> bool:
-    approve(filled("access", world.clerk, approved_for, staff=[world.worker.ref]), world)
+    approve_sheet(create_sheet("access", world.clerk, approved_for, staff=[world.worker.ref]), world)
     with log_access(subjects=[world.li.uuid], field="care", purpose="走访", by=world.worker, now=later(days=1)):
         pass
-    return "gh-worker" not in filled("audit", world.clerk).facts
+    return "gh-worker" not in create_sheet("audit", world.clerk).facts
 
 
 RULES = [
-    Rule("a guardian agrees", "未满 14 周岁", "《个人信息保护法》第 31 条", agrees_alone, 2011, 2012),
+    Rule("a guardian agrees", "未满 14 周岁", "《个人信息保护法》第 31 条", may_consent_alone, 2011, 2012),
     Rule(
         "assessments are kept",
         "至少保存 3 年",
@@ -88,12 +88,12 @@ RULES = [
         1095,
     ),
     Rule("access is approved", "须经审批", "《未成年人网络保护条例》第 36 条", passes_the_audit, 2026, 2025),
-    Rule("audited yearly", "每年审计一次", "《未成年人网络保护条例》第 37 条", audited, 2026, 2025),
+    Rule("audited yearly", "每年审计一次", "《未成年人网络保护条例》第 37 条", settles_audit_task, 2026, 2025),
 ]
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_rule(rule: Rule, world: World) -> None:
+def test_rule_holds_and_is_shown(rule: Rule, world: World) -> None:
     rule.check(world)
     office = signed_in("office-1", "office", world.street)
     rule.check_shown(office.get("/privacy/").text + office.get("/desk/privacy/").text)
@@ -111,31 +111,33 @@ def test_the_notice_follows_the_data(world: World) -> None:
     fields = {"name": "百果街道办事处", "address": "桂花弄 8 号", "contact": "党政办"}
     signed_in("office-1", "office", world.street).post("/desk/privacy/", fields)
     page = Client().get("/privacy/").text
-    for text in (
-        "77 天",
-        *fields.values(),
-        *(part.title for part in (*personal_data.list_personal_data_stores(), *retention.list_data_categories())),
-    ):
+    stores = personal_data.list_personal_data_stores()
+    titles = [source.title for source in (*stores, *retention.list_data_categories())]
+
+    for text in ("77 天", *fields.values(), *titles):
         assert str(text) in page
 
 
 def test_neither_its_author_nor_somebody_on_it_approves_a_sheet(world: World) -> None:
-    sheet = filled("access", world.clerk, staff=["login:named"])
+    sheet = create_sheet("access", world.clerk, staff=["login:named"])
     for ref in (world.clerk.ref, "login:named"):
         with pytest.raises(Refusal, match="不能审批"):
-            approve(sheet, world, ref)
+            approve_sheet(sheet, world, ref)
 
 
 def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
-    sheet = filled("audit", world.clerk)
+    sheet = create_sheet("audit", world.clerk)
 
-    assert (tasks(world.clerk), tasks(replace(world.clerk, ref="login:head"))) == ([], ["privacy.sheet"])
+    assert (list_task_kinds(world.clerk), list_task_kinds(replace(world.clerk, ref="login:head"))) == (
+        [],
+        ["privacy.sheet"],
+    )
 
-    approve(sheet, world)
-    assert tasks(world.clerk) == ["privacy.sheet"]
+    approve_sheet(sheet, world)
+    assert list_task_kinds(world.clerk) == ["privacy.sheet"]
 
     actions.record_audit_filing(uuid=sheet.uuid, authority="区网信办", on=to_local_date(NOON), by=world.clerk, now=NOON)
-    assert tasks(world.clerk) == []
+    assert list_task_kinds(world.clerk) == []
 
 
 def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
@@ -144,11 +146,9 @@ def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
         for kind in ("copy", "erasure")
     ]
 
-    assert [tasks(viewer).count("people.request") for viewer in (world.stranger, world.worker, world.clerk)] == [
-        0,
-        1,
-        2,
-    ]
+    assert [
+        list_task_kinds(viewer).count("people.request") for viewer in (world.stranger, world.worker, world.clerk)
+    ] == [0, 1, 2]
 
     data_requests.refuse_data_request(request=requests[0], reason="本人不要了", by=world.clerk, now=NOON)
-    assert tasks(world.worker) == []
+    assert list_task_kinds(world.worker) == []

@@ -19,12 +19,18 @@ from mulin.core.records import archive_disposal, retention
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import Sitting
 from tests.browsers import signed_in
-from tests.core.meetings.council_setup import council
-from tests.core.records.test_archive_disposal import DUE, WORDS, answered, night, texts
+from tests.core.meetings.council_setup import call_council
+from tests.core.records.test_archive_disposal import (
+    DUE,
+    WORDS,
+    create_answered_voice,
+    read_sealed_texts,
+    run_nightly_disposal,
+)
 from tests.laws.rule import Rule
 from tests.laws.test_petitions import Complaint
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import NOON, build
+from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db
 
@@ -59,7 +65,7 @@ RULES = [
 ]
 
 
-def tasks(viewer: Viewer) -> list[tuple[str, str]]:
+def list_archive_tasks(viewer: Viewer) -> list[tuple[str, str]]:
     return [
         (task.kind.name, task.text)
         for task in list_tasks_starting_with("records.", viewer, now=DUE)
@@ -68,35 +74,38 @@ def tasks(viewer: Viewer) -> list[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_rule(rule: Rule) -> None:
-    world = build()
-    answered(world, "灯坏了")
+def test_rule_holds_and_is_shown(rule: Rule) -> None:
+    world = build_world()
+    create_answered_voice(world, "灯坏了")
     rule.check_shown(signed_in("office-1", "steward", world.street).get("/desk/retention/").text)
     rule.check()
 
 
 def test_due_archives_ask_for_a_list_and_then_for_a_second_person() -> None:
-    world = build()
+    world = build_world()
     colleague = replace(world.clerk, ref="login:other")
-    answered(world, "灯坏了")
+    create_answered_voice(world, "灯坏了")
     archive_disposal.record_archives_due_for_disposal(now=NOON)
 
-    assert not tasks(world.clerk)
+    assert not list_archive_tasks(world.clerk)
 
     archive_disposal.record_archives_due_for_disposal(now=DUE)
-    assert tasks(world.clerk) == [("records.appraise", str(WORDS.title))]
+    assert list_archive_tasks(world.clerk) == [("records.appraise", str(WORDS.title))]
 
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     archive_disposal.record_archives_due_for_disposal(now=DUE)
-    assert (tasks(world.clerk), tasks(colleague)) == ([], [("records.approve", str(WORDS.title))])
+    assert (list_archive_tasks(world.clerk), list_archive_tasks(colleague)) == (
+        [],
+        [("records.approve", str(WORDS.title))],
+    )
 
     archive_disposal.decide_disposal_list(row=disposal_list, agreed=True, by=colleague, now=DUE)
-    assert not tasks(colleague)
+    assert not list_archive_tasks(colleague)
 
 
-def test_a_period_made_longer_saves_what_was_listed() -> None:
-    world = build()
-    answered(world, "灯坏了")
+def test_lengthening_the_period_keeps_records_listed_for_disposal() -> None:
+    world = build_world()
+    create_answered_voice(world, "灯坏了")
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     archive_disposal.decide_disposal_list(
         row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
@@ -104,20 +113,20 @@ def test_a_period_made_longer_saves_what_was_listed() -> None:
 
     assert may_set("voice.words", retention.FOREVER)
 
-    night()
-    assert "灯坏了" in texts()
+    run_nightly_disposal()
+    assert "灯坏了" in read_sealed_texts()
 
 
 def test_a_local_period_is_shown_with_its_own_source() -> None:
     assert may_set("care.pairs", 200)
 
-    page = signed_in("office-1", "office", build().street).get("/desk/archives/").text
+    page = signed_in("office-1", "office", build_world().street).get("/desk/archives/").text
     assert "200 天" in page
     assert "区档案局（本地设定，2026-03-02 起）" in page
 
 
 def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -> None:
-    council(members=5)
+    call_council(members=5)
     entitled = Person.objects.filter(pk__in=Listed.objects.values("person"))
 
     assert entitled.exists()
@@ -125,9 +134,9 @@ def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -
 
 
 def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_records() -> None:
-    world = build()
+    world = build_world()
     names_category = retention.find_retention_category("meetings.names")
-    ordinary_number = answered(world, "灯坏了")
+    ordinary_number = create_answered_voice(world, "灯坏了")
     in_eleven_years = NOON + timedelta(days=4000)
     Complaint(world)
     Sitting(world.gh, "council", "member", 1, start=NOON)
@@ -147,7 +156,7 @@ def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_record
 
 def test_the_page_of_an_archive_cites_its_law_and_announces_no_deletion() -> None:
     fields = {"days": 1, "starts_on": "2099-01-01", "source": "区里", "try": "1"}
-    page = signed_in("office-1", "steward", build().street).post("/desk/retention/meetings.names/", fields).text
+    page = signed_in("office-1", "steward", build_world().street).post("/desk/retention/meetings.names/", fields).text
 
     assert "法定要求：《档案法》" in page
     assert "到期待鉴定" in page

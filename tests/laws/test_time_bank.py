@@ -24,17 +24,17 @@ from mulin.apps.timebank.models import Holder
 from mulin.core.dates import start_of_day
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import seen_by, tasks
-from tests.apps.timebank.test_earning import confirmed, findings, planned
+from tests.apps.care.town import build_card_viewer, list_tasks_of_kind
+from tests.apps.timebank.test_earning import create_confirmed_help, create_planned_help, list_findings
 from tests.browsers import signed_in
 from tests.laws.rule import NOT_CHECKED, Rule
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 NOW = later(days=3)
 
 
-def passes(step: Callable[..., object], refusal: str, *first: object) -> Callable[[object, World], bool]:
+def build_step_check(step: Callable[..., object], refusal: str, *first: object) -> Callable[[object, World], bool]:
     """Build a check of whether the step is accepted. A refusal for another reason fails the test."""
 
     def allows(case: object, world: World) -> bool:
@@ -50,16 +50,16 @@ def passes(step: Callable[..., object], refusal: str, *first: object) -> Callabl
     return allows
 
 
-def earn(world: World, pack: str = "") -> Holder:
+def earn_hours(world: World, pack: str = "") -> Holder:
     if pack:
         rule_sets.adopt_time_bank_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     return Holder.objects.get()
 
 
-def record(day: date, world: World) -> None:
+def record_help_on(day: date, world: World) -> None:
     """The help was on Tuesday 3 March."""
-    help_session = planned(world)
+    help_session = create_planned_help(world)
     helping.record_help_given(
         row=help_session,
         began=help_session.planned_from,
@@ -69,18 +69,18 @@ def record(day: date, world: World) -> None:
     )
 
 
-def plan_risky(insurance: str, world: World) -> None:
+def plan_risky_help(insurance: str, world: World) -> None:
     plan = HelpPlan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
     helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
-def redeem(pack: str, age: int, world: World) -> None:
+def redeem_at_age(pack: str, age: int, world: World) -> None:
     Person.objects.update(birth_year=NOW.year - age)
-    redemptions.redeem_hours(holder=earn(world, pack), minutes=60, by=world.worker, now=NOW)
+    redemptions.redeem_hours(holder=earn_hours(world, pack), minutes=60, by=world.worker, now=NOW)
 
 
 def give_to_grandparent(pack: str, world: World) -> None:
-    earn(world, pack)
+    earn_hours(world, pack)
     application = applications.create_card_application(
         person=world.li, kind="gift", minutes=60, to=world.wang, relation="grandparent", by=world.worker, now=NOW
     )
@@ -89,22 +89,22 @@ def give_to_grandparent(pack: str, world: World) -> None:
 
 def help_in_changning(hours: int, world: World) -> None:
     rule_sets.adopt_time_bank_rule_pack(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
-    claims.approve_help(row=confirmed(world, hours), by=world.colleague, now=NOW)
+    claims.approve_help(row=create_confirmed_help(world, hours), by=world.colleague, now=NOW)
 
 
-def certified(kind: str, world: World) -> bool:
+def certificate_shows(kind: str, world: World) -> bool:
     if not Holder.objects.exists():
-        earn(world)
+        earn_hours(world)
     proof = certificates.issue_hours_certificate(person=world.li, year=NOW.year, by=world.worker, now=NOW)
     return kind in Client().get("/hours/proof/", {"number": proof.number}).content.decode()
 
 
-def reported(table_saved_on: date, world: World) -> bool:
+def is_reported(table_saved_on: date, world: World) -> bool:
     """The hours were approved on 4 March."""
     if not Holder.objects.exists():
-        earn(world)
+        earn_hours(world)
     volunteer_system.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)
-    return not tasks(world.worker, "hours.report", NOW)
+    return not list_tasks_of_kind(world.worker, "hours.report", NOW)
 
 
 MEASURES = "志愿服务记录与证明出具办法"
@@ -115,27 +115,36 @@ RULES = [
         "recorded in time",
         "10 个工作日",
         f"{MEASURES}第十一条",
-        passes(record, "工作日"),
+        build_step_check(record_help_on, "工作日"),
         date(2026, 3, 17),
         date(2026, 3, 18),
     ),
-    Rule("kind of service", "服务内容", f"{MEASURES}第十五条", certified, "上门看望", "理发"),
-    Rule("insurance", "意外伤害保险", "志愿服务条例第十七条", passes(plan_risky, "意外险"), "保单 0001", " "),
-    Rule("national system", "志愿服务信息系统", "志愿服务条例第十九条", reported, date(2026, 3, 5), date(2026, 3, 4)),
-    Rule("age in Beijing", "满 60 岁", BEIJING, passes(redeem, "60", "beijing"), 60, 59),
-    Rule("age in Nanjing", "满 60 岁", NANJING, passes(redeem, "60", "nanjing"), 60, 59),
-    Rule("grandparents", "祖父母", BEIJING, passes(give_to_grandparent, "规则"), "beijing", "nanjing"),
-    Rule("a day in Changning", "2 小时", NOT_CHECKED, passes(help_in_changning, "2 小时"), 2, 3),
+    Rule("kind of service", "服务内容", f"{MEASURES}第十五条", certificate_shows, "上门看望", "理发"),
+    Rule(
+        "insurance",
+        "意外伤害保险",
+        "志愿服务条例第十七条",
+        build_step_check(plan_risky_help, "意外险"),
+        "保单 0001",
+        " ",
+    ),
+    Rule(
+        "national system", "志愿服务信息系统", "志愿服务条例第十九条", is_reported, date(2026, 3, 5), date(2026, 3, 4)
+    ),
+    Rule("age in Beijing", "满 60 岁", BEIJING, build_step_check(redeem_at_age, "60", "beijing"), 60, 59),
+    Rule("age in Nanjing", "满 60 岁", NANJING, build_step_check(redeem_at_age, "60", "nanjing"), 60, 59),
+    Rule("grandparents", "祖父母", BEIJING, build_step_check(give_to_grandparent, "规则"), "beijing", "nanjing"),
+    Rule("a day in Changning", "2 小时", NOT_CHECKED, build_step_check(help_in_changning, "2 小时"), 2, 3),
 ]
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
-def test_a_case_on_each_side(rule: Rule) -> None:
-    rule.check(build())
+def test_rule_accepts_and_refuses_the_nearest_cases(rule: Rule) -> None:
+    rule.check(build_world())
 
 
 def test_the_rules_page_shows_each_figure_and_source() -> None:
-    page = signed_in("office-1", "office", build().street).get(reverse("timebank:rules")).content.decode()
+    page = signed_in("office-1", "office", build_world().street).get(reverse("timebank:rules")).content.decode()
     for rule in RULES:
         rule.check_shown(page)
 
@@ -143,9 +152,9 @@ def test_the_rules_page_shows_each_figure_and_source() -> None:
 
 
 def test_a_worker_records_late_help_with_a_reason() -> None:
-    world = build()
+    world = build_world()
     now = later(days=40)
-    help_session = planned(world)
+    help_session = create_planned_help(world)
     late_arguments = {
         "row": help_session,
         "began": help_session.planned_from,
@@ -154,9 +163,9 @@ def test_a_worker_records_late_help_with_a_reason() -> None:
         "now": now,
     }
     with pytest.raises(Refusal, match="由社工"):
-        helping.record_help_given(by=seen_by(world.li), **late_arguments)
+        helping.record_help_given(by=build_card_viewer(world.li), **late_arguments)
 
     helping.record_help_given(by=world.worker, signed=True, **late_arguments)
 
     assert claims.approve_help(row=help_session, by=world.colleague, now=now).minutes == 120
-    assert not findings()
+    assert not list_findings()

@@ -17,7 +17,7 @@ from tests.mission.installation import (
     finish_job,
 )
 from tests.new_street import read_word_text
-from tests.world import photo
+from tests.world import build_jpeg
 
 
 def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
@@ -106,7 +106,7 @@ def count_papers(site: Installation, election_url: str, papers_label: str, *vote
     for seat in ("first", "second"):
         (code,) = tables.main.xpath(".//*[@data-code=$seat]/text()", seat=seat)
         Page(Client(), "/count/").submit(code=code).press("提交合计", papers=7, **sums)
-    site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=SimpleUploadedFile("sheet.jpg", photo()))
+    site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=SimpleUploadedFile("sheet.jpg", build_jpeg()))
 
 
 def test_the_branch_elects_its_secretary_after_an_open_recommendation(

@@ -42,7 +42,8 @@ def test_a_matter_is_carried_up_in_a_proposal_and_answered(site: Installation) -
 
     form = site.open("/desk/briefs/", OFFICE).follow("新增建议")
     choice = form.submit(title="增设路灯", asked="区住建局", ask="请在河边增设路灯。")
-    proposal = choice.open(f"?do=add&matter={matter.url.split('/')[-2]}").submit()
+    matter_number = matter.url.split("/")[-2]
+    proposal = choice.open(f"?do=add&matter={matter_number}").submit()
     proposal = proposal.follow("公布建议").submit()
     proposal = proposal.follow("登记答复").submit(text="列入明年的计划。", on="2026-12-01")
 

@@ -24,94 +24,93 @@ from mulin.operations.backup.keys_file import KeysFile
 from mulin.operations.backup.opening import OpenedBackup
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.restoring import RestoreResult
-from tests.project.homes import settle
+from tests.project.homes import populate_town
 
-MADE = list[creation.BackupResult]()
+CACHED_BACKUPS = list[creation.BackupResult]()
 IDENTITY = pyrage.x25519.Identity.generate()
 
 
 @pytest.fixture
 def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> creation.BackupResult:
     """A set and its keys, made once and copied for each test; the second is sealed."""
-    if not MADE:
-        settle()
+    if not CACHED_BACKUPS:
+        populate_town()
         shelf = BackupFolder(tmp_path_factory.mktemp("made"))
         now = timezone.now()
-        MADE.append(creation.create_backup_set(shelf, BackupRetention(), now=now))
+        CACHED_BACKUPS.append(creation.create_backup_set(shelf, BackupRetention(), now=now))
 
         recipient = str(IDENTITY.to_public())
-        MADE.append(
+        CACHED_BACKUPS.append(
             creation.create_backup_set(shelf, BackupRetention(), now=now + timedelta(seconds=1), recipient=recipient)
         )
 
-    shutil.copytree(MADE[0].keys.parent.parent, tmp_path / "shelf")
+    first_backup = CACHED_BACKUPS[0]
+    shutil.copytree(first_backup.keys.parent.parent, tmp_path / "shelf")
     return replace(
-        MADE[0],
-        folder=tmp_path / "shelf" / "sets" / MADE[0].folder.name,
-        keys=tmp_path / "shelf" / "keys" / MADE[0].keys.name,
+        first_backup,
+        folder=tmp_path / "shelf" / "sets" / first_backup.folder.name,
+        keys=tmp_path / "shelf" / "keys" / first_backup.keys.name,
     )
 
 
-def open_it(source: Path, tmp_path: Path, identity: Path | None = None) -> OpenedBackup:
+def open_backup(source: Path, tmp_path: Path, identity: Path | None = None) -> OpenedBackup:
     scratch = tmp_path / "scratch"
     scratch.mkdir(exist_ok=True)
     with opening.opened(source, identity, scratch) as opened_backup:
         return opened_backup
 
 
-def both(error: pytest.ExceptionInfo[Unusable]) -> None:
+def assert_bilingual(error: pytest.ExceptionInfo[Unusable]) -> None:
     text = str(error.value)
     assert any("一" <= character <= "鿿" for character in text), text
     assert sum(character.isascii() and character.isalpha() for character in text) > 10, text
 
 
-def cut(path: Path) -> None:
+def truncate_file(path: Path) -> None:
     path.write_bytes(path.read_bytes()[:-5])
 
 
-def flip(path: Path) -> None:
+def flip_one_bit(path: Path) -> None:
     content = bytearray(path.read_bytes())
     content[len(content) // 2] ^= 1
     path.write_bytes(bytes(content))
 
 
-def part(folder: Path, name: str) -> Path:
+def find_part(folder: Path, name: str) -> Path:
     return next(path for path in folder.rglob("*") if path.is_file() and path.name.startswith(name))
 
 
 @pytest.mark.parametrize("name", ["data", "sealed", "files.jsonl"])
 @pytest.mark.parametrize(
-    ("harm", "sentence"), [(cut, "文件不完整"), (flip, "已被改动"), (Path.unlink, "缺少")], ids=["cut", "flip", "gone"]
+    ("harm", "sentence"),
+    [(truncate_file, "文件不完整"), (flip_one_bit, "已被改动"), (Path.unlink, "缺少")],
+    ids=["cut", "flip", "gone"],
 )
 def test_a_harmed_part_is_named(
     made: creation.BackupResult, tmp_path: Path, name: str, harm: Callable[[Path], object], sentence: str
 ) -> None:
-    path = part(made.folder, name)
+    path = find_part(made.folder, name)
     harm(path)
     with pytest.raises(Unusable, match=sentence) as error:
-        open_it(made.folder, tmp_path)
-    both(error)
+        open_backup(made.folder, tmp_path)
+    assert_bilingual(error)
 
     assert path.name in str(error.value)
 
 
-@pytest.mark.parametrize("harm", [cut, flip, Path.unlink])
+@pytest.mark.parametrize("harm", [truncate_file, flip_one_bit, Path.unlink])
 def test_a_harmed_photo_is_left_out_and_fails_the_drill(
     made: creation.BackupResult, tmp_path: Path, harm: Callable[[Path], object]
 ) -> None:
-    path = part(made.folder / "files", "")
+    path = find_part(made.folder / "files", "")
     harm(path)
-    opened_backup = open_it(made.folder, tmp_path)
+    opened_backup = open_backup(made.folder, tmp_path)
 
     assert opened_backup.files == []
     assert path.name in opened_backup.damaged[0]
 
-    assert (
-        path.name
-        in restore_drill.run_restore_drill(
-            BackupFolder(tmp_path / "shelf"), now=timezone.now(), name=made.folder.name
-        ).wrong[0]
-    )
+    drill = restore_drill.run_restore_drill(BackupFolder(tmp_path / "shelf"), now=timezone.now(), name=made.folder.name)
+    assert path.name in drill.wrong[0]
 
 
 def test_a_sealed_text_opens_only_unchanged_and_in_its_place() -> None:
@@ -155,49 +154,49 @@ def test_a_manifest_that_was_touched_is_refused(made: creation.BackupResult, tmp
         assert text != original_text
         path.write_text(text)
         with pytest.raises(Unusable, match=r"清单已被改动|不是睦邻") as error:
-            open_it(made.folder, tmp_path)
-        both(error)
+            open_backup(made.folder, tmp_path)
+        assert_bilingual(error)
 
 
 def test_foreign_and_newer_sets_are_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     write_manifest(made.folder, app="other")
     with pytest.raises(Unusable, match="不是睦邻的备份") as error:
-        open_it(made.folder, tmp_path)
-    both(error)
+        open_backup(made.folder, tmp_path)
+    assert_bilingual(error)
 
     write_manifest(made.folder, app="mulin", format=manifest.FORMAT + 1, version="9.9")
     with pytest.raises(Unusable, match=r"9\.9.*先升级") as error:
-        open_it(made.folder, tmp_path)
-    both(error)
+        open_backup(made.folder, tmp_path)
+    assert_bilingual(error)
 
 
-def keys_of(path: Path, tmp_path: Path, identity: pyrage.x25519.Identity | None = None) -> KeysFile:
+def read_keys(path: Path, tmp_path: Path, identity: pyrage.x25519.Identity | None = None) -> KeysFile:
     with (tmp_path / "plain").open("w+b") as plain_file:
         return keys_file.read_keys_file(path, identity, plain_file)
 
 
-def refused(found: OpenedBackup, keys: KeysFile) -> RestoreResult:
-    return restoring.restore_backup_set(found, keys, now=timezone.now(), step=lambda _text: None)
+def restore_backup(opened_backup: OpenedBackup, keys: KeysFile) -> RestoreResult:
+    return restoring.restore_backup_set(opened_backup, keys, now=timezone.now(), step=lambda _text: None)
 
 
 def test_a_set_with_migrations_nobody_here_knows_is_newer(made: creation.BackupResult, tmp_path: Path) -> None:
     write_manifest(made.folder, migrations=[*made.manifest.migrations, ["voice", "0999_from_the_future"]])
     with pytest.raises(Unusable, match=r"voice\.0999_from_the_future.*先升级") as error:
-        refused(open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path))
-    both(error)
+        restore_backup(open_backup(made.folder, tmp_path), read_keys(made.keys, tmp_path))
+    assert_bilingual(error)
 
 
 def test_another_kind_of_database_is_named(made: creation.BackupResult, tmp_path: Path) -> None:
     other_engine = "sqlite" if made.manifest.engine == "postgresql" else "postgresql"
     write_manifest(made.folder, engine=other_engine)
     with pytest.raises(Unusable, match="mulin move") as error:
-        refused(open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path))
-    both(error)
+        restore_backup(open_backup(made.folder, tmp_path), read_keys(made.keys, tmp_path))
+    assert_bilingual(error)
 
 
 def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupResult, tmp_path: Path) -> None:
-    opened_backup = open_it(made.folder, tmp_path)
-    keys = keys_of(made.keys, tmp_path)
+    opened_backup = open_backup(made.folder, tmp_path)
+    keys = read_keys(made.keys, tmp_path)
 
     assert len(keys.keys) == opened_backup.manifest.counts["records_sealed"]
 
@@ -209,7 +208,7 @@ def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupRes
     ):
         with pytest.raises(Unusable, match=sentence) as error:
             restoring.fit(opened_backup, wrong_keys)
-        both(error)
+        assert_bilingual(error)
 
 
 def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
@@ -223,14 +222,14 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
     ):
         made.keys.write_bytes(damaged)
         with pytest.raises(Unusable, match="密钥文件") as error:
-            keys_of(made.keys, tmp_path)
-        both(error)
+            read_keys(made.keys, tmp_path)
+        assert_bilingual(error)
     with pytest.raises(Unusable, match="找不到密钥文件"):
-        keys_of(tmp_path / "nothing", tmp_path)
+        read_keys(tmp_path / "nothing", tmp_path)
 
 
 def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
-    sealed_set = made.folder.parent / MADE[1].folder.name
+    sealed_set = made.folder.parent / CACHED_BACKUPS[1].folder.name
     own_identity = tmp_path / "own"
     other_identity = tmp_path / "other"
     invalid_identity = tmp_path / "none"
@@ -244,27 +243,27 @@ def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_pa
         (tmp_path, "没有 age"),
     ):
         with pytest.raises(Unusable, match=sentence) as error:
-            open_it(sealed_set, tmp_path, identity)
-        both(error)
+            open_backup(sealed_set, tmp_path, identity)
+        assert_bilingual(error)
 
-    assert open_it(sealed_set, tmp_path, own_identity).manifest.recipient == str(IDENTITY.to_public())
+    assert open_backup(sealed_set, tmp_path, own_identity).manifest.recipient == str(IDENTITY.to_public())
 
-    keys = made.keys.parent / MADE[1].keys.name
+    keys = made.keys.parent / CACHED_BACKUPS[1].keys.name
     with pytest.raises(Unusable, match="无法解密"):
-        keys_of(keys, tmp_path, pyrage.x25519.Identity.generate())
-    assert len(keys_of(keys, tmp_path, IDENTITY).keys) == 2
+        read_keys(keys, tmp_path, pyrage.x25519.Identity.generate())
+    assert len(read_keys(keys, tmp_path, IDENTITY).keys) == 2
 
-    cut(keys)
+    truncate_file(keys)
     with pytest.raises(Unusable, match=r"无法解密|不完整"):
-        keys_of(keys, tmp_path, IDENTITY)
+        read_keys(keys, tmp_path, IDENTITY)
 
 
-def test_a_recipient_that_is_none_is_refused(transactional_db: None, tmp_path: Path) -> None:
+def test_invalid_recipient_is_refused(transactional_db: None, tmp_path: Path) -> None:
     with pytest.raises(Unusable, match="age 公钥") as error:
         creation.create_backup_set(
             BackupFolder(tmp_path), BackupRetention(), now=timezone.now(), recipient="age1nonsense"
         )
-    both(error)
+    assert_bilingual(error)
 
 
 def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(
@@ -294,7 +293,7 @@ def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(
         scratch.mkdir()
         with pytest.raises(Unusable) as error, opening.opened(tmp_path / name, None, scratch):
             pytest.fail(name)
-        both(error)
+        assert_bilingual(error)
 
     assert not (tmp_path / "out").exists()
 
@@ -312,6 +311,6 @@ def test_a_file_name_that_leads_out_of_the_set_is_refused(made: creation.BackupR
     parts.append({"name": "files.jsonl", "size": len(content), "sha256": hashlib.sha256(content).hexdigest()})
     write_manifest(made.folder, parts=parts)
     with pytest.raises(Unusable, match="leads out") as error:
-        open_it(made.folder, tmp_path)
+        open_backup(made.folder, tmp_path)
 
-    both(error)
+    assert_bilingual(error)

@@ -16,14 +16,14 @@ from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.backup.refusals import Unusable
 from mulin.project.cli import main
 from tests.media_folder import get_media_folder
-from tests.project.homes import Town, new_home, settle
+from tests.project.homes import Town, new_home, populate_town
 
 DAY = timedelta(days=1)
 
 
 @pytest.fixture
 def town(transactional_db: None) -> Town:
-    return settle()
+    return populate_town()
 
 
 @pytest.fixture
@@ -34,14 +34,14 @@ def shelf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BackupFolder:
     return BackupFolder(tmp_path / "backups")
 
 
-def night(shelf: BackupFolder, days: int) -> creation.BackupResult:
+def run_nightly_backup(shelf: BackupFolder, days: int) -> creation.BackupResult:
     now = timezone.now() + days * DAY
     backup = creation.create_backup_set(shelf, BackupRetention(), now=now)
     copies.copy_backup_to_mirrors(backup, status.read_backup_settings(), now=now)
     return backup
 
 
-def chosen(root: Path, keys: Path | None = None) -> tuple[str, int]:
+def choose_set_to_restore(root: Path, keys: Path | None = None) -> tuple[str, int]:
     """The set that a restore takes from there, and the sequence of the keys."""
     with opening.opened(root, None, root) as opened_backup:
         newest_keys = restoring.newest_keys(
@@ -57,38 +57,40 @@ def test_the_last_state_is_taken_even_without_a_new_entry(
 ) -> None:
     for day in days:
         Person.objects.update(birth_year=1950 + day % 7)
-        backup = night(shelf, day)
+        backup = run_nightly_backup(shelf, day)
         expected = backup.folder.name, backup.manifest.sequence
-        assert chosen(shelf.root) == chosen(tmp_path / "copy", tmp_path / "safe") == expected
+        assert (
+            choose_set_to_restore(shelf.root) == choose_set_to_restore(tmp_path / "copy", tmp_path / "safe") == expected
+        )
         assert status.find_latest_backup().name == backup.folder.name
 
     assert shelf.list_keys_files()[-1] == backup.keys, "keys dated ahead would keep erased texts readable"
 
 
 def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFolder) -> None:
-    first_backup = night(shelf, 0)
+    first_backup = run_nightly_backup(shelf, 0)
     manifest.write_manifest(first_backup.folder, replace(first_backup.manifest, heads={"register": [10**6, ""]}))
-    second_backup = night(shelf, 100)
+    second_backup = run_nightly_backup(shelf, 100)
 
     assert shelf.list_complete_sets() == [second_backup.folder, first_backup.folder]
     assert status.find_latest_backup().overtaken_by == first_backup.folder.name
 
 
 def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> None:
-    first_backup = night(shelf, 0)
-    second_backup = night(shelf, 1)
+    first_backup = run_nightly_backup(shelf, 0)
+    second_backup = run_nightly_backup(shelf, 1)
     second_backup.keys.write_bytes(b"cut")
     with pytest.raises(Unusable, match=second_backup.keys.name):
-        chosen(first_backup.folder)
+        choose_set_to_restore(first_backup.folder)
     (second_backup.folder / "manifest.json").write_text("{")
     with pytest.raises(Unusable, match=second_backup.folder.name):
-        chosen(shelf.root)
+        choose_set_to_restore(shelf.root)
 
 
 def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    night(shelf, 30)
+    run_nightly_backup(shelf, 30)
     world = town.world
     speaker = intake.Speaker(person=world.li)
     intake.record_voice(
@@ -111,14 +113,14 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
 
 
 def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    backups = [night(shelf, day) for day in (0, 100, 105)]
+    backups = [run_nightly_backup(shelf, day) for day in (0, 100, 105)]
     copy = BackupFolder(tmp_path / "copy")
     safe = BackupFolder(tmp_path / "safe")
 
-    assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in backups[1:]]
-    assert [one.name for one in safe.list_keys_files()] == [backups[2].keys.name]
+    assert [folder.name for folder in copy.list_complete_sets()] == [backup.folder.name for backup in backups[1:]]
+    assert [path.name for path in safe.list_keys_files()] == [backups[2].keys.name]
     assert copy.list_keys_files() == safe.list_complete_sets() == []
-    assert len({(one / "files" / town.photo.path).stat().st_ino for one in copy.list_complete_sets()}) == 1
+    assert len({(folder / "files" / town.photo.path).stat().st_ino for folder in copy.list_complete_sets()}) == 1
 
 
 def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
@@ -126,7 +128,7 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
 ) -> None:
     (tmp_path / "safe").rmdir()
     with pytest.raises(Unusable, match="mounted"):
-        night(shelf, 0)
+        run_nightly_backup(shelf, 0)
     [copy] = BackupFolder(tmp_path / "copy").list_complete_sets()
 
     assert not status.is_backup_set_in_all_mirrors(status.read_backup_settings(), copy.name)
@@ -134,9 +136,9 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
 
 
 def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    backup = night(shelf, 0)
+    backup = run_nightly_backup(shelf, 0)
     [foreign_set] = BackupFolder(tmp_path / "copy").list_complete_sets()
     manifest.write_manifest(foreign_set, replace(backup.manifest, first="another"))
     with pytest.raises(Unusable, match="another installation"):
-        night(shelf, 100)
+        run_nightly_backup(shelf, 100)
     assert foreign_set.exists()

@@ -18,25 +18,25 @@ from mulin.core.jobs.models import Job, State
 from mulin.operations import nightly
 from mulin.operations.backup import schedule, status
 from mulin.operations.backup.backup_folder import BackupFolder
-from tests.project.homes import settle
+from tests.project.homes import populate_town
 
 NIGHT = datetime(2026, 3, 3, 2, 1, tzinfo=ZoneInfo("Asia/Shanghai"))
 
 
 @pytest.fixture
-def switched(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest.MonkeyPatch]:
+def backup_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest.MonkeyPatch]:
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     with nightly._added_hours.override(clear=True):
         yield monkeypatch
 
 
-def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.MonkeyPatch, db: None) -> None:
-    switched.setenv("MULIN_BACKUP", "off")
+def test_nightly_jobs_are_queued_only_when_backups_are_on(backup_environment: pytest.MonkeyPatch, db: None) -> None:
+    backup_environment.setenv("MULIN_BACKUP", "off")
     schedule.register_backup_jobs()
 
     assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_nightly_job_schedule())
 
-    switched.setenv("MULIN_BACKUP", "on")
+    backup_environment.setenv("MULIN_BACKUP", "on")
     schedule.register_backup_jobs()
     schedule.register_backup_jobs()
     assert [kind for _hour, kind in nightly.list_nightly_job_schedule()].count(schedule.DRILL) == 1
@@ -48,9 +48,9 @@ def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.Mon
 
 
 def test_the_worker_makes_the_set_and_says_what_it_holds(
-    switched: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
+    backup_environment: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
 ) -> None:
-    settle()
+    populate_town()
     job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
 
     assert running.run_next_job(timezone.now)
@@ -64,10 +64,10 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
     assert BackupFolder(tmp_path / "backups").list_complete_sets()
 
 
-def test_a_setting_nobody_can_read_is_the_jobs_failure(
-    switched: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
+def test_invalid_setting_becomes_the_jobs_failure(
+    backup_environment: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
 ) -> None:
-    switched.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
+    backup_environment.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
     job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
     running.run_next_job(timezone.now)
     job.refresh_from_db()

@@ -27,14 +27,14 @@ from mulin.operations.backup.backup_folder import (
 )
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.snapshot import locate_postgres_tool
-from tests.project.homes import SAID, SECOND, Town, settle
+from tests.project.homes import SAID, SECOND, Town, populate_town
 
 RULE = BackupRetention()
 
 
 @pytest.fixture
 def town(transactional_db: None) -> Town:
-    return settle()
+    return populate_town()
 
 
 @pytest.fixture
@@ -42,16 +42,15 @@ def shelf(tmp_path: Path) -> BackupFolder:
     return BackupFolder(tmp_path / "backups")
 
 
-def plain(made: creation.BackupResult) -> bytes:
+def read_set_as_plain_bytes(backup: creation.BackupResult) -> bytes:
     """Return everything that a thief of the set could read, decompressed and with dumps restored to SQL."""
     content = b""
-    for path in sorted(made.folder.rglob("*")):
+    for path in sorted(backup.folder.rglob("*")):
         if path.suffix == ".gz":
             content += gzip.decompress(path.read_bytes())
         elif path.suffix == ".pgdump":
-            content += subprocess.run(
-                [locate_postgres_tool("pg_restore"), "-f", "-", str(path)], capture_output=True, check=True
-            ).stdout
+            command = [locate_postgres_tool("pg_restore"), "-f", "-", str(path)]
+            content += subprocess.run(command, capture_output=True, check=True).stdout
         elif path.is_file():
             content += path.read_bytes()
 
@@ -65,7 +64,7 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
     session.save()
 
     backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
-    content = plain(backup)
+    content = read_set_as_plain_bytes(backup)
 
     assert "王桂芳".encode() in content
     assert town.first.encode() in content
@@ -79,7 +78,8 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
         assert text.encode() not in content
     assert str(session.session_key).encode() not in content
 
-    assert secrets[0] not in (keys_content := gzip.decompress(backup.keys.read_bytes()))
+    keys_content = gzip.decompress(backup.keys.read_bytes())
+    assert secrets[0] not in keys_content
     assert json.loads(keys_content.splitlines()[-1])["end"]
 
 
@@ -147,7 +147,7 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: BackupFolder) -> N
     assert (set_manifest.counts["records_entry"] - entries_before) % 3 == 0, "half a transaction was seen"
 
 
-def test_what_a_killed_backup_left_goes_and_is_never_taken_for_a_set(town: Town, shelf: BackupFolder) -> None:
+def test_leftovers_of_a_killed_backup_are_removed_and_never_count_as_a_set(town: Town, shelf: BackupFolder) -> None:
     half_written = shelf.sets / ".making-20260101T000000Z"
     half_written.mkdir(parents=True)
     (half_written / "data").write_bytes(b"half")
@@ -184,7 +184,7 @@ def test_one_backup_at_a_time(shelf: BackupFolder) -> None:
         pass
 
 
-def test_what_cannot_be_written_is_said(tmp_path: Path) -> None:
+def test_unwritable_folder_is_reported(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("in the way")
     with pytest.raises(Unusable, match="无法写入"), BackupFolder(tmp_path / "file").lock_folder():
         pytest.fail("written")
@@ -250,7 +250,7 @@ def test_everything_of_today_stays() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "14", "14,8", "0,8,3", "14,8,0", "a,b,c", "14,8,3,1", "-1,2,3"])
-def test_a_rule_nobody_can_read_is_refused(text: str) -> None:
+def test_invalid_retention_setting_is_refused(text: str) -> None:
     with pytest.raises(Unusable, match="MULIN_BACKUP_KEEP"):
         BackupRetention.parse_setting(text)
 

@@ -46,7 +46,7 @@ def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
 
 
 @pytest.mark.parametrize(
-    ("changes", "said"),
+    ("changes", "message"),
     [
         ({"MACHINES": "10.0.0.1 10.0.0.2"}, "must name three machines"),
         ({"MACHINES": "10.0.0.1 10.0.0.2 10.0.0.2"}, "must name three machines"),
@@ -56,8 +56,8 @@ def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
         ({"STORE_BUCKET": ""}, "lacks STORE_BUCKET"),
     ],
 )
-def test_a_wrong_line_of_the_clusters_file_is_named(tmp_path: Path, changes: dict[str, str], said: str) -> None:
-    with pytest.raises(ClusterError, match=said):
+def test_a_wrong_line_of_the_clusters_file_is_named(tmp_path: Path, changes: dict[str, str], message: str) -> None:
+    with pytest.raises(ClusterError, match=message):
         read_example(tmp_path, **changes)
 
 
@@ -140,7 +140,7 @@ def test_a_street_is_found_again_and_a_new_one_gets_the_next_port() -> None:
 
 
 @pytest.mark.parametrize(
-    ("key", "address", "is_district", "said"),
+    ("key", "address", "is_district", "message"),
     [
         ("百果", "a.example.cn", False, "small letters and digits"),
         ("xihe", "a.example.cn {", False, "Write the address like"),
@@ -151,9 +151,9 @@ def test_a_street_is_found_again_and_a_new_one_gets_the_next_port() -> None:
         ("xihe", "a.example.cn", True, "qu is already the district"),
     ],
 )
-def test_a_street_that_would_clash_is_refused(key: str, address: str, said: str, *, is_district: bool) -> None:
+def test_a_street_that_would_clash_is_refused(key: str, address: str, message: str, *, is_district: bool) -> None:
     existing_streets = [BAIGUO, Street("qu", "https://qu.example.cn", 8102, is_district=True)]
-    with pytest.raises(ClusterError, match=said):
+    with pytest.raises(ClusterError, match=message):
         choose_street(key, read_site(address), existing_streets, is_district=is_district)
 
 
@@ -192,7 +192,7 @@ def test_a_lost_or_doubled_report_or_a_lost_photo_fails(stored: list[Stored], ex
     assert ((outcome.lost, outcome.doubled, outcome.photos), outcome.held) == (expected, False)
 
 
-def test_so_do_no_writes_writes_that_never_return_and_a_broken_register() -> None:
+def test_run_without_writes_with_a_lasting_outage_or_a_broken_register_fails() -> None:
     assert not count([], [], kills={}, verified=True).held
     assert not count(RECEIPTS, STORED, kills={"server killed": 31}, verified=True).held
     assert not count(RECEIPTS, STORED, kills={}, verified=False).held

@@ -23,14 +23,14 @@ from mulin.project.cli import main
 NOW = timezone.now()
 
 
-def first(**more: str) -> tuple[str, str]:
+def create_steward(**more: str) -> tuple[str, str]:
     arguments = {"name": "周敏", "username": "steward", "street_name": "百果街道", "code": "BG", **more}
     return create_or_reset_admin(now=NOW, **arguments)
 
 
 @pytest.mark.django_db
-def test_on_an_empty_installation_she_gets_a_street_and_a_password_for_once() -> None:
-    username, password = first()
+def test_empty_installation_gets_a_street_and_a_one_time_password() -> None:
+    username, password = create_steward()
     login = sign_in_by_password(username=username, password=password, address="127.0.0.1", now=NOW)
 
     assert Place.objects.get().path == "BG/"
@@ -47,21 +47,21 @@ def test_on_an_empty_installation_she_gets_a_street_and_a_password_for_once() ->
 
 
 @pytest.mark.django_db
-def test_without_a_street_she_is_told_to_name_one() -> None:
+def test_missing_street_name_is_refused() -> None:
     with pytest.raises(Refusal, match="--street"):
-        first(street_name="")
+        create_steward(street_name="")
     assert not Login.objects.exists()
     assert not Place.objects.exists()
 
 
 @pytest.mark.django_db
 def test_a_steward_who_lost_phone_and_password_comes_back_in() -> None:
-    _name, old_password = first()
+    _name, old_password = create_steward()
     login = Login.objects.get()
     start_second_factor_setup(login)
-    _other, _password = first(username="second", name="胡兰")
+    _other, _password = create_steward(username="second", name="胡兰")
     disable_login(login, by=SYSTEM, now=NOW)
-    _name, new_password = first(street_name="")
+    _name, new_password = create_steward(street_name="")
 
     assert new_password != old_password
     assert not SecondFactor.objects.exists()
@@ -70,15 +70,15 @@ def test_a_steward_who_lost_phone_and_password_comes_back_in() -> None:
 
 @pytest.mark.django_db
 def test_a_login_of_somebody_else_is_left_alone() -> None:
-    first()
+    create_steward()
     create_staff_login(username="gh", display_name="小李", place=Place.objects.get(), by=SYSTEM, now=NOW)
     with pytest.raises(Refusal, match="--login"):
-        first(username="gh")
+        create_steward(username="gh")
     assert not Login.objects.get(username="gh").has_usable_password()
 
 
 @pytest.mark.django_db
-def test_the_command_prints_it_once(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_command_prints_the_password(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     assert main(["steward", "周敏"]) == 2
     assert "--street" in capsys.readouterr().err
     assert main(["steward", "周敏", "--street", "百果街道", "--code", "BG"]) == 0

@@ -47,9 +47,8 @@ def test_options_reach_django_and_the_backup_tools_but_the_password_is_in_no_com
     tool_options = conninfo_to_dict(build_postgres_connection_args(entry)[0].removeprefix("--dbname="))
 
     for options in (entry["OPTIONS"], tool_options):
-        assert (
-            options.items() >= {"sslmode": "verify-full", "sslrootcert": "/my ca.pem", "connect_timeout": "3"}.items()
-        )
+        expected_options = {"sslmode": "verify-full", "sslrootcert": "/my ca.pem", "connect_timeout": "3"}
+        assert options.items() >= expected_options.items()
         assert options["options"].endswith("-c search_path=a -c work_mem=8MB")
     assert (entry["PASSWORD"], schemas.get_configured_schema(entry)) == ("hush", "a")
     assert "hush" not in " ".join(build_postgres_connection_args(entry))
@@ -79,15 +78,14 @@ def test_a_piece_of_a_password_is_not_named_as_an_option() -> None:
 
 @pytest.mark.once
 @pytest.mark.django_db
-@pytest.mark.parametrize(("wanted", "connects"), [("read-write", True), ("standby", False)])
+@pytest.mark.parametrize(("session_attributes", "connects"), [("read-write", True), ("standby", False)])
 def test_django_and_pg_dump_try_each_host_and_obey_the_options(
-    postgres_url: str, tmp_path: Path, wanted: str, *, connects: bool
+    postgres_url: str, tmp_path: Path, session_attributes: str, *, connects: bool
 ) -> None:
-    hosts = quote(
-        f"{tmp_path},{build_database_settings(postgres_url)['HOST']}", safe=""
-    )  # no server listens in the first folder
+    # No server listens in the first folder.
+    hosts = quote(f"{tmp_path},{build_database_settings(postgres_url)['HOST']}", safe="")
     separator = "&" if "?" in postgres_url else "?"
-    entry = build_database_settings(f"{postgres_url}{separator}host={hosts}&target_session_attrs={wanted}")
+    entry = build_database_settings(f"{postgres_url}{separator}host={hosts}&target_session_attrs={session_attributes}")
     dump = subprocess.run(
         [locate_postgres_tool("pg_dump"), "--schema-only", *build_postgres_connection_args(entry)],
         capture_output=True,

@@ -26,22 +26,22 @@ class Unit(configparser.RawConfigParser):
         self.optionxform = str  # type: ignore[assignment,method-assign]
 
 
-def unit() -> configparser.SectionProxy:
+def read_service_section() -> configparser.SectionProxy:
     unit_file = Unit()
     unit_file.read_string((DEPLOY / "mulin.service").read_text(encoding="utf-8"))
     return unit_file["Service"]
 
 
-def test_the_unit_starts_a_command_that_there_is() -> None:
-    _program, *words = shlex.split(unit()["ExecStart"])
+def test_unit_starts_an_existing_command() -> None:
+    _program, *words = shlex.split(read_service_section()["ExecStart"])
     args = parser().parse_args(words)
 
     assert args.command == "serve"
     assert args.bind == "127.0.0.1:8000"
 
 
-def test_the_unit_keeps_the_program_in() -> None:
-    service = unit()
+def test_unit_sandboxes_the_program() -> None:
+    service = read_service_section()
 
     for name in ("NoNewPrivileges", "PrivateTmp", "PrivateDevices", "ProtectHome", "RestrictNamespaces"):
         assert service[name] == "yes", name
@@ -53,13 +53,13 @@ def test_the_unit_keeps_the_program_in() -> None:
 
 
 def test_the_unit_stops_gently_and_does_not_insist_after_a_refusal() -> None:
-    service = unit()
+    service = read_service_section()
     assert service["KillMode"] == "mixed"
     assert int(service["TimeoutStopSec"]) > 40, "longer than the keeper waits for its children"
     assert service["RestartPreventExitStatus"] == "2"
 
 
-def test_the_container_runs_as_nobody_special_what_there_is() -> None:
+def test_container_runs_serve_as_an_unprivileged_user() -> None:
     text = (DEPLOY / "Containerfile").read_text(encoding="utf-8")
     lines = text.splitlines()
 
@@ -90,32 +90,33 @@ def test_the_proxy_writes_no_access_log() -> None:
 
 
 def test_the_template_for_several_streets_differs_only_in_names_and_size() -> None:
-    def lines(name: str) -> list[str]:
+    def read_lines(name: str) -> list[str]:
         text = (DEPLOY / name).read_text(encoding="utf-8")
         return [line for line in text.splitlines() if not line.startswith(("#", "Descr", "Environment=MULIN_WORKERS"))]
 
-    template = lines("mulin@.service")
+    template = read_lines("mulin@.service")
     assert {"User=mulin-%i", "StateDirectory=mulin-%i", "EnvironmentFile=/etc/mulin/%i.env"} <= set(template)
     single_street_lines = [
         line.replace("-%i", "").replace("%i", "mulin").replace("${PORT}", "8000") for line in template
     ]
-    assert single_street_lines == lines("mulin.service")
+    assert single_street_lines == read_lines("mulin.service")
 
 
 @pytest.mark.parametrize(("file", "street"), [("mulin.service", []), ("mulin@.service", ["@baiguo"])])
 def test_run_asks_for_the_user_folders_and_settings_of_the_unit(file: str, street: list[str], tmp_path: Path) -> None:
-    def local(name: str) -> str:
+    def read_with_local_paths(name: str) -> str:
         return (DEPLOY / name).read_text(encoding="utf-8").replace("/etc/mulin", str(tmp_path)).replace("%i", "baiguo")
 
     (tmp_path / ("baiguo.env" if street else "mulin.env")).touch()
-    script = local("run").replace("systemd-run", r"printf '%s\n'")
-    arguments = subprocess.check_output(
-        ["/bin/sh", "-c", script, "run", *street, "steward", "周 敏"], text=True
-    ).splitlines()
+    script = read_with_local_paths("run").replace("systemd-run", r"printf '%s\n'")
+    command = ["/bin/sh", "-c", script, "run", *street, "steward", "周 敏"]
+    arguments = subprocess.check_output(command, text=True).splitlines()
 
-    assert arguments[-3:] == [unit()["ExecStart"].split()[0], "steward", "周 敏"]
+    assert arguments[-3:] == [read_service_section()["ExecStart"].split()[0], "steward", "周 敏"]
 
     options = {"User": "--uid", "Group": "--gid", "Environment": "--setenv", "WorkingDirectory": "--working-directory"}
-    for key, values in re.findall(r"(?m)^(User|Group|UMask|Environment\w*|\w+Directory\w*)=(.*)", local(file)):
+    for key, values in re.findall(
+        r"(?m)^(User|Group|UMask|Environment\w*|\w+Directory\w*)=(.*)", read_with_local_paths(file)
+    ):
         option = options.get(key, f"--property={key}")
         assert {f"{option}={value}" for value in values.split()} <= set(arguments)

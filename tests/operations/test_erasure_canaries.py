@@ -1,4 +1,4 @@
-"""One person goes through everything there is; her copy holds all of it, and after the erasure nothing holds any.
+"""One person uses every feature; the person's data copy holds all of it, and after erasure no trace is left.
 
 Every table and column of the database is read (full-text shadow tables too), every file, the cache and the log; on
 SQLite the bytes of the database file and its write-ahead log as well.
@@ -63,7 +63,7 @@ WORDS = {
 CANARIES = [NAME, PHONE, IDENTITY, "门牌名单丙子狗", *WORDS.values()]
 
 
-def _say(town: world.World, words: str, **more: object) -> Voice:
+def _record_voice(town: world.World, words: str, **more: object) -> Voice:
     slip = intake.record_voice(
         by=town.worker,
         now=timezone.now(),
@@ -75,12 +75,12 @@ def _say(town: world.World, words: str, **more: object) -> Voice:
     return slip.voice
 
 
-def _live_through(town: world.World, resident: Person, caplog: pytest.LogCaptureFixture) -> None:
+def _use_every_feature(town: world.World, resident: Person, caplog: pytest.LogCaptureFixture) -> None:
     """Everything one person can do or have done for her."""
     now = timezone.now()
     resident_viewer = Viewer(ref="", person=str(resident.uuid))
     speaker = Speaker(person=resident)
-    solved_voice = _say(town, WORDS["voice"], speaker=speaker, words_public=True)
+    solved_voice = _record_voice(town, WORDS["voice"], speaker=speaker, words_public=True)
     number = solved_voice.thread.number
     intake.add_voice_supplement(number=number, words=WORDS["correction"], by=resident_viewer, now=now)
 
@@ -102,7 +102,7 @@ def _live_through(town: world.World, resident: Person, caplog: pytest.LogCapture
         number=number,
         commitment=Commitment.objects.get().uuid,
         text="装好了",
-        photos=[unit_actions.Photo(world.photo())],
+        photos=[unit_actions.Photo(world.build_jpeg())],
         by=town.unit,
         now=now,
     )
@@ -119,10 +119,10 @@ def _live_through(town: world.World, resident: Person, caplog: pytest.LogCapture
     )
     evaluations.reopen_closed_matter(voice=number, text=WORDS["again"], by=resident_viewer, now=now)
 
-    answered_voice = _say(town, "另一件", speaker=speaker)
+    answered_voice = _record_voice(town, "另一件", speaker=speaker)
     intake.answer_voice_directly(number=answered_voice.thread.number, text=WORDS["answer"], by=town.worker, now=now)
-    _say(town, "留了名字的一件", speaker=Speaker(name=NAME, phone=PHONE))
-    _gives_a_file(answered_voice, resident, now)
+    _record_voice(town, "留了名字的一件", speaker=Speaker(name=NAME, phone=PHONE))
+    _attach_photo(answered_voice, resident, now)
 
     son = people.add_person(name="王小明", place=town.door, by=SYSTEM, now=now)
     people.create_delegation(
@@ -141,8 +141,8 @@ def _live_through(town: world.World, resident: Person, caplog: pytest.LogCapture
         now=now,
     )
 
-    _goes_to_a_meeting(town, resident)
-    _signs_in(resident)
+    _attend_meeting(town, resident)
+    _sign_in_by_card(resident)
     with access.log_access(subjects=[resident.uuid], field="phone", purpose=number, by=town.worker, now=now):
         pass
 
@@ -161,16 +161,16 @@ def _live_through(town: world.World, resident: Person, caplog: pytest.LogCapture
     people.refuse_data_request(request=correction_request, reason=WORDS["refused"], by=town.worker, now=now)
 
 
-def _gives_a_file(voice: Voice, resident: Person, now: object) -> None:
+def _attach_photo(voice: Voice, resident: Person, now: object) -> None:
     """Attach a photo that the resident brings to the counter."""
     with write_to_register(by=SYSTEM, now=now, on_behalf_of=str(resident.uuid)) as writer:  # type: ignore[arg-type]
         attachment = attachments.create_attachment(
-            voice.thread, world.photo("navy"), role="voice", caption=WORDS["file"], now=writer.now
+            voice.thread, world.build_jpeg("navy"), role="voice", caption=WORDS["file"], now=writer.now
         )
         writer.add_entry(voice.thread, "corrected", {"photos": [attachment.sha256]})
 
 
-def _goes_to_a_meeting(town: world.World, resident: Person) -> None:
+def _attend_meeting(town: world.World, resident: Person) -> None:
     now = timezone.now()
     secretary = Viewer(ref="login:secretary", grants=(Grant("meeting.call", "BG/"),))
     meeting = create_meeting(kind="talk", title="狗的事", place=town.gh, by=secretary, now=now)
@@ -197,7 +197,7 @@ def _goes_to_a_meeting(town: world.World, resident: Person) -> None:
     meetings.object_to_minutes(number=number, seat=seat, text=WORDS["objection"], by=secretary, now=meeting_time)
 
 
-def _signs_in(resident: Person) -> Client:
+def _sign_in_by_card(resident: Person) -> Client:
     issued = access.issue_neighbour_card(resident, by=SYSTEM, now=timezone.now())
     client = Client()
 
@@ -207,12 +207,12 @@ def _signs_in(resident: Person) -> Client:
     return client
 
 
-def tables() -> Iterator[tuple[str, str]]:
+def read_all_table_values() -> Iterator[tuple[str, str]]:
     """Every value of every table of the database, as text, with where it stands."""
     with connection.cursor() as cursor:
         if connection.vendor == "sqlite":
             cursor.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
-            names = [row[0] for row in cursor.fetchall()]
+            names = [name for (name,) in cursor.fetchall()]
         else:
             names = connection.introspection.table_names(cursor)
 
@@ -224,40 +224,40 @@ def tables() -> Iterator[tuple[str, str]]:
                     yield name, raw.decode(errors="replace")
 
 
-def files() -> list[Path]:
+def list_media_files() -> list[Path]:
     return [path for path in Path(settings.MEDIA_ROOT).rglob("*") if path.is_file()]
 
 
-def terms(canary: str) -> str:
+def spell_as_index_terms(canary: str) -> str:
     """How the search index spells a canary (its last character apart, which other texts may end with too)."""
     return index_terms(canary).rpartition(" ")[0]
 
 
-def in_the_search_index() -> set[str]:
+def find_canaries_in_search_index() -> set[str]:
     """Canaries of which the index still knows a pair of characters that no other text has."""
     with connection.cursor() as cursor:
         if connection.vendor == "sqlite":
             cursor.execute("CREATE VIRTUAL TABLE temp.known USING fts5vocab('main', 'records_found', 'row')")
             cursor.execute("SELECT term FROM temp.known")
-            index_words = {row[0] for row in cursor.fetchall()}
+            index_words = {word for (word,) in cursor.fetchall()}
             cursor.execute("DROP TABLE temp.known")
         else:
             cursor.execute("SELECT word FROM ts_stat('SELECT terms FROM records_findable')")
-            index_words = {row[0] for row in cursor.fetchall()}
+            index_words = {word for (word,) in cursor.fetchall()}
 
     return {canary for canary in CANARIES if index_words & set(index_terms(canary[-3:-1]).split()[:1])}
 
 
-def found(caplog: pytest.LogCaptureFixture) -> set[str]:
+def find_canaries(caplog: pytest.LogCaptureFixture) -> set[str]:
     """Where any of the canaries still is."""
     locations = {
         f"table {name}: {canary}"
-        for name, text in tables()
+        for name, text in read_all_table_values()
         for canary in CANARIES
-        if canary in text or terms(canary) in text
+        if canary in text or spell_as_index_terms(canary) in text
     }
-    locations |= {f"index: {canary}" for canary in in_the_search_index()}
-    for path in files():
+    locations |= {f"index: {canary}" for canary in find_canaries_in_search_index()}
+    for path in list_media_files():
         content = path.read_bytes()
         locations |= {f"file {path.name}: {canary}" for canary in CANARIES if canary.encode() in content}
 
@@ -267,7 +267,7 @@ def found(caplog: pytest.LogCaptureFixture) -> set[str]:
     return locations
 
 
-def in_the_database_file() -> set[str]:
+def find_canaries_in_database_file() -> set[str]:
     """Canaries in the raw bytes of the SQLite file or its write-ahead log.
 
     Another process reads them: if this one did, SQLite would lose its locks with the file that is closed again.
@@ -275,10 +275,12 @@ def in_the_database_file() -> set[str]:
     database_path = Path(str(connection.settings_dict["NAME"]))
     paths = [path for path in (database_path, database_path.with_name(database_path.name + "-wal")) if path.exists()]
     content = subprocess.run(["/bin/cat", *paths], capture_output=True, check=True).stdout
-    return {canary for canary in CANARIES if canary.encode() in content or terms(canary).encode() in content}
+    return {
+        canary for canary in CANARIES if canary.encode() in content or spell_as_index_terms(canary).encode() in content
+    }
 
 
-def _is_told_truly(person: Person) -> None:
+def _assert_preview_matches_rows(person: Person) -> None:
     """Assert that the erasure preview says of each part what its rows say."""
     preview = {part.holding.name: (part.goes, set(part.stays)) for part in personal_data.preview_person_erasure(person)}
     assert preview == {
@@ -287,7 +289,7 @@ def _is_told_truly(person: Person) -> None:
     }
 
 
-def _everything_of(person: Person) -> list[object]:
+def _collect_data(person: Person) -> list[object]:
     return [(part.holding.name, part.rows) for part in personal_data.collect_personal_data(person)]
 
 
@@ -295,21 +297,21 @@ def test_one_person_is_forgotten_everywhere(
     transactional_db: None, caplog: pytest.LogCaptureFixture, capsys: pytest.CaptureFixture[str]
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    town = world.build()
+    town = world.build_world()
     now = timezone.now()
     resident = people.add_person(name=NAME, place=town.door, phone=PHONE, birth_year=1950, by=SYSTEM, now=now)
-    neighbours_voice = _say(town, "别人说的一件", speaker=Speaker(person=town.li))
-    _live_through(town, resident, caplog)
+    neighbours_voice = _record_voice(town, "别人说的一件", speaker=Speaker(person=town.li))
+    _use_every_feature(town, resident, caplog)
 
     resident_login = Login.objects.get(person=resident)
-    neighbours_data = _everything_of(town.li)
+    neighbours_data = _collect_data(town.li)
     assert neighbours_data
 
     erasure_request = people.create_data_request(
         person=resident, kind="erasure", proof="identity", note=WORDS["note"], by=town.worker, now=timezone.now()
     )
     for person in Person.objects.all():
-        _is_told_truly(person)
+        _assert_preview_matches_rows(person)
 
     data_copy = data_request_documents.build_data_copy_json_response(
         resident, personal_data.collect_personal_data(resident), now=now, discloses=NOBODY
@@ -318,27 +320,26 @@ def test_one_person_is_forgotten_everywhere(
     assert not missing_canaries, "the copy does not hold everything"
     assert "a.csv" in data_copy
 
-    locations = found(caplog)
-    assert {canary for place in locations for canary in CANARIES if place.endswith(canary)} >= set(CANARIES[:1]) | set(
-        WORDS.values()
-    ), "the scan sees"
-    assert {WORDS["voice"], WORDS["correction"]} <= in_the_search_index(), "the scan of the index sees"
+    locations = find_canaries(caplog)
+    seen_canaries = {canary for place in locations for canary in CANARIES if place.endswith(canary)}
+    assert seen_canaries >= set(CANARIES[:1]) | set(WORDS.values()), "the scan sees"
+    assert {WORDS["voice"], WORDS["correction"]} <= find_canaries_in_search_index(), "the scan of the index sees"
     if connection.vendor == "sqlite":
-        assert set(WORDS.values()) - in_the_database_file() <= {WORDS["file"]}, "the scan of the bytes sees"
+        assert set(WORDS.values()) - find_canaries_in_database_file() <= {WORDS["file"]}, "the scan of the bytes sees"
 
     clerk = Viewer(ref=town.clerk.ref, grants=(Grant("people.erase", "BG/"), Grant("people.edit", "BG/")))
     people.grant_erasure_request(request=erasure_request, by=clerk, now=timezone.now())
 
-    assert not found(caplog)
+    assert not find_canaries(caplog)
     if connection.vendor == "sqlite":
         vacuum.checkpoint_database_wal()
-        assert not in_the_database_file()
+        assert not find_canaries_in_database_file()
     assert not list(checks.run_integrity_checks()), "the register still verifies"
     assert not Login.objects.filter(pk=resident_login.pk).exists()
     assert not Attachment.objects.filter(role="voice").exists()
     assert CallRequest.objects.get().outcome == ""
     assert not queries.list_current_residents().filter(uuid=resident.uuid).exists()
-    assert _everything_of(town.li) == neighbours_data
+    assert _collect_data(town.li) == neighbours_data
 
     neighbours_voice.refresh_from_db()
     assert neighbours_voice.words.text == "别人说的一件"

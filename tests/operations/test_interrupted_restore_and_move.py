@@ -17,7 +17,7 @@ from mulin.operations.backup import creation
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from tests import schema_dump
 from tests.cluster import empty_database
-from tests.project.homes import SAID, SECOND, Home, new_home, settle
+from tests.project.homes import SAID, SECOND, Home, new_home, populate_town
 
 PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "127.0.0.1"}
 KILLED = """
@@ -70,26 +70,33 @@ MOVE = [
 ]
 
 
-def cut_off(home: Home, where: tuple[str, str, str], *arguments: str) -> None:
+def run_until_killed(home: Home, kill_point: tuple[str, str, str], *arguments: str) -> None:
     """Run a command in a process that ends itself with -9 at that place."""
     process = subprocess.run(
-        [sys.executable, "-c", KILLED, *where, *arguments], env=home.env(), capture_output=True, text=True, check=False
+        [sys.executable, "-c", KILLED, *kill_point, *arguments],
+        env=home.env(),
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
 
-def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None:
+def assert_restore_survives_kills(kill_points: list[tuple[str, str, str]], tmp_path: Path) -> None:
     """Cut a restore off at each place in turn, then let one run through."""
-    town = settle()
+    town = populate_town()
     shelf = BackupFolder(tmp_path / "backups")
     backup = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
         arguments = ("restore", str(shelf.root), "--to-home", str(home.folder))
-        for kill_point in places:
-            cut_off(home, kill_point, *arguments)
-            assert not (home.folder / "mulin.sqlite3").exists() or kill_point[1] == "drop_restore_marker", kill_point
-            for command in ("serve", "check", "migrate") if kill_point == places[0] else ("serve",):
+        for kill_point in kill_points:
+            run_until_killed(home, kill_point, *arguments)
+            _module, function, _moment = kill_point
+            assert not (home.folder / "mulin.sqlite3").exists() or function == "drop_restore_marker", kill_point
+
+            commands = ("serve", "check", "migrate") if kill_point == kill_points[0] else ("serve",)
+            for command in commands:
                 refused_run = Home(home.folder, home.url, PRODUCTION).run(command)
                 assert refused_run.returncode == 2, (kill_point, command)
                 assert "mulin restore" in refused_run.stdout + refused_run.stderr, (kill_point, command)
@@ -116,19 +123,19 @@ def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None
 
 @pytest.mark.django_db(transaction=True)
 def test_a_restore_cut_off_is_no_installation_and_can_be_done_again(tmp_path: Path) -> None:
-    restored_at_last([RESTORE[2], RESTORE[-1]], tmp_path)
+    assert_restore_survives_kills([RESTORE[2], RESTORE[-1]], tmp_path)
 
 
 @pytest.mark.soak
 @pytest.mark.django_db(transaction=True)
-def test_a_restore_cut_off_at_every_stage(tmp_path: Path) -> None:
-    restored_at_last(RESTORE, tmp_path)
+def test_restore_killed_at_every_stage_can_be_done_again(tmp_path: Path) -> None:
+    assert_restore_survives_kills(RESTORE, tmp_path)
 
 
-def without_room(here: Home, *arguments: str) -> None:
+def assert_full_disk_is_reported(home: Home, *arguments: str) -> None:
     """Run a `mulin` command under a file size limit, which it must report as a full disk."""
     process = subprocess.run(
-        [sys.executable, "-c", NO_ROOM, *arguments], env=here.env(), capture_output=True, text=True, check=False
+        [sys.executable, "-c", NO_ROOM, *arguments], env=home.env(), capture_output=True, text=True, check=False
     )
 
     assert process.returncode == 2, process.stdout + process.stderr
@@ -138,30 +145,30 @@ def without_room(here: Home, *arguments: str) -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> None:
-    settle()
+    populate_town()
     shelf = BackupFolder(tmp_path / "backups")
     creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
-        without_room(home, "restore", str(shelf.root), "--to-home", str(home.folder))
+        assert_full_disk_is_reported(home, "restore", str(shelf.root), "--to-home", str(home.folder))
         assert not list(home.folder.iterdir())
 
     with new_home(tmp_path / "old") as home:
-        schema_dump.furnish(home.folder, home.url)
-        without_room(home, "backup", "--to", str(shelf.root))
+        schema_dump.create_home_tables(home.folder, home.url)
+        assert_full_disk_is_reported(home, "backup", "--to", str(shelf.root))
     assert not list(shelf.root.rglob(".making-*"))
     assert len(shelf.list_complete_sets()) == 1
 
 
-def moved_at_last(places: list[tuple[str, str, str]], postgres_url: str, tmp_path: Path) -> None:
+def assert_move_survives_kills(kill_points: list[tuple[str, str, str]], postgres_url: str, tmp_path: Path) -> None:
     """Cut a move off at each place in turn, then let one run through."""
     source = Home(tmp_path / "source")
-    schema_dump.furnish(source.folder)
-    source.ask("from tests.project.homes import settle\nsettle()")
+    schema_dump.create_home_tables(source.folder)
+    source.ask("from tests.project.homes import populate_town\npopulate_town()")
     with empty_database(postgres_url, f"cut_{tmp_path.name[:20]}") as url:
         arguments = ("move", "--to", url, "--schema", "street")
-        for kill_point in places:
-            cut_off(source, kill_point, *arguments)
+        for kill_point in kill_points:
+            run_until_killed(source, kill_point, *arguments)
             with psycopg.connect(url) as database:
                 tables = database.execute("SELECT 1 FROM pg_tables WHERE schemaname = 'street'").fetchall()
             assert tables == [], kill_point
@@ -181,5 +188,5 @@ def moved_at_last(places: list[tuple[str, str, str]], postgres_url: str, tmp_pat
 @pytest.mark.soak
 @pytest.mark.once
 @pytest.mark.django_db
-def test_a_move_cut_off_at_every_stage(postgres_url: str, tmp_path: Path) -> None:
-    moved_at_last(MOVE, postgres_url, tmp_path)
+def test_move_killed_at_every_stage_can_be_done_again(postgres_url: str, tmp_path: Path) -> None:
+    assert_move_survives_kills(MOVE, postgres_url, tmp_path)

@@ -58,7 +58,7 @@ def fail() -> None:
         raise ValueError(f"no {canary}") from error
 
 
-def test_of_an_exception_only_class_and_places(lines: Lines) -> None:
+def test_exception_is_logged_with_only_its_class_and_frames(lines: Lines) -> None:
     try:
         fail()
     except ValueError:
@@ -104,9 +104,8 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
     client.get(f"/t/{CANARY}/")
     client.get("/static/css/mulin.css")
     client.get("/robots.txt")
-    home_line, slip_line, unknown_path_line, thread_line, robots_line = (
-        line for line in lines.all() if line["logger"] == "mulin.request"
-    )
+    request_lines = [line for line in lines.all() if line["logger"] == "mulin.request"]
+    home_line, slip_line, unknown_path_line, thread_line, robots_line = request_lines
 
     assert CANARY not in lines.text
     assert "canary-cookie" not in lines.text
@@ -124,14 +123,14 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
     assert robots_line["viewer"] == "passer-by"
 
 
-def test_the_log_does_not_find_out_who_asked(rf: RequestFactory) -> None:
+def test_logging_does_not_evaluate_the_lazy_viewer(rf: RequestFactory) -> None:
     request = rf.get("/")
     request.viewer = SimpleLazyObject(lambda: pytest.fail("asked"))  # type: ignore[attr-defined]
     assert classify_visitor(request) == ""
 
 
 @pytest.mark.django_db
-def test_a_page_of_trouble_shows_the_number_that_the_log_knows(lines: Lines, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_error_page_shows_the_request_id_of_the_log(lines: Lines, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken() -> None:
         raise ValueError(CANARY)
 
@@ -156,9 +155,9 @@ def test_a_page_of_trouble_shows_the_number_that_the_log_knows(lines: Lines, mon
 @pytest.mark.parametrize("role", ["worker", None])
 def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, role: str | None) -> None:
     from tests.browsers import signed_in  # noqa: PLC0415
-    from tests.world import build  # noqa: PLC0415
+    from tests.world import build_world  # noqa: PLC0415
 
-    world = build()
+    world = build_world()
     name = "gh-worker" if role else "unit-gh-property"
     signed_in(name, role, world.gh).get("/")
     viewers = [line["viewer"] for line in lines.all() if line["logger"] == "mulin.request"]

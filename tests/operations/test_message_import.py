@@ -15,14 +15,14 @@ from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
 from mulin.operations.import_commands import message_import
 from mulin.project import cli
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -30,18 +30,18 @@ def _small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(message_import, "BATCH", 20)
 
 
-def written(path: Path, rows: list[list[object]], encoding: str = "utf-8-sig") -> Path:
+def write_csv(path: Path, rows: list[list[object]], encoding: str = "utf-8-sig") -> Path:
     with path.open("w", encoding=encoding, newline="") as file:
         csv.writer(file).writerows([HEAD, *rows])
     return path
 
 
-def run(path: Path, world: World, **more: object) -> message_import.MessageImportResult:
-    given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False, **more}
-    return message_import.import_messages_file(path, **given)
+def run_import(path: Path, world: World, **more: object) -> message_import.MessageImportResult:
+    arguments = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False, **more}
+    return message_import.import_messages_file(path, **arguments)
 
 
-def rows(count: int) -> list[list[object]]:
+def build_rows(count: int) -> list[list[object]]:
     return [
         [index, f"U{index}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}\n\t 第二行"] for index in range(count)
     ]
@@ -50,12 +50,15 @@ def rows(count: int) -> list[list[object]]:
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-8", "gb18030"])
 @pytest.mark.usefixtures("_small_batches")
 def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World, encoding: str) -> None:
-    path = written(tmp_path / "m.csv", rows(23), encoding)
-    assert run(path, world, dry=True).new == 23
+    path = write_csv(tmp_path / "m.csv", build_rows(23), encoding)
+
+    assert run_import(path, world, dry=True).new == 23
     assert Voice.objects.count() == 0
-    assert run(path, world).new == 23
-    again = run(path, world)
-    assert (again.new, again.known) == (0, 23)
+    assert run_import(path, world).new == 23
+
+    second_outcome = run_import(path, world)
+    assert (second_outcome.new, second_outcome.known) == (0, 23)
+
     voice = Voice.objects.select_related("words").first()
     assert voice is not None
     assert voice.words.text == "第0件\n说的话 0\n第二行"
@@ -66,62 +69,70 @@ def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
 def test_half_a_character_sends_back_its_row_only(tmp_path: Path, world: World, encoding: str) -> None:
     """Programs cut long texts off by bytes, in the middle of a character."""
-    given = rows(30)
-    given[7][4] = "楼道灯"
-    path = written(tmp_path / "m.csv", given, encoding)
+    rows = build_rows(30)
+    rows[7][4] = "楼道灯"
+    path = write_csv(tmp_path / "m.csv", rows, encoding)
     path.write_bytes(path.read_bytes().replace("楼道灯".encode(encoding), "楼道灯".encode(encoding)[:-1] + b"\x00"))
-    outcome = run(path, world)
+    outcome = run_import(path, world)
+
     assert outcome.new == 29
-    [(_line, why, _cells)] = outcome.rejected
-    assert "部分文字为乱码" in why
+
+    [(_line, reason, _cells)] = outcome.rejected
+    assert "部分文字为乱码" in reason
 
 
 def test_an_xlsx_comes_in(tmp_path: Path, world: World) -> None:
     book = openpyxl.Workbook()
-    for row in [HEAD, *rows(3)]:
+    for row in [HEAD, *build_rows(3)]:
         book.active.append(row)
     book.save(tmp_path / "m.xlsx")
-    assert run(tmp_path / "m.xlsx", world).new == 3
+
+    assert run_import(tmp_path / "m.xlsx", world).new == 3
 
 
 @pytest.mark.usefixtures("_small_batches")
 def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Path, world: World) -> None:
-    given = rows(30)
-    given[5][3] = "不是时间"
-    given[25][3] = "1899/1/1"
-    given[29][2] = given[29][4] = ""
-    outcome = run(written(tmp_path / "m.csv", given), world)
+    rows = build_rows(30)
+    rows[5][3] = "不是时间"
+    rows[25][3] = "1899/1/1"
+    rows[29][2] = rows[29][4] = ""
+    outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
+
     assert outcome.new == 27
-    assert [line for line, _why, _cells in outcome.rejected] == [7, 27, 31]
+    assert [line for line, _reason, _cells in outcome.rejected] == [7, 27, 31]
+
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
-    back = (tmp_path / "back.csv").read_text("utf-8-sig")
-    assert "不是时间" in back
-    assert "诉求内容为空" in back
+    rejects_text = (tmp_path / "back.csv").read_text("utf-8-sig")
+    assert "不是时间" in rejects_text
+    assert "诉求内容为空" in rejects_text
 
 
 @pytest.mark.soak
 def test_three_broken_rows_of_ten_thousand(tmp_path: Path, world: World) -> None:
-    given = rows(10_000)
-    given[17][3] = "不是时间"
-    given[5000][2] = given[5000][4] = ""
-    given[9999][4] = "长" * 20_001
-    outcome = run(written(tmp_path / "m.csv", given), world)
+    rows = build_rows(10_000)
+    rows[17][3] = "不是时间"
+    rows[5000][2] = rows[5000][4] = ""
+    rows[9999][4] = "长" * 20_001
+    outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
+
     assert (outcome.read, outcome.new, len(outcome.rejected)) == (10_000, 9_997, 3)
     assert Voice.objects.count() == 9_997
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: World) -> None:
-    given = rows(3)
-    given[1][2] = given[1][4] = ""
-    given[1][3] = "2100/1/1"
-    outcome = run(written(tmp_path / "m.csv", given), world)
-    [(line, why, _cells)] = outcome.rejected
+    rows = build_rows(3)
+    rows[1][2] = rows[1][4] = ""
+    rows[1][3] = "2100/1/1"
+    outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
+    [(line, reason, _cells)] = outcome.rejected
+
     assert line == 3
-    assert re.findall("诉求内容为空|不能晚于当前时间", why) == ["诉求内容为空", "不能晚于当前时间"]
-    assert why.count("：") == 2
+    assert re.findall("诉求内容为空|不能晚于当前时间", reason) == ["诉求内容为空", "不能晚于当前时间"]
+    assert reason.count("：") == 2
+
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
-    assert why in (tmp_path / "back.csv").read_text("utf-8-sig")
+    assert reason in (tmp_path / "back.csv").read_text("utf-8-sig")
 
 
 def test_a_map_without_its_column_is_explained(tmp_path: Path, world: World, capsys) -> None:
@@ -133,10 +144,11 @@ def test_a_map_without_its_column_is_explained(tmp_path: Path, world: World, cap
 def test_columns_can_be_named(tmp_path: Path, world: World) -> None:
     (tmp_path / "m.csv").write_text("谁,什么\nA,路灯坏了\n", encoding="utf-8")
     with pytest.raises(spreadsheet.BadTable, match="--map"):
-        run(tmp_path / "m.csv", world)
-    assert run(tmp_path / "m.csv", world, chosen={"words": "什么", "user": "谁"}).new == 1
+        run_import(tmp_path / "m.csv", world)
+    assert run_import(tmp_path / "m.csv", world, chosen={"words": "什么", "user": "谁"}).new == 1
+
     with pytest.raises(spreadsheet.BadTable, match="未找到“没有”列"):
-        run(tmp_path / "m.csv", world, chosen={"words": "没有"})
+        run_import(tmp_path / "m.csv", world, chosen={"words": "没有"})
 
 
 @pytest.mark.parametrize(
@@ -151,32 +163,38 @@ def test_columns_can_be_named(tmp_path: Path, world: World) -> None:
 def test_what_is_no_table_is_refused_in_words(tmp_path: Path, world: World, name: str, data: bytes, why: str) -> None:
     (tmp_path / name).write_bytes(data)
     with pytest.raises(spreadsheet.BadTable, match=why):
-        run(tmp_path / name, world)
+        run_import(tmp_path / name, world)
 
 
 def test_a_formula_stays_text(tmp_path: Path, world: World) -> None:
-    given = [[1, "=cmd|' /C calc'!A0", "=1+1", "x", "=SUM(A1)"]]
-    outcome = run(written(tmp_path / "m.csv", given), world)
+    rows = [[1, "=cmd|' /C calc'!A0", "=1+1", "x", "=SUM(A1)"]]
+    outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
+
     assert "'=SUM(A1)" in (tmp_path / "back.csv").read_text("utf-8-sig")
 
 
 def test_the_words_are_asked_for_where_two_columns_could_hold_them(tmp_path: Path, world: World) -> None:
     (tmp_path / "m.csv").write_text("内容,详情,答复内容\n灯坏了,三天了,已转物业\n", encoding="utf-8")
     with pytest.raises(spreadsheet.BadTable, match="内容、详情"):
-        run(tmp_path / "m.csv", world)
-    outcome = run(tmp_path / "m.csv", world, chosen={"words": "内容"})
+        run_import(tmp_path / "m.csv", world)
+    outcome = run_import(tmp_path / "m.csv", world, chosen={"words": "内容"})
+
     assert (outcome.new, outcome.unread) == (1, ["详情", "答复内容"])
 
 
 def test_the_command_reads_a_list_as_the_desk_does(tmp_path: Path, world: World) -> None:
     head = "工单编号,受理日期,受理时间,所属社区,事发地址,家庭住址,诉求标题,诉求内容\n"
-    first = "2025110011,2025.11.3,9:05,银杏里,小广场东边,3-201,路灯,\n"
-    second = "2025110012,2025年11月4日,下午3点,桂花新村,3-201,,,漏水\n"
-    (tmp_path / "m.csv").write_text(head + first + second, encoding="utf-8")
-    assert run(tmp_path / "m.csv", world, place=world.street).new == 2
-    said = Voice.objects.order_by("pk").values_list("place__path", "spot__path", "where", "ticket", "words__text")
-    assert list(said) == [
+    first_line = "2025110011,2025.11.3,9:05,银杏里,小广场东边,3-201,路灯,\n"
+    second_line = "2025110012,2025年11月4日,下午3点,桂花新村,3-201,,,漏水\n"
+    (tmp_path / "m.csv").write_text(head + first_line + second_line, encoding="utf-8")
+
+    assert run_import(tmp_path / "m.csv", world, place=world.street).new == 2
+
+    stored_fields = Voice.objects.order_by("pk").values_list(
+        "place__path", "spot__path", "where", "ticket", "words__text"
+    )
+    assert list(stored_fields) == [
         ("BG/YX/", None, "小广场东边", "2025110011", "路灯"),
         ("BG/GH/3/", "BG/GH/3/201/", "3-201", "2025110012", "漏水"),
     ]

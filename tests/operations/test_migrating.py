@@ -17,7 +17,7 @@ from tests import schema_dump
 pytestmark = pytest.mark.once  # they bring their own PostgreSQL
 
 
-def with_database(url: str, name: str, user: str = "") -> str:
+def build_database_url(url: str, name: str, user: str = "") -> str:
     parts = urlsplit(url)
     user_part = f"{user}@" if user else f"{parts.username}@"
     return urlunsplit(parts._replace(netloc=user_part, path=f"/{name}"))
@@ -33,24 +33,24 @@ def two_roles(postgres_url: str) -> Iterator[tuple[str, str]]:
         server.execute(f"DROP ROLE IF EXISTS {app}")  # type: ignore[arg-type]
         server.execute(f"CREATE ROLE {app} LOGIN")  # type: ignore[arg-type]
         server.execute(f"CREATE DATABASE {name}")  # type: ignore[arg-type]
-        yield with_database(postgres_url, name), with_database(postgres_url, name, app)
+        yield build_database_url(postgres_url, name), build_database_url(postgres_url, name, app)
         server.execute(f"DROP DATABASE {name} WITH (FORCE)")  # type: ignore[arg-type]
         server.execute(f"DROP ROLE {app}")  # type: ignore[arg-type]
 
 
-def mulin(home: Path, *words: str, **more: str) -> subprocess.CompletedProcess[str]:
+def run_mulin(home: Path, *words: str, **more: str) -> subprocess.CompletedProcess[str]:
     env = {**os.environ, "MULIN_HOME": str(home), **more}
     return subprocess.run([sys.executable, "-m", "mulin", *words], env=env, capture_output=True, text=True, check=False)
 
 
 def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[str, str], tmp_path: Path) -> None:
     owner, app = two_roles
-    schema_dump.furnish(tmp_path, owner)
-    migrate_run = mulin(tmp_path, "migrate", DATABASE_URL=app, MULIN_MIGRATE_URL=owner)
+    schema_dump.create_home_tables(tmp_path, owner)
+    migrate_run = run_mulin(tmp_path, "migrate", DATABASE_URL=app, MULIN_MIGRATE_URL=owner)
 
     assert migrate_run.returncode == 0, migrate_run.stderr
 
-    steward_run = mulin(tmp_path, "steward", "周敏", "--street", "百果街道", "--code", "BG", DATABASE_URL=app)
+    steward_run = run_mulin(tmp_path, "steward", "周敏", "--street", "百果街道", "--code", "BG", DATABASE_URL=app)
     assert steward_run.returncode == 0, steward_run.stderr
 
     with psycopg.connect(app, autocommit=True) as connection:
@@ -74,5 +74,5 @@ def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[st
 
 
 def test_the_owners_url_alone_is_a_mistake(tmp_path: Path) -> None:
-    process = mulin(tmp_path, "migrate", DATABASE_URL="", MULIN_MIGRATE_URL="postgresql://owner@/mulin")
+    process = run_mulin(tmp_path, "migrate", DATABASE_URL="", MULIN_MIGRATE_URL="postgresql://owner@/mulin")
     assert (process.returncode, "DATABASE_URL" in process.stderr) == (2, True)

@@ -23,8 +23,8 @@ from datetime import timedelta
 from django.utils import timezone
 from mulin.core.records.models import Attachment, Sealed, Series
 from mulin.core.people.models import Person
-from tests.project.homes import settle
-town = settle()
+from tests.project.homes import populate_town
+town = populate_town()
 Sealed.objects.create(pk=2**31 + 7, text="大数")
 Series.objects.create(place_code="ZZ", year=2026, last=2**31 - 1)
 Person.objects.filter(pk=town.world.wang.pk).update(name="𠮷𪚥𫝀" * 3, name_key="𠮷")
@@ -36,7 +36,7 @@ town.world.wang.consents.create(purpose="words", wording=wording, given_at=timez
 @pytest.fixture(scope="module")
 def source(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -> Home:
     home = Home(tmp_path_factory.mktemp("source"))
-    schema_dump.furnish(home.folder)
+    schema_dump.create_home_tables(home.folder)
     home.ask(FILL)
     return home
 
@@ -47,9 +47,9 @@ def database(postgres_url: str) -> Iterator[str]:
         yield url
 
 
-def listing(url: str) -> set[str]:
-    with psycopg.connect(url) as plain:
-        return {row[0] for row in plain.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ '^street'")}
+def list_street_schemas(url: str) -> set[str]:
+    with psycopg.connect(url) as database:
+        return {name for (name,) in database.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ '^street'")}
 
 
 DIGESTS = """
@@ -116,7 +116,7 @@ attempt(TARGET, "street_w")
 """
 
 
-def move(target: str, schema: str = "", killed_by: int = 0) -> str:
+def build_move_script(target: str, schema: str = "", killed_by: int = 0) -> str:
     """The script of a move; that signal ends it as soon as the target has its tables."""
     return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{FURNISHED}{MOVE}"
 
@@ -130,26 +130,26 @@ def digests(source: Home) -> str:
 def moved(source: Home, database: str) -> Home:
     """The installation on PostgreSQL, where it came at the second try; the source is as it was."""
     source_bytes = (source.folder / "mulin.sqlite3").read_bytes()
-    killed_run = source.script(move(database, "street_a", signal.SIGKILL))
+    killed_run = source.script(build_move_script(database, "street_a", signal.SIGKILL))
 
     assert killed_run.returncode == -signal.SIGKILL, killed_run.stderr
-    assert listing(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
+    assert list_street_schemas(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
 
-    source.ask(move(database, "street_a"))  # verifies the target
-    assert listing(database) == {"street_a"}
+    source.ask(build_move_script(database, "street_a"))  # verifies the target
+    assert list_street_schemas(database) == {"street_a"}
     assert (source.folder / "mulin.sqlite3").read_bytes() == source_bytes
 
     return Home(source.folder, replace_url_schema(database, "street_a"))
 
 
 @pytest.mark.parametrize("tables", ["ready-made", pytest.param("migrated", marks=pytest.mark.soak)])
-def test_back_into_a_file(moved: Home, digests: str, tmp_path: Path, tables: str) -> None:
+def test_moving_back_into_a_sqlite_file_keeps_every_row(moved: Home, digests: str, tmp_path: Path, tables: str) -> None:
     """Must run before the test that writes to the moved installation."""
     sqlite_file = tmp_path / "back" / "mulin.sqlite3"
     if tables == "migrated":
         moved.succeeds("move", "--to", f"sqlite:///{sqlite_file}")
     else:
-        moved.ask(move(f"sqlite:///{sqlite_file}"))
+        moved.ask(build_move_script(f"sqlite:///{sqlite_file}"))
 
     assert Home(sqlite_file.parent).ask(DIGESTS) == digests
     assert [path.name for path in sqlite_file.parent.iterdir()] == ["mulin.sqlite3"]
@@ -163,7 +163,9 @@ def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, d
     assert "不会覆盖" in second_move.stderr
 
 
-def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tmp_path: Path) -> None:
+def test_concurrent_write_and_unstorable_text_abort_the_move_cleanly(
+    source: Home, database: str, tmp_path: Path
+) -> None:
     """Somebody writes between the first and the last row; then a text the target cannot hold."""
     file = tmp_path / "mulin.sqlite3"
     file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
@@ -173,7 +175,7 @@ def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tm
     assert not list(tmp_path.glob("other/*"))
     assert "people_person" in messages[1]
     assert "无法写入目标数据库" in messages[1]
-    assert not {name for name in listing(database) if name.startswith("street_w")}
+    assert not {name for name in list_street_schemas(database) if name.startswith("street_w")}
 
 
 def test_a_changed_value_is_a_difference() -> None:

@@ -26,11 +26,11 @@ from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.moving.files import move_stored_files
 from mulin.operations.moving.target import NotMoved
 from mulin.operations.serving import peer_checks
-from tests.object_store import make_bucket, start_store, take_away, use
-from tests.project.homes import Town, new_home, settle
-from tests.trust.test_database_busy import carried
+from tests.object_store import make_bucket, make_store_unreachable, start_store, use_storage
+from tests.project.homes import Town, new_home, populate_town
+from tests.trust.test_database_busy import read_carried_form
 from tests.trust.test_failover import open_form, pick_photo
-from tests.world import build, photo
+from tests.world import build_jpeg, build_world
 
 pytestmark = [pytest.mark.full, pytest.mark.django_db(transaction=True)]
 
@@ -44,37 +44,37 @@ def endpoint() -> Iterator[str]:
 @pytest.fixture
 def store(endpoint: str) -> Iterator[dict[str, str]]:
     variables = make_bucket(endpoint)
-    with use(variables):
+    with use_storage(variables):
         yield variables
 
 
 @pytest.fixture
 def town(store: dict[str, str]) -> Town:
-    return settle()
+    return populate_town()
 
 
 def list_names() -> list[str]:
     return [file.name for file in storage.list_files() if not file.name.startswith("servers/")]
 
 
-def work(*, later: timedelta = timedelta()) -> None:
+def run_all_jobs(*, later: timedelta = timedelta()) -> None:
     while job := run_next_job(lambda: timezone.now() + later):
         assert job.state == "done", job.failure
 
 
 def test_a_report_keeps_its_photo_while_the_store_is_away(store: dict[str, str], settings: Any) -> None:
-    client, fields = open_form(build())
-    with take_away(store):
+    client, fields = open_form(build_world())
+    with make_store_unreachable(store):
         response = client.post("/say/", fields | {"photos": pick_photo()})
     assert (response.status_code, Voice.objects.count()) == (503, 0)
-    assert client.post("/say/", carried(response.content.decode())[1]).status_code == 302
+    assert client.post("/say/", read_carried_form(response.content.decode())[1]).status_code == 302
 
     attachment = Attachment.objects.get()
     assert list_names() == [attachment.path]
     assert not list(settings.MEDIA_ROOT.iterdir())
     assert client.get(f"/say/photo/{attachment.uuid}/").getvalue()[:3] == b"\xff\xd8\xff"
 
-    with take_away(store):
+    with make_store_unreachable(store):
         assert client.get(f"/say/photo/{attachment.uuid}/").status_code == 503, "not 404: the photo is not gone"
 
 
@@ -84,9 +84,9 @@ def test_streets_of_one_bucket_see_only_their_own_files(store: dict[str, str]) -
     assert storage.read_file("ab/one.jpg", range(2, 5)) == b"234"
 
     for prefix in ("", "ab", "a/b"):
-        with use(store | {"MULIN_S3_PREFIX": prefix}):
+        with use_storage(store | {"MULIN_S3_PREFIX": prefix}):
             assert (list_names(), storage.read_file("ab/one.jpg")) == ([], None)
-    with use(store | {"MULIN_S3_BUCKET": "misspelt"}), pytest.raises(storage.StorageUnavailable):
+    with use_storage(store | {"MULIN_S3_BUCKET": "misspelt"}), pytest.raises(storage.StorageUnavailable):
         storage.read_file("ab/one.jpg")
 
 
@@ -98,12 +98,12 @@ def test_an_erased_photo_leaves_the_store(town: Town) -> None:
 
 def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Town, store: dict[str, str]) -> None:
     staging.stage_upload("姓名\n李志强\n".encode(), kind="people", owner="a", name="名单.csv", now=timezone.now())
-    with take_away(store):
+    with make_store_unreachable(store):
         attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
         erase_person(person=town.world.li, by=town.world.worker, now=timezone.now())
     assert len(list_names()) == 3
 
-    work(later=timedelta(minutes=1))
+    run_all_jobs(later=timedelta(minutes=1))
     assert list_names() == []
 
 
@@ -143,7 +143,7 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     assert received_sizes == [1000, 1000, 10243]
 
     settings.HOME = tmp_path
-    work()
+    run_all_jobs()
     name = f"lessons/{Lesson.objects.get().sound}"
     assert storage.read_file(name) == recording
     assert set(list_names()) == {town.photo.path, name}
@@ -155,13 +155,12 @@ def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path
     storage.delete_file(town.photo.path)
     assert [town.photo.path in str(finding) for finding in file_checks.verify_attachment_files()] == [True]
 
-    assert creation.create_backup_set(
-        BackupFolder(tmp_path), BackupRetention(), now=timezone.now()
-    ).manifest.missing == [town.photo.path]
+    backup = creation.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now())
+    assert backup.manifest.missing == [town.photo.path]
 
 
 def test_no_backup_is_made_without_the_store(town: Town, store: dict[str, str], tmp_path: Path) -> None:
-    with take_away(store), pytest.raises(storage.StorageUnavailable):
+    with make_store_unreachable(store), pytest.raises(storage.StorageUnavailable):
         creation.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now())
     assert BackupFolder(tmp_path).list_complete_sets() == []
 
@@ -171,7 +170,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 ) -> None:
     shelf = BackupFolder(tmp_path / "backups")
     now = timezone.now()
-    kept_photo = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
+    kept_photo = attachments.create_attachment(town.photo.thread, build_jpeg("navy"), role="photo", now=now)
     old_backup = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
 
     assert (old_backup.manifest.files, old_backup.manifest.missing) == (2, [])
@@ -187,7 +186,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         home.succeeds(*arguments)
         assert not (home.folder / "files").exists()
 
-    with use(home.extra):
+    with use_storage(home.extra):
         assert list_names() == [kept_photo.path]
         assert list(file_checks.verify_attachment_files()) == []
 
@@ -198,9 +197,11 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 
 
 def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dict[str, str]) -> None:
-    with use({}):
-        town = settle()
-        kept_photo = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
+    with use_storage({}):
+        town = populate_town()
+        kept_photo = attachments.create_attachment(
+            town.photo.thread, build_jpeg("navy"), role="photo", now=timezone.now()
+        )
         with pytest.raises(NotMoved, match="No object store is set"):
             move_stored_files(into_store=True, progress=print)
     assert "names files that are not in" in peer_checks.check_storage_matches_database()
@@ -211,10 +212,10 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
     assert move_stored_files(into_store=True, progress=print)[0] == 1
     assert list_names() == [kept_photo.path]
 
-    newer_photo = attachments.create_attachment(kept_photo.thread, photo("teal"), role="photo", now=timezone.now())
+    newer_photo = attachments.create_attachment(kept_photo.thread, build_jpeg("teal"), role="photo", now=timezone.now())
     assert move_stored_files(into_store=False, progress=print)[0] == 2
 
-    with use({}):
+    with use_storage({}):
         assert set(list_names()) == {kept_photo.path, newer_photo.path}
 
 
@@ -232,7 +233,7 @@ def test_a_second_server_joins_only_through_the_same_store(town: Town, store: di
         assert peer_checks.WorkerPresence().join_servers() == ""
         assert peer_checks.find_server_conflict() == ""
         for other_store in ({}, store | {"MULIN_S3_PREFIX": "b"}):
-            with use(other_store):
+            with use_storage(other_store):
                 assert "does not share the files" in peer_checks.WorkerPresence().join_servers()
     finally:
         connection.close()

@@ -22,7 +22,7 @@ from mulin.core.records.models import Entry
 from mulin.operations.backup import creation, manifest, restore_drill, status
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.backup.command import create_backup_key
-from tests.project.homes import SAID, SECOND, Home, Town, new_home, settle
+from tests.project.homes import SAID, SECOND, Home, Town, new_home, populate_town
 
 RULE = BackupRetention()
 LOOK = """
@@ -49,7 +49,7 @@ print(json.dumps({
 
 @pytest.fixture
 def town(transactional_db: None) -> Town:
-    return settle()
+    return populate_town()
 
 
 @pytest.fixture
@@ -57,13 +57,13 @@ def shelf(tmp_path: Path) -> BackupFolder:
     return BackupFolder(tmp_path / "backups")
 
 
-def _files(home: Home) -> dict[Path, bytes]:
+def _read_files(home: Home) -> dict[Path, bytes]:
     """Without those that SQLite makes for any reader."""
     paths = (path for path in home.folder.rglob("*") if path.is_file() and not path.name.endswith(("-shm", "-wal")))
     return {path: path.read_bytes() for path in paths}
 
 
-def bring(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
+def run_restore(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
     return home.run("restore", *words, "--to-home", str(home.folder))
 
 
@@ -89,10 +89,10 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     archive = tmp_path / "set.tar"
     subprocess.run(["tar", "cf", str(archive), "-C", str(shelf.sets), old_backup.folder.name], check=True)
     with new_home(tmp_path / "new") as home:
-        assert bring(home, str(old_backup.folder)).returncode == 2, "no identity"
+        assert run_restore(home, str(old_backup.folder)).returncode == 2, "no identity"
         assert not (home.folder / "mulin.sqlite3").exists()
 
-        process = bring(home, str(archive), "--identity", str(identity), "--keys", str(new_backup.keys))
+        process = run_restore(home, str(archive), "--identity", str(identity), "--keys", str(new_backup.keys))
         assert process.returncode == 0, process.stdout + process.stderr
         assert "erased again" in process.stdout
         assert home.folder.stat().st_mode & 0o077 == 0
@@ -109,11 +109,11 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert restored["next"] > 2
         assert restored["findings"] == []
 
-        files_before = _files(home)
-        second_restore = bring(home, str(old_backup.folder), "--identity", str(identity))
+        files_before = _read_files(home)
+        second_restore = run_restore(home, str(old_backup.folder), "--identity", str(identity))
         assert second_restore.returncode == 2
         assert "不会覆盖" in second_restore.stderr
-        assert _files(home) == files_before
+        assert _read_files(home) == files_before
 
 
 def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
@@ -122,7 +122,7 @@ def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: B
     counts = {**backup.manifest.counts, "people_person": 3, "no_such_table": 1}
     manifest.write_manifest(backup.folder, replace(backup.manifest, counts=counts))
     with new_home(tmp_path / "wrong") as home:
-        process = bring(home, str(shelf.root))
+        process = run_restore(home, str(shelf.root))
 
         assert process.returncode == 1
         assert "people_person" in process.stderr
@@ -146,11 +146,11 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     run_subprocess = restore_drill._run_subprocess
     unpacked_names = set[str]()
 
-    def watched(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    def run_and_note_files(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
         unpacked_names.update(path.name for path in Path(env["MULIN_HOME"]).glob("files/lessons/*"))
         return run_subprocess(command, env)
 
-    monkeypatch.setattr(restore_drill, "_run_subprocess", watched)
+    monkeypatch.setattr(restore_drill, "_run_subprocess", run_and_note_files)
     assert status.find_latest_restore_drill(shelf.root) is None
 
     backup = creation.create_backup_set(shelf, RULE, now=timezone.now())
@@ -158,14 +158,15 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     drill = restore_drill.run_restore_drill(shelf, now=now)
 
     assert drill.wrong == ()
-    assert {
+    expected_checks = {
         restore_drill.VERIFY,
         restore_drill.COUNTS,
         restore_drill.SIGN_IN,
         "/",
         "/desk/people/",
         "/meetings/",
-    } <= set(drill.checked)
+    }
+    assert expected_checks <= set(drill.checked)
     assert drill.name == backup.folder.name
     assert (backup.folder / "files/lessons/film.mp4").exists()
     assert unpacked_names == {"sound.mp3"}

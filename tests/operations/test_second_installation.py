@@ -23,7 +23,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.project import cli
 from tests.browsers import read_logins_once
 from tests.fast_hasher import use_quick_hasher
-from tests.trust.crawler import Form, Page, shape
+from tests.trust.crawler import Form, Page, identify_page
 
 # Once: it asks about links and words, and tests/trust walks every page on PostgreSQL.
 pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.once, pytest.mark.usefixtures("_unset_paper")]
@@ -63,9 +63,17 @@ INVENTED = re.compile(r"(?<![幢楼元])201室|(?:值班|电话|街道|打)\s+12
 PERSON = re.compile(r"people/[\w-]{36}/$")
 
 
+def build_page(response: Any, requested_path: str) -> Page:
+    """Wrap a followed response under the path at which its redirects ended."""
+    if not response.redirect_chain:
+        return Page(requested_path, {}, response)
+
+    final_path, _status = response.redirect_chain[-1]
+    return Page(final_path, {}, response)
+
+
 def open_page(client: Client, path: str) -> Page:
-    answer = client.get(path, follow=True)
-    return Page(answer.redirect_chain[-1][0] if answer.redirect_chain else path, {}, answer)
+    return build_page(client.get(path, follow=True), path)
 
 
 def read_text(page: Page) -> str:
@@ -85,7 +93,7 @@ def submit(client: Client, page: Page, field: str, **typed: object) -> Page:
         fields[name] = option_values[0] if option_values else value
 
     response = client.post(form.action, fields, follow=True)
-    next_page = Page(response.redirect_chain[-1][0] if response.redirect_chain else form.action, {}, response)
+    next_page = build_page(response, form.action)
 
     assert response.status_code == 200, read_text(next_page)
 
@@ -94,7 +102,9 @@ def submit(client: Client, page: Page, field: str, **typed: object) -> Page:
 
 def import_list(client: Client, kind: str, table: str) -> None:
     file = SimpleUploadedFile("list.csv", table.encode("utf-8-sig"))
-    submit(client, submit(client, open_page(client, f"/desk/import/{kind}/"), "file", file=file), "key")
+    upload_page = open_page(client, f"/desk/import/{kind}/")
+    preview = submit(client, upload_page, "file", file=file)
+    submit(client, preview, "key")
     while run_next_job(timezone.now) is not None:
         pass
 
@@ -107,7 +117,8 @@ def sign_in(username: str, first_password: str) -> Client:
     if page.path.startswith("/in/"):
         key = re.search(r"(?:[A-Z2-7]{4} ?){8}", read_text(page))
         assert key, read_text(page)
-        submit(client, page, "code", code=f"{TOTP(b32decode(key[0].replace(' ', ''))).token():06d}")
+        secret = b32decode(key[0].replace(" ", ""))
+        submit(client, page, "code", code=f"{TOTP(secret).token():06d}")
 
     return client
 
@@ -135,7 +146,7 @@ def issue_card(worker: Client) -> Client:
     return client
 
 
-def begin(client: Client, path: str, **typed: object) -> str:
+def submit_first_step(client: Client, path: str, **typed: object) -> str:
     """Send the page's own form and confirm what it reads back; return the refusal. A choice is given by its label."""
     page = open_page(client, path)
     for _press in range(2):
@@ -148,7 +159,8 @@ def begin(client: Client, path: str, **typed: object) -> str:
         if page.answer.status_code == 302:
             return ""
 
-    return f"{path}: {' '.join(' '.join(page.tree.xpath('//main//text()')).split())[:300]}"
+    main_text = " ".join(page.tree.xpath("//main//text()"))
+    return f"{path}: {' '.join(main_text.split())[:300]}"
 
 
 def begin_every_practice(office: Client) -> None:
@@ -159,7 +171,8 @@ def begin_every_practice(office: Client) -> None:
     community = "桂花社区"
     form = openpyxl.Workbook()
     form.active.append(["序号", "姓名", "住址"])
-    form.save(file := io.BytesIO())
+    file = io.BytesIO()
+    form.save(file)
     method = dict.fromkeys(("problem", "steps", "people", "cost", "result"), "挨家挨户问一遍")
     steps: dict[str, dict[str, object]] = {
         "/desk/press/new/?kind=notice": {"place": community, "title": "停水", "text": "星期五上午停水。"},
@@ -196,7 +209,7 @@ def begin_every_practice(office: Client) -> None:
         "/desk/face/GH/": {},
         "/desk/methods/new/": {"title": "敲门问事", **method},
     }
-    refusals = [begin(office, path, **typed) for path, typed in steps.items()]
+    refusals = [submit_first_step(office, path, **typed) for path, typed in steps.items()]
 
     assert not any(refusals), "\n".join(filter(None, refusals))
 
@@ -211,9 +224,11 @@ def crawl(client: Client) -> Iterator[tuple[str, Page]]:
     visits = Counter[object]()
     while queue:
         origin, path = queue.popleft()
-        kind = shape(path), *sorted(parse_qs(urlsplit(path).query))
-        visits[kind] += 1
-        if (kind[0] and visits[kind] > (1 if kind[1:] else 2)) or path.startswith(("/size/", "/language/")):
+        view = identify_page(path)
+        parameters = tuple(sorted(parse_qs(urlsplit(path).query)))
+        visits[view, parameters] += 1
+        most_visits = 1 if parameters else 2
+        if (view and visits[view, parameters] > most_visits) or path.startswith(("/size/", "/language/")):
             continue
 
         page = open_page(client, path)

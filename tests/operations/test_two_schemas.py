@@ -16,7 +16,7 @@ import pytest
 from mulin.operations.moving.target import replace_url_schema
 from tests.cluster import empty_database
 from tests.project.homes import Home
-from tests.schema_dump import furnish
+from tests.schema_dump import create_home_tables
 
 pytestmark = pytest.mark.postgresql
 
@@ -33,9 +33,9 @@ from mulin.core.people.models import Person
 from mulin.core.records import appendonly, checks
 from mulin.core.records.models import Chain, Entry, Sealed, Thread
 from tests.browsers import signed_in
-from tests.project.homes import settle
+from tests.project.homes import populate_town
 canary, turns = sys.argv[1], int(sys.argv[2])
-town = settle()
+town = populate_town()
 Person.objects.filter(pk=town.world.wang.pk).update(name=canary, name_key=canary)
 search.index_person(Person.objects.get(pk=town.world.wang.pk))
 print("ready", flush=True)
@@ -66,7 +66,7 @@ print(json.dumps({
 """
 
 
-class Living:
+class StreetProcess:
     """A sub-district living in a process of its own."""
 
     def __init__(self, home: Home, canary: str) -> None:
@@ -95,37 +95,39 @@ def database(postgres_url: str) -> Iterator[str]:
 
 
 @pytest.fixture(scope="module")
-def both(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
+def homes(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
     first_home, second_home = (
         Home(tmp_path_factory.mktemp(name), replace_url_schema(database, f"street_{name}")) for name in "ab"
     )
-    furnish(first_home.folder, database, "street_a")  # from a schema that `mulin migrate` made once for the whole run
+    create_home_tables(
+        first_home.folder, database, "street_a"
+    )  # from a schema that `mulin migrate` made once for the whole run
     with psycopg.connect(database) as database_connection:
-        tables_before = tables(database_connection, "street_a")
-        assert tables(database_connection, "public") == tables(database_connection, "street_b") == set()
+        tables_before = list_tables(database_connection, "street_a")
+        assert list_tables(database_connection, "public") == list_tables(database_connection, "street_b") == set()
 
     migration = second_home.run("migrate")
 
     assert migration.returncode == 0, migration.stderr
 
     with psycopg.connect(database) as database_connection:
-        assert tables(database_connection, "street_a") == tables_before
-        assert {name for name, _oid in tables(database_connection, "street_b")} == {
+        assert list_tables(database_connection, "street_a") == tables_before
+        assert {name for name, _oid in list_tables(database_connection, "street_b")} == {
             name for name, _oid in tables_before
         }
-        assert tables(database_connection, "public") == set()
+        assert list_tables(database_connection, "public") == set()
 
     return first_home, second_home
 
 
-def tables(plain: psycopg.Connection[Any], schema: str) -> set[tuple[str, int]]:
+def list_tables(database_connection: psycopg.Connection[Any], schema: str) -> set[tuple[str, int]]:
     query = "SELECT relname, oid::bigint FROM pg_class WHERE relkind = 'r' AND relnamespace = to_regnamespace(%s)::oid"
-    return {(row[0], row[1]) for row in plain.execute(query, [schema])}
+    return {(name, oid) for name, oid in database_connection.execute(query, [schema])}
 
 
-def test_two_live_side_by_side_and_nothing_crosses(both: tuple[Home, Home], database: str) -> None:
-    first_street = Living(both[0], "金丝雀甲")
-    second_street = Living(both[1], "金丝雀乙")
+def test_two_live_side_by_side_and_nothing_crosses(homes: tuple[Home, Home], database: str) -> None:
+    first_street = StreetProcess(homes[0], "金丝雀甲")
+    second_street = StreetProcess(homes[1], "金丝雀乙")
     first_street.ready()
     second_street.ready()
     first_report = first_street.tell()
@@ -151,8 +153,8 @@ def test_two_live_side_by_side_and_nothing_crosses(both: tuple[Home, Home], data
         database_connection.execute("ALTER TABLE street_b.records_entry DISABLE TRIGGER USER")
         database_connection.execute("UPDATE street_b.records_entry SET payload = '{}' WHERE seq = 2")
         database_connection.execute("ALTER TABLE street_b.records_entry ENABLE TRIGGER USER")
-    assert both[0].run("verify").returncode == 0
-    assert both[1].run("verify").returncode == 1
+    assert homes[0].run("verify").returncode == 0
+    assert homes[1].run("verify").returncode == 1
 
 
 HOLD = """
@@ -187,16 +189,16 @@ with transaction.atomic():
 ASK = "print(' '.join(hold(name) for name in locks))"
 
 
-def test_a_lock_of_one_does_not_hold_the_other(both: tuple[Home, Home]) -> None:
+def test_a_lock_of_one_does_not_hold_the_other(homes: tuple[Home, Home]) -> None:
     holder = subprocess.Popen(
         [sys.executable, "-c", SETUP + HOLD + HOLDER],
-        env=both[0].env(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+        env=homes[0].env(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
     )  # fmt: skip
     try:
         assert holder.stdout is not None
         assert holder.stdout.readline() == "held\n"
-        assert both[1].ask(HOLD + ASK) == "taken taken taken"
-        assert both[0].ask(HOLD + ASK) == "waits waits waits", "the locks are none"
+        assert homes[1].ask(HOLD + ASK) == "taken taken taken"
+        assert homes[0].ask(HOLD + ASK) == "waits waits waits", "the locks are none"
     finally:
         holder.communicate("done\n")
 

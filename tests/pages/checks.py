@@ -150,13 +150,17 @@ ENGLISH = """async () => {
 }"""
 
 
-def accessible(page: Page, *, thorough: bool = SOAK, frame: bool = True) -> list[str]:
+def list_axe_violations(page: Page, *, thorough: bool = SOAK, frame: bool = True) -> list[str]:
     """Violations that axe finds, in a line each with the first element concerned."""
     violations = json.loads(page.evaluate(LOOK, {"tags": RULES, "thorough": thorough, "frame": frame}))
-    return [f"{v['id']}: {v['help']}: {[n['html'][:160] for n in v['nodes'][:2]]}" for v in violations]
+    lines = []
+    for violation in violations:
+        elements = [node["html"][:160] for node in violation["nodes"][:2]]
+        lines.append(f"{violation['id']}: {violation['help']}: {elements}")
+    return lines
 
 
-def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True, frame: bool = True) -> list[str]:
+def list_page_faults(page: Page, size: str, *, desk: bool = False, axe: bool = True, frame: bool = True) -> list[str]:
     """Everything wrong with the page now open at that text size; an empty list when it keeps all rules.
 
     `frame=False` is for a page whose frame was checked on another: the sidebar is removed, which has more
@@ -177,10 +181,12 @@ def faults(page: Page, size: str, *, desk: bool = False, axe: bool = True, frame
     if not measured["title"].strip():
         faults.append("no title")
 
-    return faults + (accessible(page, frame=frame) if axe or measured["keyless"] else [])
+    if axe or measured["keyless"]:
+        faults += list_axe_violations(page, frame=frame)
+    return faults
 
 
-def resized(page: Page, size: str) -> None:
+def set_text_size(page: Page, size: str) -> None:
     """Let the open page stand in another text size, as the server sends it for that cookie."""
     page.evaluate("(size) => { document.documentElement.dataset.size = size; }", size)
 
@@ -190,12 +196,12 @@ def has_own_script(html: str) -> bool:
     return bool(re.search(r'<script[^>]* src="/static/(?!js/|vendor/)', html))
 
 
-def into_english(page: Page) -> None:
+def switch_to_english(page: Page) -> None:
     """Replace the open page's body by the English one, at half the cost of a load. No script runs on it."""
     assert page.evaluate(ENGLISH) == "en", page.url
 
 
-def needs_script(page: Page, sent: str) -> list[str]:
+def list_faults_without_script(page: Page, sent: str) -> list[str]:
     """What somebody misses on the open page whose browser runs no script."""
     comparison = page.evaluate(BARE, sent)
     missing_headings = [f"heading: {text}" for text in comparison["seen"] if text not in comparison["sent"]]
@@ -206,21 +212,21 @@ def check_page(page: Page, url: str, size: str, *, status: int = 200, **options:
     """Open the address, assert every rule and return the HTML as it was sent. Options go to `list_page_faults`."""
     complaints: list[str] = []
 
-    def console(message: ConsoleMessage) -> None:
+    def on_console(message: ConsoleMessage) -> None:
         if "Content Security Policy" in message.text or "Content-Security-Policy" in message.text:
             complaints.append(message.text)
 
-    def error(thrown: Error) -> None:
+    def on_error(thrown: Error) -> None:
         complaints.append(str(thrown))
 
-    page.on("console", console)
-    page.on("pageerror", error)
+    page.on("console", on_console)
+    page.on("pageerror", on_error)
     try:
         response = page.goto(url)
-        page_faults = faults(page, size, **options) + complaints
+        page_faults = list_page_faults(page, size, **options) + complaints
     finally:  # the window is used for the next page
-        page.remove_listener("console", console)
-        page.remove_listener("pageerror", error)
+        page.remove_listener("console", on_console)
+        page.remove_listener("pageerror", on_error)
 
     assert response is not None
     assert response.status == status, f"{url} answers {response.status}"

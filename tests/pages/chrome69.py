@@ -44,7 +44,7 @@ class Chrome69:
 
 
 @contextmanager
-def started() -> Iterator[Chrome69]:
+def start_chrome69() -> Iterator[Chrome69]:
     env = {**os.environ, "QT_QPA_PLATFORM": "offscreen", "QT_QUICK_BACKEND": "software"}
     env["PYTHONPATH"] = os.environ["CHROME69"]  # where `make chrome69` puts Qt
     with subprocess.Popen(
@@ -69,7 +69,8 @@ def _serve() -> None:
     app = QtWidgets.QApplication(["chrome69", "--no-sandbox", "--disable-gpu", "--no-proxy-server"])
     view = QtWebEngineWidgets.QWebEngineView()
     profile = QtWebEngineWidgets.QWebEngineProfile()
-    view.setPage(page := Page(profile, view))
+    page = Page(profile, view)
+    view.setPage(page)
     page.settings().setAttribute(page.settings().ShowScrollBars, False)
     view.show()
 

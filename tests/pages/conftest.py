@@ -21,7 +21,7 @@ from tests.fast_hasher import use_quick_hasher
 from tests.pages import samples
 from tests.pages.checks import AXE
 from tests.pages.offline_phone import CONTEXT
-from tests.snapshot import Snapshot, taken
+from tests.snapshot import Snapshot, take_snapshot
 
 # The whole browser works too, but it draws toolbars that nobody sees: five seconds more at each start.
 CHROMIUM = shutil.which("chromium-headless-shell") or shutil.which("chromium")
@@ -82,7 +82,7 @@ def sampled(tmp_path_factory: pytest.TempPathFactory) -> Callable[[], None]:
         for build_rows in samples.WORLD:
             build_rows()
 
-        snapshots.append(taken())
+        snapshots.append(take_snapshot())
         shutil.copytree(media_root, saved_files)
 
     return stand

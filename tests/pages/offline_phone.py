@@ -28,7 +28,7 @@ def cut_off(page: Page) -> None:
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
 
 
-def processes(profile: Path) -> list[int]:
+def list_browser_processes(profile: Path) -> list[int]:
     """Return the process ids of the browser that uses this profile, and of its children."""
     pids = []
     for folder in Path("/proc").glob("[0-9]*"):
@@ -82,11 +82,11 @@ class Phone:
         return page
 
     def kill(self) -> None:
-        for pid in processes(self.profile):
+        for pid in list_browser_processes(self.profile):
             os.kill(pid, signal.SIGKILL)
 
         deadline = time.monotonic() + 20
-        while processes(self.profile) and time.monotonic() < deadline:
+        while list_browser_processes(self.profile) and time.monotonic() < deadline:
             time.sleep(0.05)
 
         (self.profile / "SingletonLock").unlink(missing_ok=True)
@@ -94,7 +94,7 @@ class Phone:
         self.context.clear_cookies()  # the browser remembers who was signed in only when it lived for half a minute
 
 
-def change(page: Page, text: str) -> None:
+def edit_first_draft(page: Page, text: str) -> None:
     """Reopen the first draft and save it with a new text."""
     page.locator("[data-drafts] li button").first.click()
     page.fill("[name=text]", text)
@@ -102,7 +102,7 @@ def change(page: Page, text: str) -> None:
     page.wait_for_function("text => document.querySelector('[data-drafts] li')?.textContent.includes(text)", arg=text)
 
 
-def write(page: Page, text: str, heard: str) -> None:
+def write_draft(page: Page, text: str, heard: str) -> None:
     draft_count = page.locator("[data-drafts] li").count()
     page.fill("[name=text]", text)
     page.locator(".diary__form details").evaluate("it => { it.open = true; }")
@@ -111,27 +111,27 @@ def write(page: Page, text: str, heard: str) -> None:
     page.wait_for_function("n => document.querySelectorAll('[data-drafts] li').length > n", arg=draft_count)
 
 
-def drafts(page: Page) -> int:
+def count_drafts(page: Page) -> int:
     return page.locator("[data-drafts] li").count()
 
 
-def until(page: Page, question: str, wanted: Any) -> None:
+def wait_for_store_value(page: Page, question: str, wanted: Any) -> None:
     """Poll the phone's store until it gives the wanted value, ignoring errors while the page navigates."""
     value = None
     deadline = time.monotonic() + 30
     while value != wanted and time.monotonic() < deadline:
         with suppress(Error):
-            value = page.evaluate(question, owner(page))
+            value = page.evaluate(question, get_store_owner(page))
         page.wait_for_timeout(50)
 
     assert value == wanted
 
 
-def all_sent(page: Page) -> None:
-    until(page, "async o => (await kept.of(o)).length", 0)
+def wait_until_all_sent(page: Page) -> None:
+    wait_for_store_value(page, "async o => (await kept.of(o)).length", 0)
 
 
-def owner(page: Page) -> str:
+def get_store_owner(page: Page) -> str:
     return str(page.evaluate("async () => (await kept.noted('who')).owner"))
 
 

@@ -27,7 +27,7 @@ from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver, reverse
 
 
-def _nothing() -> Mapping[str, Any]:
+def _no_arguments() -> Mapping[str, Any]:
     return {}
 
 
@@ -36,7 +36,7 @@ class Sample:
     """A page to test: its URL name and arguments, and the steps that sign the visitor in."""
 
     name: str
-    arguments: Callable[[], Mapping[str, Any]] = _nothing
+    arguments: Callable[[], Mapping[str, Any]] = _no_arguments
     query: str = ""
     desk: bool = False
     sign_in: Callable[[Client], object] | None = None
@@ -63,7 +63,7 @@ NOT_PAGES: dict[str, str] = {}
 WORLD: list[Callable[[], object]] = []
 
 
-def page(name: str, arguments: Callable[[], Mapping[str, Any]] = _nothing, **more: Any) -> None:
+def page(name: str, arguments: Callable[[], Mapping[str, Any]] = _no_arguments, **more: Any) -> None:
     """Register a page to be tested; the same page may be registered in several states."""
     PAGES.append(Sample(name, arguments, **more))
 
@@ -79,14 +79,18 @@ def world(make: Callable[[], object]) -> Callable[[], object]:
     return make
 
 
-def addresses(patterns: list[URLPattern | URLResolver] | None = None, space: str = "") -> Iterator[tuple[str, Any]]:
+def iter_addresses(
+    patterns: list[URLPattern | URLResolver] | None = None, space: str = ""
+) -> Iterator[tuple[str, Any]]:
     """Yield the full name (or the route, if it has no name) and the view of every address that accepts GET."""
     for pattern in get_resolver().url_patterns if patterns is None else patterns:
         if isinstance(pattern, URLResolver):
             inner_space = f"{space}{pattern.namespace}:" if pattern.namespace else space
-            yield from addresses(pattern.url_patterns, inner_space)
-        elif "GET" in getattr(getattr(pattern.callback, "admission", None), "methods", ("GET",)):
-            yield space + (pattern.name or str(pattern.pattern)), pattern.callback
+            yield from iter_addresses(pattern.url_patterns, inner_space)
+        else:
+            admission = getattr(pattern.callback, "admission", None)
+            if "GET" in getattr(admission, "methods", ("GET",)):
+                yield space + (pattern.name or str(pattern.pattern)), pattern.callback
 
 
 page("gallery")

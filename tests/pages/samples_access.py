@@ -23,14 +23,14 @@ from tests.pages.samples import not_a_page, page
 PASSWORD = "桂花开了满院香 2026"
 
 
-def _rows() -> None:
+def _ensure_street() -> None:
     """Build a street unless another samples module already did."""
     if not Place.objects.filter(path="BG/").exists():
-        world.build()
+        world.build_world()
 
 
-def _staff(name: str, role: str, path: str) -> Login:
-    _rows()
+def _get_or_create_staff(name: str, role: str, path: str) -> Login:
+    _ensure_street()
     existing_login = Login.objects.filter(username=name).first()
     if existing_login:
         return existing_login
@@ -41,16 +41,16 @@ def _staff(name: str, role: str, path: str) -> Login:
     return staff_login
 
 
-def _steward() -> Login:
-    return _staff("page.steward", "steward", "BG/")
+def _get_steward() -> Login:
+    return _get_or_create_staff("page.steward", "steward", "BG/")
 
 
 def _worker() -> Login:
-    return _staff("page.worker", "worker", "BG/GH/")
+    return _get_or_create_staff("page.worker", "worker", "BG/GH/")
 
 
 def _person() -> Person:
-    _rows()
+    _ensure_street()
     person = Person.objects.filter(place_path__startswith="BG/GH/").order_by("pk").first()
 
     assert person is not None
@@ -59,7 +59,7 @@ def _person() -> Person:
 
 
 def as_steward(client: Client) -> None:
-    sign_in(client, _steward())
+    sign_in(client, _get_steward())
 
 
 def as_worker(client: Client) -> None:
@@ -99,7 +99,7 @@ def with_card(client: Client) -> None:
 
 
 def with_link(client: Client) -> None:
-    _rows()
+    _ensure_street()
     unit = Group.objects.filter(answers=True).order_by("pk").first()
 
     assert unit is not None
@@ -108,7 +108,7 @@ def with_link(client: Client) -> None:
     assert OneTimeLink.objects.exists()
 
 
-def at_the_phone(client: Client) -> None:
+def at_second_factor(client: Client) -> None:
     worker = _worker()
     actions.set_password(worker, password=PASSWORD, by=SYSTEM)
     client.post("/in/staff/", {"username": worker.username, "password": PASSWORD})
@@ -139,25 +139,25 @@ def with_keys(client: Client) -> None:
         actions.revoke_api_key(issued_key.row, street, by=SYSTEM, now=timezone.now())
 
 
-def key_in_use() -> dict[str, Any]:
+def get_active_key_arguments() -> dict[str, Any]:
     with_keys(Client())
     return {"key": ApiKey.objects.filter(revoked_at=None).earliest("pk").uuid}
 
 
-def role_of_the_worker() -> dict[str, Any]:
+def get_worker_role_arguments() -> dict[str, Any]:
     return {"grant": _worker().role_grants.earliest("pk").uuid}
 
 
-def person() -> dict[str, Any]:
+def get_person_arguments() -> dict[str, Any]:
     return {"person": _person().uuid}
 
 
-def unit() -> dict[str, Any]:
-    _rows()
+def get_unit_arguments() -> dict[str, Any]:
+    _ensure_street()
     return {"group": Group.objects.get(key="GH:property").uuid}
 
 
-def login() -> dict[str, Any]:
+def get_login_arguments() -> dict[str, Any]:
     return {"login": _worker().uuid}
 
 
@@ -171,7 +171,7 @@ page("first-steward")
 page("recover-admin")
 page("access:link")
 page("access:link", prepare=with_link)
-page("access:second", prepare=at_the_phone)
+page("access:second", prepare=at_second_factor)
 page("access:new_password", prepare=with_first_password)
 page("access:change_password", sign_in=with_password)
 page("access:verification", sign_in=with_password)
@@ -185,7 +185,7 @@ not_a_page("access:looks_sheet", "a PDF")
 not_a_page("access:looks_sheet_for", "a PDF")
 
 
-def _requests() -> list[DataRequest]:
+def _create_data_requests() -> list[DataRequest]:
     """One request of each kind, and one that was refused."""
     worker = Viewer(
         ref="login:00000000-0000-4000-8000-00000000a9e5",
@@ -209,20 +209,20 @@ def _requests() -> list[DataRequest]:
     return data_requests
 
 
-def given() -> dict[str, Any]:
+def get_answered_copy_arguments() -> dict[str, Any]:
     """A copy that the worker who looks has handed out."""
-    data_request = _requests()[0]
+    data_request = _create_data_requests()[0]
     DataRequest.objects.filter(pk=data_request.pk).update(
         state="done", answered_by=f"login:{_worker().uuid}", answered_at=timezone.now()
     )
     return {"uuid": data_request.uuid}
 
 
-def request(number: int) -> Callable[[], dict[str, Any]]:
-    return lambda: {"uuid": _requests()[number].uuid}
+def request_arguments_for(number: int) -> Callable[[], dict[str, Any]]:
+    return lambda: {"uuid": _create_data_requests()[number].uuid}
 
 
-def card_in_use() -> dict[str, Any]:
+def get_active_card_arguments() -> dict[str, Any]:
     """The card of somebody who signs in on no other page."""
     holder = Person.objects.filter(name="杜持卡").first() or people.add_person(
         name="杜持卡", place=_person().place, by=SYSTEM, now=world.NOON
@@ -234,9 +234,9 @@ def card_in_use() -> dict[str, Any]:
     return {"card": card.uuid}
 
 
-def a_list_of_archives() -> dict[str, Any]:
+def get_appraisal_arguments() -> dict[str, Any]:
     """A list that a colleague made."""
-    _rows()
+    _ensure_street()
     defaults = {"until": world.NOON, "listed": '{"Voice:1": "GH-2026-000123-7"}', "size": 1, "reason": "看过，没有价值"}
     appraisal, _created = Appraisal.objects.get_or_create(
         kind="voice.words", days=1, asked_by="login:x", defaults=defaults
@@ -246,11 +246,11 @@ def a_list_of_archives() -> dict[str, Any]:
 
 page("access:requests", sign_in=as_worker, desk=True)
 page("access:rights", lambda: {"uuid": _person().uuid}, query="?kind=correction", sign_in=as_worker, desk=True)
-page("access:request", request(1), sign_in=as_worker, desk=True)
-page("access:request", request(2), query="?erasure", sign_in=as_worker, desk=True)
-page("access:request", request(3), query="?refused", sign_in=as_worker, desk=True)
-page("access:answer", lambda: {**request(1)(), "what": "refuse"}, sign_in=as_worker, desk=True)
-page("access:copy", given, sign_in=as_worker, desk=True)
+page("access:request", request_arguments_for(1), sign_in=as_worker, desk=True)
+page("access:request", request_arguments_for(2), query="?erasure", sign_in=as_worker, desk=True)
+page("access:request", request_arguments_for(3), query="?refused", sign_in=as_worker, desk=True)
+page("access:answer", lambda: {**request_arguments_for(1)(), "what": "refuse"}, sign_in=as_worker, desk=True)
+page("access:copy", get_answered_copy_arguments, sign_in=as_worker, desk=True)
 page("access:me", sign_in=as_resident)
 page("notifications:wechat")
 page("notifications:message")
@@ -262,27 +262,27 @@ page("records:retention", sign_in=as_steward, desk=True)
 page("practices", sign_in=as_steward, desk=True)
 page("archives", sign_in=as_steward, desk=True)
 page("archives-class", lambda: {"name": "voice.words"}, sign_in=as_steward, desk=True)
-page("archives-list", a_list_of_archives, sign_in=as_steward, desk=True)
+page("archives-list", get_appraisal_arguments, sign_in=as_steward, desk=True)
 page("records:kept", lambda: {"name": "access.looks"}, sign_in=as_steward, desk=True)
 for name in ("copy_pdf", "answer_pdf", "my_copy_pdf"):
     not_a_page(f"access:{name}", "a PDF")
 for name in ("copy_json", "my_copy_json"):
     not_a_page(f"access:{name}", "a file")
-page("access:cards", person, sign_in=with_locked_card, desk=True)
+page("access:cards", get_person_arguments, sign_in=with_locked_card, desk=True)
 for name in ("revoke_card", "unlock_card"):
-    page(f"access:{name}", card_in_use, sign_in=as_worker, desk=True)
-page("access:unit_link", unit, sign_in=as_worker, desk=True)
+    page(f"access:{name}", get_active_card_arguments, sign_in=as_worker, desk=True)
+page("access:unit_link", get_unit_arguments, sign_in=as_worker, desk=True)
 page("access:logins", sign_in=as_steward, desk=True)
 page("access:new_staff", sign_in=as_steward, desk=True)
 page("access:slips", sign_in=as_steward, desk=True)
 page("imports:logins", sign_in=as_steward, desk=True)
 page("access:new_unit", sign_in=as_steward, desk=True)
-page("access:login", login, sign_in=as_steward, desk=True)
-page("access:login", login, query="?do=grant", sign_in=as_steward, desk=True)
-page("access:end_role", role_of_the_worker, sign_in=as_steward, desk=True)
+page("access:login", get_login_arguments, sign_in=as_steward, desk=True)
+page("access:login", get_login_arguments, query="?do=grant", sign_in=as_steward, desk=True)
+page("access:end_role", get_worker_role_arguments, sign_in=as_steward, desk=True)
 page("access:keys", prepare=with_keys, desk=True)
 page("access:keys", query="?do=new", sign_in=as_steward, desk=True)
-page("access:revoke_key", key_in_use, sign_in=as_steward, desk=True)
+page("access:revoke_key", get_active_key_arguments, sign_in=as_steward, desk=True)
 page("records:kept", lambda: {"name": "access.looks"}, query="?do=change", sign_in=as_steward, desk=True)
 for name in (
     "revoke_card",

@@ -21,7 +21,7 @@ from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
 
 VERBS = ("activity.run", "association.file", "press.write", "press.publish")
-ONE, OTHER = (Viewer(ref=f"login:{name}", grants=tuple(Grant(verb, "BG/") for verb in VERBS)) for name in "cd")
+AUTHOR, REVIEWER = (Viewer(ref=f"login:{name}", grants=tuple(Grant(verb, "BG/") for verb in VERBS)) for name in "cd")
 CHOIR = associations.AssociationProfile(
     "夕阳红合唱团", "culture", "leisure", "唱老歌，也学新歌。", "每周二上午九点，活动室"
 )
@@ -29,11 +29,11 @@ NUMBERS: dict[str, str] = {}
 
 
 @world
-def clubs_and_lessons() -> None:
+def create_associations_and_lessons() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     today = timezone.localdate()
-    common_kwargs: dict[str, Any] = {"by": ONE, "now": now}
+    common_kwargs: dict[str, Any] = {"by": AUTHOR, "now": now}
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
     search.index_person(leader)
 
@@ -64,7 +64,7 @@ def clubs_and_lessons() -> None:
     Lesson.objects.filter(pk__in=[published_lesson.pk, draft_lesson.pk]).update(sound=f"{'0' * 64}.mp3")
 
     lessons.submit_lesson_for_review(number=published_lesson.number, **common_kwargs)
-    lessons.publish_lesson(number=published_lesson.number, by=OTHER, now=now)
+    lessons.publish_lesson(number=published_lesson.number, by=REVIEWER, now=now)
     NUMBERS.update(
         filed=filed_association.number,
         idea=unfiled_association.number,
@@ -73,20 +73,20 @@ def clubs_and_lessons() -> None:
     )
 
 
-def of(which: str) -> Callable[[], Mapping[str, Any]]:
-    return lambda: {"number": NUMBERS[which]}
+def number_arguments_for(key: str) -> Callable[[], Mapping[str, Any]]:
+    return lambda: {"number": NUMBERS[key]}
 
 
 page("culture:associations")
-page("culture:association", of("filed"))
+page("culture:association", number_arguments_for("filed"))
 page("culture:associations_desk", sign_in=as_office, desk=True)
-page("culture:association_keep", of("filed"), sign_in=as_worker, desk=True)
-page("culture:association_keep", of("idea"), query="?idea", sign_in=as_office, desk=True)
-page("culture:association_keep", of("idea"), query="?do=file", sign_in=as_office, desk=True)
+page("culture:association_keep", number_arguments_for("filed"), sign_in=as_worker, desk=True)
+page("culture:association_keep", number_arguments_for("idea"), query="?idea", sign_in=as_office, desk=True)
+page("culture:association_keep", number_arguments_for("idea"), query="?do=file", sign_in=as_office, desk=True)
 not_a_page("culture:association_pdf", "a PDF")
 page("culture:lessons")
-page("culture:lesson", of("out"))
+page("culture:lesson", number_arguments_for("out"))
 page("culture:lessons_desk", sign_in=as_worker, desk=True)
-page("culture:lesson_keep", of("draft"), sign_in=as_worker, desk=True)
-page("culture:lesson_keep", of("draft"), query="?do=upload", sign_in=as_worker, desk=True)
+page("culture:lesson_keep", number_arguments_for("draft"), sign_in=as_worker, desk=True)
+page("culture:lesson_keep", number_arguments_for("draft"), query="?do=upload", sign_in=as_worker, desk=True)
 not_a_page("culture:lesson_file", "a PDF, captions or a recording")

@@ -29,7 +29,7 @@ HELPER = "李志强"
 
 
 @world
-def helped() -> None:
+def create_pairs_and_visits() -> None:
     """王桂芳 is helped by 李志强, 孙阿婆 is too or by 钱师傅; 周阿婆 is proposed, 赵阿公 waits for both to say yes."""
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/3/201/")
@@ -61,9 +61,8 @@ def helped() -> None:
         assessment = AssessmentInput(["company", "errands"], risk, 7, until, tips=["slow"])
         record_assessment(person=person, said=assessment, wording="我同意登记。", by=worker, now=now)
 
-    pairs = pairing.adopt_pairing_run(
-        run=pairing.create_pairing_run(path="BG/GH/", by=worker, now=now), by=worker, now=now
-    )
+    pairing_run = pairing.create_pairing_run(path="BG/GH/", by=worker, now=now)
+    pairs = pairing.adopt_pairing_run(run=pairing_run, by=worker, now=now)
     both_sides = [pairing.HELPER, pairing.HOME]
     agreements = {
         str(candidate_pair.uuid): both_sides
@@ -95,7 +94,7 @@ def helped() -> None:
 
 
 @world
-def named() -> None:
+def create_contacts_and_emergency() -> None:
     """Appoint a contact for 桂花新村 with one request to get in touch, and open one emergency access."""
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
@@ -121,51 +120,51 @@ def as_caller(client: Client) -> None:
     client.cookies = signed_in("callback", "callback", Place.objects.get(path="BG/")).cookies
 
 
-def pair(state: str) -> Callable[[], Mapping[str, Any]]:
+def pair_arguments_for(state: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"uuid": Pair.objects.filter(state=state).order_by("pk")[0].uuid}
 
 
-def run(state: str) -> Callable[[], Mapping[str, Any]]:
+def run_arguments_for(state: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"uuid": Run.objects.filter(state=state).order_by("-pk")[0].uuid}
 
 
-def one(name: str) -> Callable[[], Mapping[str, Any]]:
+def person_arguments_for(name: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"uuid": Person.objects.get(name=name).uuid}
 
 
-def at_door() -> Mapping[str, Any]:
+def get_door_code_arguments() -> Mapping[str, Any]:
     return {"code": derive_door_code(Person.objects.get(name="王桂芳"))}
 
 
 page("care:mine", sign_in=as_helper)
-page("care:here", at_door, sign_in=as_helper)
-page("care:plan", pair("active"), sign_in=as_helper)
+page("care:here", get_door_code_arguments, sign_in=as_helper)
+page("care:plan", pair_arguments_for("active"), sign_in=as_helper)
 for show in ("late", "soon", "alone", "asked", "all"):
     page("care:desk", query=f"?show={show}", sign_in=as_worker, desk=True)
 page("care:runs", sign_in=as_worker, desk=True)
-page("care:run", run("proposed"), sign_in=as_worker, desk=True)
-page("care:run", run("adopted"), query="?old=1", sign_in=as_worker, desk=True)
-page("care:pair", pair("active"), sign_in=as_worker, desk=True)
-page("care:pair", pair("proposed"), query="?asked=1", sign_in=as_worker, desk=True)
-page("care:apart", pair("active"), sign_in=as_worker, desk=True)
-page("care:apart_from", one("王桂芳"), sign_in=as_worker, desk=True)
+page("care:run", run_arguments_for("proposed"), sign_in=as_worker, desk=True)
+page("care:run", run_arguments_for("adopted"), query="?old=1", sign_in=as_worker, desk=True)
+page("care:pair", pair_arguments_for("active"), sign_in=as_worker, desk=True)
+page("care:pair", pair_arguments_for("proposed"), query="?asked=1", sign_in=as_worker, desk=True)
+page("care:apart", pair_arguments_for("active"), sign_in=as_worker, desk=True)
+page("care:apart_from", person_arguments_for("王桂芳"), sign_in=as_worker, desk=True)
 page("care:away", sign_in=as_helper)
-page("care:away_for", one(HELPER), sign_in=as_worker, desk=True)
-page("care:stand_in", pair("active"), sign_in=as_worker, desk=True)
+page("care:away_for", person_arguments_for(HELPER), sign_in=as_worker, desk=True)
+page("care:stand_in", pair_arguments_for("active"), sign_in=as_worker, desk=True)
 page("care:follow_up", lambda: {"uuid": FollowUp.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
 page("care:wrong_person", lambda: {"uuid": Visit.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
 page("care:helpers", sign_in=as_worker, desk=True)
 page("care:visits", sign_in=as_worker, desk=True)
-page("care:pair", pair("active"), query="?do=plan", sign_in=as_worker, desk=True)
-page("care:run", run("proposed"), query="?do=adopt", sign_in=as_worker, desk=True)
+page("care:pair", pair_arguments_for("active"), query="?do=plan", sign_in=as_worker, desk=True)
+page("care:run", run_arguments_for("proposed"), query="?do=adopt", sign_in=as_worker, desk=True)
 for action in ("assess", "enlist", "leave", "manages"):
-    page(f"care:{action}", one(HELPER), sign_in=as_worker, desk=True)
+    page(f"care:{action}", person_arguments_for(HELPER), sign_in=as_worker, desk=True)
 page("care:end_contact", lambda: {"uuid": Contact.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
 page("care:answers", sign_in=as_worker, desk=True)
 page("care:week", sign_in=as_worker, desk=True)
 page("care:slips", sign_in=as_worker, desk=True)
-page("care:person", one("王桂芳"), sign_in=as_worker, desk=True)
-page("care:person", one(HELPER), query="?helps=1", sign_in=as_worker, desk=True)
+page("care:person", person_arguments_for("王桂芳"), sign_in=as_worker, desk=True)
+page("care:person", person_arguments_for(HELPER), query="?helps=1", sign_in=as_worker, desk=True)
 page("desk", sign_in=as_caller, desk=True)
 page("care:confirming", sign_in=as_caller, desk=True)
 page("care:near")

@@ -22,19 +22,19 @@ NUMBERS: dict[str, str] = {}  # reference numbers of the story, set each time th
 
 
 @world
-def the_parking() -> None:
+def create_parking_story() -> None:
     start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
-    story = parking_story.begin(
+    story = parking_story.begin_story(
         place=Place.objects.get(path="BG/GH/"),
         committee=Group.objects.get(key="GH:committee"),
         unit=Group.objects.get(key="GH:property"),
         start=start,
     )
-    parking_story.talk(story, Person.objects.get(name="王桂芳"))
-    parking_story.council(story)
-    parking_story.debate(story)
-    parking_story.owe(story, (start + timedelta(days=30)).date())
-    parking_story.hang(story, timezone.now())
+    parking_story.hold_talk(story, Person.objects.get(name="王桂芳"))
+    parking_story.open_council(story)
+    parking_story.hold_debate(story)
+    parking_story.assign_duties(story, (start + timedelta(days=30)).date())
+    parking_story.post_second_resolution(story, timezone.now())
     for name in ("老周", "小吴"):
         actions.object_to_resolution(
             number=story.waiting,
@@ -52,38 +52,44 @@ def the_parking() -> None:
     NUMBERS.update(talk=story.talk, council=story.council, resolution=story.resolution, waiting=story.waiting)
 
 
-def of(which: str, **more: str) -> Any:
-    return lambda: {"number": NUMBERS[which], **more}
+def number_arguments_for(key: str, **more: str) -> Any:
+    return lambda: {"number": NUMBERS[key], **more}
 
 
 page("deliberation:meetings")
 page("deliberation:meetings", query="?state=cancelled")
-page("deliberation:meeting", meetings.of("wanted"))
-page("deliberation:meeting", meetings.of("held"))
-page("deliberation:meeting", of("council"))
-page("deliberation:minutes", meetings.of("held"))
+page("deliberation:meeting", meetings.number_arguments_for("wanted"))
+page("deliberation:meeting", meetings.number_arguments_for("held"))
+page("deliberation:meeting", number_arguments_for("council"))
+page("deliberation:minutes", meetings.number_arguments_for("held"))
 page("deliberation:resolutions")
-page("deliberation:resolution", of("resolution"))
-page("deliberation:paper", of("council", name="notice"))
-page("deliberation:paper", of("council", name="result"))
-page("deliberation:paper", of("council", name="ballots"), query="?n=2", sign_in=meetings.as_secretary)
+page("deliberation:resolution", number_arguments_for("resolution"))
+page("deliberation:paper", number_arguments_for("council", name="notice"))
+page("deliberation:paper", number_arguments_for("council", name="result"))
+page("deliberation:paper", number_arguments_for("council", name="ballots"), query="?n=2", sign_in=meetings.as_secretary)
 not_a_page("deliberation:paper_pdf", "a PDF")
 not_a_page("deliberation:event", "an event for one's own calendar")
-page("meetings:keep", of("council"), query="?held", sign_in=meetings.as_secretary, desk=True)
-page("meetings:keep", of("council"), query="?do=minutes", sign_in=meetings.as_secretary, desk=True)
+page("meetings:keep", number_arguments_for("council"), query="?held", sign_in=meetings.as_secretary, desk=True)
+page("meetings:keep", number_arguments_for("council"), query="?do=minutes", sign_in=meetings.as_secretary, desk=True)
 not_a_page("deliberation:keep_minutes", "leads to the meeting's record")
-page("deliberation:opinions", of("council"), sign_in=meetings.as_secretary, desk=True)
+page("deliberation:opinions", number_arguments_for("council"), sign_in=meetings.as_secretary, desk=True)
 page("deliberation:resolutions_desk", sign_in=meetings.as_secretary, desk=True)
-page("deliberation:resolution_desk", of("waiting"), sign_in=meetings.as_secretary, desk=True)
-page("deliberation:resolution_desk", of("waiting"), query="?do=answer", sign_in=meetings.as_secretary, desk=True)
+page("deliberation:resolution_desk", number_arguments_for("waiting"), sign_in=meetings.as_secretary, desk=True)
+page(
+    "deliberation:resolution_desk",
+    number_arguments_for("waiting"),
+    query="?do=answer",
+    sign_in=meetings.as_secretary,
+    desk=True,
+)
 page("talks", sign_in=meetings.as_secretary, desk=True)
 page("talk-rows", lambda: {"what": "raised"}, sign_in=meetings.as_secretary, desk=True)
 page("talk-rows", lambda: {"what": "residents"}, sign_in=meetings.as_secretary, desk=True)
 not_a_page("deliberation:keep_minutes_do", "takes the form of an action; opened, it leads to that action's page")
 not_a_page("deliberation:resolution_do", "takes the form of an action; opened, it leads to that action's page")
-page("deliberation:resolution", of("waiting"))
-page("deliberation:object", of("waiting"))
-page("deliberation:object", of("waiting"), sign_in=meetings.as_secretary, desk=True)
+page("deliberation:resolution", number_arguments_for("waiting"))
+page("deliberation:object", number_arguments_for("waiting"))
+page("deliberation:object", number_arguments_for("waiting"), sign_in=meetings.as_secretary, desk=True)
 page(
     "deliberation:count",
     lambda: {"number": NUMBERS["council"], "motion": Motion.objects.get(text=parking_story.MOTION).uuid},

@@ -13,14 +13,14 @@ from mulin.district import polling
 from mulin.district.fetching import PollResult
 from mulin.district.models import Alarm, MethodCard, Offer, Street
 from mulin.district.street import offers
-from tests.district.method_cards import card_file
+from tests.district.method_cards import build_card_file
 from tests.district.mock_streets import MockStreet
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_access import as_steward
 from tests.pages.samples_voice import as_office
 
 
-def keep(street: MockStreet) -> None:
+def store_street_answers(street: MockStreet) -> None:
     now = timezone.now()
     months = [month.text for month in Period.ending_this_month(now, 2).months]
     query = {"entry": "5", "last": months[1], "month": months[0]}
@@ -30,34 +30,34 @@ def keep(street: MockStreet) -> None:
 
 
 @world
-def streets() -> None:
+def create_streets() -> None:
     now = timezone.now()
     responding_street = MockStreet("青石街道")
     refusing_street = MockStreet("柳岸街道")
     responding_street.counts = {"opened": 40, "judged": 30, "solved": 21}
-    responding_street.files = [card_file()]
+    responding_street.files = [build_card_file()]
     for street in (responding_street, refusing_street):
         Street.objects.create(
             identity=street.entries[0], name=street.name, address="https://street.example", added_at=now
         )
-        keep(street)
+        store_street_answers(street)
 
     responding_street.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
-    keep(responding_street)
+    store_street_answers(responding_street)
     polling.store_poll_result(Street.objects.get(name=refusing_street.name), PollResult("refused"), now)
-    offers.store_working_method_card_offer(file=card_file(), now=now)
+    offers.store_working_method_card_offer(file=build_card_file(), now=now)
 
 
-def first_of(model: type[Model]) -> Callable[[], dict[str, Any]]:
+def first_row_arguments_for(model: type[Model]) -> Callable[[], dict[str, Any]]:
     return lambda: model._default_manager.order_by("pk").values("uuid")[0]
 
 
 page("district:overview", sign_in=as_office, desk=True)
 page("district:streets", sign_in=as_steward, desk=True)
-page("district:street", first_of(Street), sign_in=as_steward, desk=True)
-page("district:alarm", first_of(Alarm), sign_in=as_office, desk=True)
+page("district:street", first_row_arguments_for(Street), sign_in=as_steward, desk=True)
+page("district:alarm", first_row_arguments_for(Alarm), sign_in=as_office, desk=True)
 page("district:cards", sign_in=as_office, desk=True)
-page("district:card", first_of(MethodCard), sign_in=as_office, desk=True)
-page("district:offer", first_of(Offer), sign_in=as_office, desk=True)
+page("district:card", first_row_arguments_for(MethodCard), sign_in=as_office, desk=True)
+page("district:offer", first_row_arguments_for(Offer), sign_in=as_office, desk=True)
 for name in ("status", "history", "figures", "distances", "methods"):
     not_a_page(f"district:{name}", "JSON for a district's key")

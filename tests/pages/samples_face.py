@@ -20,10 +20,10 @@ from tests.pages.samples_voice import as_office, as_worker
 
 
 @world
-def a_sign_that_is_wrong() -> None:
+def create_outdated_sign() -> None:
     home = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    coordinates = street_map.at(700)
+    coordinates = street_map.build_point(700)
     spot = SignPosition(coordinates["lon_e7"], coordinates["lat_e7"], 90)
     sign = street_signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now
@@ -33,24 +33,30 @@ def a_sign_that_is_wrong() -> None:
     walking_network.invalidate_walking_map()
 
 
-def gh() -> Mapping[str, Any]:
+def get_community_arguments() -> Mapping[str, Any]:
     return {"code": "GH"}
 
 
-def one() -> Mapping[str, Any]:
+def get_sign_arguments() -> Mapping[str, Any]:
     return {"uuid": Sign.objects.get().uuid}
 
 
 page("press:faces", sign_in=as_office, desk=True)
-page("press:face", gh, sign_in=as_office, desk=True)
-page("press:face", gh, query="?name=桂花村&name_en=&hue=180&motif=lotus", sign_in=as_office, desk=True)
-page("press:home_photo", gh, sign_in=as_office, desk=True)
-page("press:home_photo", gh, query="?do=upload", sign_in=as_office, desk=True)
+page("press:face", get_community_arguments, sign_in=as_office, desk=True)
+page(
+    "press:face",
+    get_community_arguments,
+    query="?name=桂花村&name_en=&hue=180&motif=lotus",
+    sign_in=as_office,
+    desk=True,
+)
+page("press:home_photo", get_community_arguments, sign_in=as_office, desk=True)
+page("press:home_photo", get_community_arguments, query="?do=upload", sign_in=as_office, desk=True)
 page("press:signs", sign_in=as_worker, desk=True)
 page("press:sign_new", sign_in=as_worker, desk=True)
-page("press:sign", one, sign_in=as_worker, desk=True)
+page("press:sign", get_sign_arguments, sign_in=as_worker, desk=True)
 for name in ("motifs", "picture", "guide", "sign_picture"):
     not_a_page(f"press:{name}", "a picture")
 not_a_page("press:theme", "a style sheet")
 not_a_page("press:kit", "a ZIP")
-page("press:sign_do", lambda: {**one(), "what": "down"}, sign_in=as_worker, desk=True)
+page("press:sign_do", lambda: {**get_sign_arguments(), "what": "down"}, sign_in=as_worker, desk=True)

@@ -14,7 +14,8 @@ from tests.pages.samples_voice import as_office, as_worker
 def make_grid() -> dict[str, Any]:
     worker = f"login:{Login.objects.get(username='gh-worker').uuid}"
     community, building = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/GH/3/"))
-    return {"uuid": (Grid.objects.first() or add_grid(community, "第1网格", building, worker=worker)).uuid}
+    grid = Grid.objects.first() or add_grid(community, "第1网格", building, worker=worker)
+    return {"uuid": grid.uuid}
 
 
 def with_grid() -> dict[str, Any]:

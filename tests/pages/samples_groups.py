@@ -10,16 +10,16 @@ from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker
 
 
-def of(key: str) -> Any:
+def group_arguments_for(key: str) -> Any:
     return lambda: {"group": Group.objects.get(key=key).uuid}
 
 
 page("groups", sign_in=as_worker, desk=True)
 page("groups", query="?q=没有的", sign_in=as_office, desk=True)
-page("group", of("GH:property"), sign_in=as_worker, desk=True)
-page("group", of("GH:committee"), sign_in=as_office, desk=True)
-page("offices", of("GH:committee"), sign_in=as_office, desk=True)
+page("group", group_arguments_for("GH:property"), sign_in=as_worker, desk=True)
+page("group", group_arguments_for("GH:committee"), sign_in=as_office, desk=True)
+page("offices", group_arguments_for("GH:committee"), sign_in=as_office, desk=True)
 page("office-end", lambda: {"office": Office.objects.earliest("pk").uuid}, sign_in=as_office, desk=True)
 page("group-new", sign_in=as_office, desk=True)
-page("group", of("GH:committee"), query="?do=edit", sign_in=as_office, desk=True)
-page("group-end", of("GH:property"), sign_in=as_office, desk=True)
+page("group", group_arguments_for("GH:committee"), query="?do=edit", sign_in=as_office, desk=True)
+page("group-end", group_arguments_for("GH:property"), sign_in=as_office, desk=True)

@@ -12,7 +12,7 @@ from tests.pages.samples import page
 from tests.pages.samples_access import _worker, as_worker
 
 
-def a_job(state: str, **more: Any) -> Any:
+def job_arguments_for(state: str, **more: Any) -> Any:
     """Return URL arguments for a worker's job in that state; its kind is unregistered, so its bare name is its
     title.
     """
@@ -26,12 +26,18 @@ def a_job(state: str, **more: Any) -> Any:
     return arguments
 
 
-page("jobs:progress", a_job(State.WAITING), sign_in=as_worker, desk=True)
-page("jobs:progress", a_job(State.RUNNING, done=2300, size=20000), query="?state=running", sign_in=as_worker, desk=True)
-page("jobs:progress", a_job(State.DONE), query="?state=done", sign_in=as_worker, desk=True)
+page("jobs:progress", job_arguments_for(State.WAITING), sign_in=as_worker, desk=True)
 page(
     "jobs:progress",
-    a_job(State.FAILED, failure="ValueError", failures=5),
+    job_arguments_for(State.RUNNING, done=2300, size=20000),
+    query="?state=running",
+    sign_in=as_worker,
+    desk=True,
+)
+page("jobs:progress", job_arguments_for(State.DONE), query="?state=done", sign_in=as_worker, desk=True)
+page(
+    "jobs:progress",
+    job_arguments_for(State.FAILED, failure="ValueError", failures=5),
     query="?state=failed",
     sign_in=as_worker,
     desk=True,

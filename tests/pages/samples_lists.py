@@ -29,7 +29,7 @@ ASSETS = "单位：万元\n名称,类别,原值\n" + "".join(f"{index}号仓库,
 LONG = "姓名,门牌,手机\n" + "".join(f"住户{index},3-{index},\n" for index in range(600))
 
 
-def an_upload(text: str, kind: str = "people") -> Any:
+def upload_arguments_for(text: str, kind: str = "people") -> Any:
     """A list that the secretary has brought."""
 
     def arguments() -> dict[str, Any]:
@@ -41,13 +41,13 @@ def an_upload(text: str, kind: str = "people") -> Any:
     return arguments
 
 
-def an_import(*, undone: bool = False) -> Any:
+def import_arguments_for(*, undone: bool = False) -> Any:
     """Return URL arguments for a finished import; with `undone`, it was undone except for one resident edited
     since.
     """
 
     def arguments() -> dict[str, Any]:
-        uuid = an_upload("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
+        uuid = upload_arguments_for("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
         now = timezone.now()
         owner = Login.objects.get(username="gh-colleague")
         by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))
@@ -81,29 +81,41 @@ def an_import(*, undone: bool = False) -> Any:
     return arguments
 
 
-def of(path: str) -> Any:
+def place_arguments_for(path: str) -> Any:
     return lambda: {"uuid": Place.objects.get(path=path).uuid}
 
 
 page("places:list", sign_in=as_secretary, desk=True)
 page("places:list", query="?q=没有的", sign_in=as_secretary, desk=True)
-page("places:place", of("BG/GH/"), sign_in=as_secretary, desk=True)
-page("places:place", of("BG/GH/3/201/"), query="?do=edit", sign_in=as_secretary, desk=True)
-page("places:add", of("BG/GH/3/"), sign_in=as_secretary, desk=True)
-page("people:building", of("BG/GH/3/"), sign_in=as_secretary, desk=True)
-page("people:household", of("BG/GH/3/201/"), sign_in=as_secretary, desk=True)
+page("places:place", place_arguments_for("BG/GH/"), sign_in=as_secretary, desk=True)
+page("places:place", place_arguments_for("BG/GH/3/201/"), query="?do=edit", sign_in=as_secretary, desk=True)
+page("places:add", place_arguments_for("BG/GH/3/"), sign_in=as_secretary, desk=True)
+page("people:building", place_arguments_for("BG/GH/3/"), sign_in=as_secretary, desk=True)
+page("people:household", place_arguments_for("BG/GH/3/201/"), sign_in=as_secretary, desk=True)
 for _kind in ("places", "people", "units", "voices"):
     page(f"imports:{_kind}", sign_in=as_secretary, desk=True)
-page("imports:staged", an_upload(GOOD), sign_in=as_secretary, desk=True)
-page("imports:staged", an_upload(LONG), query="?page=long", sign_in=as_secretary, desk=True)
-page("imports:staged", an_upload(GOOD.replace("3-20", "99-")), query="?page=1", sign_in=as_secretary, desk=True)
+page("imports:staged", upload_arguments_for(GOOD), sign_in=as_secretary, desk=True)
+page("imports:staged", upload_arguments_for(LONG), query="?page=long", sign_in=as_secretary, desk=True)
+page(
+    "imports:staged",
+    upload_arguments_for(GOOD.replace("3-20", "99-")),
+    query="?page=1",
+    sign_in=as_secretary,
+    desk=True,
+)
 for _kind in ("facilities", "helpers", "homes", "pairs"):
     page(f"imports:{_kind}", sign_in=as_worker, desk=True)
-page("imports:staged", an_upload(GOOD.replace("3-201", "99-1")), query="?page=1", sign_in=as_secretary, desk=True)
-page("imports:staged", an_upload(ASSETS, "assets"), query="?page=units", sign_in=as_secretary, desk=True)
+page(
+    "imports:staged",
+    upload_arguments_for(GOOD.replace("3-201", "99-1")),
+    query="?page=1",
+    sign_in=as_secretary,
+    desk=True,
+)
+page("imports:staged", upload_arguments_for(ASSETS, "assets"), query="?page=units", sign_in=as_secretary, desk=True)
 page("imports:past", sign_in=as_secretary, desk=True)
-page("imports:one", an_import(), sign_in=as_secretary, desk=True)
-page("imports:one", an_import(undone=True), query="?page=1", sign_in=as_secretary, desk=True)
+page("imports:one", import_arguments_for(), sign_in=as_secretary, desk=True)
+page("imports:one", import_arguments_for(undone=True), query="?page=1", sign_in=as_secretary, desk=True)
 not_a_page("imports:people_form", "a CSV file")
 not_a_page("imports:facilities_form", "a CSV file")
 not_a_page("imports:form", "a CSV file")

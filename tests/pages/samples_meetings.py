@@ -30,13 +30,13 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from tests.browsers import signed_in
 from tests.pages.samples import page, world
-from tests.world import photo
+from tests.world import build_jpeg
 
 NUMBERS: dict[str, str] = {}  # reference numbers of the meetings, set each time the rows are created
 
 
 @world
-def three_meetings() -> None:
+def create_three_meetings() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
@@ -67,7 +67,7 @@ def three_meetings() -> None:
 
 
 @world
-def a_council_to_be_called() -> None:
+def create_upcoming_council() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
@@ -79,7 +79,7 @@ def a_council_to_be_called() -> None:
         number=number, lines=[NewRollLine("member", name=f"成员{index}") for index in range(3)], by=SYSTEM, now=now
     )
     invite_to_meeting(number=number, unit=committee, by=SYSTEM, now=now)
-    record_notice_posted(number=number, posted_at=now, where="东门宣传栏", photo=photo(), by=SYSTEM, now=now)
+    record_notice_posted(number=number, posted_at=now, where="东门宣传栏", photo=build_jpeg(), by=SYSTEM, now=now)
 
 
 def as_secretary(client: Client) -> None:
@@ -90,11 +90,11 @@ def as_office(client: Client) -> None:
     client.cookies.update(signed_in("office-1", "office", Place.objects.get(path="BG/")).cookies)
 
 
-def of(which: str) -> Any:
-    return lambda: {"number": NUMBERS[which]}
+def number_arguments_for(key: str) -> Any:
+    return lambda: {"number": NUMBERS[key]}
 
 
-def of_council(name: str, model: Any) -> Any:
+def council_row_arguments_for(name: str, model: Any) -> Any:
     def arguments() -> dict[str, Any]:
         row = model.objects.filter(meeting__thread__number=NUMBERS["council"]).earliest("pk")
         return {"number": NUMBERS["council"], name: row.uuid}
@@ -105,26 +105,28 @@ def of_council(name: str, model: Any) -> Any:
 page("meetings:procedures")
 page("meetings:procedures", query="?place=GH", sign_in=as_secretary, desk=True)
 page("meetings:procedure", lambda: {"code": "council"}, query="?place=GH", sign_in=as_secretary, desk=True)
-page("meetings:item", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:cancel", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:roll", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:paste_roll", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:strike_off", of_council("listed", Listed), sign_in=as_secretary, desk=True)
-page("meetings:publish_name", of_council("listed", Listed), sign_in=as_secretary, desk=True)
-page("meetings:answer", of_council("invited", Invitation), sign_in=as_secretary, desk=True)
+page("meetings:item", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:cancel", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:roll", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:paste_roll", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:strike_off", council_row_arguments_for("listed", Listed), sign_in=as_secretary, desk=True)
+page("meetings:publish_name", council_row_arguments_for("listed", Listed), sign_in=as_secretary, desk=True)
+page("meetings:answer", council_row_arguments_for("invited", Invitation), sign_in=as_secretary, desk=True)
 page("meetings:procedure", lambda: {"code": "council"})
 page("meetings:change_procedure", lambda: {"code": "council"}, sign_in=as_office, desk=True)
 page("meetings:local_figures", lambda: {"code": "council", "community": "GH"}, sign_in=as_secretary, desk=True)
 page("meetings:new", query="?way=council", sign_in=as_secretary, desk=True)
-page("meetings:keep", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:roll", of("council"), query="?q=王", sign_in=as_secretary, desk=True)
-page("meetings:invitations", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:posted", of("council"), sign_in=as_secretary, desk=True)
-page("meetings:material", lambda: {**of("council")(), "order": 1}, sign_in=as_secretary, desk=True)
-page("meetings:correct_item", lambda: {**of("council")(), "order": 1}, sign_in=as_secretary, desk=True)
+page("meetings:keep", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:roll", number_arguments_for("council"), query="?q=王", sign_in=as_secretary, desk=True)
+page("meetings:invitations", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:posted", number_arguments_for("council"), sign_in=as_secretary, desk=True)
+page("meetings:material", lambda: {**number_arguments_for("council")(), "order": 1}, sign_in=as_secretary, desk=True)
+page(
+    "meetings:correct_item", lambda: {**number_arguments_for("council")(), "order": 1}, sign_in=as_secretary, desk=True
+)
 page("meetings:desk", sign_in=as_secretary, desk=True)
 page("meetings:new", sign_in=as_secretary, desk=True)
-page("meetings:keep", of("wanted"), sign_in=as_secretary, desk=True)
-page("meetings:keep", of("begun"), query="?q=王", sign_in=as_secretary, desk=True)
-page("meetings:keep", of("held"), sign_in=as_secretary, desk=True)
-page("meetings:call", of("begun"), sign_in=as_secretary, desk=True)
+page("meetings:keep", number_arguments_for("wanted"), sign_in=as_secretary, desk=True)
+page("meetings:keep", number_arguments_for("begun"), query="?q=王", sign_in=as_secretary, desk=True)
+page("meetings:keep", number_arguments_for("held"), sign_in=as_secretary, desk=True)
+page("meetings:call", number_arguments_for("begun"), sign_in=as_secretary, desk=True)

@@ -29,15 +29,15 @@ from tests.pages.samples_voice import as_office, as_worker
 
 
 @world
-def ways_and_facilities() -> None:
+def create_ways_and_facilities() -> None:
     home = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    street_map.build(home)
+    street_map.build_street_map(home)
     ways = Survey.objects.latest("pk").data
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
 
     Place.objects.create(kind="building", code="77", parent=home, path=f"{home.path}77/", name="77幢", name_key="77幢")
-    spot = street_map.at(700, 20).values()
+    spot = street_map.build_point(700, 20).values()
     features = {"facilities": [["node/1", "bus", "桂花路口", *spot]], "buildings": [["77幢", home.name, *spot]]}
     active_map_fields = {
         "survey": Survey.objects.latest("pk"),
@@ -76,7 +76,7 @@ def ways_and_facilities() -> None:
 
 
 @world
-def a_study() -> None:
+def create_siting_studies() -> None:
     place = Place.objects.get(path="BG/GH/")
     now = timezone.now()
     household = Household.objects.create(door=Place.objects.get(path="BG/GH/3/"))
@@ -91,34 +91,32 @@ def a_study() -> None:
     siting.compute_siting_study(number=study.thread.number, now=now)
     siting.request_siting_study(asked=SitingQuestion("clinic", 2), place=place, by=SYSTEM, now=now)
 
-    spot = street_map.at(450)
+    spot = street_map.build_point(450)
     question = RoomPlanQuestion(
         5000, (spot["lon_e7"], spot["lat_e7"]), tuple((code, WANTED) for code in ROOMS), "adult", source="问卷"
     )
-    siting.compute_siting_study(
-        number=siting.request_community_centre_room_plan(asked=question, place=place, by=SYSTEM, now=now).thread.number,
-        now=now,
-    )
+    room_plan = siting.request_community_centre_room_plan(asked=question, place=place, by=SYSTEM, now=now)
+    siting.compute_siting_study(number=room_plan.thread.number, now=now)
 
 
-def study(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:
+def study_arguments_for(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:
     studies = Study.objects.filter(thread__kind=kind).select_related("thread").order_by("pk")
     return lambda: {"number": (studies.exclude(answer="") if answered else studies.filter(answer=""))[0].thread.number}
 
 
-def house(code: str, **more: str) -> Callable[[], Mapping[str, Any]]:
+def house_arguments_for(code: str, **more: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"uuid": Place.objects.get(path=f"BG/GH/{code}/").uuid, **more}
 
 
-def shop() -> Mapping[str, Any]:
+def get_shop_arguments() -> Mapping[str, Any]:
     return {"uuid": Facility.objects.get(need="market").uuid}
 
 
-def photographed_shop() -> Mapping[str, Any]:
-    return {**shop(), "picture": Picture.objects.earliest("pk").file.uuid}
+def get_shop_photo_arguments() -> Mapping[str, Any]:
+    return {**get_shop_arguments(), "picture": Picture.objects.earliest("pk").file.uuid}
 
 
-def part(need: str) -> Callable[[], Mapping[str, Any]]:
+def gap_arguments_for(need: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"need": need, "uuid": Place.objects.get(path="BG/GH/").uuid}
 
 
@@ -127,13 +125,13 @@ page("nearby:everyday", query="?need=canteen")
 page("nearby:where")
 page("nearby:where", query="?community=GH")
 page("nearby:where", query="?community=GH&door=78")
-page("nearby:building", house("3"))
-page("nearby:building", house("3"), query="?pace=wheelchair&open=1")
-page("nearby:building", house("88"))
-page("nearby:way", house("3", need="pharmacy"))
-page("nearby:way", house("3", need="pharmacy"), query="?pace=wheelchair")
-page("nearby:facility", shop)
-page("nearby:sheet", house("3"))
+page("nearby:building", house_arguments_for("3"))
+page("nearby:building", house_arguments_for("3"), query="?pace=wheelchair&open=1")
+page("nearby:building", house_arguments_for("88"))
+page("nearby:way", house_arguments_for("3", need="pharmacy"))
+page("nearby:way", house_arguments_for("3", need="pharmacy"), query="?pace=wheelchair")
+page("nearby:facility", get_shop_arguments)
+page("nearby:sheet", house_arguments_for("3"))
 not_a_page("nearby:sheet_pdf", "a PDF")
 not_a_page("nearby:map", "a picture")
 for name in ("overview", "quality", "facilities", "new", "marks", "coming", "studies", "new_study"):
@@ -145,27 +143,32 @@ page("nearby:map_file", lambda: {"uuid": MapFile.objects.earliest("pk").uuid}, s
 for name in ("facilities", "buildings"):
     page(f"nearby:{name}_from_map", sign_in=as_worker, desk=True)
 page("nearby:gaps", lambda: {"need": "clinic"}, sign_in=as_worker, desk=True)
-page("nearby:gap", part("clinic"), sign_in=as_worker, desk=True)
-page("nearby:gap", part("pharmacy"), query="?pace=wheelchair", sign_in=as_worker, desk=True)
-page("nearby:keep", shop, sign_in=as_worker, desk=True)
+page("nearby:gap", gap_arguments_for("clinic"), sign_in=as_worker, desk=True)
+page("nearby:gap", gap_arguments_for("pharmacy"), query="?pace=wheelchair", sign_in=as_worker, desk=True)
+page("nearby:keep", get_shop_arguments, sign_in=as_worker, desk=True)
 page("nearby:mark", lambda: {"kind": "gate"}, sign_in=as_worker, desk=True)
 page("nearby:mark", lambda: {"kind": "path"}, sign_in=as_worker, desk=True)
 page("nearby:standing", sign_in=as_office, desk=True)
-page("nearby:study", study(), sign_in=as_worker, desk=True)
-page("nearby:study", study(answered=False), query="?state=asked", sign_in=as_worker, desk=True)
-page("nearby:dossier", study(), query="?check=1", sign_in=as_worker)
-page("nearby:study_try", lambda: {**study()(), "site": 1}, sign_in=as_worker, desk=True)
+page("nearby:study", study_arguments_for(), sign_in=as_worker, desk=True)
+page("nearby:study", study_arguments_for(answered=False), query="?state=asked", sign_in=as_worker, desk=True)
+page("nearby:dossier", study_arguments_for(), query="?check=1", sign_in=as_worker)
+page("nearby:study_try", lambda: {**study_arguments_for()(), "site": 1}, sign_in=as_worker, desk=True)
 page("nearby:new_centre", sign_in=as_worker, desk=True)
-page("nearby:study", study(kind=CENTRE), query="?what=centre", sign_in=as_worker, desk=True)
-page("nearby:dossier", study(kind=CENTRE), query="?what=centre", sign_in=as_worker)
-page("nearby:keep", shop, query="?do=edit", sign_in=as_worker, desk=True)
+page("nearby:study", study_arguments_for(kind=CENTRE), query="?what=centre", sign_in=as_worker, desk=True)
+page("nearby:dossier", study_arguments_for(kind=CENTRE), query="?what=centre", sign_in=as_worker)
+page("nearby:keep", get_shop_arguments, query="?do=edit", sign_in=as_worker, desk=True)
 page("nearby:coming", query="?do=add", sign_in=as_worker, desk=True)
 page("nearby:quality", query="?view=ask", sign_in=as_worker, desk=True)
 for name in ("close", "add_errand", "add_picture", "looked"):
-    page(f"nearby:{name}", shop, sign_in=as_worker, desk=True)
-page("nearby:drop_errand", lambda: {**shop(), "errand": Errand.objects.get().uuid}, sign_in=as_worker, desk=True)
-page("nearby:drop_picture", photographed_shop, sign_in=as_worker, desk=True)
+    page(f"nearby:{name}", get_shop_arguments, sign_in=as_worker, desk=True)
+page(
+    "nearby:drop_errand",
+    lambda: {**get_shop_arguments(), "errand": Errand.objects.get().uuid},
+    sign_in=as_worker,
+    desk=True,
+)
+page("nearby:drop_picture", get_shop_photo_arguments, sign_in=as_worker, desk=True)
 page("nearby:end_coming", lambda: {"uuid": HomeService.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
 page("nearby:unmark", lambda: {"uuid": WayEdit.objects.get(name="西门").uuid}, sign_in=as_worker, desk=True)
-page("nearby:study_show", study(), sign_in=as_office, desk=True)
-page("nearby:study_agenda", study(), sign_in=as_office, desk=True)
+page("nearby:study_show", study_arguments_for(), sign_in=as_office, desk=True)
+page("nearby:study_agenda", study_arguments_for(), sign_in=as_office, desk=True)

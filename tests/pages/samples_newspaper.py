@@ -19,7 +19,7 @@ from tests.pages.samples_voice import as_office
 
 
 @world
-def two_issues() -> None:
+def create_two_issues() -> None:
     now = timezone.now()
     shape = IssueSettings(name="桂花报", day=to_local_date(now), pages=2)
     for place, is_published in (("BG/GH/", True), ("BG/", False)):
@@ -30,7 +30,7 @@ def two_issues() -> None:
 
 
 @world
-def a_permit() -> None:
+def create_expired_permit() -> None:
     """One of long ago, so that no issue of the samples is printed under it."""
     Permit.objects.create(
         place=Place.objects.get(path="BG/YX/"), kind="internal", name="银杏简讯", number="内资第 12 号",
@@ -38,33 +38,33 @@ def a_permit() -> None:
     )  # fmt: skip
 
 
-def printed() -> Mapping[str, Any]:
+def get_printed_issue_arguments() -> Mapping[str, Any]:
     return {"code": "GH", "number": 1}
 
 
-def making() -> Mapping[str, Any]:
+def get_draft_issue_arguments() -> Mapping[str, Any]:
     return {"uuid": Issue.objects.get(printed_at=None).uuid}
 
 
-def piece() -> Mapping[str, Any]:
+def get_slot_arguments() -> Mapping[str, Any]:
     slot = Slot.objects.filter(issue__printed_at=None).order_by("pk").first()
     assert slot is not None
     return {"uuid": slot.issue.uuid, "slot": slot.uuid}
 
 
 page("press:issues")
-page("press:issue", printed)
+page("press:issue", get_printed_issue_arguments)
 page("press:issues_desk", sign_in=as_office, desk=True)
 page("press:permits", sign_in=as_office, desk=True)
 page("press:retire_permit", lambda: {"uuid": Permit.objects.get().uuid}, sign_in=as_office, desk=True)
 page("press:issue_new", sign_in=as_office, desk=True)
-page("press:issue_desk", making, sign_in=as_office, desk=True)
+page("press:issue_desk", get_draft_issue_arguments, sign_in=as_office, desk=True)
 page("press:issue_desk", lambda: {"uuid": Issue.objects.exclude(printed_at=None)[0].uuid}, sign_in=as_office, desk=True)
-page("press:issue_slot", piece, sign_in=as_office, desk=True)
+page("press:issue_slot", get_slot_arguments, sign_in=as_office, desk=True)
 not_a_page("press:issues_feed", "an Atom feed")
 not_a_page("press:issue_picture", "a picture")
 not_a_page("press:issue_desk_picture", "a picture")
 not_a_page("press:issue_aloud", "plain text")
 not_a_page("press:issue_letter", "plain text")
 not_a_page("press:issue_mail", "an e-mail")
-page("press:issue_act", lambda: {**making(), "what": "shape"}, sign_in=as_office, desk=True)
+page("press:issue_act", lambda: {**get_draft_issue_arguments(), "what": "shape"}, sign_in=as_office, desk=True)

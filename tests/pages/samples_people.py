@@ -23,7 +23,7 @@ from tests.pages.samples_voice import as_worker
 from tests.world import NOON
 
 
-def twice() -> dict[str, Any]:
+def register_duplicate_person() -> dict[str, Any]:
     """Somebody is registered twice."""
     home = Person.objects.get(name="王桂芳").place
     while Person.objects.filter(name="柳春燕").count() < 2:
@@ -31,11 +31,11 @@ def twice() -> dict[str, Any]:
     return {}
 
 
-def wang() -> dict[str, Any]:
+def get_wang_arguments() -> dict[str, Any]:
     return {"uuid": Person.objects.get(name="王桂芳").uuid}
 
 
-def gone() -> dict[str, Any]:
+def get_departed_person_arguments() -> dict[str, Any]:
     """Somebody moved away."""
     person = Person.objects.filter(name="孟秋月").first() or add_person(
         name="孟秋月", place=Person.objects.get(name="王桂芳").place, by=SYSTEM, now=NOON
@@ -43,13 +43,13 @@ def gone() -> dict[str, Any]:
     return {"uuid": record_departure(person=person, by=SYSTEM, now=NOON).uuid}
 
 
-def agreed() -> dict[str, Any]:
+def get_consent_arguments() -> dict[str, Any]:
     """A resident's consent to the use of a photo."""
     consent_fields = {"purpose": "photo", "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
     return {"uuid": record_consent(person=Person.objects.get(name="王桂芳"), **consent_fields).uuid}
 
 
-def merged() -> dict[str, Any]:
+def get_merged_person_arguments() -> dict[str, Any]:
     """Somebody whose second record was merged into her first."""
     if not Person.objects.filter(name="祝双全").exists():
         home = Person.objects.get(name="王桂芳").place
@@ -58,9 +58,9 @@ def merged() -> dict[str, Any]:
     return {"uuid": Person.objects.get(name="祝双全").uuid}
 
 
-def entrusted() -> dict[str, Any]:
+def get_delegation_arguments() -> dict[str, Any]:
     """A neighbour acts for the merged resident."""
-    principal = Person.objects.get(uuid=merged()["uuid"])
+    principal = Person.objects.get(uuid=get_merged_person_arguments()["uuid"])
     proxy = Person.objects.get(name="王桂芳")
     delegation = principal.delegations_given.first() or create_delegation(
         principal=principal, delegate=proxy, purposes=["photo"], starts_on=NOON.date(), by=SYSTEM, now=NOON
@@ -68,7 +68,7 @@ def entrusted() -> dict[str, Any]:
     return {"uuid": delegation.uuid}
 
 
-def vacant() -> dict[str, Any]:
+def get_vacancy_arguments() -> dict[str, Any]:
     """Somebody's proxy has moved away."""
     if not Vacancy.objects.exists():
         home = Person.objects.get(name="王桂芳").place
@@ -80,21 +80,21 @@ def vacant() -> dict[str, Any]:
     return {"uuid": Vacancy.objects.earliest("pk").uuid}
 
 
-def guest() -> dict[str, Any]:
+def get_guest_arguments() -> dict[str, Any]:
     """A guest who has a resident's name."""
-    twice()
+    register_duplicate_person()
     home = Person.objects.get(name="王桂芳").place_path
     return {"uuid": get_or_create_guest(name="柳春燕", phone="13800009876", place_path=home, now=NOON).uuid}
 
 
-page("people:guests", lambda: guest() and {}, sign_in=as_worker, desk=True)
-page("people:person", guest, sign_in=as_worker, desk=True)
-page("people:edit_guest", guest, sign_in=as_worker, desk=True)
-page("people:vacancy", vacant, sign_in=as_worker, desk=True)
-page("people:vacancy", vacant, query="?do=close", sign_in=as_worker, desk=True)
+page("people:guests", lambda: get_guest_arguments() and {}, sign_in=as_worker, desk=True)
+page("people:person", get_guest_arguments, sign_in=as_worker, desk=True)
+page("people:edit_guest", get_guest_arguments, sign_in=as_worker, desk=True)
+page("people:vacancy", get_vacancy_arguments, sign_in=as_worker, desk=True)
+page("people:vacancy", get_vacancy_arguments, query="?do=close", sign_in=as_worker, desk=True)
 
 
-def marked() -> dict[str, Any]:
+def get_marked_person_arguments() -> dict[str, Any]:
     """Somebody with all her particulars, a number, a mark that is due, and a handover."""
     person = Person.objects.filter(name="戚桂英").first()
     if person is None:
@@ -112,16 +112,16 @@ def marked() -> dict[str, Any]:
     return {"uuid": person.uuid}
 
 
-def mark() -> dict[str, Any]:
-    return {"uuid": Mark.objects.get(person__uuid=marked()["uuid"], kind="dibao").uuid}
+def get_mark_arguments() -> dict[str, Any]:
+    return {"uuid": Mark.objects.get(person__uuid=get_marked_person_arguments()["uuid"], kind="dibao").uuid}
 
 
-def marks_due() -> dict[str, Any]:
-    marked()
+def create_due_mark() -> dict[str, Any]:
+    get_marked_person_arguments()
     return {}
 
 
-def proposed() -> dict[str, Any]:
+def get_proposed_mark_kind_arguments() -> dict[str, Any]:
     """A column of the community's own waits for approval."""
     proposal_fields: dict[str, Any] = {"purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 12}
     kind = MarkKind.objects.filter(name="空巢").first() or propose_resident_mark_kind(
@@ -130,36 +130,36 @@ def proposed() -> dict[str, Any]:
     return {"uuid": kind.uuid}
 
 
-page("access:wrong_consent", agreed, sign_in=as_worker, desk=True)
+page("access:wrong_consent", get_consent_arguments, sign_in=as_worker, desk=True)
 page("places:buildings", sign_in=as_worker, desk=True)
 page("people:list", sign_in=as_worker, desk=True)
 page("people:list", query="?q=王", sign_in=as_worker, desk=True)
-page("people:person", wang, sign_in=as_worker, desk=True)
-page("people:person", gone, sign_in=as_worker, desk=True)
-page("notifications:hers", wang, sign_in=as_worker, desk=True)
+page("people:person", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:person", get_departed_person_arguments, sign_in=as_worker, desk=True)
+page("notifications:hers", get_wang_arguments, sign_in=as_worker, desk=True)
 page("people:add", sign_in=as_worker, desk=True)
-page("people:edit", wang, sign_in=as_worker, desk=True)
-page("people:person", marked, sign_in=as_worker, desk=True)
-page("people:particulars", marked, sign_in=as_worker, desk=True)
-page("people:number", marked, sign_in=as_worker, desk=True)
-page("people:add_mark", marked, sign_in=as_worker, desk=True)
-page("people:mark", mark, sign_in=as_worker, desk=True)
-page("people:marks_due", marks_due, sign_in=as_worker, desk=True)
-page("people:mark_kind", proposed, sign_in=as_worker, desk=True)
+page("people:edit", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:person", get_marked_person_arguments, sign_in=as_worker, desk=True)
+page("people:particulars", get_marked_person_arguments, sign_in=as_worker, desk=True)
+page("people:number", get_marked_person_arguments, sign_in=as_worker, desk=True)
+page("people:add_mark", get_marked_person_arguments, sign_in=as_worker, desk=True)
+page("people:mark", get_mark_arguments, sign_in=as_worker, desk=True)
+page("people:marks_due", create_due_mark, sign_in=as_worker, desk=True)
+page("people:mark_kind", get_proposed_mark_kind_arguments, sign_in=as_worker, desk=True)
 page("people:mark_kinds", sign_in=as_worker, desk=True)
-page("people:doubles", twice, sign_in=as_worker, desk=True)
-page("people:same", wang, sign_in=as_worker, desk=True)
-page("people:left", wang, sign_in=as_worker, desk=True)
-page("people:back", gone, sign_in=as_worker, desk=True)
-page("people:agree", wang, sign_in=as_worker, desk=True)
-page("people:withdraw", wang, query="?purpose=photo", sign_in=as_worker, desk=True)
-page("people:entrust", wang, sign_in=as_worker, desk=True)
-page("people:end_trust", entrusted, sign_in=as_worker, desk=True)
-page("people:apart", merged, sign_in=as_worker, desk=True)
+page("people:doubles", register_duplicate_person, sign_in=as_worker, desk=True)
+page("people:same", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:left", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:back", get_departed_person_arguments, sign_in=as_worker, desk=True)
+page("people:agree", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:withdraw", get_wang_arguments, query="?purpose=photo", sign_in=as_worker, desk=True)
+page("people:entrust", get_wang_arguments, sign_in=as_worker, desk=True)
+page("people:end_trust", get_delegation_arguments, sign_in=as_worker, desk=True)
+page("people:apart", get_merged_person_arguments, sign_in=as_worker, desk=True)
 not_a_page("access:dealings", "leads to the resident's record")
 
 
-def door_of_two_households() -> dict[str, Any]:
+def get_shared_door_arguments() -> dict[str, Any]:
     """A widow, a tenant beside her, and an owner who lives elsewhere."""
     if not Person.objects.filter(name="柯秀云").exists():
         common_kwargs: dict[str, Any] = {"by": SYSTEM, "now": NOON}
@@ -175,13 +175,13 @@ def door_of_two_households() -> dict[str, Any]:
     return {"uuid": Person.objects.get(name="柯秀云").place.uuid}
 
 
-def widows_review() -> dict[str, Any]:
-    door_of_two_households()
+def get_widow_review_arguments() -> dict[str, Any]:
+    get_shared_door_arguments()
     return {"uuid": RecordReview.objects.get(person__name="柯秀云").uuid}
 
 
-page("people:household", door_of_two_households, query="?do=use", sign_in=as_worker, desk=True)
-page("people:review", widows_review, sign_in=as_worker, desk=True)
+page("people:household", get_shared_door_arguments, query="?do=use", sign_in=as_worker, desk=True)
+page("people:review", get_widow_review_arguments, sign_in=as_worker, desk=True)
 page("people:doors", sign_in=as_worker, desk=True)
 page("people:add_column", sign_in=as_worker, desk=True)
 not_a_page("list_export", "a spreadsheet")

@@ -19,7 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import NUMBERS, as_office, as_worker
-from tests.world import photo
+from tests.world import build_jpeg
 
 VERBS = ("press.write", "press.publish", "voice.read")
 WRITER, READER = (
@@ -29,7 +29,7 @@ LIGHT = "楼道灯亮了，王奶奶晚上敢下楼了"
 
 
 @world
-def written() -> None:
+def create_articles_in_every_state() -> None:
     """Create one article in each state: returned, in review, scheduled, published, corrected and withdrawn."""
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
@@ -70,7 +70,7 @@ def written() -> None:
             said=ArticleContent(content.title, (), content.kind), place=place, by=WRITER, now=now
         )
         if content.title == LIGHT:
-            image = photo(size=(900, 600))
+            image = build_jpeg(size=(900, 600))
             photos.add_article_photo(
                 uuid=article.uuid, data=image, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now
             )
@@ -97,7 +97,7 @@ def written() -> None:
 
 
 @world
-def praised() -> None:
+def create_praise_awaiting_consent() -> None:
     """Create a praise article that waits for the praised resident's consent."""
     now = timezone.now()
     content = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),))
@@ -105,7 +105,7 @@ def praised() -> None:
     praise.create_praise_article(voice=NUMBERS["running"], person=resident, said=content, by=WRITER, now=now)
 
 
-def of(title: str, **more: Any) -> Callable[[], Mapping[str, Any]]:
+def article_arguments_for(title: str, **more: Any) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"number": Article.objects.select_related("thread").get(title=title).thread.number, **more}
 
 
@@ -113,26 +113,26 @@ month = f"since={timezone.localdate() - timedelta(days=30)}&until={timezone.loca
 page("press:articles")
 page("press:articles", query="?place=BG/GH/&section=邻里")
 page("press:board")
-page("press:article", of(LIGHT))
-page("press:article", of("周五停水半天"), query="?notice")
-page("press:article", of("写错了的一篇"), query="?withdrawn", status=410)
+page("press:article", article_arguments_for(LIGHT))
+page("press:article", article_arguments_for("周五停水半天"), query="?notice")
+page("press:article", article_arguments_for("写错了的一篇"), query="?withdrawn", status=410)
 not_a_page("press:feed", "a feed")
 not_a_page("press:wall", "a PDF")
 page("figure", lambda: {"key": "opened"}, query=f"?place=BG/GH/&{month}")
 page("figure", lambda: {"key": "visits"}, query=f"?place=BG/GH/&{month}")
 page("press:desk", sign_in=as_worker, desk=True)
 page("press:new", sign_in=as_worker, desk=True)
-page("press:write", of("重阳节一起包饺子"), query="?draft", sign_in=as_worker, desk=True)
-page("press:write", of("科普大学开课了"), query="?review", sign_in=as_office, desk=True)
-page("press:write", of("周末理发"), query="?scheduled", sign_in=as_office, desk=True)
-page("press:write", of(LIGHT), query="?published", sign_in=as_office, desk=True)
-page("press:photo", of("重阳节一起包饺子"), sign_in=as_worker, desk=True)
-page("press:cut", of(LIGHT, photo=1), sign_in=as_office, desk=True)
-page("press:correct", of(LIGHT), sign_in=as_office, desk=True)
-page("press:changes", of(LIGHT, version=2), sign_in=as_worker, desk=True)
+page("press:write", article_arguments_for("重阳节一起包饺子"), query="?draft", sign_in=as_worker, desk=True)
+page("press:write", article_arguments_for("科普大学开课了"), query="?review", sign_in=as_office, desk=True)
+page("press:write", article_arguments_for("周末理发"), query="?scheduled", sign_in=as_office, desk=True)
+page("press:write", article_arguments_for(LIGHT), query="?published", sign_in=as_office, desk=True)
+page("press:photo", article_arguments_for("重阳节一起包饺子"), sign_in=as_worker, desk=True)
+page("press:cut", article_arguments_for(LIGHT, photo=1), sign_in=as_office, desk=True)
+page("press:correct", article_arguments_for(LIGHT), sign_in=as_office, desk=True)
+page("press:changes", article_arguments_for(LIGHT, version=2), sign_in=as_worker, desk=True)
 page("press:praise", lambda: {"number": NUMBERS["running"]}, sign_in=as_worker, desk=True)
-page("press:write", of("扫了一冬的雪"), query="?praise", sign_in=as_worker, desk=True)
-page("press:write", of("重阳节一起包饺子"), query="?do=edit", sign_in=as_worker, desk=True)
-page("press:act", of("科普大学开课了", what="publish"), sign_in=as_office, desk=True)
-page("press:act", of("扫了一冬的雪", what="agree"), query="?praise", sign_in=as_worker, desk=True)
-page("press:drop_photo", of(LIGHT, photo=1), sign_in=as_office, desk=True)
+page("press:write", article_arguments_for("扫了一冬的雪"), query="?praise", sign_in=as_worker, desk=True)
+page("press:write", article_arguments_for("重阳节一起包饺子"), query="?do=edit", sign_in=as_worker, desk=True)
+page("press:act", article_arguments_for("科普大学开课了", what="publish"), sign_in=as_office, desk=True)
+page("press:act", article_arguments_for("扫了一冬的雪", what="agree"), query="?praise", sign_in=as_worker, desk=True)
+page("press:drop_photo", article_arguments_for(LIGHT, photo=1), sign_in=as_office, desk=True)

@@ -28,7 +28,7 @@ NUMBERS: dict[str, str] = {}
 
 
 @world
-def cards() -> None:
+def create_method_cards() -> None:
     now = timezone.now()
     by = Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
     guihua, yinxing = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
@@ -47,19 +47,19 @@ def cards() -> None:
     NUMBERS.update(first=original_number, second=copy_number)
 
 
-def of(which: str) -> Any:
+def number_arguments_for(key: str) -> Any:
     def arguments() -> Mapping[str, Any]:
-        return {"number": NUMBERS[which]}
+        return {"number": NUMBERS[key]}
 
     return arguments
 
 
 page("press:methods")
-page("press:method", of("first"), sign_in=as_office)
-page("press:method", of("second"))
+page("press:method", number_arguments_for("first"), sign_in=as_office)
+page("press:method", number_arguments_for("second"))
 page("press:methods_desk", sign_in=as_office, desk=True)
 page("press:method_new", sign_in=as_office, desk=True)
-page("press:method_desk", of("second"), sign_in=as_office, desk=True)
+page("press:method_desk", number_arguments_for("second"), sign_in=as_office, desk=True)
 not_a_page("press:method_pdf", "a PDF")
 not_a_page("press:method_file", "a file for another installation")
-page("press:method_do", lambda: {**of("first")(), "what": "withdraw"}, sign_in=as_office, desk=True)
+page("press:method_do", lambda: {**number_arguments_for("first")(), "what": "withdraw"}, sign_in=as_office, desk=True)

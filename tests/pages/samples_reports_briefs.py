@@ -24,7 +24,7 @@ def as_office(client: Client) -> None:
 
 
 @world
-def briefs_in_small() -> None:
+def create_briefs() -> None:
     """Create a draft brief and a published one, both based on the same matters."""
     clerk = Viewer(ref="login:made-up", grants=tuple(Grant(verb, "BG/") for verb in ROLES["office"].verbs))
     now = timezone.now()
@@ -38,21 +38,21 @@ def briefs_in_small() -> None:
     brief.publish_brief(number=NUMBERS["public"], by=clerk, now=now)
 
 
-def draft() -> dict[str, Any]:
+def get_draft_arguments() -> dict[str, Any]:
     return {"number": NUMBERS["draft"]}
 
 
-def public() -> dict[str, Any]:
+def get_public_arguments() -> dict[str, Any]:
     return {"number": NUMBERS["public"]}
 
 
 page("reports:briefs")
-page("reports:brief", public)
-page("reports:brief_rows", lambda: public() | {"what": "voices"})
+page("reports:brief", get_public_arguments)
+page("reports:brief_rows", lambda: get_public_arguments() | {"what": "voices"})
 page("reports:briefs_desk", sign_in=as_office, desk=True)
-page("reports:brief_desk", draft, sign_in=as_office, desk=True)
-page("reports:brief_choose", draft, sign_in=as_office, desk=True)
+page("reports:brief_desk", get_draft_arguments, sign_in=as_office, desk=True)
+page("reports:brief_choose", get_draft_arguments, sign_in=as_office, desk=True)
 not_a_page("reports:brief_pdf", "a PDF")
-page("reports:brief_desk", public, sign_in=as_office, desk=True, query="?do=answer")
+page("reports:brief_desk", get_public_arguments, sign_in=as_office, desk=True, query="?do=answer")
 page("reports:briefs_desk", sign_in=as_office, desk=True, query="?do=new")
-page("reports:brief_do", lambda: draft() | {"what": "publish"}, sign_in=as_office, desk=True)
+page("reports:brief_do", lambda: get_draft_arguments() | {"what": "publish"}, sign_in=as_office, desk=True)

@@ -18,7 +18,7 @@ def as_office(client: Client) -> None:
 
 
 @world
-def shapes() -> None:
+def add_community_shapes() -> None:
     """Two communities with a shape, so that there is something to draw."""
     for code, east in (("GH", 120.10), ("YX", 120.12)):
         ring = [[east, 30.1], [east + 0.02, 30.1], [east + 0.02, 30.115], [east, 30.115], [east, 30.1]]
@@ -26,13 +26,13 @@ def shapes() -> None:
         Place.objects.filter(path=f"BG/{code}/").update(shape=shape)
 
 
-def this_month() -> dict[str, Any]:
+def name_this_month() -> dict[str, Any]:
     return {"text": f"{to_local_date(timezone.now()):%Y-%m}"}
 
 
-page("reports:month", this_month, sign_in=as_office, desk=True)
-page("reports:month_rows", lambda: this_month() | {"what": "heard"}, sign_in=as_office, desk=True)
-page("reports:month", this_month, sign_in=as_office, desk=True, query="?do=note&section=late")
+page("reports:month", name_this_month, sign_in=as_office, desk=True)
+page("reports:month_rows", lambda: name_this_month() | {"what": "heard"}, sign_in=as_office, desk=True)
+page("reports:month", name_this_month, sign_in=as_office, desk=True, query="?do=note&section=late")
 page("reports:community", sign_in=as_office, desk=True)
 page("reports:figure_rows", lambda: {"what": "due"}, sign_in=as_office, desk=True)
 not_a_page("reports:office_list", "leads to the staff list of matters")

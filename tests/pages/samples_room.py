@@ -29,7 +29,7 @@ ROOMS: dict[str, str] = {}
 
 
 @world
-def three_rooms() -> None:
+def create_three_rooms() -> None:
     now = timezone.now()
     called_at = now - timedelta(days=8)
     start = now - timedelta(hours=1)
@@ -70,12 +70,12 @@ def three_rooms() -> None:
                 actions.sign_out_attendee(seat=seat, **acting)
 
 
-def of(which: str) -> Any:
-    return lambda: {"number": ROOMS[which]}
+def name_room(stage: str) -> Any:
+    return lambda: {"number": ROOMS[stage]}
 
 
 for _which in ("before", "voting", "few"):
-    page("deliberation:room", of(_which), sign_in=as_secretary, desk=True)
+    page("deliberation:room", name_room(_which), sign_in=as_secretary, desk=True)
 page(
     "deliberation:wrong_seat",
     lambda: {

@@ -37,7 +37,8 @@ def get_or_create_round(kind: str) -> Round:
     people = list_person_targets(Person.objects.filter(name__in=["王桂芳", "李志强"]))
 
     (round_,) = create_rounds(kind=kind, terms=terms, targets=TargetList("people", people), by=SYSTEM, now=now)
-    record_stop_outcomes(stops=list(round_.stops.filter(person__name="李志强")), outcome="skipped", by=SYSTEM, now=now)
+    skipped_stops = list(round_.stops.filter(person__name="李志强"))
+    record_stop_outcomes(stops=skipped_stops, outcome="skipped", by=SYSTEM, now=now)
     return round_
 
 
@@ -50,7 +51,7 @@ def name_stop() -> dict[str, Any]:
     return {"uuid": get_or_create_round("welfare").stops.get(person__name="王桂芳").uuid}
 
 
-def with_stops() -> dict[str, Any]:
+def create_stops() -> dict[str, Any]:
     name_stop()
     return {}
 
@@ -77,7 +78,8 @@ def as_wang(client: Client) -> None:
 def name_call() -> dict[str, Any]:
     call = {"channel": "call", "finding": "reached", "source": CALL_SOURCE, "source_uuid": UUID(int=1)}
     person = Person.objects.get(name="李志强")
-    return {"uuid": ContactRecord.objects.get_or_create(person=person, defaults={"at": timezone.now()}, **call)[0].uuid}
+    contact, _created = ContactRecord.objects.get_or_create(person=person, defaults={"at": timezone.now()}, **call)
+    return {"uuid": contact.uuid}
 
 
 page("people:undo_call", name_call, sign_in=as_worker, desk=True)
@@ -87,12 +89,12 @@ for _kind in ("welfare", "call", "pairing"):
     page("rounds:round", partial(name_round, _kind), sign_in=as_worker, desk=True)
 page("rounds:round", partial(name_round, "check"), query="?print=1", sign_in=as_worker)
 page("rounds:list", sign_in=as_worker, desk=True)
-page("rounds:doors", with_stops, sign_in=as_worker, desk=True)
+page("rounds:doors", create_stops, sign_in=as_worker, desk=True)
 page("rounds:door", name_stop, sign_in=as_worker, desk=True)
 page("rounds:link", partial(name_round, "welfare"), sign_in=as_worker, desk=True)
 page("rounds:reply", name_reply, sign_in=as_worker, desk=True)
 page("rounds:shell", desk=True)
-page("rounds:own", with_stops, sign_in=as_wang)
+page("rounds:own", create_stops, sign_in=as_wang)
 page("rounds:reply_by_card", name_stop, sign_in=as_wang)
 page("rounds:reply_by_link", name_link)
 not_a_page("rounds:pack", "JSON for the script of the doors")

@@ -28,10 +28,11 @@ COUNTS = build_sheet("人口统计表", "指标 人数 其中：女", "老年人
 
 def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
     sign_in(Client())
-    return get_viewer_by_ref(f"login:{Login.objects.get(username=username).uuid}", today=to_local_date(timezone.now()))
+    login = Login.objects.get(username=username)
+    return get_viewer_by_ref(f"login:{login.uuid}", today=to_local_date(timezone.now()))
 
 
-def _start(workbook: bytes, title: str, path: str, by: Viewer) -> Fill:
+def _get_or_start_fill(workbook: bytes, title: str, path: str, by: Viewer) -> Fill:
     existing_fill = Fill.objects.filter(title=title, made_by=by.ref, place_path=path).order_by("pk").first()
     upload = uploads.Upload(f"{title}.xlsx", workbook)
     return existing_fill or uploads.start_form_fill(
@@ -39,19 +40,19 @@ def _start(workbook: bytes, title: str, path: str, by: Viewer) -> Fill:
     )
 
 
-def a_fill(data: bytes, title: str) -> Callable[[], dict[str, Any]]:
-    return lambda: {"uuid": _start(data, title, "BG/GH/", _find_viewer("gh-worker", as_worker)).uuid}
+def name_fill(workbook: bytes, title: str) -> Callable[[], dict[str, Any]]:
+    return lambda: {"uuid": _get_or_start_fill(workbook, title, "BG/GH/", _find_viewer("gh-worker", as_worker)).uuid}
 
 
-def a_further_sheet() -> dict[str, Any]:
-    return {**a_fill(build_workbook(), "独居老人名单")(), "number": 2}
+def name_second_sheet() -> dict[str, Any]:
+    return {**name_fill(build_workbook(), "独居老人名单")(), "number": 2}
 
 
-def a_collection() -> dict[str, Any]:
+def name_collection() -> dict[str, Any]:
     if not Collection.objects.exists():
         by = _find_viewer("office-1", as_office)
         now = timezone.now()
-        fill = _start(COUNTS, "人口统计表", "BG/", by)
+        fill = _get_or_start_fill(COUNTS, "人口统计表", "BG/", by)
         opened_form = open_stored_form_file(fill, by, now)
 
         assert opened_form
@@ -65,11 +66,11 @@ def a_collection() -> dict[str, Any]:
     return {"uuid": Collection.objects.get().uuid}
 
 
-def an_answer() -> dict[str, Any]:
-    return {"uuid": Answer.objects.get(collection__uuid=a_collection()["uuid"], place_path="BG/GH/").uuid}
+def name_answer() -> dict[str, Any]:
+    return {"uuid": Answer.objects.get(collection__uuid=name_collection()["uuid"], place_path="BG/GH/").uuid}
 
 
-def a_resident() -> dict[str, Any]:
+def name_resident() -> dict[str, Any]:
     return {"uuid": Person.objects.filter(place_path__startswith="BG/GH/").earliest("pk").uuid}
 
 
@@ -77,10 +78,10 @@ for query in ("", "?do=upload"):
     page("sheets:forms", query=query, sign_in=as_worker, desk=True)
 page("sheets:fills", sign_in=as_worker, desk=True)
 for query in ("", "?do=who", "?do=columns", "?do=layout", "?do=download"):
-    page("sheets:fill", a_fill(LIST, "老年人名册"), query=query, sign_in=as_worker, desk=True)
-page("sheets:fill", a_fill(COUNTS, "人口统计表"), sign_in=as_worker, desk=True)
-page("sheets:other_sheet", a_further_sheet, sign_in=as_worker, desk=True)
-page("sheets:for_person", a_resident, sign_in=as_worker, desk=True)
+    page("sheets:fill", name_fill(LIST, "老年人名册"), query=query, sign_in=as_worker, desk=True)
+page("sheets:fill", name_fill(COUNTS, "人口统计表"), sign_in=as_worker, desk=True)
+page("sheets:other_sheet", name_second_sheet, sign_in=as_worker, desk=True)
+page("sheets:for_person", name_resident, sign_in=as_worker, desk=True)
 page("sheets:collections", sign_in=as_office, desk=True)
-page("sheets:collection", a_collection, sign_in=as_office, desk=True)
-page("sheets:answer", an_answer, sign_in=as_worker, desk=True)
+page("sheets:collection", name_collection, sign_in=as_office, desk=True)
+page("sheets:answer", name_answer, sign_in=as_worker, desk=True)

@@ -14,7 +14,7 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from tests.apps.surveys.surveys import LONG, QUESTIONS, asked_of, closed, finished
+from tests.apps.surveys.surveys import LONG, QUESTIONS, close_small_survey, open_sampled_survey, publish_answered_survey
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
 
@@ -27,7 +27,7 @@ def as_office(client: Client) -> None:
 
 
 @world
-def surveys_in_small() -> None:
+def create_surveys() -> None:
     """A draft, an open, a finished and a closed survey, and one with long questions."""
     now = timezone.now()
     today = to_local_date(now)
@@ -45,45 +45,45 @@ def surveys_in_small() -> None:
             lifecycle.add_survey_question(number=survey.thread.number, asked=question, by=clerk)
 
     lifecycle.open_survey(number=NUMBERS["open"], by=clerk, now=now)
-    NUMBERS["done"] = finished(place, clerk, 60, questions=(*QUESTIONS, *LONG)).thread.number
-    NUMBERS["closed"] = closed(place, clerk).thread.number
-    NUMBERS["long"] = asked_of(place, clerk, 12, questions=LONG).thread.number
+    NUMBERS["done"] = publish_answered_survey(place, clerk, 60, questions=(*QUESTIONS, *LONG)).thread.number
+    NUMBERS["closed"] = close_small_survey(place, clerk).thread.number
+    NUMBERS["long"] = open_sampled_survey(place, clerk, 12, questions=LONG).thread.number
 
 
-def draft() -> dict[str, Any]:
+def name_draft_survey() -> dict[str, Any]:
     return {"number": NUMBERS["draft"]}
 
 
-def done() -> dict[str, Any]:
+def name_finished_survey() -> dict[str, Any]:
     return {"number": NUMBERS["done"]}
 
 
-def open_one() -> dict[str, Any]:
+def name_open_survey() -> dict[str, Any]:
     return {"number": NUMBERS["open"]}
 
 
 page("surveys:list")
-page("surveys:survey", done)
-page("surveys:survey", open_one)
-page("surveys:answer", open_one)
+page("surveys:survey", name_finished_survey)
+page("surveys:survey", name_open_survey)
+page("surveys:answer", name_open_survey)
 page("surveys:answer", lambda: {"number": NUMBERS["long"]})
-page("surveys:open", open_one)
+page("surveys:open", name_open_survey)
 page("surveys:list_desk", sign_in=as_office, desk=True)
-page("surveys:desk", draft, sign_in=as_office, desk=True)
-page("surveys:desk", open_one, sign_in=as_office, desk=True)
-page("surveys:stack", lambda: open_one() | {"stack": STACK}, sign_in=as_office, desk=True)
-page("surveys:desk", done, sign_in=as_office, desk=True)
+page("surveys:desk", name_draft_survey, sign_in=as_office, desk=True)
+page("surveys:desk", name_open_survey, sign_in=as_office, desk=True)
+page("surveys:stack", lambda: name_open_survey() | {"stack": STACK}, sign_in=as_office, desk=True)
+page("surveys:desk", name_finished_survey, sign_in=as_office, desk=True)
 page("surveys:preview", lambda: {"number": NUMBERS["closed"]}, sign_in=as_office, desk=True)
-page("surveys:change", draft, sign_in=as_office, desk=True)
-page("surveys:change", open_one, sign_in=as_office, desk=True)
-page("surveys:sample", draft, sign_in=as_office, desk=True)
-page("surveys:doors", done, sign_in=as_office, desk=True)
-page("surveys:words", done, sign_in=as_office, desk=True)
+page("surveys:change", name_draft_survey, sign_in=as_office, desk=True)
+page("surveys:change", name_open_survey, sign_in=as_office, desk=True)
+page("surveys:sample", name_draft_survey, sign_in=as_office, desk=True)
+page("surveys:doors", name_finished_survey, sign_in=as_office, desk=True)
+page("surveys:words", name_finished_survey, sign_in=as_office, desk=True)
 not_a_page("surveys:notice", "a PDF")
 for name in ("csv", "codebook"):
     not_a_page(f"surveys:{name}", "a file")
-page("surveys:desk", draft, sign_in=as_office, desk=True, query="?do=add")
-page("surveys:sample", draft, sign_in=as_office, desk=True, query="?do=announce")
-page("surveys:forms", open_one, sign_in=as_office, desk=True, query="?what=counter")
+page("surveys:desk", name_draft_survey, sign_in=as_office, desk=True, query="?do=add")
+page("surveys:sample", name_draft_survey, sign_in=as_office, desk=True, query="?do=announce")
+page("surveys:forms", name_open_survey, sign_in=as_office, desk=True, query="?what=counter")
 for name in ("new_stack", "do"):
     not_a_page(f"surveys:{name}", "a button; asked for by hand it leads back to the survey")

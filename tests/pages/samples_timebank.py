@@ -24,20 +24,20 @@ from tests.pages.samples_voice import as_office, as_worker
 HOUR = timedelta(hours=1)
 
 
-def _keeper(name: str) -> Viewer:
+def _build_hours_keeper(name: str) -> Viewer:
     return Viewer(ref=f"login:{name}", name=name, grants=(Grant("hours.keep", "BG/GH/"),))
 
 
 @world
-def helps() -> None:
+def create_help_in_every_state() -> None:
     """Everything between two neighbours: asked, planned, given, to approve, credited, and held because of a circle."""
     wang = Person.objects.get(name="王桂芳")
     li = Person.objects.get(name="李志强")
-    planner, confirmer, approver = (_keeper(name) for name in "abc")
+    planner, confirmer, approver = (_build_hours_keeper(name) for name in "abc")
     now = timezone.now()
 
-    def help_given(helper: Person, served: Person, days: int, steps: int) -> None:
-        began_at = now - timedelta(days=days)
+    def help_given(helper: Person, served: Person, days_ago: int, steps: int) -> None:
+        began_at = now - timedelta(days=days_ago)
         plan = HelpPlan("visit", helper, served, began_at, began_at + HOUR)
         session = helping.schedule_help_session(plan=plan, place_path="BG/GH/3/", by=planner, now=began_at - HOUR)
         if steps > 0:
@@ -54,9 +54,8 @@ def helps() -> None:
     help_given(li, wang, 1, 3)
 
     # The help above is up to five days old, so in the first days of January it falls into last year.
-    certificates.issue_hours_certificate(
-        person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=planner, now=now
-    )
+    year = now.year - 1 if now.timetuple().tm_yday < 6 else now.year
+    certificates.issue_hours_certificate(person=wang, year=year, by=planner, now=now)
 
     helping.request_or_offer_help(
         person=wang, service="clinic", words="星期三上午", is_offer=False, by=planner, now=now
@@ -67,20 +66,20 @@ def helps() -> None:
     helping.request_or_offer_help(person=li, service="repairs", words="", is_offer=True, by=planner, now=now)
 
 
-def at(state: str) -> Callable[[], Mapping[str, Any]]:
+def name_help_in_state(state: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"uuid": Help.objects.filter(state=state).order_by("pk")[0].uuid}
 
 
-def wang() -> Mapping[str, Any]:
+def name_wang() -> Mapping[str, Any]:
     return {"uuid": Person.objects.get(name="王桂芳").uuid}
 
 
-def asked() -> Mapping[str, Any]:
+def name_application() -> Mapping[str, Any]:
     return {"uuid": Application.objects.order_by("pk")[0].uuid}
 
 
 @world
-def a_team() -> None:
+def create_team() -> None:
     community = Place.objects.get(path="BG/GH/")
     now = timezone.now()
     team_group = groups.create_group(key="GH:team", kind="team", name="桂花义工队", place=community, by=SYSTEM, now=now)
@@ -88,18 +87,18 @@ def a_team() -> None:
 
 
 @world
-def a_settlement() -> None:
+def create_clearing() -> None:
     lines = {"BG/GH/": 90, "BG/YX/": -90}
     clearing = Clearing.objects.create(lines=canon.to_canonical_json(lines), drawn_by="a", drawn_at=timezone.now())
     for place in Place.objects.filter(path__in=lines):
         clearing.signatures.create(place=place)
 
 
-def team() -> Mapping[str, Any]:
+def name_team() -> Mapping[str, Any]:
     return {"uuid": Group.objects.get(key="GH:team").uuid}
 
 
-def proof() -> Mapping[str, Any]:
+def name_proof() -> Mapping[str, Any]:
     return {"uuid": Proof.objects.get().uuid}
 
 
@@ -109,25 +108,31 @@ page("timebank:proof", query="?number=MGSW-HEM3-20E7", status=422)
 not_a_page("timebank:proof_pdf", "a PDF")
 page("timebank:rules", sign_in=as_office, desk=True)
 page("timebank:teams", sign_in=as_office, desk=True)
-page("timebank:team", team, sign_in=as_office, desk=True)
+page("timebank:team", name_team, sign_in=as_office, desk=True)
 page("timebank:mine", sign_in=as_resident)
 page("my-year", sign_in=as_resident)
 for what in ("donate", "gift", "grant", "redeem"):
     page("timebank:use", lambda what=what: {"what": what}, query=f"?{what}", sign_in=as_resident)
 not_a_page("timebank:card_door", "leads on")
-page("timebank:own_help", at("planned"), sign_in=as_resident)
-page("timebank:own_help", at("asked"), query="?asked", sign_in=as_resident)
+page("timebank:own_help", name_help_in_state("planned"), sign_in=as_resident)
+page("timebank:own_help", name_help_in_state("asked"), query="?asked", sign_in=as_resident)
 not_a_page("timebank:mine_pdf", "a PDF")
 page("timebank:desk", sign_in=as_worker, desk=True)
 page("timebank:desk", query="?state=asked", sign_in=as_worker, desk=True)
 page("timebank:plan", sign_in=as_worker, desk=True)
 page("timebank:report", sign_in=as_worker, desk=True)
 page("timebank:find", sign_in=as_worker, desk=True)
-page("timebank:account", wang, sign_in=as_worker, desk=True)
+page("timebank:account", name_wang, sign_in=as_worker, desk=True)
 for what in ("donate", "gift", "writeoff", "close"):
-    page("timebank:use_desk", lambda what=what: wang() | {"what": what}, query=f"?{what}", sign_in=as_worker, desk=True)
+    page(
+        "timebank:use_desk",
+        lambda what=what: name_wang() | {"what": what},
+        query=f"?{what}",
+        sign_in=as_worker,
+        desk=True,
+    )
 page("timebank:applications", sign_in=as_worker, desk=True)
-page("timebank:application", asked, sign_in=as_worker, desk=True)
+page("timebank:application", name_application, sign_in=as_worker, desk=True)
 page("timebank:clearings", sign_in=as_office, desk=True)
 for name in ("bank_pdf", "card_pdf", "team_pdf", "clearing_pdf"):
     not_a_page(f"timebank:{name}", "a PDF")
@@ -136,7 +141,7 @@ not_a_page("year-for-her", "a PDF")
 not_a_page("timebank:account_pdf", "a PDF")
 not_a_page("timebank:slip_pdf", "a PDF")
 for state in ("asked", "planned", "given", "confirmed", "held", "credited"):
-    page("timebank:help", at(state), query=f"?{state}", sign_in=as_worker, desk=True)
-page("timebank:help", at("planned"), query="?do=given", sign_in=as_worker, desk=True)
+    page("timebank:help", name_help_in_state(state), query=f"?{state}", sign_in=as_worker, desk=True)
+page("timebank:help", name_help_in_state("planned"), query="?do=given", sign_in=as_worker, desk=True)
 page("timebank:rules", query="?do=choose", sign_in=as_office, desk=True)
 page("timebank:clearing", lambda: {"uuid": Clearing.objects.get().uuid}, sign_in=as_office, desk=True)

@@ -41,9 +41,9 @@ STACK = "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c001"
 
 
 @world
-def a_year_in_small() -> None:
+def create_voices_and_matters() -> None:
     """One matter on its way, one done and waiting to be judged, one voice nobody has answered."""
-    town = street.build()
+    town = street.build_world()
     now = timezone.now()
     due_on = to_local_date(now) + timedelta(days=2)
 
@@ -57,7 +57,7 @@ def a_year_in_small() -> None:
             place=town.door,
             speaker=speaker,
             where=ProblemLocation("3 幢二楼", for_unit=True),
-            photos=[Photo(street.photo())],
+            photos=[Photo(street.build_jpeg())],
         )
         NUMBERS[state] = slip.voice.thread.number
 
@@ -135,18 +135,18 @@ def a_year_in_small() -> None:
         number=NUMBERS["done"],
         commitment=Commitment.objects.get(matter__thread__number=NUMBERS["done"]).uuid,
         text="换了一段水管",
-        photos=[Photo(street.photo())],
+        photos=[Photo(street.build_jpeg())],
         by=town.unit,
         now=now,
     )
 
 
-def sheet_of(form: str) -> dict[str, Any]:
+def name_sheet(form: str) -> dict[str, Any]:
     return {"code": Sheet.objects.get(form=form).code}
 
 
 @world
-def a_diary() -> None:
+def create_diary_entries() -> None:
     """An entry with a tagged person, a follow-up and a voice made from it; and a colleague's handed-over diary."""
     now = timezone.now()
     worker = build_login_viewer(Login.objects.get(username="gh-worker"), today=to_local_date(now))
@@ -178,32 +178,32 @@ def a_diary() -> None:
     hand_over_diary(successor=Login.objects.get(username="gh-worker").uuid, by=colleague_viewer, now=now)
 
 
-def colleague() -> dict[str, Any]:
+def name_colleague() -> dict[str, Any]:
     return {"uuid": Login.objects.get(username="gh-colleague").uuid}
 
 
-def wang() -> dict[str, Any]:
+def name_wang() -> dict[str, Any]:
     return {"uuid": Person.objects.get(name="王桂芳").uuid}
 
 
-def of(which: str) -> dict[str, Any]:
+def name_voice(which: str) -> dict[str, Any]:
     return {"number": NUMBERS[which]}
 
 
-def _as(client: Client, name: str, role: str | None, path: str) -> None:
+def _sign_in(client: Client, name: str, role: str | None, path: str) -> None:
     client.cookies.update(signed_in(name, role, Place.objects.get(path=path)).cookies)
 
 
 def as_worker(client: Client) -> None:
-    _as(client, "gh-worker", "worker", "BG/GH/")
+    _sign_in(client, "gh-worker", "worker", "BG/GH/")
 
 
 def as_unit(client: Client) -> None:
-    _as(client, "unit-gh-property", None, "BG/GH/")
+    _sign_in(client, "unit-gh-property", None, "BG/GH/")
 
 
 def as_office(client: Client) -> None:
-    _as(client, "office-1", "office", "BG/")
+    _sign_in(client, "office-1", "office", "BG/")
 
 
 def with_slip(which: str, client: Client) -> None:
@@ -213,7 +213,7 @@ def with_slip(which: str, client: Client) -> None:
     client.cookies["session"] = session.session_key
 
 
-running, done, waiting = (partial(of, state) for state in ("running", "done", "waiting"))
+running, done, waiting = (partial(name_voice, state) for state in ("running", "done", "waiting"))
 her_slip = partial(with_slip, "done")
 
 page("voice:say")
@@ -239,7 +239,7 @@ page("voice:paste_chat", sign_in=as_worker, desk=True)
 page("voice:stack", lambda: {"stack": STACK}, sign_in=as_worker, desk=True)
 page("voice:sheets", sign_in=as_worker, desk=True)
 for form in Sheet.Form.values:
-    page("voice:sheet", partial(sheet_of, form), sign_in=as_worker, desk=True)
+    page("voice:sheet", partial(name_sheet, form), sign_in=as_worker, desk=True)
 page("voice:hers", waiting, sign_in=as_worker, desk=True)
 page("voice:who", waiting, sign_in=as_worker, desk=True)
 page("diary:diary", sign_in=as_worker, desk=True)
@@ -252,8 +252,8 @@ page("diary:entry", lambda: {"uuid": ENTRY}, query="?do=draw", sign_in=as_worker
 page("diary:shell", desk=True)
 page("diary:note_shell", desk=True)
 page("diary:handover", sign_in=as_worker, desk=True)
-page("diary:handed", colleague, sign_in=as_worker, desk=True)
-page("diary:about", wang, sign_in=as_worker, desk=True)
+page("diary:handed", name_colleague, sign_in=as_worker, desk=True)
+page("diary:about", name_wang, sign_in=as_worker, desk=True)
 for volume in ("volume", "part", "volume_of", "part_of"):
     not_a_page(f"diary:{volume}", "a PDF")
 not_a_page("voice:her_photo", "a photo")

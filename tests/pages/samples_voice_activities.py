@@ -16,7 +16,7 @@ from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from tests.apps.culture.activity_setup import NAMES, Class, neighbours, room
+from tests.apps.culture.activity_setup import NAMES, Class, add_neighbours, get_or_create_room
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 
@@ -25,10 +25,10 @@ FESTIVAL = "桂花睦邻节"
 
 
 @world
-def activities() -> None:
+def create_activities() -> None:
     community = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    people = neighbours(community, 5)
+    people = add_neighbours(community, 5)
 
     description = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
     course = Class(community, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=description)
@@ -42,7 +42,7 @@ def activities() -> None:
         cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **details)
 
     description = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
-    festival = Class(community, day=0, kind="festival", room=room("桂花园", None), words=description)
+    festival = Class(community, day=0, kind="festival", room=get_or_create_room("桂花园", None), words=description)
     Class(
         community,
         day=0,
@@ -58,7 +58,7 @@ def activities() -> None:
     planning.record_activity_money(sums=money_lines, number=festival.number, by=SYSTEM, now=now)
 
 
-def of(title, **more):
+def name_activity(title, **more):
     return lambda: {"number": Activity.objects.get(title=title).number, **more}
 
 
@@ -69,35 +69,36 @@ def as_pupil(client: Client) -> None:
 
 def with_receipt(client: Client) -> None:
     details = {"name": "杨小梅", "door": "5 幢 302", "phone": "00000001078", "key": "sample"}
-    assert client.post(f"/activities/{of(COURSE)()['number']}/join/", details).status_code == 302
+    number = Activity.objects.get(title=COURSE).number
+    assert client.post(f"/activities/{number}/join/", details).status_code == 302
 
 
 office = partial(page, sign_in=as_office, desk=True)
 page("culture:activities")
-page("culture:activity", of(COURSE), sign_in=as_pupil)
-page("culture:activity", of(COURSE), query="?counter", sign_in=as_office)
-page("culture:activity", of(FESTIVAL), query="?festival")
-page("culture:activity", of(COURSE), query="?scanned")
-page("culture:join", of(COURSE))
-page("culture:join_shift", of(FESTIVAL))
-page("culture:receipt", of(COURSE))
-page("culture:receipt", of(COURSE), query="?kept", sign_in=with_receipt)
-page("group-post", of(FESTIVAL))
-office("group-post", of(COURSE), query="?drawn")
+page("culture:activity", name_activity(COURSE), sign_in=as_pupil)
+page("culture:activity", name_activity(COURSE), query="?counter", sign_in=as_office)
+page("culture:activity", name_activity(FESTIVAL), query="?festival")
+page("culture:activity", name_activity(COURSE), query="?scanned")
+page("culture:join", name_activity(COURSE))
+page("culture:join_shift", name_activity(FESTIVAL))
+page("culture:receipt", name_activity(COURSE))
+page("culture:receipt", name_activity(COURSE), query="?kept", sign_in=with_receipt)
+page("group-post", name_activity(FESTIVAL))
+office("group-post", name_activity(COURSE), query="?drawn")
 not_a_page("group-picture", "a PNG")
 office("culture:desk")
 office("culture:new")
-office("culture:keep", of(COURSE))
-office("culture:keep", of(FESTIVAL), query="?festival")
-office("culture:occasion", of(COURSE, order=1))
-office("culture:occasion", of(COURSE, order=4), query="?coming")
-office("culture:occasion", of(COURSE, order=1), query="?do=roll")
-office("culture:sign_ups", of(COURSE))
-office("culture:sign_ups", of(COURSE), query="?do=come")
-office("culture:helpers", of(COURSE))
-office("culture:check_sign_ups", of(COURSE))
-office("culture:paste_sign_ups", of(COURSE))
-office("culture:paste_helpers", of(COURSE, order=4))
+office("culture:keep", name_activity(COURSE))
+office("culture:keep", name_activity(FESTIVAL), query="?festival")
+office("culture:occasion", name_activity(COURSE, order=1))
+office("culture:occasion", name_activity(COURSE, order=4), query="?coming")
+office("culture:occasion", name_activity(COURSE, order=1), query="?do=roll")
+office("culture:sign_ups", name_activity(COURSE))
+office("culture:sign_ups", name_activity(COURSE), query="?do=come")
+office("culture:helpers", name_activity(COURSE))
+office("culture:check_sign_ups", name_activity(COURSE))
+office("culture:paste_sign_ups", name_activity(COURSE))
+office("culture:paste_helpers", name_activity(COURSE, order=4))
 not_a_page("culture:notice", "a PDF")
 not_a_page("culture:paper", "a PDF")
 not_a_page("culture:draw", "the list and the script as text")

@@ -20,11 +20,11 @@ from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page, world
-from tests.pages.samples_voice import as_office, as_worker, of
+from tests.pages.samples_voice import as_office, as_worker, name_voice
 
 
 @world
-def duties() -> None:
+def create_duty_records() -> None:
     place = Place.objects.get(path="BG/GH/")
     by = Viewer(
         ref=f"login:{Login.objects.get(username='gh-colleague').uuid}",
@@ -32,7 +32,8 @@ def duties() -> None:
     )
     acting = {"by": by, "now": timezone.now()}
 
-    number = intake.record_voice(words="征地补偿没有给够", channel="counter", place=place, **acting).voice.thread.number
+    slip = intake.record_voice(words="征地补偿没有给够", channel="counter", place=place, **acting)
+    number = slip.voice.thread.number
     petitions.receive_petition(number=number, **acting)
     petitions.issue_petition_letter(number=number, verb=ACCEPTED, **acting)
     petitions.record_petition_letter_delivery(number=number, on=timezone.localdate(), way="hand", **acting)
@@ -43,16 +44,16 @@ def duties() -> None:
     )
 
 
-def petition() -> dict[str, str]:
+def name_petition() -> dict[str, str]:
     return {"number": Petition.objects.earliest("pk").voice.thread.number}
 
 
 office = partial(page, sign_in=as_office, desk=True)
 office("voice:petitions")
 office("voice:petition_rules")
-office("voice:petition_desk", petition)
-office("voice:petition_new", partial(of, "waiting"))
-page("voice:petition", petition, sign_in=as_office)
+office("voice:petition_desk", name_petition)
+office("voice:petition_new", partial(name_voice, "waiting"))
+page("voice:petition", name_petition, sign_in=as_office)
 office("data_protection:desk")
 office("data_protection:new", lambda: {"kind": "audit"})
 office("data_protection:new", lambda: {"kind": "access"}, query="?access")

@@ -13,24 +13,24 @@ from mulin.apps.mediation.models import Case
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.governance.meeting_setup import Sitting, person, supervisor
+from tests.apps.governance.meeting_setup import Sitting, add_resident, appoint_supervisor
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 
 
 @world
-def self_government() -> None:
+def create_governance_records() -> None:
     place = Place.objects.get(path="BG/GH/")
     now = timezone.now()
     today = timezone.localdate()
 
-    initiator, *_others = (person(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
+    initiator, *_others = (add_resident(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
     demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=initiator, by=SYSTEM, now=now)
     mandates.record_mandate(
         place=place, subjects=["report"], record="记录本", starts_on=today, ends_on=today, by=SYSTEM, now=now
     )
 
-    sitting = Sitting(place, "yearly_appraisal", "representative", 16, now).open(supervisor(place))
+    sitting = Sitting(place, "yearly_appraisal", "representative", 16, now).open(appoint_supervisor(place))
     appraisals.record_committee_ratings(
         votes=dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (12, 3, 1)), **sitting.how
     )
@@ -48,11 +48,11 @@ def self_government() -> None:
     mediation.draft_mediation_agreement(text="重做防水", perform_by=today, **acting)
 
 
-def number_of(model):
+def name_first(model):
     return lambda: {"number": model.objects.earliest("pk").thread.number}
 
 
-def appraisal(**more):
+def name_appraisal(**more):
     return lambda: {"number": Review.objects.earliest("pk").meeting.thread.number, **more}
 
 
@@ -60,22 +60,22 @@ community = partial(dict, code="GH")
 office = partial(page, sign_in=as_office, desk=True)
 page("governance:overview")
 page("governance:community", community)
-page("governance:demand", number_of(Demand))
-page("governance:mandate", number_of(Mandate))
+page("governance:demand", name_first(Demand))
+page("governance:mandate", name_first(Mandate))
 office("governance:overview")
 office("governance:overview", query="?list=demands")
 office("governance:community", community)
 office("governance:start", community)
-office("governance:demand", number_of(Demand))
-office("governance:mandate", number_of(Mandate))
-office("governance:rating", number_of(Review))
-page("governance:rating", number_of(Review))
+office("governance:demand", name_first(Demand))
+office("governance:mandate", name_first(Mandate))
+office("governance:rating", name_first(Review))
+page("governance:rating", name_first(Review))
 office("governance:grant", community)
-office("governance:item", appraisal(order=1))
-office("governance:rate", appraisal())
+office("governance:item", name_appraisal(order=1))
+office("governance:rate", name_appraisal())
 office("mediation:cases")
 office("mediation:new")
-office("mediation:case", number_of(Case))
-office("mediation:case", number_of(Case), query="?do=agreement_signed")
+office("mediation:case", name_first(Case))
+office("mediation:case", name_first(Case), query="?do=agreement_signed")
 for name in ("governance:demand_pdf", "governance:rating_pdf", "governance:ballot_pdf", "mediation:paper"):
     not_a_page(name, "a PDF")

@@ -26,7 +26,7 @@ VOTER = "宣小民"
 
 
 @world
-def elections() -> None:
+def create_elections() -> None:
     poll = Poll(Group.objects.get(key=PREPARING), "residents", days=20).seven()
     voter = add_person(name=VOTER, place=poll.row.place, birth_year=1950, by=SYSTEM, now=poll.now)
     candidates.update_candidate_profile(
@@ -43,10 +43,8 @@ def elections() -> None:
     voters.object_to_voter_list(person=voter, text="名单上漏了我的邻居", **poll.how)
 
     place = Place.objects.get(path="BG/YX/")
-    poll = Poll(
-        create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now()),
-        "party",
-    )
+    branch = create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now())
+    poll = Poll(branch, "party")
 
     voters.register_voters(people=[f"党员{index}" for index in range(12)], ground="member", **poll.how)
     poll.seven(checker="").vote(["o-oooo-"] * 12)
@@ -57,20 +55,18 @@ def elections() -> None:
     poll.table(("唱票老吴", "小钱", "小孙", "监票老郑"), on_paper=True)
 
 
-def of(key, **more):
-    return lambda: {"number": Election.objects.get(group__key=key).thread.number, **more}
+def name_election(group_key, **more):
+    return lambda: {"number": Election.objects.get(group__key=group_key).thread.number, **more}
 
 
-def seat(role, table=1):
+def get_seat(role, table=1):
     return Seat.objects.filter(role=role, table__order=table, table__election__group__key=COUNTING).latest("pk")
 
 
-def sit(role, client: Client, table=1) -> None:
-    counting.unbind_counting_seat_from_device(seat=seat(role, table))  # every sweep comes with a device of its own
-    assert (
-        client.post("/count/", {"code": counting.compute_counting_seat_access_code(seat(role, table))}).status_code
-        == 302
-    )
+def take_seat(role, client: Client, table=1) -> None:
+    counting.unbind_counting_seat_from_device(seat=get_seat(role, table))  # every sweep comes with a device of its own
+    code = counting.compute_counting_seat_access_code(get_seat(role, table))
+    assert client.post("/count/", {"code": code}).status_code == 302
 
 
 def as_voter(client: Client) -> None:
@@ -81,31 +77,39 @@ def as_voter(client: Client) -> None:
 office = partial(page, sign_in=as_office, desk=True)
 page("election:elections")
 page("meetings:procedure", partial(dict, code="residents"))
-page("election:election", of(COUNTING))
-page("election:wall", of(COUNTING), sign_in=as_office)
-page("election:mine", of(PREPARING), sign_in=as_voter)
+page("election:election", name_election(COUNTING))
+page("election:wall", name_election(COUNTING), sign_in=as_office)
+page("election:mine", name_election(PREPARING), sign_in=as_voter)
 page("election:door")
 page("election:shell")
 for _role in ("first", "scrutineer"):
     page(
-        "election:seat", lambda role=_role: {"uuid": seat(role).uuid}, query=f"?as={_role}", prepare=partial(sit, _role)
+        "election:seat",
+        lambda role=_role: {"uuid": get_seat(role).uuid},
+        query=f"?as={_role}",
+        prepare=partial(take_seat, _role),
     )
-page("election:seat", lambda: {"uuid": seat("first", 2).uuid}, query="?as=sums", prepare=partial(sit, "first", table=2))
+page(
+    "election:seat",
+    lambda: {"uuid": get_seat("first", 2).uuid},
+    query="?as=sums",
+    prepare=partial(take_seat, "first", table=2),
+)
 office("election:desk")
 office("election:new")
 office("meetings:change_procedure", partial(dict, code="residents"))
 for _name in ("keep", "register", "candidates", "day"):
-    office(f"election:{_name}", of(PREPARING))
-office("election:many", of(PREPARING), query="?place=BG/GH/")
-office("election:voter", lambda: of(PREPARING)() | {"uuid": Voter.objects.earliest("pk").uuid})
-office("election:many", of(PREPARING))
-office("election:register", of(PREPARING), query="?view=objections")
-office("election:candidate", of(PREPARING, order=1))
-office("election:candidate", of(PREPARING, order=1), query="?do=describe")
-office("election:candidates", of(PREPARING), query="?do=nominate")
-office("election:candidates", of(PREPARING), query="?do=several")
-office("election:day", of(COUNTING), query="?counting")
-office("election:tables", of(COUNTING))
+    office(f"election:{_name}", name_election(PREPARING))
+office("election:many", name_election(PREPARING), query="?place=BG/GH/")
+office("election:voter", lambda: name_election(PREPARING)() | {"uuid": Voter.objects.earliest("pk").uuid})
+office("election:many", name_election(PREPARING))
+office("election:register", name_election(PREPARING), query="?view=objections")
+office("election:candidate", name_election(PREPARING, order=1))
+office("election:candidate", name_election(PREPARING, order=1), query="?do=describe")
+office("election:candidates", name_election(PREPARING), query="?do=nominate")
+office("election:candidates", name_election(PREPARING), query="?do=several")
+office("election:day", name_election(COUNTING), query="?counting")
+office("election:tables", name_election(COUNTING))
 for _name in ("notice", "paper", "ballots"):
     not_a_page(f"election:{_name}", "a PDF")
 for _name in ("rules", "change_rules"):

@@ -16,7 +16,7 @@ from tests.pages.samples import not_a_page, page, world
 
 
 @world
-def distances() -> None:
+def store_distance_figures() -> None:
     now = timezone.now()
     community = Place.objects.get(path="BG/GH/")
     for given_name in "甲乙丙丁戊己庚辛壬癸":

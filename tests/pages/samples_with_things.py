@@ -18,18 +18,18 @@ from mulin.core.groups.models import Group
 from mulin.core.notifications.models import Setback
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.sharing.station_setup import facility
+from tests.apps.sharing.station_setup import create_facility
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_access import _person, as_resident
 from tests.pages.samples_voice import as_worker
 
 
 @world
-def stations() -> None:
+def create_lending_stations() -> None:
     acting = {"by": SYSTEM, "now": timezone.now()}
     station, other_station = (
         stations_actions.open_lending_station(
-            facility=facility(name, Place.objects.get(path=f"BG/{code}/")),
+            facility=create_facility(name, Place.objects.get(path=f"BG/{code}/")),
             group=Group.objects.get(key=f"{code}:committee"),
             **acting,
         )
@@ -75,27 +75,27 @@ def stations() -> None:
     skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **acting)
 
 
-def of(model, **lookup):
+def name_first(model, **lookup):
     return lambda: {"uuid": model.objects.filter(**lookup).earliest("pk").uuid}
 
 
 worker = partial(page, sign_in=as_worker, desk=True)
 page("sharing:catalogue")
 page("sharing:fair")
-page("sharing:item", of(Item, kind="tool"), sign_in=as_resident)
+page("sharing:item", name_first(Item, kind="tool"), sign_in=as_resident)
 page("sharing:mine", sign_in=as_resident)
 page("timebank:skills", sign_in=as_resident)
-page("timebank:skill", of(Skill), sign_in=as_resident)
+page("timebank:skill", name_first(Skill), sign_in=as_resident)
 for _name in ("sharing:line", "sharing:open", "imports:books"):
     worker(_name)
 for _name in ("add", "loans", "boxes", "stocktake", "rules", "stock"):
-    worker(f"sharing:{_name}", of(Station))
-worker("sharing:edit", of(Item))
-worker("sharing:loan", of(Loan, item__kind="tool"))
-worker("sharing:box", of(Box))
-worker("notifications:setback", of(Setback))
-worker("sharing:edit", of(Item), query="?do=copy")
-worker("sharing:rules", of(Station), query="?do=rule")
+    worker(f"sharing:{_name}", name_first(Station))
+worker("sharing:edit", name_first(Item))
+worker("sharing:loan", name_first(Loan, item__kind="tool"))
+worker("sharing:box", name_first(Box))
+worker("notifications:setback", name_first(Setback))
+worker("sharing:edit", name_first(Item), query="?do=copy")
+worker("sharing:rules", name_first(Station), query="?do=rule")
 not_a_page("sharing:sheet", "a PDF")
 not_a_page("sharing:photo", "a photo")
 not_a_page("imports:books_form", "a CSV")

@@ -46,20 +46,20 @@ def write_up_party_day() -> dict[str, Any]:
     return {"number": Writeup.objects.get().thread.number, "order": 0}
 
 
-def with_a_party_day() -> dict[str, Any]:
+def create_party_day() -> dict[str, Any]:
     write_up_party_day()
     return {}
 
 
-def the_branch() -> dict[str, Any]:
+def name_branch() -> dict[str, Any]:
     write_up_party_day()
     return {"group": Group.objects.get(key=BRANCH_KEY).uuid}
 
 
 for name in ("worklog:list", "worklog:new", "reports:summary"):
-    page(name, with_a_party_day, sign_in=as_secretary, desk=True)
+    page(name, create_party_day, sign_in=as_secretary, desk=True)
 page("worklog:event", write_up_party_day, sign_in=as_secretary, desk=True)
-page("group", the_branch, query="?year=", sign_in=as_secretary, desk=True)
+page("group", name_branch, query="?year=", sign_in=as_secretary, desk=True)
 not_a_page("worklog:record", "a Word file")
 not_a_page("worklog:file", "a photo or a PDF")
 not_a_page("worklog:archive", "a ZIP file")

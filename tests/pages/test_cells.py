@@ -14,7 +14,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.models import Mark, Person
 from tests.pages import samples
-from tests.pages.checks import faults
+from tests.pages.checks import list_page_faults
 
 pytestmark = pytest.mark.browser
 NAMES = [f"亓{character}生" for character in "一七三九二五八六十四"]  # in the list's order
@@ -66,7 +66,7 @@ def test_thirty_cells_are_corrected_without_the_mouse_or_a_page_load(table: Page
     assert len(read_column("remark")) == 9
 
 
-def test_a_conflict_stays_in_its_cell_until_she_decides(table: Page) -> None:
+def test_conflicting_edit_stays_in_its_cell_until_the_worker_confirms_it(table: Page) -> None:
     person = Person.objects.get(name=NAMES[0])
     set_resident_column(person=person, kind="remark", value="同事写的", by=SYSTEM, now=timezone.now())
     open_first_cell(table, "mark.remark")
@@ -75,7 +75,7 @@ def test_a_conflict_stays_in_its_cell_until_she_decides(table: Page) -> None:
     table.keyboard.press("Enter")
     expect(table.get_by_role("alert")).to_contain_text("同事刚将此项改为“同事写的”，您填写的是“我写的”")
     table.keyboard.press("Escape")
-    assert not faults(table, "m", desk=True)
+    assert not list_page_faults(table, "m", desk=True)
     assert read_column("remark") == ["同事写的"]
 
     open_first_cell(table, "mark.remark")

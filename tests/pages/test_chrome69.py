@@ -11,8 +11,8 @@ from pytest_django.live_server_helper import LiveServer
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 from tests.pages import samples
-from tests.pages.chrome69 import Chrome69, started
-from tests.pages.test_photos import upright_photo
+from tests.pages.chrome69 import Chrome69, start_chrome69
+from tests.pages.test_photos import build_rotated_photo
 
 pytestmark = pytest.mark.chrome69
 STYLED = "Boolean(getComputedStyle(document.body).getPropertyValue('--brand'))"
@@ -21,14 +21,15 @@ FITS = "document.documentElement.scrollWidth <= innerWidth"
 
 @pytest.fixture
 def chrome(server: LiveServer) -> Iterator[Chrome69]:
-    with started() as window:
+    with start_chrome69() as window:
         yield window
         assert not window.errors
 
 
 def test_every_page_is_styled_and_fits_a_phone(server: LiveServer, chrome: Chrome69) -> None:
     failures = []
-    for sample in {one.name: one for one in reversed(samples.PAGES) if one.status == 200}.values():
+    first_sample_by_name = {sample.name: sample for sample in reversed(samples.PAGES) if sample.status == 200}
+    for sample in first_sample_by_name.values():
         chrome.open(server.url + sample.url(), {**sample.cookies(), "size": "xl"}, (360, 640))
         failures += [f"{sample}: {check}" for check in (STYLED, FITS) if not chrome.run(check)]
 
@@ -36,8 +37,10 @@ def test_every_page_is_styled_and_fits_a_phone(server: LiveServer, chrome: Chrom
     assert not failures
 
 
-def test_a_report_with_a_photo(server: LiveServer, chrome: Chrome69, monkeypatch: pytest.MonkeyPatch) -> None:
-    photo = upright_photo()
+def test_oversized_photo_is_scaled_down_and_sent_with_a_report(
+    server: LiveServer, chrome: Chrome69, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    photo = build_rotated_photo()
     monkeypatch.setattr(attachments, "BYTES", len(photo) // 2)
 
     chrome.open(server.url + "/say/")

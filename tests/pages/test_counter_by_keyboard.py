@@ -27,7 +27,7 @@ pytestmark = pytest.mark.browser
         pytest.param(False, 390, marks=pytest.mark.soak),
     ],
 )
-def test_a_namesake_is_chosen_on_purpose(
+def test_enter_does_not_choose_among_namesakes(
     server: LiveServer, windows: Callable[..., Page], *, script: bool, width: int
 ) -> None:
     community = Place.objects.get(code="GH")

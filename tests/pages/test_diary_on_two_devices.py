@@ -13,7 +13,15 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.pages.offline_phone import Phone, all_sent, change, cut_off, drafts, owner, write
+from tests.pages.offline_phone import (
+    Phone,
+    count_drafts,
+    cut_off,
+    edit_first_draft,
+    get_store_owner,
+    wait_until_all_sent,
+    write_draft,
+)
 
 
 @pytest.fixture
@@ -21,7 +29,7 @@ def devices(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], live_server: LiveServer, tmp_path: Path
 ) -> Iterator[tuple[Phone, Phone]]:
     cache.clear()
-    street.build()
+    street.build_world()
     phones = [
         Phone(playwright, tmp_path / name, browser_type_launch_args, live_server.url) for name in ("phone", "tablet")
     ]
@@ -34,7 +42,7 @@ def devices(
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-def test_what_two_devices_hold_arrives_once_and_whole(devices: tuple[Phone, Phone]) -> None:
+def test_offline_entries_of_two_devices_arrive_once_and_complete(devices: tuple[Phone, Phone]) -> None:
     pages = []
     for device in devices:
         device.sign_in("gh-worker")
@@ -44,27 +52,27 @@ def test_what_two_devices_hold_arrives_once_and_whole(devices: tuple[Phone, Phon
         pages.append(device.open())
     phone, tablet = pages
 
-    write(phone, "两处都有的一条", "2026-03-02T09:00")  # first in the list
-    (shared_draft,) = phone.evaluate("async o => kept.of(o)", owner(phone))
+    write_draft(phone, "两处都有的一条", "2026-03-02T09:00")  # first in the list
+    (shared_draft,) = phone.evaluate("async o => kept.of(o)", get_store_owner(phone))
     tablet.evaluate("async one => kept.put(one)", shared_draft)  # what a new device takes over from the old one
     tablet = devices[1].open()
 
     for page, name in ((phone, "手机"), (tablet, "平板")):
-        change(page, f"两处都有的一条，{name}上改过")
+        edit_first_draft(page, f"两处都有的一条，{name}上改过")
         for minute in range(3):
-            write(page, f"{name}{minute}", f"2026-03-02T10:{minute:02}")
-        assert drafts(page) == 4
+            write_draft(page, f"{name}{minute}", f"2026-03-02T10:{minute:02}")
+        assert count_drafts(page) == 4
 
     for device in devices:
         device.context.set_offline(False)
-    all_sent(phone)
-    all_sent(tablet)
+    wait_until_all_sent(phone)
+    wait_until_all_sent(tablet)
 
     for device in devices:  # the reply to the shared entry was lost, so both send it again
         page = device.open()
         page.evaluate("async one => kept.put(one)", shared_draft)
         page.evaluate("() => void dispatchEvent(new Event('online'))")
-        all_sent(page)
+        wait_until_all_sent(page)
 
     assert DiaryEntry.objects.count() == 7
     shared_entry = DiaryEntry.objects.get(uuid=shared_draft["uuid"])

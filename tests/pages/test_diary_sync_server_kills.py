@@ -11,10 +11,10 @@ from playwright.sync_api import Page, Playwright
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.live_server import SECRET, free_port, serving
-from tests.pages.offline_phone import Phone, all_sent, owner
+from tests.live_server import SECRET, find_free_port, run_live_server
+from tests.pages.offline_phone import Phone, get_store_owner, wait_until_all_sent
 
-MANY = 40
+ENTRY_COUNT = 40
 FILL = """async (many) => {
   const who = (await kept.noted("who")).owner;
   const community = document.querySelector("[name=community]").value;
@@ -27,7 +27,7 @@ FILL = """async (many) => {
 }"""
 
 
-def arrived(more_than: int) -> int:
+def wait_for_entries(more_than: int) -> int:
     """Wait up to 30 seconds for the diary to hold over `more_than` entries, and return their number."""
     deadline = time.monotonic() + 30
     while (count := DiaryEntry.objects.count()) <= more_than and time.monotonic() < deadline:
@@ -35,41 +35,42 @@ def arrived(more_than: int) -> int:
     return count
 
 
-def press(page: Page) -> None:
+def trigger_sync(page: Page) -> None:
     page.evaluate("() => void dispatchEvent(new Event('online'))")
 
 
-def killed(times: int, playwright: Playwright, launch: dict[str, Any], home: Path) -> None:
-    street.build()
-    port = free_port()
+def check_sync_across_kills(times: int, playwright: Playwright, launch_args: dict[str, Any], home: Path) -> None:
+    street.build_world()
+    port = find_free_port()
     entry_counts = [0]
-    phone = Phone(playwright, home / "profile", launch, f"http://127.0.0.1:{port}")
+    phone = Phone(playwright, home / "profile", launch_args, f"http://127.0.0.1:{port}")
 
     try:
         for turn in range(times):
-            with serving(home, port) as server:
+            with run_live_server(home, port) as server:
                 if not turn:
                     phone.sign_in("gh-worker")
                     page = phone.open()
                     page.wait_for_selector("[data-diary][data-ready]")
-                    page.evaluate(FILL, MANY)
-                press(page)
-                entry_counts.append(arrived(entry_counts[-1] + turn % 4))
+                    page.evaluate(FILL, ENTRY_COUNT)
+                trigger_sync(page)
+                entry_count = wait_for_entries(entry_counts[-1] + turn % 4)
+                entry_counts.append(entry_count)
                 server.kill()
 
-        unsent_count = page.evaluate("async o => (await kept.of(o)).length", owner(page))
+        unsent_count = page.evaluate("async o => (await kept.of(o)).length", get_store_owner(page))
 
-        assert 0 < unsent_count < MANY, "killed in mid-send"
+        assert 0 < unsent_count < ENTRY_COUNT, "killed in mid-send"
 
-        with serving(home, port):
-            press(page)
-            all_sent(page)
+        with run_live_server(home, port):
+            trigger_sync(page)
+            wait_until_all_sent(page)
     finally:
         phone.context.close()
 
     texts = DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True)
 
-    assert list(texts) == [f"第{index}件" for index in range(MANY)]
+    assert list(texts) == [f"第{index}件" for index in range(ENTRY_COUNT)]
 
 
 @pytest.mark.soak  # test_diary_without_a_connection.py loses requests and answers without starting servers
@@ -79,4 +80,4 @@ def test_a_server_killed_in_mid_send_gets_each_entry_once(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], settings: Any, tmp_path: Path
 ) -> None:
     settings.SECRET_KEY = SECRET
-    killed(10, playwright, browser_type_launch_args, tmp_path)
+    check_sync_across_kills(10, playwright, browser_type_launch_args, tmp_path)

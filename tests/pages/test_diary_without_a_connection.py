@@ -13,13 +13,23 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.pages.offline_phone import HOME, Phone, all_sent, cut_off, drafts, owner, until, write, write_online
+from tests.pages.offline_phone import (
+    HOME,
+    Phone,
+    count_drafts,
+    cut_off,
+    get_store_owner,
+    wait_for_store_value,
+    wait_until_all_sent,
+    write_draft,
+    write_online,
+)
 
 
 @pytest.fixture
 def town(live_server: LiveServer) -> Iterator[LiveServer]:
     cache.clear()
-    street.build()
+    street.build_world()
     yield live_server
     cache.clear()
 
@@ -45,42 +55,42 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
 
     minutes = [(7 * index) % many for index in range(many)]  # not written in the order in which things were heard
     for minute in minutes:
-        write(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")
-    assert drafts(page) == many
+        write_draft(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")
+    assert count_drafts(page) == many
 
     page.fill("[name=text]", "没写完的半句")
-    until(page, "async o => (await kept.noted('typing:' + o))?.text", "没写完的半句")
+    wait_for_store_value(page, "async o => (await kept.noted('typing:' + o))?.text", "没写完的半句")
 
     phone.kill()
     cut_off(phone.page())
     page = phone.open()
-    assert drafts(page) == many
+    assert count_drafts(page) == many
     assert page.input_value("[name=text]") == "没写完的半句"
-    stored_drafts = page.evaluate("async o => kept.of(o)", owner(page))
+    stored_drafts = page.evaluate("async o => kept.of(o)", get_store_owner(page))
 
     phone.context.set_offline(False)  # the session ended with the browser: the worker is asked to sign in
     page.wait_for_selector("[data-standing] a[href*='/in/']")
-    assert (drafts(page), DiaryEntry.objects.count()) == (many, 0)
+    assert (count_drafts(page), DiaryEntry.objects.count()) == (many, 0)
 
     phone.sign_in("gh-colleague")  # a colleague on the same phone neither sees nor sends them
     page = phone.open()
     page.wait_for_timeout(500)
-    assert (drafts(page), DiaryEntry.objects.count()) == (0, 0)
+    assert (count_drafts(page), DiaryEntry.objects.count()) == (0, 0)
 
     phone.sign_in("gh-worker")
     second_tab = phone.context.new_page()  # two tabs send at the same time
     second_tab.goto(phone.url + HOME)
     page = phone.open()
-    all_sent(page)
+    wait_until_all_sent(page)
     texts = list(DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True))
     assert texts == [f"第{minute}件" for minute in range(many)]
 
     # As if the server's replies had been lost.
     page.evaluate("async all => { for (const one of all) await kept.put(one); }", stored_drafts)
     page = phone.open()
-    all_sent(page)
+    wait_until_all_sent(page)
     assert DiaryEntry.objects.count() == many
-    assert set(DiaryEntry.objects.values_list("author", flat=True)) == {f"login:{owner(page)}"}
+    assert set(DiaryEntry.objects.values_list("author", flat=True)) == {f"login:{get_store_owner(page)}"}
 
 
 @pytest.mark.browser
@@ -105,7 +115,7 @@ def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> No
     for _ in range(4):
         page.evaluate("dispatchEvent(new Event('online'))")
         page.wait_for_timeout(400)
-    all_sent(page)
+    wait_until_all_sent(page)
 
     assert sorted(DiaryEntry.objects.values_list("text", flat=True)) == ["断线0", "断线1", "断线2"]
 
@@ -128,7 +138,7 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
 
     assert "1" in dialog_messages[0]
 
-    draft_owner = owner(page)
+    draft_owner = get_store_owner(page)
     page.once("dialog", lambda dialog: dialog.accept())
     page.goto(phone.url + "/desk/menu/")
     page.click("main form[data-kept-owner] button")
@@ -139,17 +149,17 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
 
     phone.sign_in("gh-worker")
     page.unroute("**/desk/diary/send/")
-    all_sent(phone.open())
+    wait_until_all_sent(phone.open())
     assert DiaryEntry.objects.get().text == "还没送出"
 
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-def test_two_keys_draw_a_voice_of_the_words_selected(phone: Phone) -> None:
+def test_two_keys_create_a_voice_from_the_selected_words(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
     write_online(page, "王桂芳说灯不亮，她儿子欠着债。")
-    all_sent(page)
+    wait_until_all_sent(page)
     page = phone.open()
     page.click("#diary-days .what a")
     page.wait_for_selector("[data-draw-from]")

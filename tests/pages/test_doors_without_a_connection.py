@@ -73,7 +73,7 @@ def go_into_stairwell(phone: Phone, login: str) -> Page:
     return open_walk(phone)
 
 
-def answer(page: Page, number: str, *options: str) -> None:
+def answer_door(page: Page, number: str, *options: str) -> None:
     page.wait_for_selector(f"h1:has-text('{number}')")
     for option in options:
         page.locator(".knock label", has_text=option).first.click()
@@ -95,13 +95,13 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
 
     first.click(".walk a:has-text('701')")
     for number in ("701", "702", "703"):
-        answer(first, number, "还好", "正常")
+        answer_door(first, number, "还好", "正常")
     first.wait_for_selector("[data-door-outbox]:has-text('703')")
     second.click(".walk a:has-text('702')")
-    answer(second, "702", "不舒服", "正常")
+    answer_door(second, "702", "不舒服", "正常")
     second.wait_for_selector("h1:has-text('703')")
     second.click("button[value=missed]")
-    answer(second, "704", "还好", "正常")
+    answer_door(second, "704", "还好", "正常")
     second.wait_for_selector("[data-door-outbox]:has-text('704')")
 
     stored_text = second.evaluate(STORED_TEXT)
@@ -134,7 +134,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]
 
 
-def test_saving_opens_the_next_door_and_dialling_keeps_her_place(phones: list[Phone]) -> None:
+def test_saving_opens_the_next_door_and_dialling_keeps_the_answers(phones: list[Phone]) -> None:
     start_round("inspection")
     phone = phones[0]
     phone.sign_in("gh-worker")

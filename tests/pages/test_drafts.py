@@ -15,11 +15,11 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person, update_person
 from mulin.core.people.models import Person
 from tests.pages import samples
-from tests.pages.checks import faults
+from tests.pages.checks import list_page_faults
 
 pytestmark = pytest.mark.browser
 WORDS = "三楼的扶手松了"
-KEPT = "localStorage.getItem('draft:gallery')"
+READ_DRAFT = "localStorage.getItem('draft:gallery')"
 
 
 @pytest.fixture
@@ -31,7 +31,7 @@ def window(server: LiveServer, windows: Callable[..., Page]) -> Page:
     return page
 
 
-def kept(page: Page) -> Page:
+def type_draft(page: Page) -> Page:
     page.locator("#id_words").fill(WORDS)
     page.locator("#id_answer_1").check()
     expect(page.locator(".draft")).to_have_text("草稿已保存在本机")
@@ -39,22 +39,22 @@ def kept(page: Page) -> Page:
 
 
 def test_typed_words_come_back_after_a_crash(window: Page) -> None:
-    kept(window).reload()
+    type_draft(window).reload()
     expect(window.locator("#id_words")).to_have_value(WORDS)
     expect(window.locator("#id_answer_1")).to_be_checked()
     expect(window.locator(".draft")).to_contain_text("已恢复您上次未提交的内容")
 
 
-def test_they_can_be_thrown_away(window: Page) -> None:
-    kept(window).reload()
+def test_restored_draft_can_be_discarded(window: Page) -> None:
+    type_draft(window).reload()
     window.locator(".draft button").click()
     expect(window.locator("#id_words")).to_have_value("")
 
-    assert window.evaluate(KEPT) is None
+    assert window.evaluate(READ_DRAFT) is None
 
 
-def test_lost_connection_keeps_them(window: Page, server: LiveServer) -> None:
-    kept(window)
+def test_draft_survives_a_lost_connection(window: Page, server: LiveServer) -> None:
+    type_draft(window)
     window.context.set_offline(True)
     try:
         window.evaluate("document.querySelector('form[data-draft]').noValidate = true")
@@ -67,20 +67,20 @@ def test_lost_connection_keeps_them(window: Page, server: LiveServer) -> None:
     expect(window.locator("#id_words")).to_have_value(WORDS)
 
 
-def test_refused_form_keeps_them_and_an_accepted_one_lets_them_go(window: Page) -> None:
-    kept(window)
+def test_draft_survives_a_refused_form_and_is_cleared_by_an_accepted_one(window: Page) -> None:
+    type_draft(window)
     window.evaluate("document.querySelector('form[data-draft]').noValidate = true")
     window.locator("form[data-draft] button.button--primary").click()
     expect(window.locator("#errors").first).to_be_visible()
     expect(window.locator("#id_words")).to_have_value(WORDS)
 
-    assert WORDS in window.evaluate(KEPT)
+    assert WORDS in window.evaluate(READ_DRAFT)
 
     window.locator("#id_door").fill("3-201")
     window.locator("#id_about").select_option("repair")
     window.locator("form[data-draft] button.button--primary").click()
     expect(window.locator(".note--success[role=status]")).to_contain_text("已收到")
-    assert window.evaluate(KEPT) is None
+    assert window.evaluate(READ_DRAFT) is None
 
     expect(window.locator("#id_words")).to_have_value("")
 
@@ -94,15 +94,15 @@ def test_secret_fields_are_never_kept(window: Page) -> None:
           }
         }"""
     )
-    kept(window)
+    type_draft(window)
 
-    assert "834921" not in window.evaluate(KEPT)
+    assert "834921" not in window.evaluate(READ_DRAFT)
 
 
 def test_form_is_sent_once(window: Page) -> None:
     posted_urls = []
     window.on("request", lambda request: posted_urls.append(request.url) if request.method == "POST" else None)
-    kept(window)
+    type_draft(window)
     window.locator("#id_door").fill("3-201")
     window.locator("#id_about").select_option("repair")
 
@@ -134,7 +134,7 @@ def test_words_typed_past_the_end_of_a_session_are_there_after_signing_in(
     answer_form.get_by_role("button", name="当场答复").click()
     expect(page.locator("textarea[readonly]")).to_have_value(WORDS)
 
-    assert not faults(page, "m")
+    assert not list_page_faults(page, "m")
 
     page.get_by_role("link", name="重新登录").click()
     assert parse_qs(urlsplit(page.url).query) == {"next": [answer_url]}
@@ -147,9 +147,8 @@ def test_words_typed_past_the_end_of_a_session_are_there_after_signing_in(
 
 
 def open_as_worker(server: LiveServer, windows: Callable[..., Page], url: str) -> Page:
-    page = windows(
-        server, "m", cookies=next(one for one in samples.PAGES if one.name == "people:edit").cookies(), width=1280
-    )
+    sample = next(sample for sample in samples.PAGES if sample.name == "people:edit")
+    page = windows(server, "m", cookies=sample.cookies(), width=1280)
     page.goto(server.url + url)
     return page
 

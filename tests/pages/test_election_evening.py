@@ -15,13 +15,13 @@ from mulin.core.records import checks
 from tests.apps.election.election_setup import CREW, Poll
 from tests.browsers import signed_in
 from tests.pages.offline_phone import CONTEXT, cut_off
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 PAPERS = ["o-ooo--"] * 4 + ["ox-ooo-"] * 2 + ["-oo--oo"]
 
 
-def send(page: Page, do: str, **fields: object) -> None:
+def submit_action(page: Page, do: str, **fields: object) -> None:
     with page.expect_navigation():
         page.locator(f"main a.button--primary[href$='do={do}']").click()
 
@@ -30,19 +30,21 @@ def send(page: Page, do: str, **fields: object) -> None:
         field = form.locator(f"[name={name}]")
         if field.count() > 1:
             form.locator(f"[name={name}][value={value}]").check()
+        elif value is True:
+            field.check()
         else:
-            field.check() if value is True else field.fill(str(value))
+            field.fill(str(value))
 
     with page.expect_navigation():
         form.locator("button").last.click()
 
 
-def press(page: Page, words: str) -> None:
+def press_button(page: Page, label: str) -> None:
     with page.expect_navigation():
-        page.get_by_role("button", name=words).click()
+        page.get_by_role("button", name=label).click()
 
 
-def hear(page: Page, number: int, marks: str) -> None:
+def type_ballot(page: Page, number: int, marks: str) -> None:
     expect(page.locator("[data-typing][data-open] [data-number]")).to_have_text(str(number))
     for line, mark in enumerate(marks, 1):
         # A candidate's number is typed once for a vote in favour ("o"), twice for one against ("x").
@@ -61,60 +63,64 @@ def devices(browser: Browser) -> Iterator[list[Page]]:
     cache.clear()
 
 
-def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
-    world = build()
+def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
+    live_server: LiveServer, devices: list[Page]
+) -> None:
+    world = build_world()
     poll = Poll(world.committee).representatives(7, 7).seven()
     url = live_server.url
     keeper, first, second, scrutineer = devices
     cookies = signed_in("office-1", "office", world.street).cookies.items()
     keeper.context.add_cookies([{"name": key, "value": cookie.value, "url": url} for key, cookie in cookies])
 
-    def desk(name: str) -> Page:
+    def open_desk(name: str) -> Page:
         keeper.goto(url + reverse(f"election:{name}", args=[poll.number]))
         return keeper
 
-    def begin() -> None:
-        send(desk("day"), "print", printed=9)
-        send(keeper, "papers", issued=7, left=2, returned=7)
-        crew = dict(
-            zip(("caller", "first", "second", "scrutineer"), (f"{cookie} 不在册" for cookie in CREW), strict=True)
-        )
-        send(keeper, "table", on_paper="no", declared=True, **crew)
+    def begin_count() -> None:
+        submit_action(open_desk("day"), "print", printed=9)
+        submit_action(keeper, "papers", issued=7, left=2, returned=7)
+
+        crew_names = [f"{name} 不在册" for name in CREW]
+        crew = dict(zip(("caller", "first", "second", "scrutineer"), crew_names, strict=True))
+        submit_action(keeper, "table", on_paper="no", declared=True, **crew)
+
         for page, role in ((first, "first"), (second, "second"), (scrutineer, "scrutineer")):
             page.goto("about:blank")
-            page.goto(f"{url}/count/#{keeper.locator(f'[data-code={role}]').text_content()}")
-            press(page, "进入计票")
+            access_code = keeper.locator(f"[data-code={role}]").text_content()
+            page.goto(f"{url}/count/#{access_code}")
+            press_button(page, "进入计票")
 
-    def end() -> None:
+    def end_count() -> None:
         expect(scrutineer.get_by_text("核对一致 7 张")).to_be_visible()
-        press(scrutineer, "完成本桌计票")
-        send(desk("keep"), "announce")
+        press_button(scrutineer, "完成本桌计票")
+        submit_action(open_desk("keep"), "announce")
 
-    begin()
-    desk("wall")
+    begin_count()
+    open_desk("wall")
     second.evaluate("navigator.serviceWorker.ready")
     for number, marks in enumerate(PAPERS, 1):
-        hear(first, number, marks)
-        hear(second, number, "o-oo-o-" if number == 2 else marks)
+        type_ballot(first, number, marks)
+        type_ballot(second, number, "o-oo-o-" if number == 2 else marks)
         if number == 2:
             expect(keeper.get_by_text("第 1 桌第 2 张：两人录入不一致")).to_be_visible()
-            press(scrutineer, "以甲为准")
+            press_button(scrutineer, "以甲为准")
             cut_off(second)
         if number == 4:
             second.reload()  # as after a power cut: the device alone knows where it was
     assert not Sheet.objects.filter(number__gt=2).exclude(second="").exists()
 
     second.context.set_offline(False)
-    end()
+    end_count()
     expect(keeper.get_by_text("尚有 1 个缺额")).to_be_visible()
 
-    begin()
-    for number in range(1, 8):
+    begin_count()
+    for number, marks in enumerate(["o-"] * 3 + ["-o"] * 2 + ["xx"] * 2, 1):
         for page in (first, second):
-            hear(page, number, "o-" if number < 4 else "-o" if number < 6 else "xx")
-    end()
+            type_ballot(page, number, marks)
+    end_count()
 
-    send(keeper, "offices")
+    submit_action(keeper, "offices")
     scrutineer.goto(url + reverse("community", args=["GH"]))
     expect(scrutineer.locator("[aria-labelledby=holders] li > b")).to_have_text(
         ["丁一", "刘四", "李五", "冯三", "陈六"]

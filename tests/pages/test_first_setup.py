@@ -21,9 +21,9 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.operations.backup.recovery_key import derive_recovery_key
 from mulin.operations.create_admin import create_or_reset_admin
-from tests.core.access.sign_in_steps import code, sign_in
-from tests.pages.test_matter_workflow import begin, carried, send
-from tests.world import photo
+from tests.core.access.sign_in_steps import generate_totp_code, sign_in
+from tests.pages.test_matter_workflow import open_next_step, read_cookies, submit_action_form
+from tests.world import build_jpeg
 
 PASSWORD = "桂花开了满院香 2026"
 
@@ -48,38 +48,39 @@ def build_workbook() -> bytes:
     for row in (["姓名", "组别", "门牌"], ["吴根宝", "六组", "1号"], ["郑阿娥", "2", "15"]):
         village.append(row)
 
-    book.save(file := io.BytesIO())
+    file = io.BytesIO()
+    book.save(file)
     return file.getvalue()
 
 
-def press(page: Page, name: str, role: str = "button") -> None:
+def click_and_wait(page: Page, name: str, role: str = "button") -> None:
     with page.expect_navigation():
         page.locator("main").get_by_role(role, name=name, exact=True).first.click()
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), page.url
 
 
 def type_lines(page: Page, step: str, lines: str) -> None:
-    press(page, step, "link")
+    click_and_wait(page, step, "link")
     page.locator("textarea").fill(lines)
-    press(page, "检查")
-    press(page, "保存")
+    click_and_wait(page, "检查")
+    click_and_wait(page, "保存")
 
 
 def import_residents(page: Page) -> None:
-    press(page, "导入居民名单", "link")
-    press(page, "兼任并继续")
+    click_and_wait(page, "导入居民名单", "link")
+    click_and_wait(page, "兼任并继续")
     file = {"name": "居民.xlsx", "mimeType": "application/octet-stream", "buffer": build_workbook()}
     page.get_by_label("名单文件").set_input_files(file)
-    press(page, "上传并检查")
-    press(page, "依次导入全部")
+    click_and_wait(page, "上传并检查")
+    click_and_wait(page, "依次导入全部")
 
     page.get_by_label("是，统一为“桂花园”").check()
-    press(page, "按以上选择重新检查")
+    click_and_wait(page, "按以上选择重新检查")
     expect(page.get_by_role("table", name="桂花社区 · 桂花园")).to_contain_text("1、2")
-    press(page, "确认导入")
-    press(page, "继续检查“荷塘村”")
-    press(page, "确认导入")
-    press(page, "返回开通清单", "link")
+    click_and_wait(page, "确认导入")
+    click_and_wait(page, "继续检查“荷塘村”")
+    click_and_wait(page, "确认导入")
+    click_and_wait(page, "返回开通清单", "link")
 
     assert list(Person.objects.order_by("pk").values_list("place__name", flat=True)) == [
         "3幢2单元201",
@@ -92,7 +93,7 @@ def import_residents(page: Page) -> None:
     ]
 
 
-def set_up(page: Page, checklist: str) -> None:
+def work_through_checklist(page: Page, checklist: str) -> None:
     type_lines(page, "填写社区和村", "桂花社区 0571-88001234\n荷塘村")
     import_residents(page)
     type_lines(page, "填写承办单位", "安和物业 0571-88005678 桂花园")
@@ -101,22 +102,22 @@ def set_up(page: Page, checklist: str) -> None:
         page.locator("main .button--primary").click()
 
     page.goto(checklist)
-    press(page, "查看默认分工", "link")
-    press(page, "预览")
+    click_and_wait(page, "查看默认分工", "link")
+    click_and_wait(page, "预览")
     expect(page.locator("main")).to_contain_text("以下小区无物业，物业类事项由居（村）委会承办：银河湾。")
-    press(page, "保存")
+    click_and_wait(page, "保存")
 
-    press(page, "填写值班电话", "link")
+    click_and_wait(page, "填写值班电话", "link")
     page.get_by_label("百果街道").fill("0571-88000000")
     page.get_by_label("荷塘村").fill("0571-88003333")
-    press(page, "保存")
+    click_and_wait(page, "保存")
 
-    press(page, "保存恢复密钥", "link")
+    click_and_wait(page, "保存恢复密钥", "link")
     page.get_by_label("请输入纸上所记密钥的最后 4 位").fill(derive_recovery_key(django_settings.SECRET_KEY)[-4:])
-    press(page, "已妥善保管")
+    click_and_wait(page, "已妥善保管")
 
-    press(page, "备份", "link")
-    press(page, "立即备份")
+    click_and_wait(page, "备份", "link")
+    click_and_wait(page, "立即备份")
     page.goto("about:blank")  # its progress bar would ask the database while the backup reads it
     while run_next_job(timezone.now):
         pass
@@ -149,42 +150,46 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     with page.expect_navigation():
         page.keyboard.press("Enter")
     if page.url.endswith("/in/second/"):
-        page.locator("[name=code]").fill(code(SecondFactor.objects.get()))
+        page.locator("[name=code]").fill(generate_totp_code(SecondFactor.objects.get()))
         page.keyboard.press("Enter")
     page.wait_for_url(f"{url}/desk/setup/")
 
-    set_up(page, f"{url}/desk/setup/")
+    work_through_checklist(page, f"{url}/desk/setup/")
     admin_cookies = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
 
     page = windows(live_server, "m")
     page.goto(f"{url}/say/?community={Place.objects.get(name='桂花社区').code}")
     page.get_by_label("您要反映的事").fill("门口的路灯不亮了。")
     page.get_by_label("在哪里").fill("桂花园3幢门口")
-    press(page, "发给社区")
+    click_and_wait(page, "发给社区")
     number = page.url.split("/")[-2]
-    secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", page.locator("main").inner_text().replace(number, ""))[0]
+    slip_text = page.locator("main").inner_text().replace(number, "")
+    secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", slip_text)[0]
 
     page = windows(live_server, "m", cookies=admin_cookies, width=1280)
     page.goto(f"{url}/desk/setup/")
     expect(page.locator("main")).to_contain_text("开通已完成")
     page.goto(f"{url}/desk/voice/{number}/")
-    begin(page, "受理")
+    open_next_step(page, "受理")
     page.get_by_label("标题").fill("路灯不亮")
     page.get_by_label(re.compile("^说明")).fill("晚上看不见台阶。")
     page.get_by_label("类别").select_option("shared")
-    send(page, "受理")  # the routing table names the unit
+    submit_action_form(page, "受理")  # the routing table names the unit
 
-    page = windows(live_server, "m", cookies=carried(sign_in(Client(), Login.objects.get(username="wuming"))))
+    unit_client = sign_in(Client(), Login.objects.get(username="wuming"))
+    page = windows(live_server, "m", cookies=read_cookies(unit_client))
     page.goto(f"{url}/unit/matter/{number}/")
     page.get_by_label("办理结果").fill("灯换好了")
-    page.get_by_label("照片或单据").set_input_files({"name": "lamp.jpg", "mimeType": "image/jpeg", "buffer": photo()})
-    send(page, "办结")
+    page.get_by_label("照片或单据").set_input_files(
+        {"name": "lamp.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg()}
+    )
+    submit_action_form(page, "办结")
 
     page = windows(live_server, "m")
     page.goto(f"{url}/slip/?number={number}")
     page.get_by_label("密码").fill(secret)
-    press(page, "查询")
-    press(page, "解决了")
+    click_and_wait(page, "查询")
+    click_and_wait(page, "解决了")
     assert list(Matter.objects.values_list("phase", "outcome")) == [("closed", "solved")]
     assert list(checks.run_integrity_checks()) == []
     cache.clear()

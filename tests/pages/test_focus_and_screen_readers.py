@@ -1,4 +1,4 @@
-"""What no automatic check sees: where the focus goes, what is spoken, and whose words a shared computer gives back."""
+"""What automatic checks miss: the focus, what a screen reader says, and drafts on a shared computer."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ BELOW_THE_BAR = """() => document.activeElement.getBoundingClientRect().bottom
   > document.querySelector(".bar").getBoundingClientRect().top"""
 
 
-def sample(name: str) -> samples.Sample:
-    return next(one for one in samples.PAGES if one.name == name)
+def get_sample(name: str) -> samples.Sample:
+    return next(sample for sample in samples.PAGES if sample.name == name)
 
 
 def test_outcome_takes_the_focus_and_a_mistake_leads_to_its_question(
@@ -47,19 +47,19 @@ def test_outcome_takes_the_focus_and_a_mistake_leads_to_its_question(
     expect(page.locator("[data-outcome=success]")).to_be_focused()
 
 
-def test_long_field_keeps_a_draft_for_its_writer_until_it_arrived(
+def test_long_field_keeps_a_draft_for_its_writer_until_it_is_sent(
     server: LiveServer, windows: Callable[..., Page]
 ) -> None:
-    one = sample("voice:voice_desk")
-    page = windows(server, "m", cookies=one.cookies(), width=1280)
-    answer, refer = (f"{server.url}{one.url()}?do={name}" for name in ("answer", "refer"))
-    page.goto(answer)
+    sample = get_sample("voice:voice_desk")
+    page = windows(server, "m", cookies=sample.cookies(), width=1280)
+    answer_url, refer_url = (f"{server.url}{sample.url()}?do={name}" for name in ("answer", "refer"))
+    page.goto(answer_url)
     box = page.locator("#id_text")
 
     box.fill(WORDS)
-    page.goto(refer)
+    page.goto(refer_url)
     expect(box).to_have_value("")
-    page.goto(answer)
+    page.goto(answer_url)
     expect(box).to_be_visible()
     expect(box).to_have_value(WORDS)
     assert WORDS not in page.evaluate("JSON.stringify(localStorage)")
@@ -78,7 +78,7 @@ def test_chinese_is_marked_on_an_english_page_and_a_hint_says_one_sentence(
     server: LiveServer, windows: Callable[..., Page]
 ) -> None:
     page = windows(server, "m", cookies={"language": "en"})
-    page.goto(server.url + sample("voice:say").url())
+    page.goto(server.url + get_sample("voice:say").url())
     page.locator("[data-hint]").evaluate(
         """(hint) => { hint.innerHTML = '<p id="mixed" data-says="One is listed.">Reported by 王奶奶 today</p>'; }"""
     )

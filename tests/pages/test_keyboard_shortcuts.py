@@ -12,7 +12,7 @@ from tests.pages.samples import Sample
 from tests.pages.samples_voice import as_worker
 
 pytestmark = pytest.mark.browser
-TEXT = """() => {
+ADD_TEXTAREA = """() => {
   const form = document.querySelector("form.line");
   form.append(Object.assign(document.createElement("textarea"), {name: "text", id: "planted"}));
   document.querySelector("#planted").dataset.enter = "";
@@ -49,7 +49,7 @@ def test_single_keys_can_be_turned_off_and_stay_so(window: Page) -> None:
 
 
 def test_enter_saves_and_shift_enter_breaks_the_line(window: Page) -> None:
-    window.evaluate(TEXT)
+    window.evaluate(ADD_TEXTAREA)
     text = window.locator("#planted")
     form = window.locator("form.line")
     text.fill("灯")
@@ -63,7 +63,7 @@ def test_enter_saves_and_shift_enter_breaks_the_line(window: Page) -> None:
 
 
 def test_enter_that_chooses_a_word_does_not_save(window: Page) -> None:
-    window.evaluate(TEXT)
+    window.evaluate(ADD_TEXTAREA)
     window.evaluate(
         """() => document.querySelector("#planted").dispatchEvent(
           new KeyboardEvent("keydown", {key: "Enter", isComposing: true, bubbles: true, cancelable: true}))"""
@@ -72,7 +72,7 @@ def test_enter_that_chooses_a_word_does_not_save(window: Page) -> None:
     assert window.locator("form.line").get_attribute("data-saved") is None
 
 
-def test_one_press_ticks_a_page_full_of_boxes(server: LiveServer, windows: Callable[..., Page]) -> None:
+def test_one_press_ticks_every_box_of_the_table(server: LiveServer, windows: Callable[..., Page]) -> None:
     matter_list = Sample("voice:desk", sign_in=as_worker)
     window = windows(server, "m", width=1280, cookies=matter_list.cookies())
     window.goto(server.url + matter_list.url())

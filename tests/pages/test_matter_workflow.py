@@ -18,17 +18,17 @@ from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from tests.browsers import signed_in
-from tests.world import photo
+from tests.world import build_jpeg
 
 Window = Callable[..., Page]
 WHY = "补得不平，还是绊脚"
 
 
-def carried(client: Client) -> dict[str, str]:
+def read_cookies(client: Client) -> dict[str, str]:
     return {name: morsel.value for name, morsel in client.cookies.items()}
 
 
-def begin(page: Page, step: str) -> None:
+def open_next_step(page: Page, step: str) -> None:
     """Open the page of the next step by the record's one filled button."""
     filled = page.locator("main .button--primary")
     expect(filled).to_have_text(step)
@@ -36,13 +36,13 @@ def begin(page: Page, step: str) -> None:
     page.wait_for_url("**/?do=*")
 
 
-def begin_instead(page: Page, step: str) -> None:
+def open_other_step(page: Page, step: str) -> None:
     """Open the page of a step that is offered below the unit's form for finishing."""
     page.locator("main form").get_by_role("link", name=step, exact=True).click()
     page.wait_for_url("**/?do=*")
 
 
-def send(page: Page, button: str) -> None:
+def submit_action_form(page: Page, button: str) -> None:
     """Send an action's form and wait for the record."""
     with page.expect_navigation():
         page.get_by_role("button", name=button, exact=True).click()
@@ -51,7 +51,9 @@ def send(page: Page, button: str) -> None:
 
 @pytest.mark.browser
 @pytest.mark.parametrize("script", [True, pytest.param(False, marks=pytest.mark.soak)])
-def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, windows: Window, *, script: bool) -> None:
+def test_matter_judged_unsolved_after_delivery_is_reopened(
+    server: LiveServer, windows: Window, *, script: bool
+) -> None:
     community = Place.objects.get(code="GH")
     due = (to_local_date(timezone.now()) + timedelta(days=2)).isoformat()
 
@@ -61,52 +63,53 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     resident.get_by_label("您要反映的事").fill("门口的台阶缺了一块，雨天滑。")
     resident.get_by_label("在哪里").fill("3 幢门口")
 
-    large = {"name": "large.jpg", "mimeType": "image/jpeg", "buffer": photo(size=(4000, 3000))}
-    small = {"name": "small.jpg", "mimeType": "image/jpeg", "buffer": photo()}
+    large = {"name": "large.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg(size=(4000, 3000))}
+    small = {"name": "small.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg()}
     resident.get_by_label("照片").set_input_files([large, small, small])
     resident.get_by_role("button", name="发给社区").click()
     resident.wait_for_url("**/said/**")
 
     slip_text = resident.locator("main").inner_text()
     number_match = re.search(r"GH-\d{4}-\d{6}-\d", slip_text)
-    secret_match = re.search(
-        r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", slip_text.replace(number_match.group() if number_match else "", "")
-    )
     assert number_match is not None
+    text_without_number = slip_text.replace(number_match.group(), "")
+    secret_match = re.search(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", text_without_number)
     assert secret_match is not None
     matter_number = number_match.group()
 
     worker = windows(
-        server, "m", script=script, cookies=carried(signed_in("gh-worker", "worker", community)), width=1280
+        server, "m", script=script, cookies=read_cookies(signed_in("gh-worker", "worker", community)), width=1280
     )
     worker.goto(f"{server.url}/desk/voice/{matter_number}/")
-    begin(worker, "受理")
+    open_next_step(worker, "受理")
     worker.get_by_label("标题").fill("大门台阶缺一块")
     worker.get_by_label(re.compile("^说明")).fill("雨天容易滑倒，要补平。")
     worker.get_by_label("类别").select_option("shared")
     worker.get_by_label("承办单位").select_option(label="桂花新村物业")
-    send(worker, "受理")
+    submit_action_form(worker, "受理")
     assert worker.url.endswith(f"/desk/matter/{matter_number}/")
 
     staff = Login.objects.get(username="unit-gh-property")
-    unit = windows(server, "m", script=script, cookies=carried(signed_in(staff.username, None, community)), width=1280)
+    unit = windows(
+        server, "m", script=script, cookies=read_cookies(signed_in(staff.username, None, community)), width=1280
+    )
     unit.goto(f"{server.url}/unit/matter/{matter_number}/")
     assert "雨天滑" not in unit.locator("main").inner_text()
     assert "3 幢门口" in unit.locator("main").inner_text()
     assert unit.locator(".timeline img").count() == 3
 
-    begin_instead(unit, "签收")
-    send(unit, "签收")
-    begin_instead(unit, "承诺时限")
+    open_other_step(unit, "签收")
+    submit_action_form(unit, "签收")
+    open_other_step(unit, "承诺时限")
     unit.get_by_label("承诺内容").fill("补好台阶")
     unit.get_by_label("承诺办结日期").fill(due)
-    send(unit, "承诺时限")
+    submit_action_form(unit, "承诺时限")
 
     unit.get_by_label("办理结果").fill("台阶补平了")
     unit.get_by_label("照片或单据").set_input_files(
-        {"name": "after.jpg", "mimeType": "image/jpeg", "buffer": photo(size=(400, 300))}
+        {"name": "after.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg(size=(400, 300))}
     )
-    send(unit, "办结")
+    submit_action_form(unit, "办结")
 
     resident = windows(server, "m", script=script)
     resident.goto(f"{server.url}/slip/?number={matter_number}")
@@ -126,20 +129,22 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     assert "未解决，重新办理" in resident.locator("main").inner_text()
     assert resident.locator("figure.photo img").count() == 1
 
-    unit = windows(server, "m", script=script, cookies=carried(signed_in(staff.username, None, community)), width=1280)
+    unit = windows(
+        server, "m", script=script, cookies=read_cookies(signed_in(staff.username, None, community)), width=1280
+    )
     unit.goto(f"{server.url}/unit/matter/{matter_number}/")
     assert unit.locator("main section").first.inner_text().count(WHY) == 1
 
     unit.locator("summary", has_text="更多操作").click()
     unit.get_by_role("link", name="答复反映人").first.click()
     unit.get_by_label("答复内容").fill("明天再补一次")
-    send(unit, "答复反映人")
+    submit_action_form(unit, "答复反映人")
     matter = Matter.objects.get(thread__number=matter_number)
     assert (matter.level, matter.round, matter.phase) == (1, 2, "open")
 
     resident_client = Client()
     resident_client.post("/slip/", {"number": matter_number, "secret": secret_match.group()})
-    resident = windows(server, "m", script=script, cookies=carried(resident_client))
+    resident = windows(server, "m", script=script, cookies=read_cookies(resident_client))
     resident.goto(f"{server.url}/slip/{matter_number}/")
     assert "明天再补一次" in resident.locator("main section").first.inner_text()
     assert list(checks.run_integrity_checks()) == []

@@ -15,12 +15,12 @@ from tests.pages.offline_phone import CONTEXT
 pytestmark = pytest.mark.browser
 
 
-def as_worker() -> dict[str, str]:
+def get_worker_cookies() -> dict[str, str]:
     return next(sample for sample in samples.PAGES if sample.name == "menu").cookies()
 
 
-def test_numbers_are_asked_for_once_and_again_after_a_form(server: LiveServer, windows: Callable[..., Page]) -> None:
-    page = windows(server, "m", cookies=as_worker(), width=1280)
+def test_menu_counts_are_fetched_once_and_again_after_a_form(server: LiveServer, windows: Callable[..., Page]) -> None:
+    page = windows(server, "m", cookies=get_worker_cookies(), width=1280)
     page.goto(server.url + "/privacy/")
     page.evaluate("sessionStorage.clear()")
     answers = iter([{"desk": 7}, {"desk": 6}])
@@ -41,7 +41,9 @@ def test_numbers_are_asked_for_once_and_again_after_a_form(server: LiveServer, w
 def test_with_a_mouse_the_frame_keeps_its_measures_and_menus_close(server: LiveServer, browser: Browser) -> None:
     with browser.new_context(viewport={"width": 1280, "height": 800}, **CONTEXT) as context:
         context.add_init_script(AXE)
-        context.add_cookies([{"name": name, "value": value, "url": server.url} for name, value in as_worker().items()])
+        context.add_cookies(
+            [{"name": name, "value": value, "url": server.url} for name, value in get_worker_cookies().items()]
+        )
         page = context.new_page()
         page.route("**/desk/menu/counts/", lambda route: route.fulfill(json={}))
         check_page(page, server.url + "/gallery/?density=desk", "m", desk=True)

@@ -10,16 +10,25 @@ from playwright.sync_api import Page
 from pytest_django.live_server_helper import LiveServer
 
 from tests.pages import samples
-from tests.pages.checks import SOAK, accessible, check_page, faults, has_own_script, into_english, needs_script, resized
+from tests.pages.checks import (
+    SOAK,
+    check_page,
+    has_own_script,
+    list_axe_violations,
+    list_faults_without_script,
+    list_page_faults,
+    set_text_size,
+    switch_to_english,
+)
 from tests.pages.conftest import WINDOWS
 from tests.pages.samples import Sample
 
 Window = Callable[..., Page]
 
 
-def test_every_address_is_sampled_or_said_to_be_no_page() -> None:
+def test_every_url_is_sampled_or_declared_not_a_page() -> None:
     declared_names = {sample.name for sample in samples.PAGES} | set(samples.NOT_PAGES)
-    url_names = {name for name, _view in samples.addresses()}
+    url_names = {name for name, _view in samples.iter_addresses()}
 
     assert url_names, "the URLconf is empty"
 
@@ -28,16 +37,21 @@ def test_every_address_is_sampled_or_said_to_be_no_page() -> None:
     assert not {sample.name for sample in samples.PAGES} - url_names, "samples of pages that are not there"
 
 
-def visits() -> list[object]:
+def group_samples_by_visitor() -> list[object]:
     """The samples that one visitor opens in one app, after one sign-in. A prepared sample stands alone."""
-    found: dict[tuple[str, object], list[Sample]] = {}
+    groups: dict[tuple[str, object], list[Sample]] = {}
     for sample in samples.PAGES:
         app = sample.name.rpartition(":")[0] or "portal"
-        found.setdefault((app, sample if sample.prepare else sample.sign_in), []).append(sample)
-    return [pytest.param(pages, id=f"{app}-{getattr(who, '__name__', who)}") for (app, who), pages in found.items()]
+        visitor = sample if sample.prepare else sample.sign_in
+        groups.setdefault((app, visitor), []).append(sample)
+
+    return [
+        pytest.param(pages, id=f"{app}-{getattr(visitor, '__name__', visitor)}")
+        for (app, visitor), pages in groups.items()
+    ]
 
 
-def look_at(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
+def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
     """Every state in the largest print at 320 px, and in the standard print with axe.
 
     The first state of a page also in English and, for residents, in the large print. Staff pages stay at 320 px.
@@ -48,14 +62,15 @@ def look_at(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
     options = {"desk": sample.desk, "frame": frame}
     served_html = check_page(window, url, "xl", status=sample.status, axe=False, **options)
 
-    assert not needs_script(window, served_html), url
+    assert not list_faults_without_script(window, served_html), url
 
     if resize_window:
         window.set_viewport_size(WINDOWS["m"])
 
-    for size in ("l", "m") if check_fully and resize_window else ("m",):
-        resized(window, size)
-        assert not faults(window, size, axe=size == "m", **options), f"{url} at {size}"
+    sizes = ("l", "m") if check_fully and resize_window else ("m",)
+    for size in sizes:
+        set_text_size(window, size)
+        assert not list_page_faults(window, size, axe=size == "m", **options), f"{url} at {size}"
 
     if resize_window:
         window.set_viewport_size(WINDOWS["xl"])
@@ -65,20 +80,20 @@ def look_at(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
         check_page(window, url, "xl", status=sample.status, axe=False, **options)
         window.context.clear_cookies(name="language")
     elif check_fully:
-        into_english(window)
-        assert not faults(window, "xl", axe=False, **options), f"{url} in English"
+        switch_to_english(window)
+        assert not list_page_faults(window, "xl", axe=False, **options), f"{url} in English"
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("pages", visits())
-def test_pages_are_kind_to_old_eyes_and_hands(pages: list[Sample], server: LiveServer, windows: Window) -> None:
+@pytest.mark.parametrize("pages", group_samples_by_visitor())
+def test_pages_pass_the_accessibility_checks(pages: list[Sample], server: LiveServer, windows: Window) -> None:
     """The frame differs only by visitor, so it is checked in full on each visitor's first page."""
     first, *others = pages
     url = server.url + first.url()  # it may make rows that the sign-in needs
     window = windows(server, "xl", cookies=first.cookies())
-    look_at(first, url, window, frame=True)
+    check_sample(first, url, window, frame=True)
     for sample in others:
-        look_at(sample, server.url + sample.url(), window, frame=SOAK)
+        check_sample(sample, server.url + sample.url(), window, frame=SOAK)
 
 
 @pytest.mark.browser
@@ -96,11 +111,11 @@ def test_gallery_on_a_desktop_and_in_both_languages(
 ) -> None:
     window = windows(server, "m", cookies={"language": language}, width=1280)
     check_page(window, server.url + path, "m", desk="desk" in path, axe=False)
-    assert not accessible(window, thorough=True)
+    assert not list_axe_violations(window, thorough=True)
 
 
 @pytest.mark.browser
-def test_page_that_is_not_there(server: LiveServer, windows: Window) -> None:
+def test_not_found_page_passes_the_accessibility_checks(server: LiveServer, windows: Window) -> None:
     for size in ("m", "xl"):
         check_page(windows(server, size), server.url + "/there-is-no-such-page/", size, status=404)
 
@@ -140,18 +155,18 @@ WORDS = "<p>看不清的字</p>"
     ],
     ids=["grey", "translucent", "dark ground", "faded", "covered"],
 )
-def test_quick_look_leaves_these_to_axe(
+def test_accessibility_check_finds_planted_contrast_and_target_faults(
     fault: str, html: str, style: dict[str, str], server: LiveServer, windows: Window
 ) -> None:
     window = windows(server, "m")
     window.goto(server.url + "/slip/")
     window.evaluate(PLANT, [html, style])
 
-    assert [finding.partition(":")[0] for finding in accessible(window)] == [fault]
+    assert [finding.partition(":")[0] for finding in list_axe_violations(window)] == [fault]
 
 
 @pytest.mark.browser
-def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
+def test_page_checks_report_planted_faults(server: LiveServer, windows: Window) -> None:
     window = windows(server, "m")
     served_html = check_page(window, server.url + "/slip/", "m")
     window.evaluate(
@@ -168,7 +183,7 @@ def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
           document.title = "";
         }"""
     )
-    findings = "\n".join([*faults(window, "m", axe=False), *needs_script(window, served_html)])
+    findings = "\n".join([*list_page_faults(window, "m", axe=False), *list_faults_without_script(window, served_html)])
 
     for fault in (
         "small: <a planted>",

@@ -14,7 +14,7 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 
 
-def upright_photo() -> bytes:
+def build_rotated_photo() -> bytes:
     """As a phone stores it: on its side, with a note to turn it."""
     exif = Image.Exif()
     file = io.BytesIO()
@@ -27,7 +27,7 @@ def upright_photo() -> bytes:
 def test_a_photo_over_the_limit_arrives_small_and_upright(
     server: LiveServer, windows: Callable[..., Page], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    photo = upright_photo()
+    photo = build_rotated_photo()
     window = windows(server, "m")
     monkeypatch.setattr(attachments, "BYTES", len(photo) // 2)
 

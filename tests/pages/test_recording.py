@@ -19,8 +19,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.records import checks
 from tests import world as street
 from tests.apps.voice.test_recordings import list_files, run_jobs
-from tests.pages.offline_phone import Phone, cut_off, until
-from tests.sounds import wav
+from tests.pages.offline_phone import Phone, cut_off, wait_for_store_value
+from tests.sounds import build_wav
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 PLAY = "async audio => { await audio.play(); audio.pause(); return audio.error; }"
@@ -42,7 +42,7 @@ def phones(
         switches = ["--use-fake-ui-for-media-stream", "--use-fake-device-for-media-stream"]
         if silent:  # else the device beeps
             silence_file = tmp_path / "silence.wav"
-            silence_file.write_bytes(wav(loud=0))
+            silence_file.write_bytes(build_wav(loud=0))
             switches.append(f"--use-file-for-fake-audio-capture={silence_file}")
         launch_args = {**browser_type_launch_args, "args": [*browser_type_launch_args["args"], *switches]}
         opened_phones.append(
@@ -55,21 +55,21 @@ def phones(
         phone.context.close()
 
 
-def speak(page: Page) -> None:
+def start_recording(page: Page) -> None:
     page.locator("[data-key]:visible").click()
     page.wait_for_selector(".is-recording")
     page.wait_for_timeout(1500)
 
 
 def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
-    world = street.build()
+    world = street.build_world()
     phone = phones()
     resident = phone.page()
     resident.goto(f"{phone.url}/say/")
     resident.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
     resident.get_by_label("问题在我家中").check()  # without a door, so the form comes back
 
-    speak(resident)
+    start_recording(resident)
     resident.get_by_role("button", name="点击结束录音").click()
     expect(resident.locator("[data-state]")).to_contain_text("录好了，还没发出。")
     assert resident.locator("audio").evaluate(PLAY) is None
@@ -101,13 +101,13 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     acting = {"number": number, "by": world.unit, "now": timezone.now()}
     unit_actions.make_commitment(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **acting)
     unit_actions.deliver_commitment(
-        commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **acting
+        commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.build_jpeg())], **acting
     )
 
     resident.goto(f"{phone.url}/slip/{number}/")
     resident.get_by_role("button", name="解决了", exact=True).click()
     resident.get_by_text("录音、拍照").click()
-    speak(resident)
+    start_recording(resident)
     resident.get_by_role("button", name="发送补充").click()  # while it still records
     expect(resident.get_by_text("已发给社区，谢谢您")).to_be_visible()
     assert (Matter.objects.get().outcome, len(list_files())) == ("solved", 2)
@@ -119,14 +119,14 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_silence_and_a_microphone_that_never_opens(phones: Phones) -> None:
-    street.build()
+def test_silent_recording_and_unopened_microphone_are_reported(phones: Phones) -> None:
+    street.build_world()
     phone = phones(silent=True)
     page = phone.page()
     page.goto(f"{phone.url}/say/")
     page.get_by_label("您要反映的事").fill("楼道灯不亮")
 
-    speak(page)
+    start_recording(page)
     page.get_by_role("button", name="点击结束录音").click()
     expect(page.locator("[data-state]")).to_contain_text("录音没有声音")
     expect(page.locator("[name=recording]")).to_be_hidden()
@@ -140,15 +140,15 @@ def test_silence_and_a_microphone_that_never_opens(phones: Phones) -> None:
     assert page.input_value("[name=words]") == "楼道灯不亮"
 
 
-def test_it_stops_at_a_minute_and_sends_where_a_file_input_cannot_be_filled(phones: Phones) -> None:
-    world = street.build()
+def test_recording_stops_at_a_minute_and_is_sent_without_data_transfer(phones: Phones) -> None:
+    world = street.build_world()
     phone = phones()
     page = phone.page()
     page.add_init_script("window.DataTransfer = undefined")
     page.goto(f"{phone.url}/say/")
     page.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
 
-    speak(page)
+    start_recording(page)
     page.clock.fast_forward(60_000)
     expect(page.locator("[data-state]")).to_contain_text("满 60 秒")
     page.get_by_role("button", name="发给社区").first.click()
@@ -158,18 +158,20 @@ def test_it_stops_at_a_minute_and_sends_where_a_file_input_cannot_be_filled(phon
 
 
 def test_a_quick_note_is_recorded_without_a_connection(phones: Phones) -> None:
-    street.build()
+    street.build_world()
     phone = phones()
     phone.sign_in("gh-worker")
     page = phone.page()
     page.goto(f"{phone.url}/desk/")
-    until(page, "async () => (await navigator.serviceWorker.getRegistrations())[0]?.active?.state", "activated")
+    wait_for_store_value(
+        page, "async () => (await navigator.serviceWorker.getRegistrations())[0]?.active?.state", "activated"
+    )
 
     cut_off(page)
     page.click(".bar__main")
     page.wait_for_selector("form[data-note][data-open]")
     page.check("[name=keep_as][value=report]")
-    speak(page)
+    start_recording(page)
     page.click("form[data-note] .button--primary")
     page.wait_for_selector("[data-drafts] li")
     expect(page.locator("[data-preview]")).to_be_hidden()

@@ -5,27 +5,27 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.apps.deliberation.meeting_setup import NAMES, begin
-from tests.apps.deliberation.test_option_ballots import LIST, read_listed_options
-from tests.pages.test_matter_workflow import carried
+from tests.apps.deliberation.meeting_setup import NAMES, create_evening
+from tests.apps.deliberation.test_option_ballots import OPTIONS_FORM, read_listed_options
+from tests.pages.test_matter_workflow import read_cookies
 
 
 @pytest.mark.browser
 def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
-    evening = begin(items=1)
+    evening = create_evening(items=1)
     for name in NAMES[:5]:
         evening.does("come", who=name)
     evening.does("open")
-    evening.does("options", **LIST)
+    evening.does("options", **OPTIONS_FORM)
 
-    page = windows(live_server, "m", cookies=carried(evening.keeper), width=1280)
+    page = windows(live_server, "m", cookies=read_cookies(evening.keeper), width=1280)
     page.goto(live_server.url + evening.address)
     page.wait_for_selector("[data-open=yes]")
     expect(page.locator("#room[data-count]")).to_have_count(0)  # the menu's script would replace the room by a number
 
     page.click("#options summary")
     page.fill("#listed", "长凳 5000\n凉亭 6000")
-    evening.does("options", **LIST | {"text": "长凳 5000\n花坛 3000", "money": "9000"})
+    evening.does("options", **OPTIONS_FORM | {"text": "长凳 5000\n花坛 3000", "money": "9000"})
     page.click("#options .button--primary")
 
     expect(page.locator("#room")).to_contain_text("同事刚将此项改为", timeout=30_000)

@@ -15,7 +15,7 @@ from mulin.apps.deliberation.models import Motion, Remark
 from mulin.apps.voice.models import Voice
 from mulin.core.meetings.models import AgendaItem, Attendance
 from mulin.core.records import checks
-from tests.apps.deliberation.meeting_setup import NAMES, Evening, begin
+from tests.apps.deliberation.meeting_setup import NAMES, Evening, create_evening
 from tests.pages.offline_phone import Phone, cut_off
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -39,7 +39,7 @@ def laptop(
 ) -> Iterator[Laptop]:
     cache.clear()
     device = Laptop(playwright, tmp_path / "profile", browser_type_launch_args, live_server.url)
-    device.evening = begin()
+    device.evening = create_evening()
     cookies = device.evening.keeper.cookies.items()
     device.context.add_cookies([{"name": key, "value": cookie.value, "url": device.url} for key, cookie in cookies])  # type: ignore[misc]
 
@@ -48,15 +48,15 @@ def laptop(
     cache.clear()
 
 
-def typed(page: Page, field: str, text: str) -> None:
+def enter_text(page: Page, field: str, text: str) -> None:
     """Type into a field, press Enter, and wait until it is empty again, which shows that the text was stored."""
     page.fill(f"#{field}", text)
     page.press(f"#{field}", "Enter")
     expect(page.locator(f"#{field}")).to_have_value("")
 
 
-def says(page: Page, who: str, words: str) -> None:
-    page.fill("#who", who)
+def enter_remark(page: Page, speaker: str, words: str) -> None:
+    page.fill("#who", speaker)
     page.fill("#words", words)
     page.click("#say [value=remark]")
     expect(page.locator("#words")).to_have_value("")
@@ -65,16 +65,16 @@ def says(page: Page, who: str, words: str) -> None:
 def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop: Laptop) -> None:
     page = laptop.open()
     for name in NAMES:
-        typed(page, "coming", name)
+        enter_text(page, "coming", name)
     expect(page.locator(".room__seats li")).to_have_count(6)
     page.click("#begin button")
     page.wait_for_selector("#room[data-phase=open][data-ready]")
 
     cut_off(page)
     page = laptop.open()  # the browser was closed and opened again: the room is still there
-    says(page, "1", "北门晚上没有灯")
-    says(page, "沈国强", "垃圾没人收")
-    says(page, "3", "车没地方停")
+    enter_remark(page, "1", "北门晚上没有灯")
+    enter_remark(page, "沈国强", "垃圾没人收")
+    enter_remark(page, "3", "车没地方停")
 
     page.click("#move summary")
     page.fill("#mover", "1")
@@ -82,7 +82,7 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     page.press("#moves", "Enter")
     expect(page.locator("[data-drafts] li")).to_have_count(4)
     expect(page.locator("#motion")).to_contain_text("北门装道闸")
-    typed(page, "seconder", "2")
+    enter_text(page, "seconder", "2")
     assert (Remark.objects.count(), Motion.objects.count()) == (0, 0)
 
     laptop.context.set_offline(False)
@@ -100,21 +100,21 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_whole_evening_without_a_connection(laptop: Laptop) -> None:
+def test_whole_evening_recorded_offline_arrives_on_reconnecting(laptop: Laptop) -> None:
     """After the room was opened once online, sign-ins, the opening, a motion and its vote all work offline."""
     page = laptop.open()
     page.wait_for_selector("#room[data-ready]")
     cut_off(page)
     for name in NAMES[:5]:
-        typed(page, "coming", name)
+        enter_text(page, "coming", name)
 
     page.click("#begin button")
-    says(page, "陆春梅", "灯坏了")
+    enter_remark(page, "陆春梅", "灯坏了")
     page.click("#move summary")
     page.fill("#mover", "陆春梅")
     page.fill("#moves", "换灯")
     page.press("#moves", "Enter")
-    typed(page, "seconder", "沈国强")
+    enter_text(page, "seconder", "沈国强")
     page.click("[data-keep=vote] button")
     page.fill("#hand-yes", "5")
     page.press("#hand-yes", "Enter")
@@ -139,7 +139,7 @@ def test_on_a_slow_line_seats_are_given_in_the_order_of_coming(laptop: Laptop) -
     laptop.context.add_init_script(SLOW)
     page = laptop.open()
     for name in NAMES[:5]:
-        typed(page, "coming", name)
+        enter_text(page, "coming", name)
         page.wait_for_timeout(400)
     expect(page.locator(".room__seats li:not([data-expected])")).to_have_count(5)
 
@@ -147,7 +147,7 @@ def test_on_a_slow_line_seats_are_given_in_the_order_of_coming(laptop: Laptop) -
     assert list(Attendance.objects.order_by("came_at", "pk").values_list("name", flat=True)) == list(NAMES[:5])
 
 
-def test_the_evening_by_keyboard(laptop: Laptop) -> None:
+def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
     page = laptop.open()
     expect(page.locator("#coming")).to_be_focused()
     for letters in ("lcm", "sgq", "gxy", "fjp"):
@@ -211,7 +211,7 @@ def test_a_result_stays_with_its_item_when_a_colleague_was_quicker(laptop: Lapto
     page.fill("#settled", "装道闸")
 
     laptop.evening.sends("result", item=1, text="先不装")
-    typed(page, "coming", NAMES[5])  # brings the colleague's entry without waiting for the next poll
+    enter_text(page, "coming", NAMES[5])  # brings the colleague's entry without waiting for the next poll
     page.wait_for_selector("#room[data-item='2']")
     page.click("#result .button--primary")
     expect(page.locator("#room")).to_contain_text("已登记结果")
@@ -224,6 +224,6 @@ def test_an_item_that_a_colleague_removed_leaves_the_open_page(laptop: Laptop) -
     evening = laptop.evening
 
     evening.keeper.post(f"/desk/meetings/{evening.number}/items/1/", {"reason": "写错了"})
-    typed(page, "coming", NAMES[0])  # brings the colleague's entry without waiting for the next poll
+    enter_text(page, "coming", NAMES[0])  # brings the colleague's entry without waiting for the next poll
     expect(page.locator(".room__item > summary h2")).to_have_text(["1 第2件事"])
     expect(page.locator("#item-2 #work")).to_have_count(1)

@@ -38,17 +38,17 @@ class Keys:
 @pytest.fixture
 def desk(live_server: LiveServer, windows: Callable[..., Page]) -> tuple[Page, str, Survey]:
     cache.clear()
-    world = street.build()
-    surveys.homes(6)
-    survey = surveys.drawn(world, 6)
+    world = street.build_world()
+    surveys.create_households(6)
+    survey = surveys.open_street_survey(world, 6)
     Survey.objects.filter(pk=survey.pk).update(closes_on=date(2099, 1, 1))
     cookies = {name: cookie.value for name, cookie in signed_in("office-1", "office", world.street).cookies.items()}
     return windows(live_server, "m", width=1280, cookies=cookies), live_server.url, survey
 
 
-def test_one_form_takes_a_key_for_each_sign_one_between_fields_and_enter(desk: tuple[Page, str, Survey]) -> None:
+def test_paper_form_is_typed_with_the_fewest_keys_and_its_draft_is_kept(desk: tuple[Page, str, Survey]) -> None:
     page, url, survey = desk
-    codes = surveys.codes(survey)
+    codes = surveys.list_invitation_codes(survey)
     page.goto(f"{url}/desk/survey/{survey.thread.number}/")
     page.get_by_role("button", name="录入纸质问卷").press("Enter")
     page.wait_for_url("**/stack/**")
@@ -83,18 +83,18 @@ def test_one_form_takes_a_key_for_each_sign_one_between_fields_and_enter(desk: t
 
 def test_the_code_of_a_scanned_form_is_filled_in_and_leaves_the_address(desk: tuple[Page, str, Survey]) -> None:
     page, url, survey = desk
-    code = surveys.codes(survey)[0]
+    code = surveys.list_invitation_codes(survey)[0]
     page.goto(f"{url}/survey/{survey.thread.number}/answer/#{code}")
     expect(page.locator("[name=code]")).to_have_value(code)
 
     assert code not in page.url
 
 
-def test_what_was_wrong_is_marked_and_typing_puts_the_right_thing_in_its_place(desk: tuple[Page, str, Survey]) -> None:
+def test_invalid_answer_is_focused_and_replaced_by_typing(desk: tuple[Page, str, Survey]) -> None:
     page, url, survey = desk
     page.goto(f"{url}/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/")
     keys = Keys(page)
-    for text in (surveys.codes(survey)[0], "9", "1"):
+    for text in (surveys.list_invitation_codes(survey)[0], "9", "1"):
         keys.type(text)
         keys.press("Tab")
 
@@ -105,7 +105,7 @@ def test_what_was_wrong_is_marked_and_typing_puts_the_right_thing_in_its_place(d
     expect(page.locator("[name=age]")).to_have_value("3")
 
 
-def test_a_question_that_hangs_on_an_answer_comes_with_it(desk: tuple[Page, str, Survey]) -> None:
+def test_conditional_question_appears_with_its_answer(desk: tuple[Page, str, Survey]) -> None:
     page, url, survey = desk
     page.goto(f"{url}/survey/{survey.thread.number}/answer/")
     conditional_question = page.get_by_role("group", name="食堂多远走得到")

@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 
 from mulin.core.worklog.models import Note
 from tests.new_street import NewStreet
-from tests.pages.test_matter_workflow import carried
-from tests.world import photo
+from tests.pages.test_matter_workflow import read_cookies
+from tests.world import build_jpeg
 
 PASTE = """(box, text) => {
     const clipboardData = new DataTransfer();
@@ -34,7 +34,7 @@ HOLD_FIRST_ANSWER = """() => {
 @pytest.mark.browser
 def test_a_party_day_is_written_up_on_a_phone(live_server, windows) -> None:
     street = NewStreet()
-    cookies = carried(street.add_members().client)
+    cookies = read_cookies(street.add_members().client)
     page = windows(live_server, "m", cookies=cookies, width=390)
     page.goto(f"{live_server.url}/desk/worklog/new/")
     expect(page.get_by_label("党课", exact=True)).to_be_hidden()
@@ -50,7 +50,7 @@ def test_a_party_day_is_written_up_on_a_phone(live_server, windows) -> None:
     page.locator("[name=note-0]").evaluate(PASTE, "第一条\n第二条\n第三条\n第四条")
     page.get_by_role("button", name="添加一条").click()
     page.keyboard.type("第五条")
-    page.locator("[name=photo]").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": photo()})
+    page.locator("[name=photo]").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg()})
     page.get_by_role("button", name="保存记录").click()
 
     expect(page.locator("main")).to_contain_text("未到：吕福生")
@@ -62,7 +62,7 @@ def test_a_party_day_is_written_up_on_a_phone(live_server, windows) -> None:
 @pytest.mark.browser
 def test_a_late_answer_about_the_day_does_not_replace_the_groups_members(live_server, windows) -> None:
     street = NewStreet()
-    page = windows(live_server, "m", cookies=carried(street.add_members().client), width=390)
+    page = windows(live_server, "m", cookies=read_cookies(street.add_members().client), width=390)
     page.goto(f"{live_server.url}/desk/worklog/new/")
     page.evaluate(HOLD_FIRST_ANSWER)
 

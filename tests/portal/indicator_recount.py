@@ -44,100 +44,125 @@ class Recount:
         ):
             count_part()
 
-        self.sums = {
-            (key, place): (sorted(some)[len(some) // 2] if key == "walk" else sum(some), len(some))
-            for (key, place), some in self.values.items()
-        }
+        self.sums = {}
+        for (key, place), values in self.values.items():
+            figure = sorted(values)[len(values) // 2] if key == "walk" else sum(values)
+            self.sums[key, place] = (figure, len(values))
 
     def add(self, key, path, value):
+        """Count the value for the street and for the community that contain `path`."""
         codes = path.split("/")
-        for place in {f"{codes[0]}/", "/".join(codes[:2]).rstrip("/") + "/"}:
+        street_path = f"{codes[0]}/"
+        community_path = "/".join(codes[:2]).rstrip("/") + "/"
+        for place in {street_path, community_path}:
             self.values[key, place].append(int(value))
 
     def within(self, at, months=1):
+        """Whether `at` falls in the last `months` months, up to and including the one that is counted."""
         day = to_local_date(at) if at else date.min
-        return 0 <= (self.first.year - day.year) * 12 + self.first.month - day.month < months
+        months_ago = (self.first.year - day.year) * 12 + self.first.month - day.month
+        return 0 <= months_ago < months
 
     def by_the_end(self, at):
         return at is not None and to_local_date(at) <= self.last
 
-    def here(self, person):
-        left = self.people[person].left_on
-        return left is None or left > self.last
+    def here(self, person_id):
+        """Whether the person was still a resident at the end of the month."""
+        left_on = self.people[person_id].left_on
+        return left_on is None or left_on > self.last
 
     def voices(self):
         month = int(f"{self.first:%Y%m}")
-        for one in Round.objects.all():
-            if one.due_month == month and one.result != "merged":
-                self.add("answered", one.place_path, bool(one.answered_at) and one.answered_at < one.answer_due)
-            if one.end_month == month and one.result not in {"merged", "unjudged", "withdrawn", ""}:
-                self.add("solved", one.place_path, one.result == "solved")
+        for round_ in Round.objects.all():
+            if round_.due_month == month and round_.result != "merged":
+                answered_in_time = bool(round_.answered_at) and round_.answered_at < round_.answer_due
+                self.add("answered", round_.place_path, answered_in_time)
+            if round_.end_month == month and round_.result not in {"merged", "unjudged", "withdrawn", ""}:
+                self.add("solved", round_.place_path, round_.result == "solved")
 
-        for one in Voice.objects.all():
-            if self.within(one.heard_at) and one.state != "mistake":
-                self.add("closed-at-once", one.place_path, one.state not in {"waiting", "linked"})
-            if self.within(one.recorded_at + DAY) and one.state != "mistake":
-                self.add("left-waiting", one.place_path, one.state == "waiting")
+        for voice in Voice.objects.all():
+            if self.within(voice.heard_at) and voice.state != "mistake":
+                self.add("closed-at-once", voice.place_path, voice.state not in {"waiting", "linked"})
+            if self.within(voice.recorded_at + DAY) and voice.state != "mistake":
+                self.add("left-waiting", voice.place_path, voice.state == "waiting")
 
     def care(self):
-        pairs = [one for one in Pair.objects.order_by("pk") if self.by_the_end(one.began_at)]
-        going = [
-            one for one in pairs if not self.by_the_end(one.ended_at) and not one.covers_id and self.here(one.person_id)
+        pairs = [pair for pair in Pair.objects.order_by("pk") if self.by_the_end(pair.began_at)]
+        running_pairs = [
+            pair
+            for pair in pairs
+            if not self.by_the_end(pair.ended_at) and not pair.covers_id and self.here(pair.person_id)
         ]
-        needs = {
-            one.person_id: one
-            for one in Assessment.objects.order_by("pk")
-            if one.assessed_on <= self.last and not self.by_the_end(one.ended_at) and self.here(one.person_id)
+        assessments = {
+            assessment.person_id: assessment
+            for assessment in Assessment.objects.order_by("pk")
+            if assessment.assessed_on <= self.last
+            and not self.by_the_end(assessment.ended_at)
+            and self.here(assessment.person_id)
         }
-        helped = {one.person_id for one in going}
+
+        helped_ids = {pair.person_id for pair in running_pairs}
+        for person_id, assessment in assessments.items():
+            if assessment.risk > 2:
+                self.add("helped", self.people[person_id].place_path, person_id in helped_ids)
+
+        for pair in running_pairs:
+            if not pair.walk_guessed:
+                minutes = max(1, (pair.walk + 59) // 60)
+                self.add("walk", self.people[pair.person_id].place_path, minutes)
+
+        # Confirmed visits come last, so that they win over unconfirmed ones of the same day.
         visits = defaultdict(dict)
-        for person, one in needs.items():
-            if one.risk > 2:
-                self.add("helped", self.people[person].place_path, person in helped)
-
-        for one in going:
-            if not one.walk_guessed:
-                self.add("walk", self.people[one.person_id].place_path, max(1, (one.walk + 59) // 60))
-
-        for one in Visit.objects.select_related("pair").order_by("-state"):
-            if (
-                one.state in {"ended", "confirmed"}
-                and self.first - 30 * DAY <= to_local_date(one.ended_at) <= self.last
-            ):
-                visits[one.pair.person_id][to_local_date(one.ended_at)] = one.state == "confirmed"
-
-        for person in helped:
-            every = needs[person].every if person in needs else 7
-            began = min(to_local_date(one.began_at) for one in pairs if one.person_id == person)
-            due = began + min(every, 7) * DAY
-            seen = visits[person]
-            if due > self.last and not seen:
+        for visit in Visit.objects.select_related("pair").order_by("-state"):
+            if visit.state not in {"ended", "confirmed"}:
                 continue
+            ended_on = to_local_date(visit.ended_at)
+            if self.first - 30 * DAY <= ended_on <= self.last:
+                visits[visit.pair.person_id][ended_on] = visit.state == "confirmed"
 
-            late = not any(seen.values())
-            for day in (self.first + n * DAY for n in range(-30, self.last.day)):
-                late |= day >= self.first and (day > due or (day == due and not seen.get(day)))
-                due = day + every * DAY if seen.get(day) else due
+        for person_id in helped_ids:
+            interval = assessments[person_id].every if person_id in assessments else 7
+            began_on = min(to_local_date(pair.began_at) for pair in pairs if pair.person_id == person_id)
+            due_on = began_on + min(interval, 7) * DAY
+            confirmed_by_day = visits[person_id]
+            if due_on <= self.last or confirmed_by_day:
+                is_late = self._was_visited_late(confirmed_by_day, due_on, interval)
+                self.add("visited", self.people[person_id].place_path, not is_late)
 
-            self.add("visited", self.people[person].place_path, not late)
+    def _was_visited_late(self, confirmed_by_day, due_on, interval):
+        """Whether no visit was confirmed at all, or one was overdue on some day of the month."""
+        is_late = not any(confirmed_by_day.values())
+        for offset in range(-30, self.last.day):
+            day = self.first + offset * DAY
+            is_visited = confirmed_by_day.get(day)
+            is_overdue = day > due_on or (day == due_on and not is_visited)
+            if day >= self.first and is_overdue:
+                is_late = True
+            if is_visited:
+                due_on = day + interval * DAY
+        return is_late
 
     def contacts(self):
         end = start_of_day(self.last + DAY)
-        named = [
-            one.place_path for one in Contact.objects.all() if one.starts_on <= self.last < (one.ends_on or date.max)
+        covered_paths = [
+            contact.place_path
+            for contact in Contact.objects.all()
+            if contact.starts_on <= self.last < (contact.ends_on or date.max)
         ]
-        unasked = set(self.doors)
-        for door in {one.place_path for one in self.people.values()}:
-            asks = [it for it in Ask.objects.filter(person__place_path=door) if end - 90 * DAY <= it.asked_at <= end]
-            if waits := [
-                (it.answered_at or end) - it.asked_at for it in asks if it.answered_at or end - it.asked_at > DAY
-            ]:
+
+        unasked_doors = set(self.doors)
+        for door in {person.place_path for person in self.people.values()}:
+            asks = [ask for ask in Ask.objects.filter(person__place_path=door) if end - 90 * DAY <= ask.asked_at <= end]
+            waits = [
+                (ask.answered_at or end) - ask.asked_at for ask in asks if ask.answered_at or end - ask.asked_at > DAY
+            ]
+            if waits:
                 self.add("contact-asked", door, max(waits) <= DAY)
                 self.add("contact", door, max(waits) <= DAY)
-                unasked.discard(door)
+                unasked_doors.discard(door)
 
-        for door in unasked:
-            if not any(door.startswith(path) for path in named):
+        for door in unasked_doors:
+            if not any(door.startswith(path) for path in covered_paths):
                 self.add("contact", door, False)
 
     def nearby(self):
@@ -145,8 +170,15 @@ class Recount:
         if walking_map is None:
             return
 
-        held = [one for one in Occasion.objects.all() if self.within(one.starts_at, 3) and not one.cancelled]
-        points = np.array(list({(one.room.lon_e7, one.room.lat_e7) for one in held if one.came and one.room}))
+        occasions = [
+            occasion
+            for occasion in Occasion.objects.all()
+            if self.within(occasion.starts_at, 3) and not occasion.cancelled
+        ]
+        room_positions = {
+            (occasion.room.lon_e7, occasion.room.lat_e7) for occasion in occasions if occasion.came and occasion.room
+        }
+        points = np.array(list(room_positions))
         seconds = np.full((len(walking_map.buildings), 1), -1)
         if len(points):
             cost = reach.costs(walking_map.net, reach.walkers()["old"])
@@ -154,7 +186,8 @@ class Recount:
             seconds = reach.many_to_many(cost, walking_map.doors, rooms, 600).dense()
 
         for door in self.doors:
-            building_index = walking_map.number.get("/".join(door.split("/")[:-2]) + "/")
+            building_path = "/".join(door.split("/")[:-2]) + "/"
+            building_index = walking_map.number.get(building_path)
             if building_index is not None and walking_map.doors.edge[building_index] >= 0:
                 self.add("nearby", door, seconds[building_index].max() >= 0)
 
@@ -171,38 +204,50 @@ class Recount:
             *Visit.objects.filter(state="confirmed").values_list("pair__helper__person", "ended_at"),
             *Loan.objects.exclude(out_at=None).values_list("person", "out_at"),
         ]
-        active_ids = attendee_ids | {person for person, at in deeds if self.within(at, 12)}
-        for person_id, one in self.people.items():
-            if self.by_the_end(one.added_at) and self.here(person_id):
-                self.add("came", one.place_path, person_id in attendee_ids)
-                self.add("took-part", one.place_path, person_id in active_ids)
-                # without a birth date, she is only sure to be 75 once that year is over
-                born = one.birth_date.timetuple()[:3] if one.birth_date else ((one.birth_year or 9999) + 1, 1, 1)
-                if (born[0] + 75, *born[1:]) <= self.last.timetuple()[:3]:
-                    self.add("came-old", one.place_path, person_id in attendee_ids)
+        active_ids = attendee_ids | {person_id for person_id, at in deeds if self.within(at, 12)}
+
+        for person_id, person in self.people.items():
+            if not (self.by_the_end(person.added_at) and self.here(person_id)):
+                continue
+
+            self.add("came", person.place_path, person_id in attendee_ids)
+            self.add("took-part", person.place_path, person_id in active_ids)
+
+            if person.birth_date:
+                year, month, day = person.birth_date.timetuple()[:3]
+            else:
+                # Without a birth date, a person is only sure to be 75 once that year is over.
+                year = (person.birth_year or 9999) + 1
+                month = day = 1
+            if (year + 75, month, day) <= self.last.timetuple()[:3]:
+                self.add("came-old", person.place_path, person_id in attendee_ids)
 
     def places(self):
-        for one in SignUp.objects.select_related("activity", "person"):
-            asked = one.activity.places is not None and not one.occasion_id and self.within(one.activity.closes_at)
-            if asked and (one.state in {"in", "lapsed", "waiting", "full"} or (one.state == "gone" and one.lost)):
-                self.add("places", (one.person or one.activity).place_path, one.state == "in")
+        for sign_up in SignUp.objects.select_related("activity", "person"):
+            activity = sign_up.activity
+            if activity.places is None or sign_up.occasion_id or not self.within(activity.closes_at):
+                continue
+            if sign_up.state in {"in", "lapsed", "waiting", "full"} or (sign_up.state == "gone" and sign_up.lost):
+                self.add("places", (sign_up.person or activity).place_path, sign_up.state == "in")
 
     def survey(self):
-        for one in Survey.objects.filter(yearly=1).exclude(opened_at=None):
-            if (
-                self.first
-                <= min(one.closes_on, to_local_date(one.closed_at) if one.closed_at else date.max)
-                <= self.last
-            ):
-                for drawn in (it for it in one.invitations.all() if it.stratum and it.outcome != "empty"):
-                    self.add("not-asked", drawn.place_path, drawn.outcome not in {"answered", "refused"})
-                for form in (it for it in one.answers.all() if it.stratum and not it.replaced_at):
-                    for n, key in enumerate(("recognition", "participation", "respect", "happiness"), 1):
-                        if said := json.loads(form.values).get(f"q{n}"):
-                            self.add(key, form.place_path, said == [1])
+        for survey in Survey.objects.filter(yearly=1).exclude(opened_at=None):
+            closed_on = to_local_date(survey.closed_at) if survey.closed_at else date.max
+            if not self.first <= min(survey.closes_on, closed_on) <= self.last:
+                continue
+
+            for invitation in survey.invitations.all():
+                if invitation.stratum and invitation.outcome != "empty":
+                    self.add("not-asked", invitation.place_path, invitation.outcome not in {"answered", "refused"})
+
+            forms = [form for form in survey.answers.all() if form.stratum and not form.replaced_at]
+            for form in forms:
+                for number, key in enumerate(("recognition", "participation", "respect", "happiness"), 1):
+                    if choices := json.loads(form.values).get(f"q{number}"):
+                        self.add(key, form.place_path, choices == [1])
 
 
-def of(rows):
+def convert_to_sums(rows):
     """Put the product's figures into the form of `Recount.sums`."""
     return {
         (row.key, row.place): (row.value if row.key == "walk" else row.good, row.n)

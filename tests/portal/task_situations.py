@@ -28,170 +28,197 @@ from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.models import Person
 from mulin.core.records import archive_disposal, money
 from mulin.core.takedowns.actions import request_text_review
-from tests.actions.scenarios import Scene, resident
-from tests.apps.care.test_action_permissions import pair_both
+from tests.actions.scenarios import Scene, build_resident_viewer
+from tests.apps.care.test_action_permissions import pair_household_and_helper
 from tests.apps.collective.test_action_permissions import open_books
 from tests.apps.deliberation.test_action_permissions import open_session, put_to_the_vote
-from tests.apps.governance.meeting_setup import Sitting, serve, supervisor
+from tests.apps.governance.meeting_setup import Sitting, appoint_member, appoint_supervisor
 from tests.apps.rounds.test_action_permissions import start_round
 from tests.apps.voice.test_action_permissions import open_matter
-from tests.core.records.test_archive_disposal import DUE, answered
+from tests.core.records.test_archive_disposal import DUE, create_answered_voice
 from tests.grids import add_grid
 from tests.laws.test_press import INTERNAL
-from tests.sounds import wav
+from tests.sounds import build_wav
 from tests.world import NOON
 
 
-def let_archives_expire(s: Scene) -> None:
-    answered(s.world, "灯坏了")
-    s.now = DUE
-    archive_disposal.record_archives_due_for_disposal(now=s.now)
+def let_archives_expire(scene: Scene) -> None:
+    create_answered_voice(scene.world, "灯坏了")
+    scene.now = DUE
+    archive_disposal.record_archives_due_for_disposal(now=scene.now)
 
 
-def add_guest_with_namesake(s: Scene) -> None:
-    guests.get_or_create_guest(name="王桂芳", phone="", place_path=s.world.gh.path, now=s.now)
+def add_guest_with_namesake(scene: Scene) -> None:
+    guests.get_or_create_guest(name="王桂芳", phone="", place_path=scene.world.gh.path, now=scene.now)
 
 
-def add_year_old_mark(s: Scene) -> None:
-    add_resident_mark(person=s.world.wang, kind="dibao", by=SYSTEM, now=s.now - timedelta(days=365))
+def add_year_old_mark(scene: Scene) -> None:
+    add_resident_mark(person=scene.world.wang, kind="dibao", by=SYSTEM, now=scene.now - timedelta(days=365))
 
 
-def add_child(s: Scene) -> None:
-    Person.objects.filter(pk=s.world.li.pk).update(birth_year=2018)
+def add_child(scene: Scene) -> None:
+    Person.objects.filter(pk=scene.world.li.pk).update(birth_year=2018)
 
 
-def add_grid_whose_worker_left(s: Scene) -> None:
-    add_grid(s.world.gh, "第1网格", s.world.door.parent, worker=f"login:{uuid4()}")
+def add_grid_whose_worker_left(scene: Scene) -> None:
+    add_grid(scene.world.gh, "第1网格", scene.world.door.parent, worker=f"login:{uuid4()}")
 
 
-def let_li_die(s: Scene) -> None:
-    record_departure(person=s.world.li, died=True, by=SYSTEM, now=s.wait(hours=1))
+def let_li_die(scene: Scene) -> None:
+    record_departure(person=scene.world.li, died=True, by=SYSTEM, now=scene.wait(hours=1))
 
 
-def let_wang_die(s: Scene) -> None:
-    record_departure(person=s.world.wang, died=True, by=SYSTEM, now=s.wait(hours=1))
+def let_wang_die(scene: Scene) -> None:
+    record_departure(person=scene.world.wang, died=True, by=SYSTEM, now=scene.wait(hours=1))
 
 
-def add_setback(watch: str, s: Scene) -> None:
+def add_setback(watch: str, scene: Scene) -> None:
     Setback.objects.create(
-        watch=watch, cause="room_closed", title="议事厅", place_path=s.world.gh.path, since=s.now, due_on=s.today
+        watch=watch,
+        cause="room_closed",
+        title="议事厅",
+        place_path=scene.world.gh.path,
+        since=scene.now,
+        due_on=scene.today,
     )
 
 
-def fail_the_backup(s: Scene) -> None:
-    jobs.enqueue_job("backup", **s.system)
-    Job.objects.update(state=State.FAILED, ended_at=s.now)
+def fail_the_backup(scene: Scene) -> None:
+    jobs.enqueue_job("backup", **scene.system)
+    Job.objects.update(state=State.FAILED, ended_at=scene.now)
 
 
-def ask_for_text_review(s: Scene) -> None:
-    open_matter(s)
-    request_text_review([Matter.objects.get().thread], now=s.now)
+def ask_for_text_review(scene: Scene) -> None:
+    open_matter(scene)
+    request_text_review([Matter.objects.get().thread], now=scene.now)
 
 
-def leave_danger_untaken(s: Scene) -> None:
-    intake.record_voice(words="楼道里煤气味很重", channel="counter", place=s.world.door, by=s.worker, now=s.now)
-    alarms.escalate_untaken_dangers(now=s.wait(minutes=20))
+def leave_danger_untaken(scene: Scene) -> None:
+    intake.record_voice(
+        words="楼道里煤气味很重", channel="counter", place=scene.world.door, by=scene.worker, now=scene.now
+    )
+    alarms.escalate_untaken_dangers(now=scene.wait(minutes=20))
 
 
-def leave_recording(s: Scene) -> None:
-    intake.record_voice(words="", recording=wav(), channel="counter", place=s.world.door, by=s.worker, now=s.now)
+def leave_recording(scene: Scene) -> None:
+    intake.record_voice(
+        words="", recording=build_wav(), channel="counter", place=scene.world.door, by=scene.worker, now=scene.now
+    )
 
 
-def remind_unit(s: Scene) -> None:
-    due = s.today + timedelta(days=3)
-    reminders.remind_responsible_unit(number=open_matter(s), text="请快一点", due=due, by=s.clerk, now=s.now)
+def remind_unit(scene: Scene) -> None:
+    due = scene.today + timedelta(days=3)
+    reminders.remind_responsible_unit(
+        number=open_matter(scene), text="请快一点", due=due, by=scene.clerk, now=scene.now
+    )
 
 
-def ask_second_unit(s: Scene) -> None:
-    assistance.add_assisting_unit(number=open_matter(s), unit=s.world.water, text="查水管", by=s.worker, now=s.now)
+def ask_second_unit(scene: Scene) -> None:
+    assistance.add_assisting_unit(
+        number=open_matter(scene), unit=scene.world.water, text="查水管", by=scene.worker, now=scene.now
+    )
 
 
-def answer_hotline_ticket(s: Scene) -> None:
-    ticket = tickets.HotlineTicket("DH01", s.now + timedelta(days=3))
-    voice = tickets.record_hotline_ticket(ticket=ticket, words="井盖响", community=s.world.gh, by=s.worker, now=s.now)
-    intake.answer_voice_directly(number=voice.thread.number, text="已经垫好", by=s.worker, now=s.now)
+def answer_hotline_ticket(scene: Scene) -> None:
+    ticket = tickets.HotlineTicket("DH01", scene.now + timedelta(days=3))
+    voice = tickets.record_hotline_ticket(
+        ticket=ticket, words="井盖响", community=scene.world.gh, by=scene.worker, now=scene.now
+    )
+    intake.answer_voice_directly(number=voice.thread.number, text="已经垫好", by=scene.worker, now=scene.now)
 
 
-def fail_to_solve_twice(s: Scene) -> None:
-    number = open_matter(s)
+def fail_to_solve_twice(scene: Scene) -> None:
+    number = open_matter(scene)
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "card"}
-    for finisher in (s.world.unit, s.worker):
+    for finisher in (scene.world.unit, scene.worker):
         finishing.finish_matter(
-            number=number, text="换了", photos=[], without_photo=True, key=uuid4().hex, by=finisher, now=s.wait(hours=1)
+            number=number,
+            text="换了",
+            photos=[],
+            without_photo=True,
+            key=uuid4().hex,
+            by=finisher,
+            now=scene.wait(hours=1),
         )
-        evaluations.record_evaluation(voice=number, **verdict, by=resident(s.world.wang), now=s.wait(hours=1))
+        evaluations.record_evaluation(
+            voice=number, **verdict, by=build_resident_viewer(scene.world.wang), now=scene.wait(hours=1)
+        )
 
 
-def pass_motion(s: Scene) -> None:
-    number, seats = open_session(s, "council")
-    motion = put_to_the_vote(s, number, seats)
+def pass_motion(scene: Scene) -> None:
+    number, seats = open_session(scene, "council")
+    motion = put_to_the_vote(scene, number, seats)
     counts = [ChannelCount("hand", 3, 0, 0)]
-    deliberation.record_vote_count(number=number, motion=motion, counts=counts, **s.system)
-    meetings.record_agenda_item_result(number=number, order=1, text="通过", **s.system)
-    meetings.close_meeting(number=number, **s.system)
+    deliberation.record_vote_count(number=number, motion=motion, counts=counts, **scene.system)
+    meetings.record_agenda_item_result(number=number, order=1, text="通过", **scene.system)
+    meetings.close_meeting(number=number, **scene.system)
 
 
-def hold_meeting(s: Scene, procedure: str, capacity: str) -> None:
-    sitting = Sitting(s.world.gh, procedure, capacity, 5, s.wait(days=16)).open()
+def hold_meeting(scene: Scene, procedure: str, capacity: str) -> None:
+    sitting = Sitting(scene.world.gh, procedure, capacity, 5, scene.wait(days=16)).open()
     meetings.record_agenda_item_result(order=1, text="议完了", **sitting.how)
 
 
-def hold_delegates_meeting(s: Scene) -> None:
-    serve(s.world.committee, "俞主任")
-    hold_meeting(s, "delegates", "representative")
+def hold_delegates_meeting(scene: Scene) -> None:
+    appoint_member(scene.world.committee, "俞主任")
+    hold_meeting(scene, "delegates", "representative")
 
 
-def hold_appraisal(s: Scene) -> None:
-    serve(s.world.committee, "俞主任")
-    Sitting(s.world.gh, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(supervisor(s.world.gh))
+def hold_appraisal(scene: Scene) -> None:
+    appoint_member(scene.world.committee, "俞主任")
+    Sitting(scene.world.gh, "yearly_appraisal", "representative", 5, scene.wait(days=16)).open(
+        appoint_supervisor(scene.world.gh)
+    )
 
 
-def hold_village_assembly(s: Scene) -> None:
-    s.world.gh.kind = "village"
-    s.world.gh.save()
-    hold_meeting(s, "village_assembly", "resident")
+def hold_village_assembly(scene: Scene) -> None:
+    scene.world.gh.kind = "village"
+    scene.world.gh.save()
+    hold_meeting(scene, "village_assembly", "resident")
 
 
-def approve_draft_contract(s: Scene) -> None:
+def approve_draft_contract(scene: Scene) -> None:
     """Stand in for the members' assembly, whose tasks have their own cases."""
-    Contract.objects.filter(ground="resolution").update(decided_on=s.today, in_force_on=s.today)
+    Contract.objects.filter(ground="resolution").update(decided_on=scene.today, in_force_on=scene.today)
 
 
-def receive_large_sum(s: Scene) -> None:
-    grant = money.MoneyLineInput("subsidy", 10**9, s.today, incoming=True)
-    books.record_income_and_spending(books=open_books(s), sums=[grant], **s.system)
+def receive_large_sum(scene: Scene) -> None:
+    grant = money.MoneyLineInput("subsidy", 10**9, scene.today, incoming=True)
+    books.record_income_and_spending(books=open_books(scene), sums=[grant], **scene.system)
 
 
-def miss_asset(s: Scene) -> None:
+def miss_asset(scene: Scene) -> None:
     pond = Asset(name="东塘", kind=Asset.Kind.POND)
-    assets.save_assets(books=open_books(s), rows=[pond], **s.system)
-    assets.save_assets(books=Books.objects.get(), rows=[], missing=[pond], **s.system)
+    assets.save_assets(books=open_books(scene), rows=[pond], **scene.system)
+    assets.save_assets(books=Books.objects.get(), rows=[], missing=[pond], **scene.system)
 
 
-def let_training_expire(s: Scene) -> None:
-    pair_both(s)
-    Helper.objects.update(trained_until=s.today)
+def let_training_expire(scene: Scene) -> None:
+    pair_household_and_helper(scene)
+    Helper.objects.update(trained_until=scene.today)
 
 
-def plan_round(kind: str, s: Scene) -> None:
-    start_round(s, kind)
+def plan_round(kind: str, scene: Scene) -> None:
+    start_round(scene, kind)
 
 
-def let_hour_rules_expire(s: Scene) -> None:
-    RuleSet.objects.update(ends_on=s.today + timedelta(days=3))
+def let_hour_rules_expire(scene: Scene) -> None:
+    RuleSet.objects.update(ends_on=scene.today + timedelta(days=3))
 
 
-def return_lesson(s: Scene) -> None:
-    lessons.return_lesson_to_draft(number=Lesson.objects.get().number, note="再改改", by=s.secretary, now=s.now)
+def return_lesson(scene: Scene) -> None:
+    lessons.return_lesson_to_draft(number=Lesson.objects.get().number, note="再改改", by=scene.secretary, now=scene.now)
 
 
-def submit_praise(s: Scene) -> None:
-    article_review.submit_article_for_review(uuid=Article.objects.get().uuid, by=s.worker, now=s.now)
+def submit_praise(scene: Scene) -> None:
+    article_review.submit_article_for_review(uuid=Article.objects.get().uuid, by=scene.worker, now=scene.now)
 
 
-def return_article(s: Scene) -> None:
-    article_review.return_article_to_writer(uuid=Article.objects.get().uuid, note="再看看", by=s.secretary, now=s.now)
+def return_article(scene: Scene) -> None:
+    article_review.return_article_to_writer(
+        uuid=Article.objects.get().uuid, note="再看看", by=scene.secretary, now=scene.now
+    )
 
 
-def enter_permit(s: Scene) -> None:
-    permits.create_printing_permit(permit=Permit(place=s.world.gh, **INTERNAL), by=s.clerk, now=NOON)
+def enter_permit(scene: Scene) -> None:
+    permits.create_printing_permit(permit=Permit(place=scene.world.gh, **INTERNAL), by=scene.clerk, now=NOON)

@@ -1,4 +1,7 @@
-"""Create a task, and let its assignee work on it through the pages."""
+"""Brings a task about, and lets its assignee work on it through the pages.
+
+The situations are the apps' own scenarios (`test_action_permissions.py`), played until the task appears.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ from mulin.core.records.tasks import Task, list_open_tasks
 from tests.actions.permission_lines import Action
 from tests.actions.scenarios import Scene
 from tests.browsers import signed_in
-from tests.trust.crawler import Form, Page, filled
+from tests.trust.crawler import Form, Page, build_form_values
 from tests.world import NOON
 
 
@@ -226,13 +229,14 @@ def fill_in(form: Form, page: Page) -> dict[str, object]:
     if not form.fields:
         return {}
 
-    element = list(page.tree.iter("form"))[list(page.forms()).index(form)]
+    form_index = list(page.forms()).index(form)
+    element = list(page.tree.iter("form"))[form_index]
     proposed_values = defaultdict[str, list[str]](list)
     for name, value in element.form_values():
         proposed_values[name].append(value)
 
     form_values: dict[str, object] = dict(proposed_values)
-    plausible_values = filled(form)
+    plausible_values = build_form_values(form)
     for name in element.xpath(".//*[@required or self::button]/@name"):
         if not "".join(proposed_values[name]).strip():
             form_values[name] = plausible_values[name]

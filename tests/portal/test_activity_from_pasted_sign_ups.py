@@ -12,16 +12,17 @@ from mulin.apps.culture.models import Activity
 from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
 from mulin.core.records.days import record_missing_daily_checksums
-from tests.apps.culture.activity_setup import at, neighbours
+from tests.apps.culture.activity_setup import add_neighbours, at_day_hour
 from tests.browsers import signed_in
 from tests.portal.test_everyday_tasks import Walk
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
 
 def copy_post(walk: Walk) -> str:
-    return str(walk.page.get_element_by_id(walk.press("button", "复制文字").get("data-copy")).text)
+    button = walk.press("button", "复制文字")
+    return str(walk.page.get_element_by_id(button.get("data-copy")).text)
 
 
 def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
@@ -33,7 +34,7 @@ def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
     return walk.presses
 
 
-def let_them_scan(worker: Client, number: str, people: list[Person]) -> int:
+def sign_up_by_qr_code(worker: Client, number: str, people: list[Person]) -> int:
     for person in people:
         details = {"name": person.name, "door": "3-201", "phone": person.phone}
         assert Client().post(f"/activities/{number}/join/", details).status_code == 302
@@ -44,10 +45,12 @@ def let_them_scan(worker: Client, number: str, people: list[Person]) -> int:
     return walk.presses
 
 
-@pytest.mark.parametrize(("take_sign_ups", "presses"), [(paste_the_list, 8), (let_them_scan, 7)])
-def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, time_machine: Any) -> None:
-    world = build()
-    people = neighbours(world.door, 30)
+@pytest.mark.parametrize(("take_sign_ups", "presses"), [(paste_the_list, 8), (sign_up_by_qr_code, 7)])
+def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
+    take_sign_ups: Any, presses: int, time_machine: Any
+) -> None:
+    world = build_world()
+    people = add_neighbours(world.door, 30)
     for index, person in enumerate(people):
         person.phone = f"139000020{index:02}"
     Person.objects.bulk_update(people, ["phone"])
@@ -55,7 +58,7 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
 
     announcing = Walk(worker)
     announcing.follow("发布活动")
-    schedule = {"day": str(to_local_date(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
+    schedule = {"day": str(to_local_date(at_day_hour(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
     announcing.submit("发布活动", kind="course", title="手机课", places="20", **schedule)
     assert "无需邻里卡" in copy_post(announcing)
     course = Activity.objects.get()
@@ -63,9 +66,9 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     sign_up_presses = take_sign_ups(worker, course.number, people)
     assert [sign_up.person for sign_up in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
-    closing = at(2, 17)
-    night = at(3, 0.1)
-    morning = at(3, 9)
+    closing = at_day_hour(2, 17)
+    night = at_day_hour(3, 0.1)
+    morning = at_day_hour(3, 9)
     lottery.advance_due_lotteries(now=closing)
     record_missing_daily_checksums(to_local_date(night), now=night)
     lottery.advance_due_lotteries(now=night)

@@ -20,59 +20,66 @@ from tests.browsers import signed_in
 pytestmark = pytest.mark.django_db
 
 
-def body(address: str, browser: Client | None = None) -> str:
-    page = (browser or Client()).get(address)
-    assert page.status_code == 200, address
-    return page.content.decode()
+def fetch_text(address: str, browser: Client | None = None) -> str:
+    response = (browser or Client()).get(address)
+    assert response.status_code == 200, address
+    return response.content.decode()
 
 
-def events(text: str) -> dict[str, str]:
+def parse_events(text: str) -> dict[str, str]:
     """Each meeting of a feed by its number."""
-    found = re.findall(r"BEGIN:VEVENT.*?END:VEVENT", text.replace("\r\n ", ""), re.DOTALL)
-    return {re.search(r"UID:(.+?)@", one)[1]: one for one in found}  # type: ignore[index]
+    events = re.findall(r"BEGIN:VEVENT.*?END:VEVENT", text.replace("\r\n ", ""), re.DOTALL)
+    return {re.search(r"UID:(.+?)@", event)[1]: event for event in events}  # type: ignore[index]
 
 
 def test_calendars_follow_what_is_called_and_what_is_cancelled(story: Story) -> None:
-    wanted = create_meeting(kind="talk", title="还没定", place=story.place, by=SYSTEM, now=timezone.now())
+    unscheduled_meeting = create_meeting(kind="talk", title="还没定", place=story.place, by=SYSTEM, now=timezone.now())
     browser = signed_in("gh-colleague", "secretary", story.place)
-    assert body("/calendar.ics") == body("/calendar.ics", browser), "a cookie changed the answer"
-    found = events(body("/calendar.ics?place=BG/GH/"))
-    assert found.keys() == {story.talk, story.council}, "what has no time stands in no calendar"
-    assert wanted.thread.number not in found
-    assert "LOCATION:桂花新村社区 二楼会议室" in found[story.council]
-    assert events(body(f"/meetings/{story.council}/event.ics")).keys() == {story.council}
-    assert not events(body("/calendar.ics?place=BG/YX/"))
+
+    assert fetch_text("/calendar.ics") == fetch_text("/calendar.ics", browser), "a cookie changed the answer"
+
+    events = parse_events(fetch_text("/calendar.ics?place=BG/GH/"))
+    assert events.keys() == {story.talk, story.council}, "what has no time stands in no calendar"
+    assert unscheduled_meeting.thread.number not in events
+    assert "LOCATION:桂花新村社区 二楼会议室" in events[story.council]
+    assert parse_events(fetch_text(f"/meetings/{story.council}/event.ics")).keys() == {story.council}
+    assert not parse_events(fetch_text("/calendar.ics?place=BG/YX/"))
+
     month = timezone.localtime(story.start).strftime("%Y-%m")
-    assert "桂花新村的车怎么停" in body(f"/calendar/?month={month}&place=BG/GH/")
-    assert "本月暂无安排" in body("/calendar/?month=2001-02")
+    assert "桂花新村的车怎么停" in fetch_text(f"/calendar/?month={month}&place=BG/GH/")
+    assert "本月暂无安排" in fetch_text("/calendar/?month=2001-02")
 
 
 @pytest.mark.parametrize("month", ["", "x", "0000-00", "99999-01", "2026-13"])
-def test_a_month_that_is_none_is_this_one(story: Story, month: str) -> None:
-    assert timezone.localtime().strftime("%Y 年 ") in body(f"/calendar/?month={month}")
+def test_invalid_month_shows_the_current_one(story: Story, month: str) -> None:
+    assert timezone.localtime().strftime("%Y 年 ") in fetch_text(f"/calendar/?month={month}")
 
 
-def test_a_cancelled_meeting_leaves_the_calendars_it_stands_in(story: Story) -> None:
+def test_cancelled_meeting_is_marked_cancelled_in_the_feed(story: Story) -> None:
     now = timezone.now()
     number = create_meeting(kind="talk", title="春游", place=story.place, by=SYSTEM, now=now).thread.number
     call_meeting(number=number, starts_at=now + timedelta(days=5), room="门口", by=SYSTEM, now=now)
-    before = events(body("/calendar.ics"))[number]
+
+    before = parse_events(fetch_text("/calendar.ics"))[number]
     cancel_meeting(number=number, reason="下雨", by=SYSTEM, now=now + timedelta(minutes=1))
-    after = events(body("/calendar.ics"))[number]
+    after = parse_events(fetch_text("/calendar.ics"))[number]
+
     assert ("STATUS:CONFIRMED" in before, "STATUS:CANCELLED" in after) == (True, True)
-    assert "下雨" in body(f"/meetings/{number}/")
+    assert "下雨" in fetch_text(f"/meetings/{number}/")
 
 
-def test_a_calendar_is_of_a_community_not_of_a_door(story: Story) -> None:
+def test_feed_for_a_place_below_a_community_is_404(story: Story) -> None:
     assert Client().get("/calendar.ics?place=BG/GH/3/").status_code == 404
 
 
-def test_a_month_begins_with_today_and_keeps_what_is_over(story: Story) -> None:
+def test_month_begins_with_today_and_folds_past_days_away(story: Story) -> None:
     today = to_local_date(timezone.now())
     for day, name in ((today.replace(day=1), "头一天"), (today, "今天放假")):
         facts = {"works": False, "source": "通知", "set_by": "system", "set_at": timezone.now()}
         CalendarDay.objects.create(year=day.year, day=day, name=name, **facts)
-    text = body("/calendar/").partition("<main")[2]
-    over = text.partition("<details")[2]
+
+    text = fetch_text("/calendar/").partition("<main")[2]
+    folded_part = text.partition("<details")[2]
+
     assert "今天放假" in text.partition("<details")[0]
-    assert ("头一天" in over) == (today.day > 1)
+    assert ("头一天" in folded_part) == (today.day > 1)

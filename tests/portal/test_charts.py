@@ -61,5 +61,5 @@ def test_what_cannot_be_drawn_is_refused() -> None:
         charts.render_stacked_bar_chart("多", ["a", "b", "c", "d", "e"], [])
 
 
-def test_nothing_to_show_is_no_error() -> None:
+def test_chart_of_zero_values_is_rendered() -> None:
     assert "<table" in charts.render_bar_chart("空", [("甲", 0)])

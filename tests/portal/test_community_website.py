@@ -26,13 +26,13 @@ from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 
-HEAVIEST = 60 * 1024  # the first page with everything it needs, but photos
+MAX_PAGE_BYTES = 60 * 1024  # the first page with everything it needs, but photos
 
 
 @pytest.fixture
 def town() -> Iterator[world.World]:
     cache.clear()
-    town = world.build()
+    town = world.build_world()
     type(town.committee).objects.filter(pk=town.committee.pk).update(phone="000-0000-0011", hours="每天 8:30 到 17:30")
     groups.appoint_to_office(
         group=town.committee, title="主任", holder_name="方素琴", starts_on=world.NOON.date(), by=SYSTEM, now=world.NOON
@@ -41,73 +41,74 @@ def town() -> Iterator[world.World]:
     cache.clear()
 
 
-def body(address: str, browser: Client | None = None) -> str:
+def fetch_text(address: str, browser: Client | None = None) -> str:
     response = (browser or Client()).get(address)
     assert response.status_code == 200, address
     return response.content.decode()
 
 
-def a_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timedelta = timedelta(days=9)) -> str:
+def schedule_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timedelta = timedelta(days=9)) -> str:
     now = timezone.now()
     number = create_meeting(kind="talk", title=title, place=town.gh, by=SYSTEM, now=now).thread.number
     call_meeting(number=number, starts_at=now + ahead, room="二楼", by=SYSTEM, now=now)
     return number
 
 
-def test_a_newcomer_reads_whom_to_ring_before_anything_else(town: world.World) -> None:
-    a_talk(town)
-    text = body("/community/GH/").partition("<main")[2]
+def test_community_page_shows_the_phone_number_first(town: world.World) -> None:
+    schedule_talk(town)
+    text = fetch_text("/community/GH/").partition("<main")[2]
 
     assert 0 < text.index("tel:00000000011") < text.index("查进度、作评价") < text.index("晾衣绳放在哪里")
     assert "方素琴，主任" in text
     assert "每天 8:30 到 17:30" in text
-    assert "晾衣绳" not in body("/community/YX/")
+    assert "晾衣绳" not in fetch_text("/community/YX/")
     assert Client().get("/community/BG/").status_code == 404, "the street's own page is the first page"
 
 
 def test_a_community_says_what_belongs_to_it_and_how_to_get_back(town: world.World) -> None:
     Place.objects.create(kind="compound", parent=town.gh, code="B", path="BG/GH/B/", name="桂花北院", name_key="-")
-    about = body("/community/GH/").partition('id="about"')[2].partition("</section>")[0]
+    about = fetch_text("/community/GH/").partition('id="about"')[2].partition("</section>")[0]
 
     assert 'href="/#homes"' in about
     assert "桂花北院" in about
 
 
 def test_what_comes_next_stands_on_the_first_page_today_included(town: world.World) -> None:
-    a_talk(town)
-    a_talk(town, "车棚的钥匙")
-    text = body("/").partition("<main")[2]
+    schedule_talk(town)
+    schedule_talk(town, "车棚的钥匙")
+    text = fetch_text("/").partition("<main")[2]
 
     assert text.index('id="coming"') < text.index("晾衣绳放在哪里") < text.index("车棚的钥匙")
 
 
 def test_the_first_page_leads_to_every_community(town: world.World) -> None:
-    text = body("/")
+    text = fetch_text("/")
     assert "/community/GH/" in text
     assert "/community/YX/" in text
 
 
-def _sent(asset_url: str) -> int:
+def _measure_transfer_size(asset_url: str) -> int:
     """Return the bytes sent: static files are gzipped, and generated ones are sent as they are."""
     if asset_url.startswith("/face/"):
         return len(Client().get(asset_url).content)
-    return len(gzip.compress(Path(str(finders.find(asset_url.removeprefix("/static/")))).read_bytes()))
+    path = Path(str(finders.find(asset_url.removeprefix("/static/"))))
+    return len(gzip.compress(path.read_bytes()))
 
 
 @pytest.mark.parametrize("address", ["/", "/community/GH/", "/calendar/"])
-def test_a_public_page_asks_few_questions_and_is_light(town: world.World, address: str) -> None:
-    a_talk(town)
+def test_public_page_needs_few_queries_and_is_small(town: world.World, address: str) -> None:
+    schedule_talk(town)
     reader = signed_in("gh-colleague", "secretary", town.gh)
     reader.get(address)
     with no_query_per_row():
-        text = body(address, reader)
+        text = fetch_text(address, reader)
 
     asset_urls = set(re.findall(r'(?:href|src)="(/(?:static|face)/[^"#]+)', text))
 
     assert len(asset_urls) > 4
 
-    asset_sizes = [_sent(asset_url) for asset_url in asset_urls]
-    assert len(text.encode()) + sum(asset_sizes) < HEAVIEST
+    asset_sizes = [_measure_transfer_size(asset_url) for asset_url in asset_urls]
+    assert len(text.encode()) + sum(asset_sizes) < MAX_PAGE_BYTES
 
 
 def test_a_page_that_did_not_change_is_not_sent_again(town: world.World) -> None:
@@ -122,7 +123,7 @@ def test_a_page_that_did_not_change_is_not_sent_again(town: world.World) -> None
     in_english.cookies["language"] = "en"
     assert in_english.get("/community/GH/", **with_etag).status_code == 200
 
-    a_talk(town)
+    schedule_talk(town)
     assert Client().get("/community/GH/", **with_etag).status_code == 200
 
     staff_response = signed_in("gh-colleague", "secretary", town.gh).get("/community/GH/")
@@ -141,25 +142,25 @@ def test_a_page_that_did_not_change_is_not_built_again(
     assert (conditional_response.status_code, conditional_response["Cache-Control"]) == (304, "no-cache")
     assert (plain_response.content, plain_response["ETag"]) == (first_response.content, first_response["ETag"])
 
-    a_talk(town, "新的一件事", ahead=timedelta(minutes=1))  # within the month that the calendar shows
+    schedule_talk(town, "新的一件事", ahead=timedelta(minutes=1))  # within the month that the calendar shows
     assert "新的一件事" in Client().get(address, headers={"If-None-Match": first_response["ETag"]}).content.decode()
 
 
 def test_everybody_finds_places_meetings_and_matters(town: world.World) -> None:
-    number = a_talk(town)
+    number = schedule_talk(town)
 
-    assert f"/meetings/{number}/" in body(f"/search/?q={quote('晾衣绳')}")
-    assert "未找到相关内容" in body(f"/search/?q={quote('王桂芳')}"), (
+    assert f"/meetings/{number}/" in fetch_text(f"/search/?q={quote('晾衣绳')}")
+    assert "未找到相关内容" in fetch_text(f"/search/?q={quote('王桂芳')}"), (
         "a neighbour is found by nobody who does not work there"
     )
     assert Client().get("/search/", {"q": number})["Location"] == f"/meetings/{number}/"
-    assert "/desk/" not in body(f"/search/?q={quote('晾衣绳')}")
+    assert "/desk/" not in fetch_text(f"/search/?q={quote('晾衣绳')}")
 
 
 def test_search_engines_are_kept_from_what_may_be_taken_back(town: world.World) -> None:
-    number = a_talk(town)
-    disallowed_paths = re.findall(r"^Disallow: (.+)$", body("/robots.txt"), re.MULTILINE)
-    sitemap_paths = [urlsplit(url).path for url in re.findall("<loc>(.+?)</loc>", body("/sitemap.xml"))]
+    number = schedule_talk(town)
+    disallowed_paths = re.findall(r"^Disallow: (.+)$", fetch_text("/robots.txt"), re.MULTILINE)
+    sitemap_paths = [urlsplit(url).path for url in re.findall("<loc>(.+?)</loc>", fetch_text("/sitemap.xml"))]
 
     assert {"/", "/community/GH/", f"/meetings/{number}/"} <= set(sitemap_paths)
     assert [path for path in sitemap_paths if path.startswith(tuple(disallowed_paths))] == []
@@ -167,12 +168,12 @@ def test_search_engines_are_kept_from_what_may_be_taken_back(town: world.World) 
     assert {"/t/", "/slip/", "/desk/"} <= set(disallowed_paths)
 
 
-def test_what_is_new_can_be_followed_by_community(town: world.World) -> None:
-    a_talk(town)
+def test_news_feed_is_filtered_by_community(town: world.World) -> None:
+    schedule_talk(town)
     response = Client().get("/news.atom?place=BG/GH/")
     titles = re.findall("<title>(.+?)</title>", response.content.decode())
 
     assert titles == ["桂花新村社区：最新动态", "会议：晾衣绳放在哪里"]
-    assert "晾衣绳" not in body("/news.atom?place=BG/YX/")
+    assert "晾衣绳" not in fetch_text("/news.atom?place=BG/YX/")
     assert Client().get("/news.atom", headers={"If-Modified-Since": response["Last-Modified"]}).status_code == 304
     assert Client().get("/news.atom?place=BG/GH/3/").status_code == 404

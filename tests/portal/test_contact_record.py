@@ -21,7 +21,7 @@ def note_visit(street: NewStreet, name: str, **typed: str) -> Page:
     return open_record(street, name).follow("登记走访").submit(**typed)
 
 
-def ring(street: NewStreet, name: str, button: str) -> Page:
+def record_call(street: NewStreet, name: str, button: str) -> Page:
     return open_record(street, name).press("拨打").press(button)
 
 
@@ -35,7 +35,7 @@ def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> Non
     assert "女儿春节" not in record
 
 
-def test_a_note_that_is_no_visit_tells_nobody_anything(street: NewStreet) -> None:
+def test_note_without_a_visit_result_is_not_a_visit(street: NewStreet) -> None:
     entry = street.open("/desk/diary/note/", "worker").submit(text="楼上说这家半夜很吵", door="3-101")
     assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary")] == ["无走访记录"] * 2
 
@@ -65,7 +65,7 @@ def test_a_note_that_is_no_visit_tells_nobody_anything(street: NewStreet) -> Non
         ("邻居说去女儿家了", ""),
     ],
 )
-def test_the_words_of_a_visit_are_read_or_left_open(text: str, result: str) -> None:
+def test_visit_result_is_inferred_from_the_text_or_left_open(text: str, result: str) -> None:
     assert infer_visit_result(text) == result
 
 
@@ -117,20 +117,20 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
 
 def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both_fail(street: NewStreet) -> None:
     add_resident(street, "祁望山", "101", 1943, phone="13900007001")
-    ring(street, "祁望山", "未接通")
+    record_call(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == []
 
     note_visit(street, "祁望山", result="missed")
     assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
-    ring(street, "祁望山", "已接通")
+    record_call(street, "祁望山", "已接通")
     assert list_urgent_tasks(street) == []
     assert read_last_visit(street, "祁望山") == "无走访记录"
 
 
 def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStreet) -> None:
     add_resident(street, "祁望山", "501", 1943, phone="13900007001")
-    record = ring(street, "祁望山", "未接通")
+    record = record_call(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
     record.follow("电话联系").submit()
@@ -146,7 +146,8 @@ def test_a_search_goes_up_to_the_secretary_and_may_end_in_a_death(street: NewStr
 
     page = street.open(f"/desk/care/follow-ups/{follow_up.uuid}/", "worker")
     assert re.search("未联系上.*上门走访 · 王芳", page.text)
-    page = page.follow_main_button().submit(result="missing").follow_main_button().submit(result="missing")
+    page = page.follow_main_button().submit(result="missing")
+    page = page.follow_main_button().submit(result="missing")
     assert "请立即电话告知桂明月" in page.text
     assert list_urgent_tasks(street) == [("钱美芳", "查找未果，已上报")]
 

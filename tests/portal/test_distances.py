@@ -39,14 +39,14 @@ from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
 from mulin.operations import nightly, verifying
 from tests import street_map
-from tests.apps.care.town import person
-from tests.apps.surveys.surveys import codes, homes
+from tests.apps.care.town import add_neighbour
+from tests.apps.surveys.surveys import create_households, list_invitation_codes
 from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.portal import indicator_recount
 from tests.queries import no_query_per_row
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 MARCH = date(2026, 3, 1)
 APRIL = date(2026, 4, 1)
@@ -55,30 +55,33 @@ APRIL = date(2026, 4, 1)
 @pytest.fixture
 def world(db: None, time_machine) -> World:
     time_machine.move_to(start_of_day(APRIL) + timedelta(hours=9))
-    new_world = build()
+    new_world = build_world()
     Street(new_world).heard()
     return new_world
 
 
-def settle(path: str, many: int) -> None:
+def add_residents(path: str, count: int) -> None:
     place = Place.objects.get(path=path)
-    residents = [Person(name="邻", name_key="邻", place=place, place_path=path, added_at=NOON) for _ in range(many)]
+    residents = [Person(name="邻", name_key="邻", place=place, place_path=path, added_at=NOON) for _ in range(count)]
     search.index_people(Person.objects.bulk_create(residents))
 
 
-def keep(month: date = MARCH, days: int = 0) -> None:
+def store_month(month: date = MARCH, days: int = 0) -> None:
     compute.store_monthly_indicators(now=start_of_day(shift_month(month, 1)) + timedelta(days=days, hours=2))
 
 
-def page(key: str = "", place: str = "") -> str:
-    return Client().get(f"/distances/{key and key + '/'}", {"place": place}).text.replace("<b>", "").replace("</b>", "")
+def fetch_page(key: str = "", place: str = "") -> str:
+    """Return a page of the distances as HTML, without its bold tags."""
+    url = f"/distances/{key}/" if key else "/distances/"
+    html = Client().get(url, {"place": place}).text
+    return html.replace("<b>", "").replace("</b>", "")
 
 
 @pytest.fixture
 def probe(world: World):
     """A function that defines the only indicator, "probe", from `{place: (good cases, all cases)}`."""
     for path in ("BG/GH/", "BG/YX/"):
-        settle(path, 20)
+        add_residents(path, 20)
 
     def define(sums: dict[str, tuple[int, int]], **more: object) -> None:
         words = {
@@ -90,7 +93,11 @@ def probe(world: World):
         }
 
         def count(_span):
-            return [Observation(path, int(at < good), weight=1) for path, (good, n) in sums.items() for at in range(n)]
+            return [
+                Observation(path, int(index < good), weight=1)
+                for path, (good, total) in sums.items()
+                for index in range(total)
+            ]
 
         indicator_definitions.register(
             indicator_definitions.IndicatorDefinition(key="probe", heading="voice", count=count, **words, **more)
@@ -100,51 +107,63 @@ def probe(world: World):
         yield define
 
 
-def community(world: World, code: str, kind: str = "community") -> str:
+def add_community(world: World, code: str, kind: str = "community") -> str:
     path = Place.objects.create(kind=kind, code=code, path=f"BG/{code}/", name=code, parent=world.street).path
-    settle(path, 20)
+    add_residents(path, 20)
     return path
 
 
-def speak(world: World, chance: random.Random) -> None:
+def add_voices(world: World, rng: random.Random) -> None:
     street = Street(world)
     for turn in range(14):
         number, (voice,) = street.opened()
         if turn < 12:
             street.promised(number, later(hours=1) if turn < 9 else later(days=12))
             street.done(number, later(days=13))
-            street.judged(voice, chance.random() < 0.6, 2, later(days=14))
+            street.judged(voice, rng.random() < 0.6, 2, later(days=14))
     intake.answer_voice_directly(number=street.heard(), text="好", by=world.worker, now=NOON)
 
 
-def look_after(world: World, everybody: list[Person], chance: random.Random) -> None:
-    def some(days: int):
-        return later(days=chance.randrange(-days, days))
+def add_care_records(world: World, everybody: list[Person], rng: random.Random) -> None:
+    def draw_time(days: int):
+        return later(days=rng.randrange(-days, days))
 
-    for one, other in zip(everybody[:30], everybody[30:], strict=True):
-        facts = {"risk": chance.randint(1, 4), "every": chance.choice((7, 14, 30, 30)), "expires_on": date(2027, 1, 1)}
-        ended = later(days=chance.randrange(5, 50)) if chance.random() < 0.2 else None
-        Assessment.objects.create(person=one, assessed_on=date(2026, 1, 5), ended_at=ended, **facts)
-        if chance.random() < 0.2:
+    for resident, neighbour in zip(everybody[:30], everybody[30:], strict=True):
+        facts = {"risk": rng.randint(1, 4), "every": rng.choice((7, 14, 30, 30)), "expires_on": date(2027, 1, 1)}
+        ended_at = later(days=rng.randrange(5, 50)) if rng.random() < 0.2 else None
+        Assessment.objects.create(person=resident, assessed_on=date(2026, 1, 5), ended_at=ended_at, **facts)
+        if rng.random() < 0.2:
             continue
-        helper = Helper.objects.create(person=other, trained_until=date(2027, 1, 1), added_at=NOON)
+
+        helper = Helper.objects.create(person=neighbour, trained_until=date(2027, 1, 1), added_at=NOON)
         pair = Pair.objects.create(
-            helper=helper, person=one, walk=chance.randrange(900), made_at=NOON, began_at=some(40), ended_at=ended
+            helper=helper,
+            person=resident,
+            walk=rng.randrange(900),
+            made_at=NOON,
+            began_at=draw_time(40),
+            ended_at=ended_at,
         )
-        for at in (it for it in (some(40) for _ in range(7)) if it > pair.began_at):
+        for _ in range(7):
+            at = draw_time(40)
+            if at <= pair.began_at:
+                continue
             times = {"planned_at": at - timedelta(days=1), "starts_at": at, "ends_at": at + timedelta(hours=1)}
-            state = chance.choice(("confirmed", "confirmed", "confirmed", "ended", "denied"))
+            state = rng.choice(("confirmed", "confirmed", "confirmed", "ended", "denied"))
             Visit.objects.create(pair=pair, state=state, began_at=at, ended_at=at, confirmer="x", **times)
+
     for path, hours in (("BG/GH/1/", 5), ("BG/GH/2/", 30), ("BG/YX/", None)):
         contact = Contact.objects.create(place=Place.objects.get(path=path), place_path=path, starts_on=MARCH)
         if hours:
-            asker = next(one for one in everybody if one.place_path.startswith(path))
+            asker = next(resident for resident in everybody if resident.place_path.startswith(path))
             Ask.objects.create(contact=contact, person=asker, asked_at=NOON, answered_at=later(hours=hours))
 
 
-def gather(world: World, everybody: list[Person], chance: random.Random) -> None:
+def add_activities(world: World, everybody: list[Person], chance: random.Random) -> None:
     for index, (metres, days) in enumerate(((100, 3), (1300, -100), (1300, 40))):
-        room = Facility.objects.create(need="room", place_path="BG/GH/", starts_on=MARCH, **street_map.at(metres))
+        room = Facility.objects.create(
+            need="room", place_path="BG/GH/", starts_on=MARCH, **street_map.build_point(metres)
+        )
         thread = Thread.objects.order_by("pk")[index]
         activity = Activity.objects.create(
             thread=thread, place=world.gh, place_path="BG/GH/", places=5, closes_at=later(days=days)
@@ -161,7 +180,7 @@ def gather(world: World, everybody: list[Person], chance: random.Random) -> None
         )
 
 
-def begin(world: World, total: int = 300):
+def open_yearly_survey(world: World, total: int = 300):
     survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="一", total=total, fixed=False, by=world.clerk, now=NOON)
@@ -170,35 +189,42 @@ def begin(world: World, total: int = 300):
     return lifecycle.open_survey(number=number, by=world.clerk, now=later(days=1))
 
 
-def ask(world: World) -> None:
+def answer_yearly_survey(world: World) -> None:
     """Eighty answer and fifty say yes; a worker writes down the first forty within an hour. Nobody closes it."""
-    homes(25)
-    survey = begin(world)
-    for turn, code in enumerate(codes(survey)[:80]):
-        said = {f"q{n}": [1 if turn % 8 < 5 else 2] for n in range(1, 5)} | {"q5": [1 + turn % 3 // 2]}
-        how = {"door": "phone", "by": world.clerk, "proxy": True, "now": later(days=2, minutes=turn)}
-        how = how if turn < 40 else {"door": "web", "by": ANONYMOUS, "now": later(days=3, hours=turn)}
-        answers.record_survey_answer(number=survey.thread.number, code=code, filled=FilledForm("60-74", said), **how)
+    create_households(25)
+    survey = open_yearly_survey(world)
+    for turn, code in enumerate(list_invitation_codes(survey)[:80]):
+        choices = {f"q{question}": [1 if turn % 8 < 5 else 2] for question in range(1, 5)}
+        choices["q5"] = [1 + turn % 3 // 2]
+        if turn < 40:
+            source = {"door": "phone", "by": world.clerk, "proxy": True, "now": later(days=2, minutes=turn)}
+        else:
+            source = {"door": "web", "by": ANONYMOUS, "now": later(days=3, hours=turn)}
+        answers.record_survey_answer(
+            number=survey.thread.number, code=code, filled=FilledForm("60-74", choices), **source
+        )
 
 
 def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
     rng = random.Random(1)  # noqa: S311
-    street_map.survey()
+    street_map.add_walking_network()
     for code, metres in (("1", 150), ("2", 1200)):
-        street_map.house(world.gh, code, metres)
+        street_map.add_building(world.gh, code, metres)
 
-    everybody = [person(world, f"邻{index}", "12"[index % 2], "YX" if index % 3 == 0 else "GH") for index in range(60)]
+    everybody = [
+        add_neighbour(world, f"邻{index}", "12"[index % 2], "YX" if index % 3 == 0 else "GH") for index in range(60)
+    ]
     Person.objects.filter(pk__in=[resident.pk for resident in everybody[::2]]).update(birth_year=1951)
     Person.objects.filter(pk=everybody[1].pk).update(left_on=date(2026, 3, 20))
 
-    speak(world, rng)
-    for part in (look_after, gather):
-        part(world, everybody, rng)
-    ask(world)
+    add_voices(world, rng)
+    add_care_records(world, everybody, rng)
+    add_activities(world, everybody, rng)
+    answer_yearly_survey(world)
 
-    keep()
+    store_month()
     recount = indicator_recount.Recount(MARCH).sums
-    assert indicator_recount.of(Measured.objects.all()) == recount
+    assert indicator_recount.convert_to_sums(Measured.objects.all()) == recount
     indicators = indicator_definitions.list_indicators_in_force(MARCH)
     assert [
         indicator.key
@@ -207,8 +233,8 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     ] == []
 
     good, total = recount["answered", "BG/"]
-    assert f"{total} 件中有 {good} 件" in page()
-    rows = page("answered/rows")
+    assert f"{total} 件中有 {good} 件" in fetch_page()
+    rows = fetch_page("answered/rows")
     assert (rows.count("：是"), rows.count("：不是")) == (good, total - good)
 
     for path in ("", *(f"{indicator.key}/" for indicator in indicators), "nearby/rows/"):
@@ -216,7 +242,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
             Client().get(f"/distances/{path}")
     assert Client().get("/distances/helped/rows/").status_code == 404
 
-    wall = "".join(text_of(Client().get("/distances.pdf").content).split())
+    wall = "".join(extract_pdf_text(Client().get("/distances.pdf").content).split())
     assert all(words in wall for words in (f"{total}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"))
     assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / total)
 
@@ -232,13 +258,13 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
         (str(statistic.title), statistic.value) for statistic in list_statistics_with_caveats(card, APRIL)
     ]
 
-    html = page("respect")
+    html = fetch_page("respect")
     assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in html
     assert "每 100 户有 29 户未访问到" in html
     assert "每100户有29户未访问到" in wall
 
     for key, caveat in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
-        assert f'href="/distances/{caveat}/' in page(key)
+        assert f'href="/distances/{caveat}/' in fetch_page(key)
 
     assert recount["contact-asked", "BG/"] == (1, 2)
     assert recount["contact", "BG/"][0] == 1, "one answer does not count for the neighbours"
@@ -254,9 +280,9 @@ def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
     indicator_definitions.register(
         replace(indicator_definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
     )
-    keep()
+    store_month()
 
-    assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新办理后")) == (10, 1)
+    assert (fetch_page("probe/rows").count("：是<"), fetch_page("probe/rows").count("：不是（重新办理后")) == (10, 1)
 
 
 def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
@@ -265,17 +291,17 @@ def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
         shape=Aggregation.ASKED,
         about=lambda span: ("", MARCH, MARCH) if span.first == MARCH else None,
     )
-    keep()
+    store_month()
     time_machine.move_to(start_of_day(date(2028, 2, 2)))
-    keep(date(2028, 1, 1))
-    html = page("probe")
+    store_month(date(2028, 1, 1))
+    html = fetch_page("probe")
 
     assert "近一年未调查" in html
     assert html.count(">未调查<") == 2
 
 
 def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World) -> None:
-    homes(10)
+    create_households(10)
     office = signed_in("office-1", "office", world.street)
     survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
     acting = {"number": survey.thread.number, "by": world.clerk}
@@ -285,80 +311,90 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         survey.title, survey.purpose, world.street, survey.opens_on, survey.closes_on, counting="person"
     )
 
-    def refused(words, action, **facts):
+    def assert_refused(words, action, **facts):
         with pytest.raises(Refusal, match=words):
             action(**facts)
 
-    refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **acting)
-    refused("不能修改", lifecycle.remove_survey_question, question="q3", **acting)
-    refused("不能修改", editing.move_question_up, question="q3", **acting)
-    refused("只能修改日期", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **acting)
-    refused("请先抽样", lifecycle.open_survey, now=NOON, **acting)
-    refused("至少为 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **acting)
+    assert_refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **acting)
+    assert_refused("不能修改", lifecycle.remove_survey_question, question="q3", **acting)
+    assert_refused("不能修改", editing.move_question_up, question="q3", **acting)
+    assert_refused("只能修改日期", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **acting)
+    assert_refused("请先抽样", lifecycle.open_survey, now=NOON, **acting)
+    assert_refused(
+        "至少为 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **acting
+    )
+
     sampling.announce_sampling_method(seed="一", total=22, fixed=False, now=NOON, **acting)
-    refused("只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **acting)
+    assert_refused(
+        "只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **acting
+    )
+
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw_survey_sample(now=later(days=1), **acting)
     lifecycle.open_survey(now=later(days=1), **acting)
+
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
-    refused("不能修改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **acting)
-    refused("不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **acting)
-    refused("每年一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
+    assert_refused("不能修改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **acting)
+    assert_refused(
+        "不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **acting
+    )
+    assert_refused("每年一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
     assert yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300)) != survey
 
 
-def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: World) -> None:
-    assert "暂无数据。每月 1 日" in page()
+def test_no_figure_is_shown_before_the_first_month_or_without_cases(world: World) -> None:
+    assert "暂无数据。每月 1 日" in fetch_page()
 
-    settle("BG/GH/", 20)
+    add_residents("BG/GH/", 20)
     nightly.queue_due_nightly_jobs(start_of_day(APRIL) + timedelta(hours=3))
     job = jobs.enqueue_job(compute.JOB, by=SYSTEM, now=NOON, key=f"{compute.JOB}:2026-04-01")
     type(job).objects.exclude(pk=job.pk).delete()
     assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
-    assert "按时答复的事项：暂无应答复的事项。" in page()
+    assert "按时答复的事项：暂无应答复的事项。" in fetch_page()
 
 
-def test_a_few_are_not_told_nor_given_away_by_a_difference(world: World, probe) -> None:
-    third = community(world, "SL")
-    village = community(world, "ZW", "village")
-    hamlet = community(world, "CP", "village")
+def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: World, probe) -> None:
+    third = add_community(world, "SL")
+    village = add_community(world, "ZW", "village")
+    hamlet = add_community(world, "CP", "village")
     Place.objects.create(kind="compound", code="A", path="BG/SL/A/", parent_id=world.gh.pk, estate="old")
     probe(
         {"BG/GH/": (20, 40), "BG/YX/": (3, 30), f"{third}A/": (9, 45), third: (1, 5), village: (4, 9), hamlet: (6, 12)}
     )
-    keep()
+    store_month()
     shown_places = [
-        place for place in ("BG/", "BG/GH/", "BG/YX/", third, village, hamlet) if "每百有" in page(place=place)
+        place for place in ("BG/", "BG/GH/", "BG/YX/", third, village, hamlet) if "每百有" in fetch_page(place=place)
     ]
 
     assert shown_places == ["BG/", "BG/GH/", "BG/YX/", third]
-    assert "10 / 21" in page("probe"), "the villages together"
-    assert "9 / 45" not in page("probe"), "the community less its old compound would be five"
+    assert "10 / 21" in fetch_page("probe"), "the villages together"
+    assert "9 / 45" not in fetch_page("probe"), "the community less its old compound would be five"
 
 
-def test_a_community_of_nine_residents_is_not_told_however_many_doors_it_has(world: World, probe) -> None:
-    Person.objects.filter(pk__in=list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))[:11]).delete()
-    probe({"BG/GH/": (20, 40), "BG/YX/": (3, 30), community(world, "SL"): (9, 50)})
-    keep()
+def test_community_of_nine_residents_is_hidden_however_many_doors_it_has(world: World, probe) -> None:
+    resident_ids = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))
+    Person.objects.filter(pk__in=resident_ids[:11]).delete()
+    probe({"BG/GH/": (20, 40), "BG/YX/": (3, 30), add_community(world, "SL"): (9, 50)})
+    store_month()
 
-    assert ["每百有" in page(place=place) for place in ("BG/YX/", "BG/GH/", "BG/SL/")] == [False, False, True]
+    assert ["每百有" in fetch_page(place=place) for place in ("BG/YX/", "BG/GH/", "BG/SL/")] == [False, False, True]
 
 
-def test_places_stand_by_the_map_and_differ_only_beyond_chance(world: World, probe) -> None:
+def test_places_are_ordered_by_the_map_and_only_significant_differences_are_marked(world: World, probe) -> None:
     Place.objects.filter(pk=world.yx.pk).update(lat_e7=2, lon_e7=0)
     Place.objects.filter(pk=world.gh.pk).update(lat_e7=1, lon_e7=0)
-    probe({"BG/GH/": (99, 100), "BG/YX/": (7, 10), community(world, "SL"): (160, 200)}, chance=True)
-    keep()
-    html = page("probe")
+    probe({"BG/GH/": (99, 100), "BG/YX/": (7, 10), add_community(world, "SL"): (160, 200)}, chance=True)
+    store_month()
+    html = fetch_page("probe")
 
     assert html.index("银杏里社区") < html.index("桂花新村社区")
     assert (html.count("明显较高"), html.count("明显较低")) == (1, 0)
 
 
-def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, probe, capsys) -> None:
+def test_stored_figure_stays_and_a_correction_is_shown_beside_it(world: World, probe, capsys) -> None:
     probe({"BG/GH/": (10, 20)})
-    keep()
-    keep(days=1)
+    store_month()
+    store_month(days=1)
 
     assert set(Measured.objects.values_list("turn", flat=True)) == {0}
 
@@ -370,10 +406,10 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     assert verifying.run_register_verification() == 0
     assert "2026-03 BG/GH/:试：保存值为 10/20，重新统计为 10/19；此后有人依法删除" in capsys.readouterr().out
 
-    keep(days=3)
-    keep(days=4)
+    store_month(days=3)
+    store_month(days=4)
     assert set(Measured.objects.values_list("turn", flat=True)) == {0, 1}
-    assert all(words in page() for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"))
+    assert all(words in fetch_page() for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"))
 
     with pytest.raises(DatabaseError), transaction.atomic():
         Measured.objects.update(good=20)
@@ -383,14 +419,14 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     assert "2026-03 保存的四个距离与台账不一致" in [fault.what for fault in checks.run_integrity_checks()]
 
 
-def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
+def test_forgetting_borrowers_causes_no_correction(world: World) -> None:
     borrowers = [world.wang.pk]
     with participation._SOURCES.override({"loans": lambda _span: borrowers}, clear=True):
-        keep()
+        store_month()
         assert Measured.objects.get(key="took-part", place="BG/").good == 1
 
         borrowers.clear()
-        keep(days=1)
+        store_month(days=1)
         assert not Measured.objects.exclude(turn=0).exists()
         assert not list(compute.list_indicators_changed_by_recount(start_of_day(APRIL) + timedelta(days=2)))
 
@@ -398,27 +434,27 @@ def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:
     probe({"BG/GH/": (10, 20)}, shape=Aggregation.SUMMED)
     probe({"BG/GH/": (30, 30)}, shape=Aggregation.SUMMED, version=2, starts_on=date(2026, 4, 15))
-    keep()
+    store_month()
     time_machine.move_to(start_of_day(date(2026, 5, 2)))
-    keep(APRIL)
+    store_month(APRIL)
 
-    assert "20/40。" in page()
+    assert "20/40。" in fetch_page()
 
     time_machine.move_to(start_of_day(date(2026, 6, 2)))
-    keep(date(2026, 5, 1))
-    assert "30/30。" in page()
-    assert "以下采用第 1 版统计方法" in page("probe")
+    store_month(date(2026, 5, 1))
+    assert "30/30。" in fetch_page()
+    assert "以下采用第 1 版统计方法" in fetch_page("probe")
 
 
 def test_after_an_upgrade_a_figure_is_neither_shown_nor_recounted_under_the_new_definition(world: World, probe) -> None:
     probe({"BG/GH/": (10, 20)})
-    keep()
+    store_month()
     probe({"BG/GH/": (30, 30)}, version=2)
 
-    detail = page("probe")
+    detail = fetch_page("probe")
 
-    assert "统计方法已调整，暂无新数据。" in page()
-    assert "10/20。" not in page() + detail
+    assert "统计方法已调整，暂无新数据。" in fetch_page()
+    assert "10/20。" not in fetch_page() + detail
     assert detail.index("以下采用第 1 版统计方法") < detail.index("10 / 20")
     assert not list(compute.list_indicators_changed_by_recount(start_of_day(APRIL) + timedelta(days=2)))
 
@@ -427,18 +463,18 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
     world: World, probe, time_machine
 ) -> None:
     probe({"BG/GH/": (20, 100), "BG/YX/": (20, 100)}, chance=True)
-    keep()
+    store_month()
 
     new_community = Place.objects.create(kind="community", code="XQ", path="BG/XQ/", name="新区", parent=world.street)
     moved_ids = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))[:10]
     Person.objects.filter(pk__in=moved_ids).update(place=new_community, place_path=new_community.path)
     probe({"BG/GH/": (80, 100), "BG/YX/": (45, 50), "BG/XQ/": (5, 50)}, chance=True)
     time_machine.move_to(start_of_day(date(2027, 4, 2)))
-    keep(date(2027, 3, 1))
+    store_month(date(2027, 3, 1))
 
-    assert "2026年3月为 20%。本期明显上升。" in page(place="BG/GH/")
-    assert "两期数据不可比" in page(place="BG/YX/")
-    assert "去年无可比数据" in page(place="BG/XQ/")
+    assert "2026年3月为 20%。本期明显上升。" in fetch_page(place="BG/GH/")
+    assert "两期数据不可比" in fetch_page(place="BG/YX/")
+    assert "去年无可比数据" in fetch_page(place="BG/XQ/")
 
     spans = [
         news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))

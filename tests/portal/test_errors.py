@@ -26,17 +26,17 @@ SECRET = "secret-843921"
         (500, errors.handle_server_error),
     ],
 )
-def test_the_url_map_names_these_pages(code: int, view: object) -> None:
+def test_urlconf_uses_the_error_handlers(code: int, view: object) -> None:
     assert get_resolver().resolve_error_handler(code) is view
 
 
-def test_missing_page(client: Client) -> None:
+def test_missing_page_is_404(client: Client) -> None:
     response = client.get("/there-is-no-such-page/")
     assert response.status_code == 404
     assert "页面不存在" in response.content.decode()
 
 
-def test_too_much_is_413_and_nonsense_400(rf: RequestFactory) -> None:
+def test_oversized_request_is_413_and_suspicious_request_is_400(rf: RequestFactory) -> None:
     response = errors.handle_bad_request(rf.get("/"), RequestDataTooBig())
     assert (response.status_code, "照片过大" in response.content.decode()) == (413, True)
     assert errors.handle_bad_request(rf.get("/"), SuspiciousOperation()).status_code == 400
@@ -46,7 +46,7 @@ def test_refusal_is_403(rf: RequestFactory) -> None:
     assert errors.handle_forbidden(rf.get("/"), PermissionError()).status_code == 403
 
 
-def test_our_own_fault_asks_nothing_of_the_database(rf: RequestFactory, django_assert_num_queries: object) -> None:
+def test_server_error_page_makes_no_query(rf: RequestFactory, django_assert_num_queries: object) -> None:
     request = rf.get("/")
     request.COOKIES["size"] = "xl"
     with django_assert_num_queries(0):
@@ -75,7 +75,7 @@ def test_lost_token_gives_the_words_back_but_no_secret() -> None:
     assert 'href="http://testserver/gallery/?q=1"' in page
 
 
-def test_the_way_back_never_leaves_the_house() -> None:
+def test_back_link_ignores_a_foreign_referer() -> None:
     client = Client(enforce_csrf_checks=True)
     response = client.post("/gallery/", {"words": WORDS}, headers={"Referer": "http://evil.example/"})
     page = response.content.decode()
@@ -85,7 +85,7 @@ def test_the_way_back_never_leaves_the_house() -> None:
 
 
 @pytest.mark.parametrize(("cause", "status"), [(OperationalError("server closed the connection"), 503), (None, 400)])
-def test_a_session_the_database_could_not_keep_is_not_her_fault(cause: Exception | None, status: int) -> None:
+def test_session_lost_to_a_database_error_is_503(cause: Exception | None, status: int) -> None:
     """Django raises SessionInterrupted both for a deleted session and for a database error."""
     update_error = UpdateError()
     update_error.__context__ = cause

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from mulin.core.gate import Viewer
 from mulin.core.records.tasks import Task, list_open_tasks, list_task_types
-from tests.apps.care.test_action_permissions import pair_both
+from tests.apps.care.test_action_permissions import pair_household_and_helper
 from tests.apps.collective.test_action_permissions import open_books
 from tests.portal import task_situations as situations
 from tests.portal.task_walk import Assignee, Case, Step, TaskScene, read_notices
@@ -47,7 +47,7 @@ CASES = {
     "care.alone": Case("apps.care:pairing_and_parting", Step("pairing/", "do=propose"), Step("do=adopt")),
     "care.answers": Case("apps.care:pairing_and_parting", AGREE, AGREE),
     "care.ask": Case("apps.care:contacts_and_emergencies", Step("back=")),
-    "care.assess": Case("", Step(), then=pair_both, days=365),
+    "care.assess": Case("", Step(), then=pair_household_and_helper, days=365),
     "care.confirm": Case("apps.care:visits", Step("so=yes")),
     "care.danger": Case("apps.care:the_week_on_paper_and_absences", FOLLOW_UP),
     "care.emergency": Case("apps.care:contacts_and_emergencies", Step("do=review")),

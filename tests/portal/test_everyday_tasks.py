@@ -17,10 +17,10 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.models import Commitment, Voice
-from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.browsers import signed_in
 from tests.staff_pages import read_rows
-from tests.world import World, build, later, photo
+from tests.world import World, build_jpeg, build_world, later
 
 pytestmark = pytest.mark.django_db
 
@@ -49,14 +49,14 @@ class Walk:
 
     def press(self, tag: str, label: str) -> Any:
         """Count a press on the nearest such element, and return it."""
-        shown = [one for part in self.page.xpath(self.screen) for one in part.iter(tag)]
-        found = [one for one in shown if re.match(label, " ".join(one.text_content().split()))]
+        elements = [element for part in self.page.xpath(self.screen) for element in part.iter(tag)]
+        matches = [element for element in elements if re.match(label, " ".join(element.text_content().split()))]
+        assert matches, f"the page offers no {label}"
 
-        assert found, f"the page offers no {label}"
-
-        cost, nearest = min((len(one.xpath("ancestor::details[not(@open)]")), n) for n, one in enumerate(found))
-        self.presses += 1 + cost
-        return found[nearest]
+        closed_menus = [len(element.xpath("ancestor::details[not(@open)]")) for element in matches]
+        fewest_menus = min(closed_menus)
+        self.presses += 1 + fewest_menus
+        return matches[closed_menus.index(fewest_menus)]
 
     def search(self, words: str) -> None:
         """Type into the first search box on the screen and press Enter."""
@@ -67,23 +67,27 @@ class Walk:
 
     def follow(self, label: str) -> None:
         """Press a link."""
-        self._load(self.browser.get(self._resolve(self.press("a", label).get("href")), follow=True))
+        link = self.press("a", label)
+        self._load(self.browser.get(self._resolve(link.get("href")), follow=True))
 
     def submit(self, label: str, **typed: object) -> None:
         """Press a button, which posts its form with what was typed."""
         button = self.press("button", label)
-        form = (
-            self.page.get_element_by_id(button.get("form")) if button.get("form") else button.xpath("ancestor::form")[0]
-        )
+        if button.get("form"):
+            form = self.page.get_element_by_id(button.get("form"))
+        else:
+            form = button.xpath("ancestor::form")[0]
+
         address = self._resolve(button.get("formaction") or form.get("action"))
-        pressed = {button.get("name"): button.get("value")} if button.get("name") else {}
-        self._load(self.browser.post(address, dict(form.form_values()) | pressed | typed, follow=True))
+        button_value = {button.get("name"): button.get("value")} if button.get("name") else {}
+        values = dict(form.form_values()) | button_value | typed
+        self._load(self.browser.post(address, values, follow=True))
 
 
 @pytest.fixture
 def world(time_machine: Any) -> World:
     time_machine.move_to(later(days=1, hours=-3))
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -119,8 +123,8 @@ def test_export_one_firms_overdue_matters_of_last_month(world: World, time_machi
         ("上月的水", world.water, 0),
         ("本月的灯", world.property, 31),
     ):
-        number = heard(world, now=later(days=days)).voice.thread.number
-        opened(world, number, title=title, ask=unit, now=later(days=days, hours=1))
+        number = record_sample_voice(world, now=later(days=days)).voice.thread.number
+        open_sample_matter(world, number, title=title, ask=unit, now=later(days=days, hours=1))
 
     time_machine.move_to(later(days=50))
     walk = Walk(signed_in("office-1", "office", world.street))
@@ -137,7 +141,7 @@ def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
     walk = Walk(worker, PHONE)
     walk.follow("随手记")
     camera, choice = (walk.press("label", label).find("input") for label in ("拍照", "登记为诉求"))
-    picture = SimpleUploadedFile("lamp.jpg", photo(), "image/jpeg")
+    picture = SimpleUploadedFile("lamp.jpg", build_jpeg(), "image/jpeg")
     walk.submit("保存", text="路灯不亮", **{camera.name: picture, choice.name: choice.get("value")})
     voice = Voice.objects.get()
 
@@ -147,8 +151,8 @@ def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
 
 def test_find_what_is_mine_today(world: World, worker: Client) -> None:
     signed_in("gh-colleague", "worker", world.gh)  # without a role, her task would fall to the worker
-    heard(world, "水管漏了")
-    heard(world, "铁门夜里响", by=world.colleague)
+    record_sample_voice(world, "水管漏了")
+    record_sample_voice(world, "铁门夜里响", by=world.colleague)
     walk = Walk(worker)
     walk.follow("我的 ?1$")
 
@@ -161,7 +165,8 @@ def open_resident_action(worker: Client, screen: str, on_record: str, in_list: s
     if screen == PHONE:
         walk.follow("居民$")
     walk.search("王桂芳")
-    for label in [f"{in_list} 王桂芳"] if screen == PHONE else ["王桂芳", on_record]:
+    labels = [f"{in_list} 王桂芳"] if screen == PHONE else ["王桂芳", on_record]
+    for label in labels:
         walk.follow(label)
     return walk
 
@@ -173,10 +178,8 @@ def test_record_that_a_resident_moved_out(world: World, worker: Client, screen: 
     world.wang.refresh_from_db()
 
     assert (world.wang.left_on, walk.presses) == (date(2026, 3, 3), 4)
-    assert [link.text_content().strip() for link in walk.page.xpath("//nav[contains(@class, 'frequent')]/a")][:2] == [
-        "编辑档案",
-        "迁回登记",
-    ]
+    frequent_links = walk.page.xpath("//nav[contains(@class, 'frequent')]/a")
+    assert [link.text_content().strip() for link in frequent_links][:2] == ["编辑档案", "迁回登记"]
 
 
 @pytest.mark.parametrize("screen", [DESK, PHONE], ids=["desk", "phone"])
@@ -199,8 +202,9 @@ def promised(world: World) -> list[str]:
     """The numbers of two matters that the property firm has promised for 5 March."""
     numbers = []
     for title in ("楼道灯", "单元门"):
-        numbers.append(number := heard(world, title).voice.thread.number)
-        opened(world, number, title=title, ask=world.property)
+        number = record_sample_voice(world, title).voice.thread.number
+        numbers.append(number)
+        open_sample_matter(world, number, title=title, ask=world.property)
         unit_actions.make_commitment(
             number=number, what=f"修{title}", due=date(2026, 3, 5), by=world.unit, now=timezone.now()
         )

@@ -18,13 +18,13 @@ from mulin.core.groups.models import Group
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.portal.first_steps.offer import BY_PAGE
-from tests.access.test_pages import read_expected
+from tests.access.test_pages import read_expected_audiences
 from tests.core.access.sign_in_steps import sign_in
 
 pytestmark = pytest.mark.django_db
 
 
-def arrive(role: str) -> Client:
+def sign_in_to_empty_street(role: str) -> Client:
     """Somebody of that role in a street with one community and nothing else."""
     client = Client()
     system = {"by": SYSTEM, "now": timezone.now()}
@@ -40,7 +40,8 @@ def arrive(role: str) -> Client:
         group = Group.objects.create(kind="property", name="物业", place=community, place_path="BG/GH/", answers=True)
         sign_in(client, actions.create_unit_login(username="wuye", display_name="物业", group=group, **system))
     elif role == "resident":
-        issued = actions.issue_neighbour_card(add_person(name="王桂芳", place=community, **system), **system)
+        person = add_person(name="王桂芳", place=community, **system)
+        issued = actions.issue_neighbour_card(person, **system)
         client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
 
     return client
@@ -48,7 +49,7 @@ def arrive(role: str) -> Client:
 
 def list_pages() -> Iterator[str]:
     """The addresses that need no record."""
-    for name, audience in read_expected().items():
+    for name, audience in read_expected_audiences().items():
         with suppress(NoReverseMatch):
             url = reverse(name.removeprefix("portal:"))
             if audience != "program" and url.endswith("/"):
@@ -60,7 +61,7 @@ def list_pages() -> Iterator[str]:
 )
 @pytest.mark.once
 def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
-    client = arrive(role)
+    client = sign_in_to_empty_street(role)
     faults = []
     step_urls = set()
     empty_page_count = 0
@@ -70,7 +71,7 @@ def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
             continue
 
         page = lxml.html.fromstring(response.content.decode())
-        empty_page_count = empty_page_count + 1
+        empty_page_count += 1
         purpose, step = (page.xpath(f"string(//*[@data-{part}])") for part in ("purpose", "step"))
         if url != "/gallery/" and not (purpose and step and "请先由完成" not in step):
             faults.append(response.resolver_match.view_name)
@@ -84,15 +85,15 @@ def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
 
 
 def test_the_step_is_a_link_for_who_may_take_it() -> None:
-    page = lxml.html.fromstring(arrive("secretary").get("/meetings/").content.decode())
+    page = lxml.html.fromstring(sign_in_to_empty_street("secretary").get("/meetings/").content.decode())
     assert page.xpath("//a[@data-step]/@href") == ["/desk/meetings/new/"]
 
 
 def test_others_are_told_who_takes_it_and_a_search_is_no_empty_page() -> None:
-    client = arrive("passer-by")
+    client = sign_in_to_empty_street("passer-by")
     assert "请先由社区书记、街道办完成设置或登记。" in client.get("/meetings/").content.decode()
     assert "data-purpose" not in client.get("/matters/?q=灯").content.decode()
 
 
 def test_every_step_belongs_to_a_page_that_exists() -> None:
-    assert set(BY_PAGE) - {name.removeprefix("portal:") for name in read_expected()} == set()
+    assert set(BY_PAGE) - {name.removeprefix("portal:") for name in read_expected_audiences()} == set()

@@ -9,12 +9,12 @@ from django import forms
 from mulin.portal.gallery import SampleForm
 
 
-def html(**data: str) -> str:
+def render_form(**data: str) -> str:
     return str(SampleForm(data).as_div())
 
 
 def test_mistake_is_told_beside_the_field_and_in_the_summary() -> None:
-    page = html(words="<i>楼道灯</i>")
+    page = render_form(words="<i>楼道灯</i>")
 
     assert 'href="#id_door"' in page
     assert re.search(
@@ -26,21 +26,21 @@ def test_mistake_is_told_beside_the_field_and_in_the_summary() -> None:
 
 
 def test_group_of_choices_is_one_question_and_its_link_leads_to_the_first() -> None:
-    page = html()
+    page = render_form()
     assert 'href="#id_answer_0"' in page
     assert re.search(r"<fieldset[^>]*>\s*<legend[^>]*>问题解决了吗", page)
     assert page.count('type="radio"') == 2
     assert 'id="id_answer_0"' in page
 
 
-def test_what_may_be_left_out_says_so() -> None:
+def test_optional_field_is_labelled_optional() -> None:
     page = str(SampleForm().as_div())
     assert re.search(r'for="id_phone">电话 <span class="field__optional">选填', page)
     assert 'for="id_door">门牌</label>' in page
     assert "note--error" not in page
 
 
-def test_words_of_a_form_of_its_own_are_kept() -> None:
+def test_custom_error_message_is_kept() -> None:
     class Own(forms.Form):
         door = forms.CharField(error_messages={"required": "门牌呢？"})
 

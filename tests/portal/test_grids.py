@@ -25,12 +25,12 @@ from mulin.core.places.grids import GridMap, describe_grid_area
 from mulin.core.places.models import Grid, Place
 from mulin.core.places.removal import delete_unused_places
 from mulin.portal.todo.rows import list_task_items
-from tests.core.street_setup import client
+from tests.core.street_setup import sign_in_with_role
 from tests.grids import build_grids
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 KINDS = ("voice.waiting", "grids.worker")
@@ -52,18 +52,22 @@ def get_viewer(username: str) -> Viewer:
 
 @pytest.fixture
 def town() -> Town:
-    world = build()
+    world = build_world()
     Person.objects.all().delete()
     roll = build_roll(world)
     new_town = Town(
-        world, roll, *build_grids(world.gh, roll), client("secretary", world.gh), client("worker", world.gh)
+        world,
+        roll,
+        *build_grids(world.gh, roll),
+        sign_in_with_role("secretary", world.gh),
+        sign_in_with_role("worker", world.gh),
     )
     Login.objects.filter(username="worker-gh").update(display_name="白小雨")
     Grid.objects.filter(pk=new_town.second.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
     return new_town
 
 
-def report(town: Town, key: str, words: str) -> None:
+def record_report(town: Town, key: str, words: str) -> None:
     person = town.roll[key]
     by = get_viewer("secretary-gh")
     intake.record_voice(
@@ -72,9 +76,8 @@ def report(town: Town, key: str, words: str) -> None:
 
 
 def read_counts(page: str) -> list[str]:
-    return [
-        " ".join(link.text_content().split()) for link in lxml.html.fromstring(page).xpath("//*[@class='tally']//a")
-    ]
+    links = lxml.html.fromstring(page).xpath("//*[@class='tally']//a")
+    return [" ".join(link.text_content().split()) for link in links]
 
 
 def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
@@ -91,17 +94,18 @@ def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
 
 
 @pytest.mark.parametrize(
-    ("sent", "said"),
+    ("fields", "message"),
     [
         ({"name": "第一网格"}, "已有“第1网格”"),
         ({"name": "新网格", "doors": "9-909"}, "未找到以下门牌：9-909"),
         ({"name": "新网格", "worker": "login:nobody"}, "请从列表中选择一项"),
     ],
 )
-def test_a_grid_that_cannot_be_is_refused(town: Town, sent: dict[str, str], said: str) -> None:
-    answer = town.secretary.post("/desk/grids/new/", sent)
-    assert (answer.status_code, Grid.objects.count()) == (422, 2)
-    assert said in answer.text
+def test_invalid_grid_is_refused(town: Town, fields: dict[str, str], message: str) -> None:
+    response = town.secretary.post("/desk/grids/new/", fields)
+
+    assert (response.status_code, Grid.objects.count()) == (422, 2)
+    assert message in response.text
 
 
 def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: Town) -> None:
@@ -132,21 +136,20 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
     for cell in lxml.html.fromstring(page).xpath("//tbody//td[@class='num'][position() > 1]"):
         list_context = town.secretary.get(cell.find("a").get("href")).context
         assert str(list_context["page"].paginator.count) == cell.find("a").text
-        assert (f"另 {list_context['uncounted']} 人不详" if list_context.get("uncounted") else None) == cell.findtext(
-            "small"
-        )
+        uncounted_note = f"另 {list_context['uncounted']} 人不详" if list_context.get("uncounted") else None
+        assert uncounted_note == cell.findtext("small")
 
 
 def test_the_administrator_counts_no_marks(town: Town) -> None:
-    page = client("steward", town.world.street).get("/desk/grids/").text
+    page = sign_in_with_role("steward", town.world.street).get("/desk/grids/").text
     assert "独居" not in page
     assert len(read_rows(page)[0]) == 6
 
 
 def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
-    report(town, "jiang", "楼道的灯不亮")
-    report(town, "lu", "下水道堵了")
-    report(town, "zhou", "树枝挡了窗")
+    record_report(town, "jiang", "楼道的灯不亮")
+    record_report(town, "lu", "下水道堵了")
+    record_report(town, "zhou", "树枝挡了窗")
 
     expected_by_url = {
         "/desk/people/?": (["第1网格 6", "第2网格 4", "未划入网格 0"], 4),
@@ -164,7 +167,7 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
 
 
 def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
-    report(town, "jiang", "楼道的灯不亮")
+    record_report(town, "jiang", "楼道的灯不亮")
     number = Voice.objects.get().thread.number
     by = get_viewer("secretary-gh")
     matter_fields = {"title": "楼道灯不亮", "description": "二楼到三楼", "category": "shared", "klass": "ordinary"}
@@ -177,42 +180,45 @@ def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
     assert [len(read_rows(page)) for page in pages] == [0, 1]
 
 
-def list_hands(username: str = "worker-gh") -> list[tuple[str, str, bool]]:
+def list_assignments(username: str = "worker-gh") -> list[tuple[str, str, bool]]:
     items = list_task_items(get_viewer(username), timezone.now())
     return sorted((item.task.text, item.hand.name, item.is_mine) for item in items if item.task.kind.name in KINDS)
 
 
 def test_a_report_goes_to_its_grids_worker_until_a_colleague_takes_it(town: Town) -> None:
-    report(town, "jiang", "灯不亮")
-    report(town, "lu", "管道堵了")
+    record_report(town, "jiang", "灯不亮")
+    record_report(town, "lu", "管道堵了")
 
-    assert list_hands() == [("灯不亮", "白小雨", True), ("管道堵了", "secretary", False)]
+    assert list_assignments() == [("灯不亮", "白小雨", True), ("管道堵了", "secretary", False)]
     assert "灯不亮" in town.bai.get("/desk/?view=mine").text
 
     town.secretary.post("/desk/tasks/", {"pile": "voice.waiting"})
-    assert list_hands()[0] == ("灯不亮", "secretary", False)
+    assert list_assignments()[0] == ("灯不亮", "secretary", False)
 
 
-@pytest.mark.parametrize("how", ["closed", "role over", "moved"])
-def test_when_she_has_left_nothing_waits_for_her_and_the_secretary_is_asked(town: Town, how: str) -> None:
-    report(town, "jiang", "灯不亮")
-    hers = RoleGrant.objects.filter(login__username="worker-gh")
+@pytest.mark.parametrize("departure", ["closed", "role over", "moved"])
+def test_tasks_of_a_departed_grid_worker_go_to_the_secretary(town: Town, departure: str) -> None:
+    record_report(town, "jiang", "灯不亮")
+    worker_grants = RoleGrant.objects.filter(login__username="worker-gh")
+    assert list_assignments("secretary-gh") == [("灯不亮", "白小雨", False)]
 
-    assert list_hands("secretary-gh") == [("灯不亮", "白小雨", False)]
-
-    if how == "closed":
+    if departure == "closed":
         Login.objects.filter(username="worker-gh").update(is_active=False)
+    elif departure == "moved":
+        worker_grants.update(place=town.world.yx)
     else:
         yesterday = to_local_date(timezone.now()) - timedelta(days=1)
-        hers.update(**{"place": town.world.yx} if how == "moved" else {"ends_on": yesterday})
-    assert [line[:2] for line in list_hands("secretary-gh")] == [("灯不亮", "secretary"), ("第2网格", "secretary")]
+        worker_grants.update(ends_on=yesterday)
+
+    assignees = [(text, name) for text, name, _is_mine in list_assignments("secretary-gh")]
+    assert assignees == [("灯不亮", "secretary"), ("第2网格", "secretary")]
     assert "白小雨" not in Client().get("/near-you/?community=GH").text
     assert "已不在岗" in town.secretary.get("/desk/grids/").text
 
 
-def test_her_stand_in_gets_the_grids_tasks(town: Town) -> None:
-    report(town, "jiang", "灯不亮")
-    client("worker", town.world.yx)
+def test_stand_in_gets_the_grid_workers_tasks(town: Town) -> None:
+    record_report(town, "jiang", "灯不亮")
+    sign_in_with_role("worker", town.world.yx)
     today = to_local_date(timezone.now())
     worker_grant = RoleGrant.objects.get(login__username="worker-gh")
     stand_in = Login.objects.get(username="worker-yx")
@@ -220,10 +226,10 @@ def test_her_stand_in_gets_the_grids_tasks(town: Town) -> None:
         login=stand_in, role="worker", place=town.world.gh, starts_on=today, stands_for=worker_grant
     )
 
-    assert list_hands("worker-yx") == [("灯不亮", "worker", True)]
+    assert list_assignments("worker-yx") == [("灯不亮", "worker", True)]
 
 
-def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
+def test_residents_see_their_grid_worker_and_can_request_a_call(town: Town) -> None:
     now = timezone.now()
     jiang = town.roll["jiang"]
     appoint_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)

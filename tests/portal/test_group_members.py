@@ -118,7 +118,7 @@ def test_a_volunteer_federation_can_have_a_branch(street: NewStreet) -> None:
     )
     page = page.follow("添加成员").submit(text="贺敏").submit()
 
-    assert "所属组织 义工联合会" in page.text
+    assert "上级组织 义工联合会" in page.text
     assert "成员 1 人" in page.text
 
 

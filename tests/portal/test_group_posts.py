@@ -23,16 +23,16 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.practices.actions import switch_feature
 from mulin.core.publications.group_posts import shorten_text
 from mulin.core.records.qr_reading import read_qr_codes
-from tests.apps.culture.activity_setup import Class, neighbours
+from tests.apps.culture.activity_setup import Class, add_neighbours
 from tests.apps.deliberation import parking_story as parking
-from tests.apps.press.test_articles import NOON, begun, out
+from tests.apps.press.test_articles import NOON, create_draft, publish_article
 from tests.browsers import signed_in
-from tests.world import World, build, photo
+from tests.world import World, build_jpeg, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 def read_page(path: str, client: Client | None = None) -> lxml.html.HtmlElement:
@@ -57,7 +57,7 @@ def record_report(world: World) -> intake.Receipt:
     )
 
 
-def test_the_reply_to_a_report_has_its_number_and_nothing_of_hers_even_for_her_worker(world: World) -> None:
+def test_receipt_post_has_the_number_and_no_private_details(world: World) -> None:
     slip = record_report(world)
     number = slip.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
@@ -88,7 +88,7 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
     unit_actions.accept_matter(**acting)
     matter = unit_actions.make_commitment(what="换灯", due=to_local_date(now) + timedelta(days=2), **acting)
     unit_actions.deliver_commitment(
-        commitment=matter.commitments.get().uuid, text="换好了", photos=[unit_actions.Photo(photo())], **acting
+        commitment=matter.commitments.get().uuid, text="换好了", photos=[unit_actions.Photo(build_jpeg())], **acting
     )
     (text,) = read_posts(number)
 
@@ -109,7 +109,7 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
 
 def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: World) -> None:
     course = Class(world.gh, day=-2, seats=2, dates=6)
-    people = neighbours(world.door, 3)
+    people = add_neighbours(world.door, 3)
     codes = course.sign(*people)
     draw, notice = read_posts(course.draw().number)
 
@@ -137,11 +137,11 @@ def test_a_cancelled_activity_invites_nobody(world: World) -> None:
 
 def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: World) -> None:
     start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
-    story = parking.begin(place=world.gh, committee=world.committee, unit=world.property, start=start)
-    parking.talk(story, world.wang)
-    parking.council(story)
-    parking.debate(story)
-    parking.owe(story, (start + timedelta(days=17)).date())
+    story = parking.begin_story(place=world.gh, committee=world.committee, unit=world.property, start=start)
+    parking.hold_talk(story, world.wang)
+    parking.open_council(story)
+    parking.hold_debate(story)
+    parking.assign_duties(story, (start + timedelta(days=17)).date())
 
     assert "划出四十个车位，消防通道一律不停车。" in read_posts(story.council)[0].partition("表决通过：")[2]
 
@@ -153,9 +153,9 @@ def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: Wor
 def test_only_a_published_notice_has_a_post(world: World) -> None:
     content = ArticleContent("周五停水", (Paragraph("上午八点到十一点。"), Paragraph("请不要用电梯。")), kind="notice")
 
-    assert Client().get(f"/post/{begun(world, content).thread.number}/").status_code == 404
+    assert Client().get(f"/post/{create_draft(world, content).thread.number}/").status_code == 404
 
-    article = out(world, content)
+    article = publish_article(world, content)
     number = article.thread.number
     assert read_posts(number)[0].splitlines()[1:4] == ["周五停水", "上午八点到十一点。", "请不要用电梯。"]
 
@@ -197,6 +197,6 @@ def test_public_pages_have_open_graph_tags_once(world: World) -> None:
 
 
 def test_a_post_keeps_its_address_while_its_practice_is_off(world: World) -> None:
-    number = out(world).thread.number
+    number = publish_article(world).thread.number
     switch_feature(code="notices", place=world.street, on=False, by=SYSTEM, now=timezone.now())
     assert read_posts(number)

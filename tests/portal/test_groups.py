@@ -23,7 +23,7 @@ LIST = "/desk/groups/"
 @pytest.fixture
 def town() -> world.World:
     cache.clear()
-    return world.build()
+    return world.build_world()
 
 
 @pytest.fixture
@@ -36,22 +36,22 @@ def worker(town: world.World) -> Client:
     return signed_in("gh-worker", "worker", town.gh)
 
 
-def body(page: Any) -> str:
-    return str(page.content.decode())
+def read_body(response: Any) -> str:
+    return str(response.content.decode())
 
 
 def test_a_worker_finds_her_own_units_and_those_of_the_street(worker: Client) -> None:
-    page = body(worker.get(LIST))
+    page = read_body(worker.get(LIST))
 
     assert "桂花新村物业" in page
     assert "自来水营业所" in page
     assert "银杏里居委会" not in page
     assert "新增单位" not in page
-    assert "自来水营业所" not in body(worker.get(f"{LIST}?kind=property"))
-    assert "桂花新村物业" not in body(worker.get(f"{LIST}?q=自来水"))
+    assert "自来水营业所" not in read_body(worker.get(f"{LIST}?kind=property"))
+    assert "桂花新村物业" not in read_body(worker.get(f"{LIST}?q=自来水"))
 
 
-def test_the_list_asks_the_database_no_more_for_fifty(town: world.World, clerk: Client) -> None:
+def test_list_makes_no_query_per_group(town: world.World, clerk: Client) -> None:
     for number in range(50):
         create_group(
             key=f"street:{number}", kind="unit", name=f"单位{number}", place=town.street, by=SYSTEM, now=world.NOON
@@ -59,25 +59,25 @@ def test_the_list_asks_the_database_no_more_for_fifty(town: world.World, clerk: 
 
     clerk.get(LIST)
     with no_query_per_row():
-        page = body(clerk.get(LIST))
+        page = read_body(clerk.get(LIST))
     assert "共 55 项" in page
     assert page.count('scope="row"') == 25
 
 
-def test_from_the_page_of_a_unit_one_link_leads_to_the_link_for_it(town: world.World, worker: Client) -> None:
+def test_unit_page_links_to_its_sign_in_link_only_for_own_units(town: world.World, worker: Client) -> None:
     address = f"/desk/unit-link/{town.property.uuid}/"
-    assert address in body(worker.get(f"{LIST}{town.property.uuid}/"))
+    assert address in read_body(worker.get(f"{LIST}{town.property.uuid}/"))
     assert worker.get(address).status_code == 200
-    assert f"/desk/unit-link/{town.water.uuid}/" not in body(worker.get(f"{LIST}{town.water.uuid}/"))
+    assert f"/desk/unit-link/{town.water.uuid}/" not in read_body(worker.get(f"{LIST}{town.water.uuid}/"))
 
 
-def test_who_signs_in_for_it_is_the_stewards_to_see(town: world.World, clerk: Client) -> None:
+def test_only_the_steward_sees_a_units_logins(town: world.World, clerk: Client) -> None:
     steward = signed_in("gh-colleague", "steward", town.street)
-    assert "unit-gh-property" in body(steward.get(f"{LIST}{town.property.uuid}/"))
-    assert "unit-gh-property" not in body(clerk.get(f"{LIST}{town.property.uuid}/"))
+    assert "unit-gh-property" in read_body(steward.get(f"{LIST}{town.property.uuid}/"))
+    assert "unit-gh-property" not in read_body(clerk.get(f"{LIST}{town.property.uuid}/"))
 
 
-def test_registering_and_correcting(town: world.World, clerk: Client) -> None:
+def test_group_is_registered_and_corrected(town: world.World, clerk: Client) -> None:
     new_fields = {"name": "供电服务站", "kind": "unit", "place": town.street.pk, "key": "street:power", "answers": "on"}
     response = clerk.post(f"{LIST}new/", new_fields)
 
@@ -94,30 +94,30 @@ def test_registering_and_correcting(town: world.World, clerk: Client) -> None:
     assert (group.name, group.phone, group.answers) == ("供电所", "000-1", False)
 
 
-def test_two_editors(town: world.World, clerk: Client) -> None:
+def test_stale_edit_is_refused(town: world.World, clerk: Client) -> None:
     address = f"{LIST}{town.water.uuid}/"
-    version_match = re.search(r'name="based_on" value="(\w+)"', body(clerk.get(f"{address}?do=edit")))
+    version_match = re.search(r'name="based_on" value="(\w+)"', read_body(clerk.get(f"{address}?do=edit")))
 
     assert version_match
 
     update_group(group=town.water, name="自来水站", by=SYSTEM, now=world.NOON)
     response = clerk.post(address, {"name": "水厂", "based_on": version_match[1]})
     assert response.status_code == 422
-    assert "自来水站" in body(response).partition("登记信息")[2]
+    assert "自来水站" in read_body(response).partition("登记信息")[2]
     assert Group.objects.get(pk=town.water.pk).name == "自来水站"
 
 
-def test_a_unit_that_was_dissolved_is_given_nothing_more(town: world.World, clerk: Client) -> None:
+def test_dissolved_unit_is_hidden_and_cannot_be_edited(town: world.World, clerk: Client) -> None:
     assert clerk.post(f"{LIST}{town.water.uuid}/end/").status_code == 302
 
-    page = body(clerk.get(f"{LIST}{town.water.uuid}/"))
+    page = read_body(clerk.get(f"{LIST}{town.water.uuid}/"))
     assert "撤销" in page
     assert "/desk/unit-link/" not in page
-    assert "自来水营业所" not in body(clerk.get(LIST))
+    assert "自来水营业所" not in read_body(clerk.get(LIST))
     assert clerk.post(f"{LIST}{town.water.uuid}/", {"name": "水厂"}).status_code == 404
 
     repeat_response = clerk.post(f"{LIST}{town.water.uuid}/end/", follow=True)
-    assert " 已撤销。" in body(repeat_response)
+    assert " 已撤销。" in read_body(repeat_response)
 
 
 def test_a_worker_changes_nothing(town: world.World, worker: Client) -> None:

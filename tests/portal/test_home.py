@@ -18,10 +18,15 @@ from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment
 from mulin.portal.home_outcomes import count_recent_matter_ratings
-from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import (
+    build_slip_holder,
+    open_sample_matter,
+    promise_and_deliver,
+    record_sample_voice,
+)
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.world import World, build, later
+from tests.world import World, build_world, later
 
 WORDS = "楼道黑得不敢下楼"
 UPLOAD = "/desk/face/GH/photo/?do=upload"
@@ -31,106 +36,107 @@ UPLOAD = "/desk/face/GH/photo/?do=upload"
 def world(db: None, monkeypatch: pytest.MonkeyPatch) -> World:
     cache.clear()
     monkeypatch.setattr(timezone, "now", lambda: later(hours=12))
-    return build()
+    return build_world()
 
 
-def picture(width: int = 64) -> bytes:
+def build_jpeg(width: int = 64) -> bytes:
     buffer = io.BytesIO()
     Image.new("RGB", (width, width // 2), "teal").save(buffer, "JPEG")
     return buffer.getvalue()
 
 
-def judge(slip: intake.Receipt, *, solved: bool, now: datetime) -> None:
+def evaluate_matter(slip: intake.Receipt, *, solved: bool, now: datetime) -> None:
     number = slip.voice.thread.number
     evaluations.record_evaluation(
-        voice=number, heard=True, solved=solved, satisfied=3, how="slip", by=holder_of(slip), now=now
+        voice=number, heard=True, solved=solved, satisfied=3, how="slip", by=build_slip_holder(slip), now=now
     )
 
 
-def complete(world: World, title: str = "3 幢楼道灯不亮") -> intake.Receipt:
+def complete_matter(world: World, title: str = "3 幢楼道灯不亮") -> intake.Receipt:
     """A matter that its unit has completed, with a photo of the work and one of the result."""
-    slip = heard(world, WORDS)
+    slip = record_sample_voice(world, WORDS)
     number = slip.voice.thread.number
-    opened(world, number, title=title)
+    open_sample_matter(world, number, title=title)
     unit_actions.make_commitment(
         number=number, what="换灯", due=later(days=2).date(), by=world.unit, now=later(hours=1.5)
     )
     unit_actions.report_matter_progress(
-        number=number, text="拆了", photos=[Photo(picture(), "烧黑的灯座")], by=world.unit, now=later(hours=1.6)
+        number=number, text="拆了", photos=[Photo(build_jpeg(), "烧黑的灯座")], by=world.unit, now=later(hours=1.6)
     )
-    delivered(world, number)
+    promise_and_deliver(world, number)
     return slip
 
 
-def find(address: str, name: str) -> list[lxml.html.HtmlElement]:
-    return lxml.html.fromstring(Client().get(address).text).find_class(name)
+def find_elements(address: str, class_name: str) -> list[lxml.html.HtmlElement]:
+    return lxml.html.fromstring(Client().get(address).text).find_class(class_name)
 
 
-def words(address: str, name: str) -> str:
-    return " ".join(" ".join(one.text_content() for one in find(address, name)).split())
+def read_text(address: str, class_name: str) -> str:
+    text = " ".join(element.text_content() for element in find_elements(address, class_name))
+    return " ".join(text.split())
 
 
 def test_completed_by_the_unit_is_not_shown_as_solved(world: World) -> None:
-    complete(world)
-    assert find("/", "solved") == []
-    assert "0 已解决 0 未解决 1 待评价 0 在办 0 已逾期" in words("/", "tally")
+    complete_matter(world)
+    assert find_elements("/", "solved") == []
+    assert "0 已解决 0 未解决 1 待评价 0 在办 0 已逾期" in read_text("/", "tally")
 
 
-def test_words_and_photos_stand_there_only_while_she_agrees(world: World) -> None:
-    slip = complete(world)
-    judge(slip, solved=True, now=later(hours=4))
+def test_words_and_photos_are_shown_only_while_the_reporter_consents(world: World) -> None:
+    slip = complete_matter(world)
+    evaluate_matter(slip, solved=True, now=later(hours=4))
 
-    def shown() -> tuple[bool, list[str]]:
-        (card,) = find("/community/GH/", "solved")
+    def read_card() -> tuple[bool, list[str]]:
+        """Return whether the card quotes the reporter, and the captions of its photos."""
+        (card,) = find_elements("/community/GH/", "solved")
         assert "3 幢楼道灯不亮" in card.text_content()
         return WORDS in card.text_content(), card.xpath(".//figcaption/text()")
 
-    assert shown() == (False, [])
-    intake.set_voice_publication_consent(
-        number=slip.voice.thread.number, public=True, by=holder_of(slip), now=later(hours=5)
-    )
-    assert shown() == (True, ["办理前", "办理后"])
-    intake.set_voice_publication_consent(
-        number=slip.voice.thread.number, public=False, by=holder_of(slip), now=later(hours=6)
-    )
-    assert shown() == (False, [])
-    assert find("/community/YX/", "solved") == []
+    assert read_card() == (False, [])
+
+    number = slip.voice.thread.number
+    intake.set_voice_publication_consent(number=number, public=True, by=build_slip_holder(slip), now=later(hours=5))
+    assert read_card() == (True, ["办理前", "办理后"])
+
+    intake.set_voice_publication_consent(number=number, public=False, by=build_slip_holder(slip), now=later(hours=6))
+    assert read_card() == (False, [])
+    assert find_elements("/community/YX/", "solved") == []
 
 
 def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
-    slips = [complete(world, f"第{index}盏灯") for index in range(4)]
+    slips = [complete_matter(world, f"第{index}盏灯") for index in range(4)]
     for index, slip in enumerate(slips):
-        judge(slip, solved=True, now=later(hours=4 + index))
+        evaluate_matter(slip, solved=True, now=later(hours=4 + index))
 
     intake.set_voice_publication_consent(
-        number=slips[0].voice.thread.number, public=True, by=holder_of(slips[0]), now=later(hours=9)
+        number=slips[0].voice.thread.number, public=True, by=build_slip_holder(slips[0]), now=later(hours=9)
     )
     with no_query_per_row():
-        cards = find("/", "solved")
+        cards = find_elements("/", "solved")
     assert [card.findtext(".//h3/a") for card in cards] == ["第0盏灯", "第3盏灯", "第2盏灯"]
 
 
-def test_not_solved_counts_the_moment_she_says_it_and_until_it_is_solved(world: World) -> None:
-    slip = complete(world)
-    judge(slip, solved=False, now=later(hours=4))
-    assert "近 30 天：已解决 0 件，未解决 1 件，未评价 0 件。" in words("/", "tally")
-    assert "0 已解决 1 未解决 0 待评价 1 在办" in words("/community/GH/", "tally")
+def test_matter_counts_as_unsolved_from_the_evaluation_until_it_is_solved(world: World) -> None:
+    slip = complete_matter(world)
+    evaluate_matter(slip, solved=False, now=later(hours=4))
+    assert "近 30 天：已解决 0 件，未解决 1 件，未评价 0 件。" in read_text("/", "tally")
+    assert "0 已解决 1 未解决 0 待评价 1 在办" in read_text("/community/GH/", "tally")
     assert count_recent_matter_ratings("BG/YX/", now=later(days=1))["unsolved"] == 0
     assert [count_recent_matter_ratings("", now=later(days=days))["unsolved"] for days in (30, 31)] == [1, 0]
 
-    delivered(world, slip.voice.thread.number, by=world.worker, start=5)
+    promise_and_deliver(world, slip.voice.thread.number, by=world.worker, start=5)
     assert count_recent_matter_ratings("", now=later(days=1)) == {"solved": 0, "unsolved": 1, "unjudged": 0}
-    judge(slip, solved=True, now=later(hours=8))
+    evaluate_matter(slip, solved=True, now=later(hours=8))
     assert count_recent_matter_ratings("", now=later(days=1)) == {"solved": 1, "unsolved": 0, "unjudged": 0}
 
 
 def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    judge(complete(world), solved=True, now=later(hours=4))
-    judge(complete(world), solved=False, now=later(hours=4))
-    complete(world)
-    opened(world, heard(world).voice.thread.number)
+    evaluate_matter(complete_matter(world), solved=True, now=later(hours=4))
+    evaluate_matter(complete_matter(world), solved=False, now=later(hours=4))
+    complete_matter(world)
+    open_sample_matter(world, record_sample_voice(world).voice.thread.number)
     monkeypatch.setattr(timezone, "now", lambda: later(days=90))
-    links = find("/community/GH/", "tally")[0].findall("a")
+    links = find_elements("/community/GH/", "tally")[0].findall("a")
 
     assert [int(link.findtext("b")) for link in links] == [1, 1, 1, 2, 2]
     assert [Client().get(link.get("href")).text.count('href="/t/GH-') for link in links] == [1, 1, 1, 2, 2]
@@ -144,13 +150,13 @@ def test_empty_parts_are_left_out(world: World) -> None:
     assert world.gh.name in page.text_content()
 
 
-def upload(client: Client, data: bytes, address: str = UPLOAD, **changes: str) -> int:
+def upload_photo(client: Client, data: bytes, address: str = UPLOAD, **changes: str) -> int:
     fields = {"do": "upload", "file": SimpleUploadedFile("a.jpg", data), "caption": "桂花树", "nobody": "on"}
     return client.post(address, fields | changes).status_code
 
 
-def hero(address: str) -> str:
-    return str(find(address, "hero__picture")[0].find("img").get("alt"))
+def read_hero_alt(address: str) -> str:
+    return str(find_elements(address, "hero__picture")[0].find("img").get("alt"))
 
 
 def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> None:
@@ -158,36 +164,36 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
     assert 'href="/desk/face/GH/photo/"' in secretary.get("/community/GH/").text
     assert "/photo/" not in secretary.get("/community/YX/").text
 
-    assert upload(secretary, picture()) == upload(secretary, picture(3000), caption="新大门") == 302
+    assert upload_photo(secretary, build_jpeg()) == upload_photo(secretary, build_jpeg(3000), caption="新大门") == 302
     attachment = Attachment.objects.get()
-    assert (attachment.width, attachment.height, hero("/community/GH/")) == (1280, 640, "新大门")
+    assert (attachment.width, attachment.height, read_hero_alt("/community/GH/")) == (1280, 640, "新大门")
     assert Client().get(f"/photo/{attachment.uuid}/").status_code == 200
-    assert hero("/").startswith("插画")
-    assert hero("/community/YX/").startswith("插画")
+    assert read_hero_alt("/").startswith("插画")
+    assert read_hero_alt("/community/YX/").startswith("插画")
     assert "已更换首页照片" in Client().get("/register/").text
 
     for _press in range(2):
         assert secretary.post("/desk/face/GH/photo/", {"do": "remove"}).status_code == 302
-    assert hero("/community/GH/").startswith("插画")
+    assert read_hero_alt("/community/GH/").startswith("插画")
     assert Client().get(f"/photo/{attachment.uuid}/").status_code == 404
     assert not list(checks.run_integrity_checks())
 
 
 def test_only_the_office_sets_the_photo_of_the_sub_district(world: World) -> None:
     address = "/desk/face/BG/photo/"
-    assert upload(signed_in("gh-colleague", "secretary", world.gh), picture(), address) == 404
-    assert upload(signed_in("office-1", "office", world.street), picture(), address) == 302
-    assert hero("/") == "桂花树"
+    assert upload_photo(signed_in("gh-colleague", "secretary", world.gh), build_jpeg(), address) == 404
+    assert upload_photo(signed_in("office-1", "office", world.street), build_jpeg(), address) == 302
+    assert read_hero_alt("/") == "桂花树"
 
 
 @pytest.mark.parametrize(
     ("data", "changes"),
-    [(b"%PDF-1.4 %%EOF", {}), (b"not a photo", {}), (picture(), {"nobody": ""}), (picture(), {"caption": " "})],
+    [(b"%PDF-1.4 %%EOF", {}), (b"not a photo", {}), (build_jpeg(), {"nobody": ""}), (build_jpeg(), {"caption": " "})],
     ids=["document", "broken", "people on it", "no words"],
 )
 def test_a_refused_photo_leaves_the_earlier_one(world: World, data: bytes, changes: dict[str, str]) -> None:
     secretary = signed_in("gh-colleague", "secretary", world.gh)
-    upload(secretary, picture(), caption="老照片")
+    upload_photo(secretary, build_jpeg(), caption="老照片")
 
-    assert upload(secretary, data, **changes) == 422
-    assert hero("/community/GH/") == "老照片"
+    assert upload_photo(secretary, data, **changes) == 422
+    assert read_hero_alt("/community/GH/") == "老照片"

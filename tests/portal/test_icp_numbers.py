@@ -11,7 +11,7 @@ from django.test import Client, RequestFactory
 import mulin
 from mulin.portal import errors
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db
 def test_numbers_are_linked_on_every_kind_of_page(settings: Any, rf: RequestFactory) -> None:
     settings.MULIN_ICP = "苏ICP备00000000号-1"
     settings.MULIN_POLICE = "苏公网安备 ３２000000000001号"
-    client = signed_in("gh-worker", "worker", build().gh)
+    client = signed_in("gh-worker", "worker", build_world().gh)
     responses = [client.get(path) for path in ("/", "/desk/", "/not-there/")]
 
     for response in (*responses, errors.handle_server_error(rf.get("/"))):
@@ -30,7 +30,8 @@ def test_numbers_are_linked_on_every_kind_of_page(settings: Any, rf: RequestFact
 def test_every_frame_includes_them() -> None:
     texts = {file.name: file.read_text(encoding="utf-8") for file in Path(mulin.__file__).parent.rglob("*.html")}
     frames = {name for name, text in texts.items() if "<html" in text} - {"letter.html"}  # an e-mail
-    assert not [name for name in frames if not any(f"frame/{part}" in texts[name] for part in ("filing", "footer"))]
+    missing = [name for name in frames if "frame/filing" not in texts[name] and "frame/footer" not in texts[name]]
+    assert not missing
 
 
 def test_nothing_is_shown_without_numbers(client: Client) -> None:

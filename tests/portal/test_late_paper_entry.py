@@ -20,26 +20,26 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.actions.merging import merge_people
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import by_card
-from tests.apps.culture.activity_setup import Class, card, neighbours
+from tests.apps.care.town import sign_in_by_card
+from tests.apps.culture.activity_setup import Class, add_neighbours, build_card_viewer
 from tests.apps.surveys import surveys
-from tests.apps.timebank.test_earning import confirmed
-from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.apps.timebank.test_earning import create_confirmed_help
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
-from tests.pending_notifications import ring_everybody
-from tests.world import NOON, World, build, later
+from tests.pending_notifications import deliver_all_notifications
+from tests.world import NOON, World, build_world, later
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: World) -> None:
-    surveys.homes(5)
-    survey = surveys.drawn(world, 6)
-    first, second = surveys.codes(survey)[:2]
+    surveys.create_households(5)
+    survey = surveys.open_street_survey(world, 6)
+    first, second = surveys.list_invitation_codes(survey)[:2]
     submission = {"number": survey.thread.number, "filled": FilledForm("60-74", {"q1": [1]}), "now": later(days=15)}
     for door, by, message in (("web", ANONYMOUS, "本问卷已结束"), ("phone", world.clerk, "纸质表")):
         with pytest.raises(Refusal, match=message):
@@ -60,11 +60,11 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     world: World, *, solved: bool, phase: str, result: str
 ) -> None:
     street = Street(world)
-    number = heard(world).voice.thread.number
-    opened(world, number, now=NOON)
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number, now=NOON)
     street.promised(number, later(hours=1))
     street.done(number, later(days=1))
-    ring_everybody(later(days=1))
+    deliver_all_notifications(later(days=1))
 
     window_end = Matter.objects.get().window_ends
     evaluations.close_evaluation_windows(now=window_end)
@@ -88,13 +88,13 @@ def test_a_judgement_written_in_time_counts_after_the_window(
 
 def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None:
     course = Class(world.gh, seats=2)
-    *early, on_paper, walk_in, by_phone, next_day = neighbours(world.door, 7)
+    *early, on_paper, walk_in, by_phone, next_day = add_neighbours(world.door, 7)
     course.sign(*early)
     course.close()
 
     sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.how(1, 20, world.worker))
     sign_ups.sign_up_party(party=[walk_in], **course.how(1, 20, world.worker))
-    sign_ups.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, card(by_phone)))
+    sign_ups.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, build_card_viewer(by_phone)))
     course.draw()
     sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
 
@@ -102,10 +102,10 @@ def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None
     assert not list(checks.run_integrity_checks())
 
 
-def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time_machine) -> None:
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+def test_past_year_and_its_certificate_stay_on_the_residents_page(world: World, time_machine) -> None:
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     time_machine.move_to(date(2028, 1, 2))
-    browser = by_card(world.li)
+    browser = sign_in_by_card(world.li)
     this_year, past_year = (browser.get(reverse("my-year"), {"year": year}).text for year in ("", "2026"))
 
     assert ("?year=2026" in this_year, "上门看望" in this_year, "上门看望" in past_year) == (True, False, True)
@@ -113,12 +113,12 @@ def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time
     assert "我的证明" in browser.get(reverse("my-year"), {"year": "2026"}).text
 
 
-def test_the_years_of_a_merged_record_stay_on_her_own_page(world: World, time_machine) -> None:
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+def test_years_of_a_merged_record_stay_on_the_residents_page(world: World, time_machine) -> None:
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     time_machine.move_to(date(2029, 1, 2))
     surviving_person = add_person(name="李二", place=world.door, by=SYSTEM, now=timezone.now())
     merge_people(keep=surviving_person, other=world.li, by=SYSTEM, now=timezone.now())
-    browser = by_card(surviving_person)
+    browser = sign_in_by_card(surviving_person)
 
     assert "?year=2026" in browser.get(reverse("my-year")).text
     assert "上门看望" in browser.get(reverse("my-year"), {"year": "2026"}).text

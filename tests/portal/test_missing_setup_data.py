@@ -22,7 +22,7 @@ from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import tasks as records_tasks
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 
@@ -30,7 +30,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    return build()
+    return build_world()
 
 
 def test_the_hotline_is_named_until_a_telephone_is_entered(world, client, django_capture_on_commit_callbacks) -> None:
@@ -61,14 +61,15 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     now = timezone.now()
     today = to_local_date(now)
     day = today - timedelta(days=1)
-    street_map.facility("market", "老菜场", 0, key="list", starts_on=day)
-    street_map.facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
-    street_map.facility("canteen", "新食堂", 0, starts_on=day)
+    street_map.add_map_facility("market", "老菜场", 0, key="list", starts_on=day)
+    street_map.add_map_facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
+    street_map.add_map_facility("canteen", "新食堂", 0, starts_on=day)
 
-    assert [row.name for row in list_facility_changes(today - timedelta(days=9), today)] == ["新食堂"]
-    assert [
-        piece.title for piece in news.list_facility_news_pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))
-    ] == ["家门口新登记一处"]
+    changed_facilities = list_facility_changes(today - timedelta(days=9), today)
+    assert [facility.name for facility in changed_facilities] == ["新食堂"]
+
+    period = NewsPeriod("BG/GH/", now - timedelta(days=9), now)
+    assert [piece.title for piece in news.list_facility_news_pieces(period)] == ["家门口新登记一处"]
 
 
 def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:

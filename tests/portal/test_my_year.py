@@ -9,15 +9,15 @@ import pytest
 from mulin.apps.timebank.actions import claims
 from mulin.core.groups import actions as groups
 from mulin.portal.my_year import build_resident_yearly_summary
-from tests.apps.timebank.test_earning import confirmed
-from tests.world import NOON, build, later
+from tests.apps.timebank.test_earning import create_confirmed_help
+from tests.world import NOON, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
-def test_her_year_is_what_was_written_down_about_her_and_about_nobody_else() -> None:
-    world = build()
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+def test_yearly_summary_holds_only_the_residents_own_records() -> None:
+    world = build_world()
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
     summary = build_resident_yearly_summary(world.li, later(days=5).date())

@@ -16,14 +16,13 @@ from tests import world
 from tests.browsers import signed_in
 
 
-def holder(*verbs: str) -> Viewer:
+def build_viewer(*verbs: str) -> Viewer:
     return Viewer(ref="login:1", grants=tuple(Grant(verb, "BG/GH/") for verb in verbs))
 
 
-def titles(viewer: Viewer) -> dict[str, list[str]]:
-    return {
-        str(one.title): [str(item.entry.title) for item in one.items] for one in build_staff_menu(viewer, "").sections
-    }
+def list_menu_titles(viewer: Viewer) -> dict[str, list[str]]:
+    sections = build_staff_menu(viewer, "").sections
+    return {str(section.title): [str(item.entry.title) for item in section.items] for section in sections}
 
 
 def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
@@ -34,9 +33,9 @@ def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
     assert [prefix for prefix in prefixes if not any(kind.startswith(prefix) for kind in kinds)] == []
 
 
-def test_only_what_the_viewer_may_open_and_no_empty_group() -> None:
-    assert titles(Viewer()) == {}
-    assert titles(holder("care.work", "hours.keep", "rules.set")) == {
+def test_menu_shows_only_permitted_entries_and_no_empty_group() -> None:
+    assert list_menu_titles(Viewer()) == {}
+    assert list_menu_titles(build_viewer("care.work", "hours.keep", "rules.set")) == {
         "工作台": ["待办"],
         "居民与网格": ["上门任务"],
         "关爱帮扶": ["结对帮扶", "爱心储蓄卡", "强制报告"],
@@ -56,7 +55,7 @@ def test_only_what_the_viewer_may_open_and_no_empty_group() -> None:
     ],
 )
 def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: list[str], opened: list[str]) -> None:
-    viewer = holder("voice.read", "voice.record", "people.read", "care.work", "care.confirm")
+    viewer = build_viewer("voice.read", "voice.record", "people.read", "care.work", "care.confirm")
     sections = build_staff_menu(viewer, path).sections
 
     assert [str(item.entry.title) for section in sections for item in section.items if item.here] == current
@@ -64,7 +63,7 @@ def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: lis
 
 
 def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() -> None:
-    sections = build_staff_menu(holder("voice.read", "people.edit", "care.work", "care.confirm"), "").sections
+    sections = build_staff_menu(build_viewer("voice.read", "people.edit", "care.work", "care.confirm"), "").sections
     kinds = ["care.visit", "care.visit", "care.confirm", "notifications.tell", "election.next"]
 
     assert count_tasks_by_menu_entry(sections, kinds) == {
@@ -80,7 +79,7 @@ def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() 
 @pytest.mark.django_db
 @pytest.mark.parametrize("role", ["worker", "secretary", "office", "steward"])
 def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) -> None:
-    client = signed_in("office-1", role, world.build().street)
+    client = signed_in("office-1", role, world.build_world().street)
     page = lxml.html.fromstring(client.get("/desk/menu/").text)
     sidebar = page.xpath("//details[@class='group']//a/@href")
 
@@ -92,18 +91,20 @@ def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) ->
 
 
 @pytest.mark.django_db
-def test_no_page_waits_for_the_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked: list[str] = []
+def test_task_counts_are_computed_only_by_their_own_request(monkeypatch: pytest.MonkeyPatch) -> None:
+    calls: list[str] = []
     kind = next(kind for kind in tasks.list_task_types() if kind.name == "care.visit")
 
-    def waiting(viewer: Viewer, **how: Any) -> list[tasks.Task]:
-        asked.append(viewer.ref)
-        return [tasks.Task(kind, "", "1", how["now"].date())]
+    def fake_list_open_tasks(viewer: Viewer, **options: Any) -> list[tasks.Task]:
+        calls.append(viewer.ref)
+        return [tasks.Task(kind, "", "1", options["now"].date())]
 
-    monkeypatch.setattr(tasks, "list_open_tasks", waiting)
-    client = signed_in("gh-worker", "worker", world.build().gh)
+    monkeypatch.setattr(tasks, "list_open_tasks", fake_list_open_tasks)
+    client = signed_in("gh-worker", "worker", world.build_world().gh)
+
     assert 'data-counts="/desk/menu/counts/"' in client.get("/desk/menu/").text
-    assert asked == []
+    assert calls == []
+
     counts = client.get("/desk/menu/counts/").json()
     assert counts == {"desk": 1, "group:workbench": 1, "care:desk": 1, "group:care": 1}
 

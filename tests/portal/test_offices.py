@@ -22,7 +22,7 @@ TERM = {"who": "钱月琴", "title": "委员", "starts_on": "2021年3月1日"}
 
 @pytest.fixture
 def town() -> world.World:
-    return world.build()
+    return world.build_world()
 
 
 @pytest.fixture
@@ -31,15 +31,15 @@ def secretary(town: world.World) -> Client:
     return signed_in("gh-secretary", "secretary", town.gh)
 
 
-def address(key: str = "GH:committee") -> str:
+def build_offices_url(key: str = "GH:committee") -> str:
     return f"/desk/groups/{Group.objects.get(key=key).uuid}/offices/"
 
 
 def test_an_office_is_given_once_ended_and_given_again(town: world.World, secretary: Client) -> None:
     person = add_person(name="钱月琴", place=town.gh, by=SYSTEM, now=world.NOON)
 
-    assert secretary.post(address(), TERM).status_code == 302
-    assert "已担任委员" in secretary.post(address(), TERM).text
+    assert secretary.post(build_offices_url(), TERM).status_code == 302
+    assert "已担任委员" in secretary.post(build_offices_url(), TERM).text
 
     office = Office.objects.get(person=person)
     end_url = f"/desk/offices/{office.uuid}/end/"
@@ -48,19 +48,19 @@ def test_an_office_is_given_once_ended_and_given_again(town: world.World, secret
 
     secretary.post(end_url, {"on": "2023-05-01"})
     assert Office.objects.get(person=person).ends_on == date(2023, 5, 1)
-    assert secretary.post(address(), {**TERM, "starts_on": "2023-05-01"}).status_code == 302
+    assert secretary.post(build_offices_url(), {**TERM, "starts_on": "2023-05-01"}).status_code == 302
 
 
 def test_an_unknown_name_needs_a_tick_and_a_mistake_can_be_removed(secretary: Client) -> None:
     term = {**TERM, "starts_on": to_local_date(timezone.now())}
 
-    assert secretary.post(address(), term).status_code == 422
+    assert secretary.post(build_offices_url(), term).status_code == 422
 
-    secretary.post(address(), {**term, "outsider": "on"})
+    secretary.post(build_offices_url(), {**term, "outsider": "on"})
     office = Office.objects.get(holder_name="钱月琴", person=None)
     secretary.post(f"/desk/offices/{office.uuid}/end/", {"mistaken": "1"})
     assert not Office.objects.filter(holder_name="钱月琴").exists()
 
 
-def test_only_in_her_own_community(secretary: Client) -> None:
-    assert secretary.post(address("YX:committee"), {**TERM, "outsider": "on"}).status_code == 404
+def test_secretary_cannot_give_an_office_in_another_community(secretary: Client) -> None:
+    assert secretary.post(build_offices_url("YX:committee"), {**TERM, "outsider": "on"}).status_code == 404

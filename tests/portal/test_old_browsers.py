@@ -35,7 +35,7 @@ JS = {
 }
 
 
-def too_new(text: str, table: dict[str, str]) -> list[str]:
+def find_unsupported_syntax(text: str, table: dict[str, str]) -> list[str]:
     return [
         f"{name}: {text[max(0, match.start() - 40) : match.end() + 20]}"
         for name, pattern in table.items()
@@ -48,12 +48,13 @@ def too_new(text: str, table: dict[str, str]) -> list[str]:
 def test_served_style_sheet_is_readable(file: Path, client: Client) -> None:
     response = client.get("/static/" + file.as_posix().rpartition("/static/")[2])
     assert response.status_code == 200
-    assert not too_new(response.getvalue().decode(), CSS)
+    assert not find_unsupported_syntax(response.getvalue().decode(), CSS)
 
 
 @pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.js")), ids=lambda file: file.name)
 def test_script_is_readable(file: Path) -> None:
-    assert not too_new(re.sub(r"(?m)(^|\s)// .*", "", file.read_text(encoding="utf-8")), JS)
+    code = re.sub(r"(?m)(^|\s)// .*", "", file.read_text(encoding="utf-8"))
+    assert not find_unsupported_syntax(code, JS)
 
 
 def test_htmx_is_the_published_file_of_2_0_4() -> None:
@@ -62,8 +63,8 @@ def test_htmx_is_the_published_file_of_2_0_4() -> None:
 
 
 def test_tables_find_what_is_too_new() -> None:
-    assert len(too_new("a?.b; c ||= 1_000; d.at(-1); e ? .5 : 1", JS)) == 4
-    assert len(too_new(transpile_css("p:not(.a, .b) { height: 100dvh }"), CSS)) == 2
+    assert len(find_unsupported_syntax("a?.b; c ||= 1_000; d.at(-1); e ? .5 : 1", JS)) == 4
+    assert len(find_unsupported_syntax(transpile_css("p:not(.a, .b) { height: 100dvh }"), CSS)) == 2
 
 
 @pytest.mark.parametrize(
@@ -84,7 +85,7 @@ def test_tables_find_what_is_too_new() -> None:
         ),
     ],
 )
-def test_lowering(source: str, built: str) -> None:
+def test_css_is_transpiled_for_old_browsers(source: str, built: str) -> None:
     assert transpile_css(source).replace("\n", "") == built
 
 

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture(autouse=True)
-def _nothing_remembered() -> Iterator[None]:
+def _empty_cache() -> Iterator[None]:
     cache.clear()
     yield
     cache.clear()
@@ -34,12 +34,12 @@ def test_public_line_stands_in_until_the_street_has_a_number(client: Client) -> 
 
 @pytest.mark.parametrize("path", ["/gallery/", "/gallery/?density=desk", "/there-is-no-such-page/"])
 def test_telephone_of_the_street_is_on_every_page(client: Client, path: str) -> None:
-    world.build()
+    world.build_world()
     assert 'href="tel:00012345678"' in client.get(path).content.decode()
 
 
-def test_the_street_is_asked_once_a_minute(django_assert_num_queries: object) -> None:
-    world.build()
+def test_site_contact_is_cached(django_assert_num_queries: object) -> None:
+    world.build_world()
     with django_assert_num_queries(1):
         first = context_processors.get_site_contact()
     with django_assert_num_queries(0):
@@ -54,17 +54,17 @@ def test_english_name_only_where_there_is_one() -> None:
 
 
 @pytest.mark.parametrize("entry", [*context_processors.TABS, *context_processors.FOOTER], ids=lambda entry: entry.name)
-def test_every_door_leads_somewhere(entry: context_processors._NavEntry) -> None:
+def test_every_navigation_entry_has_a_url(entry: context_processors._NavEntry) -> None:
     assert reverse(entry.name)
 
 
-def test_door_without_a_page_is_not_shown() -> None:
+def test_navigation_entry_without_a_page_is_hidden() -> None:
     known = context_processors._NavEntry("gallery", "样本")
     unknown = context_processors._NavEntry("no:such", "没有")
     assert [link.title for link in context_processors.build_nav_links((known, unknown), "/")] == ["样本"]
 
 
-def test_where_one_is_is_marked_once() -> None:
+def test_only_the_current_tab_is_marked() -> None:
     at_home = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/")]
     assert at_home == [True, False, False]
 
@@ -72,16 +72,16 @@ def test_where_one_is_is_marked_once() -> None:
     assert at_matters == [False, False, True]
 
 
-def test_a_worker_sits_where_her_grant_is() -> None:
-    world.build()
+def test_workplace_is_the_place_of_the_grant() -> None:
+    world.build_world()
     place = Place.objects.get(path="BG/GH/")
 
     assert context_processors._get_workplace_name(Viewer(grants=(Grant("voice.read", place.path),))) == place.name
     assert context_processors._get_workplace_name(Viewer()) == "百果街道"
 
 
-def test_the_way_out_is_on_every_page_of_somebody_who_is_in(client: Client) -> None:
-    town = world.build()
+def test_sign_out_is_offered_only_when_signed_in(client: Client) -> None:
+    town = world.build_world()
     sign_out_url = reverse("access:sign_out")
 
     assert sign_out_url not in client.get("/privacy/").content.decode()
@@ -93,7 +93,7 @@ def test_the_way_out_is_on_every_page_of_somebody_who_is_in(client: Client) -> N
 
 
 @pytest.mark.parametrize(("language", "mark", "listed"), [("zh-hans", "：", "电话、门牌"), ("en", ": ", "电话, 门牌")])
-def test_marks_follow_the_language(language: str, mark: str, listed: str) -> None:
+def test_punctuation_follows_the_language(language: str, mark: str, listed: str) -> None:
     with translation.override(language):
         assert tags.mark("：") == mark
         assert tags.listed(["电话", "门牌"]) == listed
@@ -102,11 +102,11 @@ def test_marks_follow_the_language(language: str, mark: str, listed: str) -> Non
 @pytest.mark.parametrize(
     ("name", "role", "desk"), [("gh-worker", "worker", "/desk/"), ("unit-gh-property", None, "/desk/")]
 )
-def test_from_a_page_for_everybody_the_way_back_to_ones_work(
+def test_public_page_links_signed_in_staff_back_to_the_desk(
     client: Client, name: str, role: str | None, desk: str
 ) -> None:
     desk_link = f'<a href="{desk}">进入工作台</a>'
-    place = world.build().gh
+    place = world.build_world().gh
 
     assert desk_link in signed_in(name, role, place).get("/matters/").content.decode()
     assert "进入工作台" not in client.get("/matters/").content.decode()

@@ -13,31 +13,32 @@ from mulin.portal.paper import FORMS
 from mulin.portal.paper_equivalents import EXEMPT_PAGES, MACHINE_ENDPOINTS, OFFLINE_EQUIVALENTS
 
 
-def named(resolver: URLResolver, space: str = "") -> Iterator[tuple[str, PageAccess]]:
-    for one in resolver.url_patterns:
-        if isinstance(one, URLResolver):
-            yield from named(one, f"{space}{one.namespace}:" if one.namespace else space)
-        elif isinstance(one, URLPattern):
-            yield f"{space}{one.name}", one.callback.admission
+def list_page_access(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[str, PageAccess]]:
+    for pattern in resolver.url_patterns:
+        if isinstance(pattern, URLResolver):
+            inner_prefix = f"{prefix}{pattern.namespace}:" if pattern.namespace else prefix
+            yield from list_page_access(pattern, inner_prefix)
+        elif isinstance(pattern, URLPattern):
+            yield f"{prefix}{pattern.name}", pattern.callback.admission
 
 
-PAGES = dict(named(get_resolver()))
-SENT = {
+PAGES = dict(list_page_access(get_resolver()))
+RESIDENT_FORMS = {
     name
     for name, rule in PAGES.items()
     if "POST" in rule.methods and (rule.everybody or rule.signed_in) and not name.startswith(MACHINE_ENDPOINTS)
 }
 
 
-def test_every_way_of_sending_something_has_a_counter_and_a_paper_or_is_done_by_oneself() -> None:
-    assert len(SENT) > 20
-    assert not SENT - set(OFFLINE_EQUIVALENTS) - set(EXEMPT_PAGES), "a resident can do this on a phone only"
+def test_every_resident_form_has_an_offline_equivalent_or_is_exempt() -> None:
+    assert len(RESIDENT_FORMS) > 20
+    assert not RESIDENT_FORMS - set(OFFLINE_EQUIVALENTS) - set(EXEMPT_PAGES), "a resident can do this on a phone only"
     assert not (set(OFFLINE_EQUIVALENTS) | set(EXEMPT_PAGES)) - set(PAGES), "an address that is not there"
     assert not set(OFFLINE_EQUIVALENTS) & set(EXEMPT_PAGES)
 
 
 @pytest.mark.parametrize("name", sorted(OFFLINE_EQUIVALENTS))
-def test_a_worker_can_do_it_and_it_can_be_printed(name: str, db: None) -> None:
+def test_offline_equivalent_has_a_counter_page_and_a_printable_form(name: str, db: None) -> None:
     equivalent = OFFLINE_EQUIVALENTS[name]
     counter = PAGES[equivalent.counter]
     is_shared = (

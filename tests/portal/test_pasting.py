@@ -25,7 +25,7 @@ from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Sealed
 from tests.apps.culture.activity_setup import Class
 from tests.browsers import signed_in
-from tests.world import World, build, photo
+from tests.world import World, build_jpeg, build_world
 
 PEOPLE = [
     ("何秀英", "5-302", "13900000001"),
@@ -38,7 +38,7 @@ PEOPLE = [
 
 @pytest.fixture
 def world(db: None) -> World:
-    town = build()
+    town = build_world()
     now = timezone.now()
     for code in "56":
         house = {"name": f"{code} 幢", "name_key": f"{code}幢", "path": f"{town.gh.path}{code}/"}
@@ -79,15 +79,14 @@ class Preview:
         ]
 
     def find_option(self, field: str, words: str) -> str:
-        return self.form.xpath(".//select[@name=$field]/option[contains(., $words)]/@value", field=field, words=words)[
-            0
-        ]
+        xpath = ".//select[@name=$field]/option[contains(., $words)]/@value"
+        return self.form.xpath(xpath, field=field, words=words)[0]
 
     def send(self, **changes: object):
         return self.client.post(self.url, dict(self.form.form_values()) | changes)
 
 
-def paste_url(course: Class) -> str:
+def build_paste_url(course: Class) -> str:
     return f"/desk/activities/{course.number}/sign-ups/paste/"
 
 
@@ -127,14 +126,14 @@ def list_names(course: Class) -> list[str]:
         ("社工小白", "不加入"),
     ],
 )
-def test_a_resident_is_preselected_only_where_nothing_speaks_against_her(world: World, worker: Client, line, answer):
-    (preselected,) = Preview(worker, paste_url(Class(world.gh)), f"#接龙\n1. {line}").read_answers()
+def test_resident_is_preselected_only_for_an_unambiguous_line(world: World, worker: Client, line, answer):
+    (preselected,) = Preview(worker, build_paste_url(Class(world.gh)), f"#接龙\n1. {line}").read_answers()
     assert preselected.startswith(answer)
 
 
 def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
-    preview = Preview(worker, paste_url(course), "#接龙\n1. 马兰 13700000009 2人\n2. 何阿姨 5幢302\n3. 高明")
+    preview = Preview(worker, build_paste_url(course), "#接龙\n1. 马兰 13700000009 2人\n2. 何阿姨 5幢302\n3. 高明")
     assert list_names(course) == []
     assert preview.send().status_code == 422, "line 2 is a question"
 
@@ -144,25 +143,25 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
     assert Person.with_guests.get(name="马兰", guest=True).phone == "13700000009"
 
     grown_text = "#接龙\n1. 马兰 13700000009 2人\n2. 高明\n3. 孙小梅\n4. 罗建国"
-    preview = Preview(worker, paste_url(course), grown_text)
+    preview = Preview(worker, build_paste_url(course), grown_text)
     assert len(preview.read_answers()) == 2
     assert "取消 何秀英 的报名" in preview.form.text_content()
     assert preview.send(rest_as_guests="on").status_code == 302
     assert list_names(course) == ["马兰", "马兰的同行人1", "何秀英", "高明", "孙小梅", "罗建国"]
     assert course.row.sign_ups.get(person__name="孙小梅").person.guest
 
-    preview = Preview(worker, paste_url(course), grown_text)
+    preview = Preview(worker, build_paste_url(course), grown_text)
     (remove_field,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
     preview.send(**{remove_field: "on"})
     assert "何秀英" not in list_names(course)
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_who_left_at_the_counter_is_not_signed_up_again_by_her_old_line(world: World, worker: Client) -> None:
+def test_cancelled_sign_up_is_not_restored_by_its_old_line(world: World, worker: Client) -> None:
     course = Class(world.gh)
-    Preview(worker, paste_url(course), "1. 高明").send()
+    Preview(worker, build_paste_url(course), "1. 高明").send()
     sign_ups.cancel_sign_up(code=course.row.sign_ups.get().code, **course.how())
-    preview = Preview(worker, paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
+    preview = Preview(worker, build_paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
 
     assert preview.read_answers()[1] == "不加入"
 
@@ -174,14 +173,14 @@ def test_who_left_at_the_counter_is_not_signed_up_again_by_her_old_line(world: W
 def test_a_title_must_fit_the_recorded_sex(world: World, worker: Client, sex: str, aunt: str) -> None:
     Person.objects.filter(name="何秀英").update(sex=sex)
     text = "1. 何叔叔 5幢302 13900000001\n2. 何阿姨 5幢302 13900000001"
-    answers = Preview(worker, paste_url(Class(world.gh)), text).read_answers()
+    answers = Preview(worker, build_paste_url(Class(world.gh)), text).read_answers()
 
     assert [answer[:6] for answer in answers] == ["请选择", aunt]
 
 
 def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
-    preview = Preview(worker, paste_url(course), "1. 高明 马兰\n2. 李四、王五\n3. 赵六和何秀英")
+    preview = Preview(worker, build_paste_url(course), "1. 高明 马兰\n2. 李四、王五\n3. 赵六和何秀英")
     choices = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
 
     assert preview.send(rest_as_guests="on", **choices).status_code == 302
@@ -194,9 +193,9 @@ def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: C
 
 def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
-    Preview(worker, paste_url(course), "1. 马兰\n2. 高明\n3. 李四\n4. 何秀英 5-302").send()
+    Preview(worker, build_paste_url(course), "1. 马兰\n2. 高明\n3. 李四\n4. 何秀英 5-302").send()
     edited_text = "1. 马兰 13700000009\n2. 高明🌹 6-202\n3. 李四 2人\n4. 罗建国 5-302"
-    preview = Preview(worker, paste_url(course), edited_text)
+    preview = Preview(worker, build_paste_url(course), edited_text)
 
     assert [answer[:6] for answer in preview.read_answers()] == ["请选择", "居民：罗建国"]
 
@@ -209,41 +208,41 @@ def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: Worl
 
 def test_a_line_that_was_left_out_stays_out_of_that_list_until_the_worker_takes_it(world: World, worker: Client):
     course = Class(world.gh)
-    Preview(worker, paste_url(course), "1. 马兰\n2. 高明").send(who0="skip")
+    Preview(worker, build_paste_url(course), "1. 马兰\n2. 高明").send(who0="skip")
 
-    assert Preview(worker, paste_url(Class(world.gh)), "1. 马兰").read_answers() == ["来宾：马兰"]
+    assert Preview(worker, build_paste_url(Class(world.gh)), "1. 马兰").read_answers() == ["来宾：马兰"]
 
     grown_text = "1. 马兰\n2. 高明\n3. 何秀英"
-    Preview(worker, paste_url(course), grown_text).send()
+    Preview(worker, build_paste_url(course), grown_text).send()
     assert list_names(course) == ["高明", "何秀英"]
 
-    Preview(worker, paste_url(course), grown_text).send(who0="guest")
+    Preview(worker, build_paste_url(course), grown_text).send(who0="guest")
     assert list_names(course) == ["高明", "何秀英", "马兰"]
 
 
-def test_who_adds_a_line_to_excuse_herself_can_be_taken_off(world: World, worker: Client) -> None:
+def test_line_with_an_excuse_offers_to_cancel_the_sign_up(world: World, worker: Client) -> None:
     course = Class(world.gh)
     text = "1. 何秀英\n2. 罗建国"
-    Preview(worker, paste_url(course), text).send()
-    preview = Preview(worker, paste_url(course), f"{text}\n3. 何秀英 5-302 请假")
+    Preview(worker, build_paste_url(course), text).send()
+    preview = Preview(worker, build_paste_url(course), f"{text}\n3. 何秀英 5-302 请假")
     (remove_field,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
 
     assert preview.send(who2="skip", **{remove_field: "on"}).status_code == 302
     assert list_names(course) == ["罗建国"]
 
-    Preview(worker, paste_url(course), f"{text}\n3. 何秀英 5-302 请假\n4. 高明").send()
+    Preview(worker, build_paste_url(course), f"{text}\n3. 何秀英 5-302 请假\n4. 高明").send()
     assert list_names(course) == ["罗建国", "高明"]
 
 
 def test_a_second_list_in_the_paste_is_a_question(world: World, worker: Client) -> None:
-    preview = Preview(worker, paste_url(Class(world.gh)), "手机课\n1. 高明\n\n书法课\n1. 何秀英")
+    preview = Preview(worker, build_paste_url(Class(world.gh)), "手机课\n1. 高明\n\n书法课\n1. 何秀英")
     assert "序号从此处重新开始" in preview.form.text_content()
     assert preview.send(rest_as_guests="on").status_code == 422
 
 
 def test_answers_do_not_apply_to_a_text_that_was_edited_after_the_preview(world: World, worker: Client) -> None:
     course = Class(world.gh)
-    assert Preview(worker, paste_url(course), "1. 高明").send(text="1. 马兰").status_code == 200
+    assert Preview(worker, build_paste_url(course), "1. 高明").send(text="1. 马兰").status_code == 200
     assert list_names(course) == []
 
 
@@ -257,7 +256,7 @@ def test_helpers_beyond_those_wanted_are_named_and_the_others_stay(world: World,
 
 def test_another_communitys_worker_gets_no_page(world: World) -> None:
     stranger = signed_in("yx-worker", "worker", world.yx)
-    assert stranger.post(paste_url(Class(world.gh)), {"text": "1. 高明"}).status_code == 404
+    assert stranger.post(build_paste_url(Class(world.gh)), {"text": "1. 高明"}).status_code == 404
 
 
 def open_meeting(world: World, procedure: str) -> Meeting:
@@ -297,7 +296,7 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     assert preview.send().status_code == 422, "nothing is ticked"
 
     for _press in range(2):
-        screenshot = io.BytesIO(photo())
+        screenshot = io.BytesIO(build_jpeg())
         screenshot.name = "截图.jpg"
         assert preview.send(take0="on", join1="on", take3="on", photos=screenshot).status_code == 302
 

@@ -30,7 +30,7 @@ from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from tests import world
 from tests.core.access.sign_in_steps import sign_in
-from tests.queries import statements
+from tests.queries import record_statements
 
 pytestmark = pytest.mark.django_db
 READ_VERSION = state._read_feature_switch_version
@@ -38,10 +38,10 @@ READ_VERSION = state._read_feature_switch_version
 
 @pytest.fixture
 def town() -> world.World:
-    return world.build()
+    return world.build_world()
 
 
-def switch(code: str, place: Place, *, on: bool) -> None:
+def switch_practice(code: str, place: Place, *, on: bool) -> None:
     switch_feature(code=code, place=place, on=on, by=SYSTEM, now=timezone.now())
 
 
@@ -53,9 +53,8 @@ def sign_in_as(role: str, place: Place) -> Client:
 
 
 def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
-    names = [entry.url_name for entry in menu.list_menu_entries()] + [
-        kind.name for kind in records_tasks.list_task_types()
-    ]
+    names = [entry.url_name for entry in menu.list_menu_entries()]
+    names += [kind.name for kind in records_tasks.list_task_types()]
     names += [f"search.{source.code}" for source in (*FOR_ALL, *FOR_STAFF)]
 
     assert [name for name in names if find_owning_feature(name) is None] == [], (
@@ -65,7 +64,7 @@ def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
 
 def test_a_community_overrides_the_street_until_the_street_is_switched(town: world.World) -> None:
     disable_optional_features(street=town.street, now=timezone.now())
-    switch("election", town.gh, on=True)
+    switch_practice("election", town.gh, on=True)
     switches = state.get_feature_switches()
 
     assert [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, "BG/NEW/")] == [
@@ -77,17 +76,17 @@ def test_a_community_overrides_the_street_until_the_street_is_switched(town: wor
     enabled_codes = [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, "BG/GH/3/")]
     assert enabled_codes == ["basics", "notices", "rounds", "meetings", "election"]
 
-    switch("meetings", town.street, on=False)
+    switch_practice("meetings", town.street, on=False)
     assert not state.get_feature_switches().is_on_within("election", "")
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_the_menu_shows_what_is_on_in_any_of_her_communities(town: world.World) -> None:
+def test_menu_shows_practices_that_are_on_in_any_of_the_viewers_communities(town: world.World) -> None:
     def list_entries(*paths: str) -> set[str]:
         viewer = Viewer(ref="login:x", grants=tuple(Grant("things.lend", path) for path in paths))
         return {item.entry.url_name for section in build_staff_menu(viewer, "").sections for item in section.items}
 
-    switch("sharing", town.gh, on=False)
+    switch_practice("sharing", town.gh, on=False)
     assert "sharing:line" not in list_entries("BG/GH/")
     assert "sharing:line" in list_entries("BG/GH/", "BG/YX/")
 
@@ -95,11 +94,10 @@ def test_the_menu_shows_what_is_on_in_any_of_her_communities(town: world.World) 
 def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> None:
     secretary = Viewer(ref="login:x", grants=(Grant("meeting.call", "BG/GH/"),))
 
-    assert "governance.delegates" in {
-        task.kind.name for task in records_tasks.list_open_tasks(secretary, now=timezone.now())
-    }
+    tasks = records_tasks.list_open_tasks(secretary, now=timezone.now())
+    assert "governance.delegates" in {task.kind.name for task in tasks}
 
-    switch("governance", town.gh, on=False)
+    switch_practice("governance", town.gh, on=False)
     assert records_tasks.list_open_tasks(secretary, now=timezone.now()) == []
 
     always_listed_kinds = {
@@ -137,23 +135,29 @@ def test_another_process_sees_a_change_at_once_and_asks_only_then(
 ) -> None:
     monkeypatch.setattr(state, "_read_feature_switch_version", READ_VERSION)
     state.get_feature_switches()
-    with statements() as queries:
+    with record_statements() as queries:
         assert state.get_feature_switches().is_on("care", "BG/GH/")
     assert queries == []
 
     with monkeypatch.context() as other_process:
         other_process.setattr(state, "_memory", state._SwitchCache())
-        switch("care", town.street, on=False)
+        switch_practice("care", town.street, on=False)
     assert not state.get_feature_switches().is_on("care", "BG/GH/")
 
 
 @pytest.mark.parametrize("role", ["", "secretary", "office"])
 def test_with_everything_off_no_page_links_into_a_practice(town: world.World, role: str) -> None:
     disable_optional_features(street=town.street, now=timezone.now())
-    switch("notices", town.street, on=False)
-    client = sign_in_as(role, town.gh if role == "secretary" else town.street) if role else Client()
-    first = ["/", "/community/GH/", "/sitemap.xml"]
-    pages = {*first, *(["/desk/", f"/desk/people/{town.wang.uuid}/"] if role else [])}
+    switch_practice("notices", town.street, on=False)
+    if role:
+        place = town.gh if role == "secretary" else town.street
+        client = sign_in_as(role, place)
+    else:
+        client = Client()
+
+    pages = {"/", "/community/GH/", "/sitemap.xml"}
+    if role:
+        pages |= {"/desk/", f"/desk/people/{town.wang.uuid}/"}
 
     def find_links(page: str) -> set[str]:
         html = client.get(page).content.decode(errors="replace")

@@ -22,12 +22,12 @@ def test_size_is_remembered_and_leads_back(client: Client, size: str) -> None:
     assert f'data-size="{size}"' in client.get("/gallery/").content.decode()
 
 
-@pytest.mark.parametrize("there", ["https://evil.example/", "//evil.example", "javascript:alert(1)", ""])
-def test_nobody_is_sent_elsewhere(client: Client, there: str) -> None:
-    assert client.get("/size/xl/", {"next": there}).headers["Location"] == "/"
+@pytest.mark.parametrize("next_url", ["https://evil.example/", "//evil.example", "javascript:alert(1)", ""])
+def test_foreign_next_url_leads_to_the_home_page(client: Client, next_url: str) -> None:
+    assert client.get("/size/xl/", {"next": next_url}).headers["Location"] == "/"
 
 
-def test_size_that_does_not_exist_is_no_page(client: Client) -> None:
+def test_unknown_size_is_404_and_ignored_in_the_cookie(client: Client) -> None:
     assert client.get("/size/xxl/").status_code == 404
 
     client.cookies["size"] = 'm" onload="x'
@@ -48,7 +48,7 @@ def test_size_that_does_not_exist_is_no_page(client: Client) -> None:
         ("zh-CN", "en", "en"),
     ],
 )
-def test_the_browser_decides_until_she_chooses(client: Client, asked: str, chosen: str, spoken: str) -> None:
+def test_language_follows_the_browser_until_one_is_chosen(client: Client, asked: str, chosen: str, spoken: str) -> None:
     if chosen:
         client.get(f"/language/{chosen}/")
     response = client.get("/privacy/", headers={"Accept-Language": asked})

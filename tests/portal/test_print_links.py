@@ -26,17 +26,16 @@ def test_every_link_that_prints_has_a_tab_of_its_own() -> None:
     ]
 
     assert len(links) > 50
-    assert not [one for one in links if 'target="_blank"' not in one[1]]
+    assert not [(name, link) for name, link in links if 'target="_blank"' not in link]
 
 
 def test_every_link_of_a_staff_menu_that_gives_a_pdf_has_the_printer_icon() -> None:
-    links = [
-        ast.unparse(node)
-        for path in (ROOT / "src").rglob("*.py")
-        if "Link(" in (source := path.read_text(encoding="utf-8"))
-        for node in list_nodes(source)
-        if isinstance(node, ast.Call) and ast.unparse(node.func) == "Link"
-    ]
+    links = []
+    for path in (ROOT / "src").rglob("*.py"):
+        source = path.read_text(encoding="utf-8")
+        if "Link(" in source:
+            calls = [node for node in list_nodes(source) if isinstance(node, ast.Call)]
+            links += [ast.unparse(call) for call in calls if ast.unparse(call.func) == "Link"]
 
     assert len([link for link in links if "'printer'" in link]) > 20
     assert [link for link in links if PRINTS.search(link) and "'printer'" not in link] == []

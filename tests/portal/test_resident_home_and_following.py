@@ -23,10 +23,18 @@ from mulin.core.notifications import following
 from mulin.core.notifications.models import Follow
 from mulin.core.people import personal_data
 from mulin.core.records.models import Thread
-from tests.apps.care.town import by_card, helps, needs, news, paired, person, visited
+from tests.apps.care.town import (
+    add_neighbour,
+    complete_visit,
+    enlist_as_helper,
+    pair_everybody,
+    read_pending_news,
+    record_need,
+    sign_in_by_card,
+)
 from tests.browsers import signed_in
-from tests.street_map import facility
-from tests.world import NOON, World, build, later
+from tests.street_map import add_map_facility
+from tests.world import NOON, World, build_world, later
 
 CALLER = Viewer(ref="login:secretary", grants=(Grant("meeting.call", "BG/GH/"),))
 
@@ -35,16 +43,16 @@ CALLER = Viewer(ref="login:secretary", grants=(Grant("meeting.call", "BG/GH/"),)
 def world(db: None, monkeypatch: pytest.MonkeyPatch) -> World:
     cache.clear()
     monkeypatch.setattr(timezone, "now", lambda: NOON)
-    return build()
+    return build_world()
 
 
-def read(client: Client, name: str, *args: str, **query: str) -> str:
+def read_main(client: Client, name: str, *args: str, **query: str) -> str:
     response = client.get(reverse(name, args=args), query)
     assert response.status_code == 200
     return response.content.decode().partition("<main")[2]
 
 
-def matter(world: World, title: str) -> str:
+def create_matter(world: World, title: str) -> str:
     slip = intake.record_voice(
         by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door, speaker=Speaker(person=world.li)
     )
@@ -53,7 +61,7 @@ def matter(world: World, title: str) -> str:
     return slip.voice.thread.number
 
 
-def meeting(world: World, title: str) -> str:
+def create_meeting(world: World, title: str) -> str:
     talk = meetings.create_meeting(
         procedure="talk", title=title, place=world.gh, convenor=world.committee, by=CALLER, now=NOON
     )
@@ -61,58 +69,60 @@ def meeting(world: World, title: str) -> str:
     return talk.thread.number
 
 
-def test_her_first_page_knows_where_she_lives(world: World) -> None:
-    meeting(world, "停车怎么停")
-    home_page = read(by_card(world.wang), "home")
+def test_home_page_of_a_signed_in_resident_shows_her_community(world: World) -> None:
+    create_meeting(world, "停车怎么停")
+    home_page = read_main(sign_in_by_card(world.wang), "home")
 
     assert home_page.index("食堂营业时间") < home_page.index("谁看过我的资料") < home_page.index("停车怎么停")
     assert "您所在的社区" not in home_page
-    assert "您所在的社区" in read(Client(), "home")
-    assert "停车怎么停" not in read(by_card(person(world, "邻村的", community="YX")), "home")
+    assert "您所在的社区" in read_main(Client(), "home")
+    assert "停车怎么停" not in read_main(sign_in_by_card(add_neighbour(world, "邻村的", community="YX")), "home")
 
 
-def test_the_foot_offers_the_way_in_only_to_who_is_outside(world: World) -> None:
-    assert ">登录</a>" in read(Client(), "home")
-    assert ">我的账号</a>" in read(by_card(world.wang), "home")
+def test_footer_offers_sign_in_only_to_visitors(world: World) -> None:
+    assert ">登录</a>" in read_main(Client(), "home")
+    assert ">我的账号</a>" in read_main(sign_in_by_card(world.wang), "home")
 
 
-def test_hours_and_papers_stand_on_one_page_hers_first(world: World) -> None:
-    facility("canteen", "银杏食堂", 1, place_path="BG/YX/", hours="Mo-Su 10:45-12:30")
-    facility("canteen", "桂花食堂", 2)
-    facility("canteen", "关了的食堂", 3, ends_on=to_local_date(NOON) - timedelta(days=1))
+def test_hours_and_papers_are_listed_with_the_residents_own_community_first(world: World) -> None:
+    add_map_facility("canteen", "银杏食堂", 1, place_path="BG/YX/", hours="Mo-Su 10:45-12:30")
+    add_map_facility("canteen", "桂花食堂", 2)
+    add_map_facility("canteen", "关了的食堂", 3, ends_on=to_local_date(NOON) - timedelta(days=1))
     for path, papers in (("BG/GH/", "身份证"), ("BG/GH/", "身份证"), ("BG/YX/", "户口簿")):
-        Errand.objects.create(facility=facility("service", "窗口", 4, place_path=path), name="办居住证", papers=papers)
+        Errand.objects.create(
+            facility=add_map_facility("service", "窗口", 4, place_path=path), name="办居住证", papers=papers
+        )
 
-    hours_page = read(Client(), "nearby:everyday", need="canteen", community="YX")
+    hours_page = read_main(Client(), "nearby:everyday", need="canteen", community="YX")
 
     assert hours_page.index("10:45") < hours_page.index("开放中") < hours_page.index("桂花食堂")
     assert "关了的食堂" not in hours_page
 
-    errands_page = read(by_card(world.wang), "nearby:everyday")
+    errands_page = read_main(sign_in_by_card(world.wang), "nearby:everyday")
     assert errands_page.count("身份证") == 1
     assert errands_page.index("身份证") < errands_page.index("户口簿")
 
 
-def test_she_reads_her_helper_and_he_what_became_of_his_visit(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    visit = visited(paired(world)[0], world.worker, "thing")
+def test_resident_sees_her_helper_and_the_helper_sees_his_visit(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    visit = complete_visit(pair_everybody(world)[0], world.worker, "thing")
     monkeypatch.setattr(timezone, "now", lambda: later(days=2))
-    resident = by_card(world.wang)
+    resident = sign_in_by_card(world.wang)
 
-    assert "李志强" in read(resident, "care:near")
-    assert "李志强" not in read(Client(), "care:near", community="GH")
-    assert "我的走访" not in read(resident, "care:mine")
+    assert "李志强" in read_main(resident, "care:near")
+    assert "李志强" not in read_main(Client(), "care:near", community="GH")
+    assert "我的走访" not in read_main(resident, "care:mine")
 
-    helper_page = read(by_card(world.li), "care:mine")
+    helper_page = read_main(sign_in_by_card(world.li), "care:mine")
     assert visit.minutes > 0
     assert helper_page.index("我的走访") < helper_page.index("待核实") < helper_page.index("社工会尽快了解")
 
 
-def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> None:
-    first = matter(world, "楼道灯")
-    second = matter(world, "三楼的灯")
-    resident = by_card(world.wang)
+def test_follower_is_notified_after_a_merge_and_can_unfollow(world: World) -> None:
+    first = create_matter(world, "楼道灯")
+    second = create_matter(world, "三楼的灯")
+    resident = sign_in_by_card(world.wang)
     address = reverse("voice:thread", args=[second])
 
     assert Client().post(address, {"do": "follow"}).status_code == 404
@@ -120,16 +130,16 @@ def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> Non
 
     matter_merging.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
     unit_actions.make_commitment(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
-    assert news(world.wang).count("换灯泡") == 1
-    assert "三楼的灯" in read(resident, "notifications:mine").partition("我的通知")[0]
-    assert "桂花新村社区</span>" in read(Client(), "voice:matters")
+    assert read_pending_news(world.wang).count("换灯泡") == 1
+    assert "三楼的灯" in read_main(resident, "notifications:mine").partition("我的通知")[0]
+    assert "桂花新村社区</span>" in read_main(Client(), "voice:matters")
 
     resident.post(reverse("voice:thread", args=[first]), {"do": "unfollow"})
     assert not Follow.objects.exists()
 
 
-def test_a_worker_follows_for_her_and_erasure_ends_it(world: World) -> None:
-    number = matter(world, "楼道灯")
+def test_worker_follows_for_a_resident_and_erasure_ends_it(world: World) -> None:
+    number = create_matter(world, "楼道灯")
     worker = signed_in("gh-worker", "worker", world.gh)
     address = reverse("voice:thread", args=[number])
 
@@ -148,28 +158,28 @@ def test_a_worker_follows_for_her_and_erasure_ends_it(world: World) -> None:
     assert not Follow.objects.exists()
 
 
-def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(world: World) -> None:
-    number = meeting(world, "停车怎么停")
-    resident = by_card(world.wang)
+def test_desk_sees_attendees_and_suggestions_and_rescheduling_resets_attendance(world: World) -> None:
+    number = create_meeting(world, "停车怎么停")
+    resident = sign_in_by_card(world.wang)
     address = reverse("deliberation:meeting", args=[number])
     resident.post(address, {"do": "follow"})
     fields = {"words": "先说电动车", "kind": "idea", "key": "k" * 32}
-    guest = by_card(person(world, "邻村的", community="YX"))
+    guest = sign_in_by_card(add_neighbour(world, "邻村的", community="YX"))
 
     assert guest.post(f"{reverse('voice:say')}?about={number}&send=item", fields).status_code == 302
 
     secretary = signed_in("gh-worker", "secretary", world.gh)
-    desk_page = read(secretary, "meetings:keep", number)
+    desk_page = read_main(secretary, "meetings:keep", number)
     assert desk_page.index("建议新增的议题") < desk_page.index("先说电动车") < desk_page.index("王桂芳")
-    assert "先说电动车" in read(secretary, "deliberation:room", number)
-    assert "先说电动车" not in read(Client(), "deliberation:meeting", number)
+    assert "先说电动车" in read_main(secretary, "deliberation:room", number)
+    assert "先说电动车" not in read_main(Client(), "deliberation:meeting", number)
 
     meetings.call_meeting(number=number, starts_at=later(days=12), room="二楼", by=CALLER, now=NOON)
-    assert "请重新回复是否参加" in news(world.wang)
-    assert "王桂芳" not in read(secretary, "meetings:keep", number)
+    assert "请重新回复是否参加" in read_pending_news(world.wang)
+    assert "王桂芳" not in read_main(secretary, "meetings:keep", number)
 
     meetings.cancel_meeting(number=number, reason="下雪", by=CALLER, now=NOON)
-    assert "下雪" in news(world.wang)
+    assert "下雪" in read_pending_news(world.wang)
     assert resident.post(address, {"do": "follow"}).status_code == 422
 
 
@@ -177,9 +187,9 @@ def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: W
     helping.request_or_offer_help(
         person=world.wang, service="clinic", words="看白内障", is_offer=False, by=world.worker, now=NOON
     )
-    outsider = by_card(person(world, "邻村的", community="YX"))
+    outsider = sign_in_by_card(add_neighbour(world, "邻村的", community="YX"))
     address = reverse("timebank:skills")
-    skills_page = read(outsider, "timebank:skills")
+    skills_page = read_main(outsider, "timebank:skills")
 
     assert 'value="BG/GH/clinic"' in skills_page
     assert "王桂芳" not in skills_page

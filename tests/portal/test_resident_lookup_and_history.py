@@ -22,15 +22,15 @@ from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
-def say(world: World, words: str, days_ago: int = 0, **overrides: Any) -> Voice:
+def record_voice(world: World, words: str, days_ago: int = 0, **overrides: Any) -> Voice:
     now = timezone.now()
     defaults: dict[str, Any] = {"speaker": Speaker(person=world.wang), "place": world.door, "channel": "counter"}
     heard_at = now - timedelta(days=days_ago)
@@ -39,12 +39,12 @@ def say(world: World, words: str, days_ago: int = 0, **overrides: Any) -> Voice:
     ).voice
 
 
-def her_page(world: World, person: Person, name: str = "gh-worker", role: str = "worker", **query: str) -> str:
+def fetch_dealings(world: World, person: Person, name: str = "gh-worker", role: str = "worker", **query: str) -> str:
     worker = signed_in(name, role, world.gh)
     return worker.get(f"/desk/people/{person.uuid}/dealings/", query, follow=True).content.decode()
 
 
-def visited(world: World, days_ago: int) -> None:
+def plan_visit(world: World, days_ago: int) -> None:
     now = timezone.now()
     until = to_local_date(now) + timedelta(days=99)
     helper = Helper.objects.create(person=world.li, kind="party", capacity=1, added_at=now, trained_until=until)
@@ -54,7 +54,7 @@ def visited(world: World, days_ago: int) -> None:
     Visit.objects.create(pair=pair, service="talk", state=Visit.State.PLANNED, planned_by="x", **times)
 
 
-def came(world: World, days_ago: int) -> None:
+def record_attendance(world: World, days_ago: int) -> None:
     at = timezone.now() - timedelta(days=days_ago)
     thread = Thread.objects.create(
         number="GH-2026-900001-1", kind="meeting", place_path=world.gh.path, opened_at=at, changed_at=at
@@ -63,18 +63,20 @@ def came(world: World, days_ago: int) -> None:
     Attendance.objects.create(meeting=meeting, person=world.wang, name=world.wang.name, came_at=at)
 
 
-def test_everything_of_hers_stands_on_one_page_newest_first(world: World) -> None:
-    say(world, "楼道的灯不亮", days_ago=9)
-    visited(world, days_ago=3)
-    came(world, days_ago=5)
+def test_dealings_page_lists_everything_newest_first(world: World) -> None:
+    record_voice(world, "楼道的灯不亮", days_ago=9)
+    plan_visit(world, days_ago=3)
+    record_attendance(world, days_ago=5)
     began = timezone.now() - timedelta(days=7)
     help_fields = {"place_path": world.gh.path, "asked_at": began, "began": began, "minutes": 90}
     Help.objects.create(state=Help.State.CREDITED, service="company", helper=world.wang, served=world.li, **help_fields)
-    say(world, "门口台阶缺一块", days_ago=1)
+    record_voice(world, "门口台阶缺一块", days_ago=1)
 
-    assert "电梯怎么装" not in her_page(world, world.wang)  # who came to a meeting is for those who keep its minutes
+    assert "电梯怎么装" not in fetch_dealings(
+        world, world.wang
+    )  # who came to a meeting is for those who keep its minutes
 
-    page = her_page(world, world.wang, "gh-colleague", "secretary")
+    page = fetch_dealings(world, world.wang, "gh-colleague", "secretary")
     positions = [
         page.index(text) for text in ("台阶缺一块", "李志强上门看望", "电梯怎么装", "1 小时 30 分钟", "灯不亮")
     ]
@@ -82,13 +84,13 @@ def test_everything_of_hers_stands_on_one_page_newest_first(world: World) -> Non
 
     looks = Look.objects.filter(subject=world.wang.uuid, field="dealings")
     assert looks.count() == 2
-    assert "台阶缺一块" not in her_page(world, world.li)
+    assert "台阶缺一块" not in fetch_dealings(world, world.li)
 
 
-def test_a_slip_is_printed_anew_from_there(world: World) -> None:
-    voice = say(world, "楼道的灯不亮")
+def test_slip_is_reprinted_from_the_dealings_page(world: World) -> None:
+    voice = record_voice(world, "楼道的灯不亮")
     old_mac = voice.slip_mac
-    page = her_page(world, world.wang)
+    page = fetch_dealings(world, world.wang)
     fields = dict(re.findall(r'<input type="hidden" name="(key|as|paper|reason)" value="([^"]*)"', page))
     fields["number"] = re.findall(r'<button[^>]*name="number" value="([^"]*)"', page)[0]
     response = signed_in("gh-worker", "worker", world.gh).post("/desk/slips/", fields)
@@ -99,10 +101,10 @@ def test_a_slip_is_printed_anew_from_there(world: World) -> None:
     assert (fields["number"], voice.slip_mac != old_mac) == (voice.thread.number, True)
 
 
-def test_what_the_gate_hides_is_not_there(world: World) -> None:
-    other_voice = say(world, "银杏里的井盖响", place=world.yx)
+def test_dealings_page_hides_other_communities_records(world: World) -> None:
+    other_voice = record_voice(world, "银杏里的井盖响", place=world.yx)
 
-    assert "井盖响" not in her_page(world, world.wang)
+    assert "井盖响" not in fetch_dealings(world, world.wang)
 
     stranger = signed_in("yx-worker", "worker", world.yx)
     assert stranger.get(f"/desk/people/{world.wang.uuid}/dealings/").status_code == 404
@@ -113,7 +115,7 @@ def test_what_the_gate_hides_is_not_there(world: World) -> None:
 @pytest.mark.parametrize(
     "typed", ["138 0000 1234", "+86 13800001234", "１３８－００００－１２３４", "86-138.0000.1234"]
 )
-def test_who_rings_is_found_by_any_spelling_of_her_number(world: World, typed: str) -> None:
+def test_caller_is_found_by_any_spelling_of_the_phone_number(world: World, typed: str) -> None:
     Person.objects.filter(pk__in=[world.wang.pk, world.li.pk]).update(phone="138-0000-1234")
     worker = signed_in("gh-worker", "worker", world.gh)
     for url in ("/search/", "/desk/people/"):
@@ -122,9 +124,9 @@ def test_who_rings_is_found_by_any_spelling_of_her_number(world: World, typed: s
         assert str(world.li.uuid) in page
 
 
-def test_a_number_given_with_the_words_leads_to_them(world: World) -> None:
-    resident_voice = say(world, "楼道的灯不亮", speaker=Speaker(person=world.wang, phone="13900005678"))
-    tenant_voice = say(world, "水压小", speaker=Speaker(name="租客小周", phone="139 0000 5678"))
+def test_phone_number_given_with_a_voice_finds_the_voice(world: World) -> None:
+    resident_voice = record_voice(world, "楼道的灯不亮", speaker=Speaker(person=world.wang, phone="13900005678"))
+    tenant_voice = record_voice(world, "水压小", speaker=Speaker(name="租客小周", phone="139 0000 5678"))
     worker = signed_in("gh-worker", "worker", world.gh)
     page = worker.get("/search/?q=13900005678").content.decode()
 
@@ -134,15 +136,15 @@ def test_a_number_given_with_the_words_leads_to_them(world: World) -> None:
     )
 
 
-def test_two_letters_of_a_name_are_enough_in_one_community(world: World) -> None:
+def test_resident_is_found_by_pinyin_initials(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     assert str(world.wang.uuid) in worker.get("/desk/people/?q=wgf").content.decode()
     assert str(world.wang.uuid) not in worker.get("/desk/people/?q=lzq").content.decode()
 
 
-def test_the_page_asks_the_same_few_questions(world: World) -> None:
+def test_record_makes_no_query_per_voice_and_pages_the_history(world: World) -> None:
     for number in range(25):
-        say(world, f"第 {number} 件")
+        record_voice(world, f"第 {number} 件")
 
     worker = signed_in("gh-worker", "worker", world.gh)
     with no_query_per_row():
@@ -150,4 +152,4 @@ def test_the_page_asks_the_same_few_questions(world: World) -> None:
 
     assert "第 24 件" in page
     assert "第 4 件" not in page
-    assert "第 4 件" in her_page(world, world.wang, page="2")
+    assert "第 4 件" in fetch_dealings(world, world.wang, page="2")

@@ -24,7 +24,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.models import Place
-from tests.core.street_setup import NOW, Street, build, client
+from tests.core.street_setup import NOW, Street, build, sign_in_with_role
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows
 
@@ -38,17 +38,17 @@ def town() -> Street:
 
 @pytest.fixture
 def worker(town: Street) -> Client:
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
-def add(name: str, at: Place, **fields: object) -> Person:
-    return actions.add_person(name=name, place=at, by=SYSTEM, now=NOW, **fields)  # type: ignore[arg-type]
+def add_resident(name: str, place: Place, **fields: object) -> Person:
+    return actions.add_person(name=name, place=place, by=SYSTEM, now=NOW, **fields)  # type: ignore[arg-type]
 
 
-def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well", state: str = "ended") -> None:
+def record_visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well", state: str = "ended") -> None:
     now = timezone.now()
     helper = Helper.objects.first() or Helper.objects.create(
-        person=add("贺敏", town.at("4-102"), phone="13900000001"),
+        person=add_resident("贺敏", town.at("4-102"), phone="13900000001"),
         kind="party",
         capacity=3,
         added_at=NOW,
@@ -67,33 +67,35 @@ def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well",
     update_visit_contacts([visit], now)
 
 
-def note(at: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> DiaryEntry:
+def write_diary_entry(place: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> DiaryEntry:
     moment = timezone.now() - timedelta(days=days_ago)
     ref = f"login:{Login.objects.get(username=author).uuid}"
     return DiaryEntry.objects.create(
-        author=ref, text=text, place=at, heard_at=moment, written_at=moment, received_at=moment
+        author=ref, text=text, place=place, heard_at=moment, written_at=moment, received_at=moment
     )
 
 
-def say(town: Street, person: Person, words: str) -> str:
+def record_voice(town: Street, person: Person, words: str) -> str:
     fields = {"speaker": Speaker(person=person), "place": person.place, "channel": "counter", "words": words}
     return intake.record_voice(by=town.worker, now=timezone.now(), **fields).voice.thread.number  # type: ignore[arg-type]
 
 
 def read_doors(browser: Client, building: Place) -> list[tuple[str, str]]:
     page = lxml.html.fromstring(browser.get(f"/desk/buildings/{building.uuid}/").text)
-    return [
-        (" ".join(" ".join(door.itertext()).split()), door.get("class").removeprefix("door").removeprefix(" is-tone-"))
-        for door in page.find_class("door")
-    ]
+    doors = []
+    for door in page.find_class("door"):
+        text = " ".join(" ".join(door.itertext()).split())
+        tone = door.get("class").removeprefix("door").removeprefix(" is-tone-")
+        doors.append((text, tone))
+    return doors
 
 
 def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: Client) -> None:
     for door, name, days in (("101", "甲一", 30), ("102", "乙二", 31), ("301", "丙三", 90), ("302", "丁四", 91)):
-        visit(town, add(name, town.at(f"3-{door}")), days)
+        record_visit(town, add_resident(name, town.at(f"3-{door}")), days)
 
-    add("甲妻", town.at("3-101"))
-    add("戊五", town.at("3-202"))
+    add_resident("甲妻", town.at("3-101"))
+    add_resident("戊五", town.at("3-202"))
 
     assert read_doors(worker, town.three) == [
         ("301 丙三 90 天前 共 1 人", "gold"),
@@ -110,20 +112,20 @@ def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: C
     assert Look.objects.filter(field="care").values("subject").distinct().count() == 4
 
 
-@pytest.mark.parametrize("how", [{"outcome": "nobody"}, {"state": "denied"}])
-def test_a_visit_at_which_nobody_was_met_does_not_count(town: Street, worker: Client, how: dict[str, str]) -> None:
-    wang = add("王桂芳", town.door)
-    visit(town, wang, 100)
-    visit(town, wang, 2, **how)
+@pytest.mark.parametrize("failure", [{"outcome": "nobody"}, {"state": "denied"}])
+def test_a_visit_at_which_nobody_was_met_does_not_count(town: Street, worker: Client, failure: dict[str, str]) -> None:
+    wang = add_resident("王桂芳", town.door)
+    record_visit(town, wang, 100)
+    record_visit(town, wang, 2, **failure)
 
     assert read_doors(worker, town.three) == [("201 王桂芳 100 天前 共 1 人", "warm")]
 
 
 def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) -> None:
-    wang = add("王桂芳", town.door)
-    colleague = client("secretary", town.gh)
-    note(town.door, "女儿春节不回来", days_ago=1)
-    note(town.three, "楼道里碰到", days_ago=3).people.add(wang)
+    wang = add_resident("王桂芳", town.door)
+    colleague = sign_in_with_role("secretary", town.gh)
+    write_diary_entry(town.door, "女儿春节不回来", days_ago=1)
+    write_diary_entry(town.three, "楼道里碰到", days_ago=3).people.add(wang)
     author_page, colleague_page = (browser.get(f"/desk/people/{wang.uuid}/").text for browser in (worker, colleague))
 
     assert author_page.index("女儿春节不回来") < author_page.index("楼道里碰到")
@@ -132,13 +134,14 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
 
 
 def test_the_visit_of_an_earlier_versions_note_counts_only_for_its_author(town: Street, worker: Client) -> None:
-    add("王桂芳", town.door)
-    add("已搬走", town.door)
+    add_resident("王桂芳", town.door)
+    add_resident("已搬走", town.door)
     Person.objects.filter(name="已搬走").update(left_on="2020-01-01")
-    colleague = client("secretary", town.gh)
-    note(town.door, "女儿春节不回来", days_ago=1)
+    colleague = sign_in_with_role("secretary", town.gh)
+    write_diary_entry(town.door, "女儿春节不回来", days_ago=1)
 
-    import_module("mulin.apps.diary.migrations.0005_private_contacts").write_contacts(apps, Mock(connection=connection))
+    migration = import_module("mulin.apps.diary.migrations.0005_private_contacts")
+    migration.write_contacts(apps, Mock(connection=connection))
 
     assert list(ContactRecord.objects.values_list("person__name", "private")) == [("王桂芳", True)]
     assert read_doors(worker, town.three) == [("201 王桂芳 昨天 共 1 人", "brand")]
@@ -146,10 +149,10 @@ def test_the_visit_of_an_earlier_versions_note_counts_only_for_its_author(town: 
 
 
 def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -> None:
-    wang = add("王桂芳", town.door)
-    steward = client("steward", town.street)
+    wang = add_resident("王桂芳", town.door)
+    steward = sign_in_with_role("steward", town.street)
     today = to_local_date(timezone.now())
-    visit(town, wang, 6)
+    record_visit(town, wang, 6)
     terms = {"assessed_on": today, "expires_on": today + timedelta(days=9)}
     Assessment.objects.create(person=wang, needs="company", tips="ears", risk=1, every=7, **terms)
     care_details = ("贺敏", "耳朵背", "6 天前")
@@ -163,15 +166,18 @@ def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -
     assert f"/desk/people/{Person.objects.get(name='贺敏').uuid}/call/" in page
 
 
-def test_who_left_was_merged_or_has_no_door(town: Street, worker: Client) -> None:
-    actions.record_departure(person=add("孟秋月", town.door), by=SYSTEM, now=NOW)
-    add("赵无门", town.three)
-    surviving_person = add("钱两处", town.at("4-101"))
+def test_building_page_handles_departed_merged_and_doorless_residents(town: Street, worker: Client) -> None:
+    actions.record_departure(person=add_resident("孟秋月", town.door), by=SYSTEM, now=NOW)
+    add_resident("赵无门", town.three)
+    surviving_person = add_resident("钱两处", town.at("4-101"))
     actions.merge_people(
-        keep=surviving_person, other=add("钱两处", town.at("3-101")), two_homes=True, by=SYSTEM, now=NOW
+        keep=surviving_person, other=add_resident("钱两处", town.at("3-101")), two_homes=True, by=SYSTEM, now=NOW
     )
     actions.merge_people(
-        keep=add("孙搬走", town.at("4-102")), other=add("孙搬走", town.at("3-102")), by=SYSTEM, now=NOW
+        keep=add_resident("孙搬走", town.at("4-102")),
+        other=add_resident("孙搬走", town.at("3-102")),
+        by=SYSTEM,
+        now=NOW,
     )
 
     assert [text for text, _tone in read_doors(worker, town.three)] == [
@@ -190,8 +196,8 @@ def test_who_left_was_merged_or_has_no_door(town: Street, worker: Client) -> Non
 
 def test_a_village_group_has_houses_and_no_floors(town: Street) -> None:
     for door in ("6组101号", "6组9号", "6组102号"):
-        house = add("村民", town.at(door, town.yx)).place
-    villager = client("worker", town.yx)
+        house = add_resident("村民", town.at(door, town.yx)).place
+    villager = sign_in_with_role("worker", town.yx)
 
     assert house.parent
     assert [text.split()[0] for text, _tone in read_doors(villager, house.parent)] == ["9号", "101号", "102号"]
@@ -199,25 +205,25 @@ def test_a_village_group_has_houses_and_no_floors(town: Street) -> None:
 
 
 def test_open_requests_are_flagged_and_listed(town: Street, worker: Client) -> None:
-    number = say(town, add("王桂芳", town.door), "楼道的灯不亮")
+    number = record_voice(town, add_resident("王桂芳", town.door), "楼道的灯不亮")
     assert read_doors(worker, town.three) == [("201 王桂芳 无走访记录 共 1 人 有在办诉求", "none")]
 
     address = f"/desk/households/{town.door.uuid}/"
-    assert number not in client("steward", town.street).get(address).text
+    assert number not in sign_in_with_role("steward", town.street).get(address).text
     assert number in worker.get(address).text
 
 
 def test_other_communities_see_nothing(town: Street, worker: Client) -> None:
-    stranger = client("worker", town.yx)
+    stranger = sign_in_with_role("worker", town.yx)
     assert stranger.get(f"/desk/buildings/{town.three.uuid}/").status_code == 404
     assert stranger.get(f"/desk/households/{town.door.uuid}/").status_code == 404
     assert worker.get(f"/desk/buildings/{town.door.uuid}/").status_code == 404
 
 
 def test_the_timeline_has_tabs_and_the_record_no_open_form(town: Street, worker: Client) -> None:
-    wang = add("王桂芳", town.door, phone="13800001234")
-    say(town, wang, "楼道的灯不亮")
-    note(town.door, "女儿春节不回来")
+    wang = add_resident("王桂芳", town.door, phone="13800001234")
+    record_voice(town, wang, "楼道的灯不亮")
+    write_diary_entry(town.door, "女儿春节不回来")
     pages = {
         topic: worker.get(f"/desk/people/{wang.uuid}/", {"topic": topic}).text for topic in ("", "requests", "visits")
     }
@@ -237,24 +243,25 @@ def test_the_timeline_has_tabs_and_the_record_no_open_form(town: Street, worker:
 
 
 def test_every_link_of_the_record_opens(town: Street, worker: Client) -> None:
-    wang = add("王桂芳", town.door)
+    wang = add_resident("王桂芳", town.door)
     actions.record_consent(person=wang, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     terms = {"purposes": ["voice"], "starts_on": NOW.date(), "by": SYSTEM, "now": NOW}
-    actions.create_delegation(principal=wang, delegate=add("王小明", town.door), **terms)  # type: ignore[arg-type]
-    actions.merge_people(keep=wang, other=add("王桂芳", town.at("4-101")), two_homes=True, by=SYSTEM, now=NOW)
+    actions.create_delegation(principal=wang, delegate=add_resident("王小明", town.door), **terms)  # type: ignore[arg-type]
+    actions.merge_people(keep=wang, other=add_resident("王桂芳", town.at("4-101")), two_homes=True, by=SYSTEM, now=NOW)
 
-    for browser in (worker, client("steward", town.street), client("secretary", town.gh)):
+    for browser in (worker, sign_in_with_role("steward", town.street), sign_in_with_role("secretary", town.gh)):
         for url in (f"people/{wang.uuid}", f"households/{town.door.uuid}", f"buildings/{town.three.uuid}"):
-            for href in set(lxml.html.fromstring(browser.get(f"/desk/{url}/").text).xpath("//main//a/@href")):
+            page = lxml.html.fromstring(browser.get(f"/desk/{url}/").text)
+            for href in set(page.xpath("//main//a/@href")):
                 assert href.endswith(".pdf") or browser.get(href).status_code == 200, href
 
 
 def test_the_list_filters_by_building_age_and_state(town: Street, worker: Client) -> None:
     year = to_local_date(timezone.now()).year
-    add("八十", town.door, birth_year=year - 80, phone="13800001234")
-    add("七九", town.at("4-101"), birth_year=year - 79)
-    add("不详", town.gh)
-    actions.record_departure(person=add("迁出", town.door, birth_year=year - 90), by=SYSTEM, now=NOW)
+    add_resident("八十", town.door, birth_year=year - 80, phone="13800001234")
+    add_resident("七九", town.at("4-101"), birth_year=year - 79)
+    add_resident("不详", town.gh)
+    actions.record_departure(person=add_resident("迁出", town.door, birth_year=year - 90), by=SYSTEM, now=NOW)
 
     def names(query: str) -> list[str]:
         return sorted(row[0].split()[0] for row in read_rows(worker.get(f"/desk/people/?{query}").text))
@@ -268,9 +275,9 @@ def test_the_list_filters_by_building_age_and_state(town: Street, worker: Client
 
 def test_the_number_of_queries_does_not_grow_with_the_residents(town: Street, worker: Client) -> None:
     for number in range(12):
-        visit(town, add(f"住户{number}", town.at(f"3-{number + 1}01"), phone="13800001234"), number)
-        last = add(f"家人{number}", town.door, phone="13800001234")
-        say(town, last, "楼道的灯不亮")
+        record_visit(town, add_resident(f"住户{number}", town.at(f"3-{number + 1}01"), phone="13800001234"), number)
+        last = add_resident(f"家人{number}", town.door, phone="13800001234")
+        record_voice(town, last, "楼道的灯不亮")
 
     for url in (f"buildings/{town.three.uuid}", f"households/{town.door.uuid}", f"people/{last.uuid}", "people"):
         with no_query_per_row():
@@ -278,8 +285,8 @@ def test_the_number_of_queries_does_not_grow_with_the_residents(town: Street, wo
 
 
 def test_a_visit_noted_from_the_household_colours_its_door(town: Street) -> None:
-    house = add("村民", town.at("6组9号", town.yx)).place
-    office = client("office", town.street)
+    house = add_resident("村民", town.at("6组9号", town.yx)).place
+    office = sign_in_with_role("office", town.street)
     _label, href = read_filled_button(office.get(f"/desk/households/{house.uuid}/").text) or ("", "")
     initial = office.get(href).context["form"].initial
 

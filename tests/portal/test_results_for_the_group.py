@@ -19,11 +19,11 @@ from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import match_signups_to_residents
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
-from tests.apps.culture.activity_setup import Class, at
+from tests.apps.culture.activity_setup import Class, at_day_hour
 from tests.browsers import signed_in
 from tests.portal import sign_up_line_samples as samples
 from tests.portal.test_group_posts import read_posts, record_report
-from tests.portal.test_pasting import Preview, list_names, paste_url, worker, world  # noqa: F401 - fixtures
+from tests.portal.test_pasting import Preview, build_paste_url, list_names, worker, world  # noqa: F401 - fixtures
 from tests.world import World
 
 # ruff: noqa: F811 - the imported fixtures are named as parameters
@@ -66,7 +66,7 @@ def test_another_person_or_a_change_of_mind_is_asked_about(world: World, tao: Pe
 @pytest.mark.usefixtures("tao")
 def test_a_remark_does_not_become_a_companions_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
-    preview = Preview(worker, paste_url(course), "10一102 陶根发 楼道长 2人")
+    preview = Preview(worker, build_paste_url(course), "10一102 陶根发 楼道长 2人")
 
     assert "“楼道长”已视为备注或昵称。" in preview.form.text_content()
 
@@ -82,14 +82,16 @@ def read_results(course: Class, client: Client) -> dict[str, list[str]]:
         label, colon, value = line.partition("：")
         if colon:
             lines = results.setdefault(label, [])
-        lines.extend(filter(None, [value if colon else line]))
+        text = value if colon else line
+        if text:
+            lines.append(text)
     return results
 
 
 def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=2)
     text = "1. 何阿姨 5幢302 13900000001\n2. 6-202高明坐轮椅\n3. 马兰 9-909 13700000009"
-    Preview(worker, paste_url(course), text).send()
+    Preview(worker, build_paste_url(course), text).send()
     (code,) = course.sign(world.wang)
     course.draw()
 
@@ -107,18 +109,18 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
 
 def test_the_result_follows_the_latest_numbering(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=9)
-    Preview(worker, paste_url(course), "1. 马兰\n2. 高明 2人\n3. 李四").send()
-    Preview(worker, paste_url(course), "1. 高明 2人\n2. 李四 13700000009").send()
+    Preview(worker, build_paste_url(course), "1. 马兰\n2. 高明 2人\n3. 李四").send()
+    Preview(worker, build_paste_url(course), "1. 高明 2人\n2. 李四 13700000009").send()
 
     assert read_results(course.close(), worker)["有名额"] == ["1. 高明（2 位）", "2. 李四", "马兰"]
 
 
 def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Client, time_machine) -> None:
     course = Class(world.gh, seats=1)
-    Preview(worker, paste_url(course), "1. 马兰\n2. 李四").send()
+    Preview(worker, build_paste_url(course), "1. 马兰\n2. 李四").send()
     (winner,) = course.draw().standing("in")
     sign_ups.cancel_sign_up(code=winner.code, **course.how(days=2))
-    time_machine.move_to(at(2, 10))
+    time_machine.move_to(at_day_hour(2, 10))
 
     results = read_results(course, signed_in("gh-colleague", "worker", world.gh))
     assert "中签名单" not in results
@@ -127,11 +129,11 @@ def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Cli
 
 def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=9)
-    Preview(worker, paste_url(course), "1. 马兰、李四").send(rest_as_guests="on")
+    Preview(worker, build_paste_url(course), "1. 马兰、李四").send(rest_as_guests="on")
     assert set(course.row.sign_ups.values_list("line_name", flat=True)) == {"马兰、李四"}
 
     anonymize_participation(course.row.sign_ups.filter(person__name="李四"), Presence.objects.none())
-    Preview(worker, paste_url(course), "1. 马兰、李四").send()
+    Preview(worker, build_paste_url(course), "1. 马兰、李四").send()
     assert read_results(course.close(), worker)["有名额"] == ["接龙第 1 行（2 位）"]
 
 

@@ -31,7 +31,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def town() -> world.World:
     cache.clear()
-    return world.build()
+    return world.build_world()
 
 
 @pytest.fixture
@@ -39,7 +39,7 @@ def worker(town: world.World) -> Client:
     return signed_in("gh-worker", "worker", town.gh)
 
 
-def look(client: Client, words: str, **parameters: object) -> str:
+def fetch_search_page(client: Client, words: str, **parameters: object) -> str:
     extra_query = "".join(f"&{name}={value}" for name, value in parameters.items())
     response = client.get(f"/search/?q={quote(words)}{extra_query}")
 
@@ -48,15 +48,14 @@ def look(client: Client, words: str, **parameters: object) -> str:
     return str(response.content.decode())
 
 
-def results(page: str) -> str:
+def extract_results(page: str) -> str:
     """What a page found, without the words that were typed."""
-    found = re.sub(
-        r"<h1>.*?</(header|div)>", "", compact_markup(page).partition("<main")[2].partition("</main>")[0], count=1
-    )
-    return re.sub(r"<form.*?</form>", "", found, flags=re.DOTALL)
+    main = compact_markup(page).partition("<main")[2].partition("</main>")[0]
+    without_heading = re.sub(r"<h1>.*?</(header|div)>", "", main, count=1)
+    return re.sub(r"<form.*?</form>", "", without_heading, flags=re.DOTALL)
 
 
-def say(town: world.World, words: str, **fields: object) -> Voice:
+def record_voice(town: world.World, words: str, **fields: object) -> Voice:
     return intake.record_voice(
         by=town.worker,
         now=timezone.now(),
@@ -67,7 +66,7 @@ def say(town: world.World, words: str, **fields: object) -> Voice:
     ).voice
 
 
-def open_one(town: world.World, voice: Voice, title: str) -> Matter:
+def open_matter(town: world.World, voice: Voice, title: str) -> Matter:
     return matters.open_matter(
         number=voice.thread.number,
         title=title,
@@ -79,29 +78,29 @@ def open_one(town: world.World, voice: Voice, title: str) -> Matter:
     )
 
 
-def test_matters_voices_and_people_with_the_words_marked(town: world.World, worker: Client) -> None:
-    voice = say(town, "井盖翘起来了，会绊人", speaker=Speaker(person=town.wang))
-    matter = open_one(town, voice, "井盖要修")
-    page = look(worker, "井盖")
+def test_matters_voices_and_people_are_found_with_the_words_marked(town: world.World, worker: Client) -> None:
+    voice = record_voice(town, "井盖翘起来了，会绊人", speaker=Speaker(person=town.wang))
+    matter = open_matter(town, voice, "井盖要修")
+    page = fetch_search_page(worker, "井盖")
 
     assert page.count("<mark>井盖</mark>") == 2
     assert f"/desk/matter/{matter.thread.number}/" in page
     assert f"/desk/voice/{voice.thread.number}/" in page
-    assert "<mark>𠮷</mark>" in look(worker, "𠮷")
-    assert "<mark>桂</mark>" in look(worker, "桂")
-    assert look(worker, "没人说过").count("未找到相关内容") == 1
-    assert "<mark>" not in look(worker, "<script>")
+    assert "<mark>𠮷</mark>" in fetch_search_page(worker, "𠮷")
+    assert "<mark>桂</mark>" in fetch_search_page(worker, "桂")
+    assert fetch_search_page(worker, "没人说过").count("未找到相关内容") == 1
+    assert "<mark>" not in fetch_search_page(worker, "<script>")
 
 
-def test_a_kind_has_pages_of_its_own_and_nothing_twice(town: world.World, worker: Client) -> None:
-    voice_numbers = [say(town, f"第{turn}次说井盖").thread.number for turn in range(RESULTS_PER_PAGE + 3)]
-    overview = look(worker, "井盖")
+def test_results_of_one_kind_are_paged_without_repeats(town: world.World, worker: Client) -> None:
+    voice_numbers = [record_voice(town, f"第{turn}次说井盖").thread.number for turn in range(RESULTS_PER_PAGE + 3)]
+    overview = fetch_search_page(worker, "井盖")
 
     assert len(re.findall(r"<mark>井盖</mark>", overview)) == RESULTS_PER_SECTION
     assert "kind=voices" in overview
 
-    first = look(worker, "井盖", kind="voices")
-    second = look(worker, "井盖", kind="voices", page=2)
+    first = fetch_search_page(worker, "井盖", kind="voices")
+    second = fetch_search_page(worker, "井盖", kind="voices", page=2)
     numbers = [re.findall(r"/desk/voice/([^/]+)/", page) for page in (first, second)]
     assert numbers[0] + numbers[1] == voice_numbers[::-1]
     assert len(numbers[0]) == RESULTS_PER_PAGE
@@ -109,106 +108,110 @@ def test_a_kind_has_pages_of_its_own_and_nothing_twice(town: world.World, worker
     assert "page=3" not in second
 
     for invalid_page in ("0", "-1", "x", "²", "99999", ""):
-        look(worker, "井盖", kind="voices", page=quote(invalid_page))
-    assert "kind=voices" in look(worker, "井盖", kind="no"), "an unknown kind is none"
+        fetch_search_page(worker, "井盖", kind="voices", page=quote(invalid_page))
+    assert "kind=voices" in fetch_search_page(worker, "井盖", kind="no"), "an unknown kind is none"
 
 
-def test_nobody_finds_what_she_may_not_see(town: world.World, worker: Client) -> None:
-    voice = say(town, "丁卯年的井盖", speaker=Speaker(person=town.wang))
-    open_one(town, say(town, "戊辰"), "戊辰井盖")
+def test_hidden_records_cannot_be_found_or_inferred(town: world.World, worker: Client) -> None:
+    voice = record_voice(town, "丁卯年的井盖", speaker=Speaker(person=town.wang))
+    open_matter(town, record_voice(town, "戊辰"), "戊辰井盖")
     other_worker = signed_in("yx-worker", "worker", town.yx)
-    empty_results = results(look(other_worker, "壬申无此话"))
+    empty_results = extract_results(fetch_search_page(other_worker, "壬申无此话"))
 
     assert empty_results.count("未找到相关内容") == 1
 
     for words in ("丁卯", "丁卯年的", town.wang.name):
-        page = look(other_worker, words)
+        page = fetch_search_page(other_worker, words)
         assert voice.thread.number not in page
-        assert results(page) == empty_results
-    assert not re.search("/desk/(voice|matter)/", look(other_worker, "戊辰")), "the matter is public, the words are not"
-    assert voice.thread.number in look(worker, "丁卯")
+        assert extract_results(page) == empty_results
+    assert not re.search("/desk/(voice|matter)/", fetch_search_page(other_worker, "戊辰")), (
+        "the matter is public, the words are not"
+    )
+    assert voice.thread.number in fetch_search_page(worker, "丁卯")
 
-    visitor_page = look(Client(), "丁卯")
+    visitor_page = fetch_search_page(Client(), "丁卯")
     assert voice.thread.number not in visitor_page
-    assert results(visitor_page) == results(look(Client(), "壬申无此话"))
+    assert extract_results(visitor_page) == extract_results(fetch_search_page(Client(), "壬申无此话"))
 
     unit = signed_in("unit-gh-property", None, town.gh)
-    assert results(look(unit, "丁卯")) == results(visitor_page)
+    assert extract_results(fetch_search_page(unit, "丁卯")) == extract_results(visitor_page)
 
     public_list = Client().get("/matters/?q=丁卯").content.decode()
     assert "0 件事" in public_list
 
 
 def test_the_public_list_is_narrowed_by_words_and_numbers(town: world.World) -> None:
-    one = open_one(town, say(town, "甲"), "井盖要修")
-    two = open_one(town, say(town, "乙"), "路灯要修")
+    manhole = open_matter(town, record_voice(town, "甲"), "井盖要修").thread.number
+    lamp = open_matter(town, record_voice(town, "乙"), "路灯要修").thread.number
 
-    def listed(words: str) -> list[str]:
+    def list_numbers(words: str) -> list[str]:
         page = Client().get("/matters/", {"q": words}).content.decode()
         return re.findall(r"/t/([^/]+)/", page)
 
-    assert listed("要修") == [two.thread.number, one.thread.number]
-    assert listed("修 井") == [one.thread.number]
-    assert listed(one.thread.number) == [one.thread.number]
-    assert listed(f"{two.thread.number[:9]} 路灯") == [two.thread.number]
-    assert listed("门") == []
+    assert list_numbers("要修") == [lamp, manhole]
+    assert list_numbers("修 井") == [manhole]
+    assert list_numbers(manhole) == [manhole]
+    assert list_numbers(f"{lamp[:9]} 路灯") == [lamp]
+    assert list_numbers("门") == []
 
 
 def test_people_are_found_by_their_present_names(town: world.World, worker: Client) -> None:
     now = timezone.now()
-    added = people.add_person(name="阿依𠮷 · 买买提", place=town.door, by=town.worker, now=now)
+    person = people.add_person(name="阿依𠮷 · 买买提", place=town.door, by=town.worker, now=now)
 
-    def named(words: str) -> list[str]:
-        return [row.name for row in queries.search_people(words, viewer=town.worker, newest=True)]
+    def find_names(words: str) -> list[str]:
+        return [match.name for match in queries.search_people(words, viewer=town.worker, newest=True)]
 
-    assert named("𠮷买") == named("阿依𠮷.买买提") == [added.name]
-    people.update_person(person=added, name="改名芳", by=town.worker, now=now)
-    assert named("𠮷") == []
-    assert named("名芳") == ["改名芳"]
-    added.delete()
-    assert named("名芳") == []
-    assert [row.name for row in queries.search_people("3-201", viewer=town.worker)] == [town.wang.name]
+    assert find_names("𠮷买") == find_names("阿依𠮷.买买提") == [person.name]
+
+    people.update_person(person=person, name="改名芳", by=town.worker, now=now)
+    assert find_names("𠮷") == []
+    assert find_names("名芳") == ["改名芳"]
+
+    person.delete()
+    assert find_names("名芳") == []
+    assert [match.name for match in queries.search_people("3-201", viewer=town.worker)] == [town.wang.name]
 
 
-def test_the_box_reads_what_a_field_reads(town: world.World, worker: Client) -> None:
-    voice = say(town, "三幢门口的路灯不亮", speaker=Speaker(person=town.wang))
+def test_search_accepts_full_width_characters_and_punctuation(town: world.World, worker: Client) -> None:
+    voice = record_voice(town, "三幢门口的路灯不亮", speaker=Speaker(person=town.wang))
     number = voice.thread.number
     full_width_number = number.translate({code: code + 0xFEE0 for code in range(0x21, 0x7F)})
 
     for typed in (full_width_number, f"{number}。", number.replace("-", " ").lower()):
         assert worker.get(f"/search/?q={quote(typed)}")["Location"].endswith(f"/{number}/"), typed
     for typed in ("路灯不亮。", "“路灯不亮”"):
-        assert number in look(worker, typed), typed
+        assert number in fetch_search_page(worker, typed), typed
 
     Person.objects.filter(pk=town.wang.pk).update(phone="0571-88 00 12 34")
     for typed in ("０５７１ ８８００１２３４", "88001234", "(0571)8800-1234。"):
-        assert str(town.wang.uuid) in look(worker, typed), typed
-    assert str(town.wang.uuid) not in look(worker, "88001235")
+        assert str(town.wang.uuid) in fetch_search_page(worker, typed), typed
+    assert str(town.wang.uuid) not in fetch_search_page(worker, "88001235")
 
     door = town.wang.place.title
     for typed in (f"{town.wang.name} {door}", f"{door}。", door.replace("幢", "号楼")):
-        assert str(town.wang.uuid) in look(worker, typed), typed
+        assert str(town.wang.uuid) in fetch_search_page(worker, typed), typed
 
 
 def test_what_somebody_said_is_found_by_the_name_and_the_door_she_gave(town: world.World, worker: Client) -> None:
-    named_voice = say(town, "铁门夜里响", speaker=Speaker(name="欧阳小雨", home="6-201"))
-    unnamed_voice = say(town, "水压低")
+    named_voice = record_voice(town, "铁门夜里响", speaker=Speaker(name="欧阳小雨", home="6-201"))
+    unnamed_voice = record_voice(town, "水压低")
     for typed, expected_voices in (
         ("欧阳小雨", [named_voice]),
         ("６－２０１。", [named_voice]),
         ("3幢201", [named_voice, unnamed_voice]),
     ):
-        page = look(worker, typed)
+        page = fetch_search_page(worker, typed)
         assert [voice.thread.number in page for voice in (named_voice, unnamed_voice)] == [
             voice in expected_voices for voice in (named_voice, unnamed_voice)
         ]
 
-    say(town, "欧阳小雨家门口灯不亮")
+    record_voice(town, "欧阳小雨家门口灯不亮")
 
-    assert "灯不亮" in look(worker, "欧阳小雨"), "whoever speaks of her is found as before"
+    assert "灯不亮" in fetch_search_page(worker, "欧阳小雨"), "whoever speaks of her is found as before"
 
     stranger = signed_in("yx-worker", "worker", town.yx)
-    assert named_voice.thread.number not in look(stranger, "欧阳小雨")
+    assert named_voice.thread.number not in fetch_search_page(stranger, "欧阳小雨")
 
 
 def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World, worker: Client) -> None:
@@ -226,31 +229,31 @@ def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World
         (worker, hall, other_hall),
         (signed_in("yx-worker", "worker", town.yx), other_hall, hall),
     ):
-        page = look(client, "便民")
+        page = fetch_search_page(client, "便民")
         assert page.index(str(first.uuid)) < page.index(str(second.uuid)), "her own community first"
 
     for client in (worker, Client()):
-        assert "身份证、租房合同" in look(client, "居住证")
-        assert "理发7号" in look(client, "（0571）88001207")
-        assert "kind=coming" in look(client, "理发")
-        assert re.findall(r"</mark>(\w+)</b>", look(client, "理发", kind="coming", page=2)) == ["0号"]
+        assert "身份证、租房合同" in fetch_search_page(client, "居住证")
+        assert "理发7号" in fetch_search_page(client, "（0571）88001207")
+        assert "kind=coming" in fetch_search_page(client, "理发")
+        assert re.findall(r"</mark>(\w+)</b>", fetch_search_page(client, "理发", kind="coming", page=2)) == ["0号"]
 
 
 def test_colleagues_and_numbers_are_found_by_staff_alone(town: world.World, worker: Client) -> None:
-    number = say(town, "水压低", ticket="RX20260007").thread.number
+    number = record_voice(town, "水压低", ticket="RX20260007").thread.number
 
     for typed in ("RX20260007", number.split("-")[2]):
-        assert number in look(worker, typed), typed
-        assert number not in look(signed_in("yx-worker", "worker", town.yx), typed)
-    assert "found-staff" in look(worker, town.callback.name)
-    assert "found-staff" not in look(Client(), town.callback.name)
+        assert number in fetch_search_page(worker, typed), typed
+        assert number not in fetch_search_page(signed_in("yx-worker", "worker", town.yx), typed)
+    assert "found-staff" in fetch_search_page(worker, town.callback.name)
+    assert "found-staff" not in fetch_search_page(Client(), town.callback.name)
 
 
 @pytest.mark.parametrize("typed", ["电梯，加装", "7号楼", "7栋电梯", "加装电梯怎么办？", "电梯加装"])
 def test_a_matter_is_found_as_people_ask(town: world.World, worker: Client, typed: str) -> None:
-    number = open_one(town, say(town, "上楼太累"), "七号楼加装电梯").thread.number
+    number = open_matter(town, record_voice(town, "上楼太累"), "七号楼加装电梯").thread.number
     for visitor in (worker, Client(), signed_in("yx-worker", "worker", town.yx)):
-        page = look(visitor, typed)
+        page = fetch_search_page(visitor, typed)
         assert number in page
         assert "<mark>" in page
         assert ("以下是“电梯 加装”的搜索结果" in page) is (typed == "电梯加装")
@@ -258,25 +261,25 @@ def test_a_matter_is_found_as_people_ask(town: world.World, worker: Client, type
 
 @pytest.mark.parametrize("typed", ["桂花新村物业", "桂花物业", "桂花新村物业有限公司"])
 def test_a_firm_is_found_with_its_matters(town: world.World, worker: Client, typed: str) -> None:
-    matter = open_one(town, say(town, "上楼太累"), "加装电梯")
+    matter = open_matter(town, record_voice(town, "上楼太累"), "加装电梯")
     Matter.objects.filter(pk=matter.pk).update(holder=town.property)
-    page = look(worker, typed)
+    page = fetch_search_page(worker, typed)
 
     assert f"/desk/groups/{town.property.uuid}/" in page
     assert f"/desk/matter/{matter.thread.number}/" in page
 
-    public_page = look(Client(), typed)
+    public_page = fetch_search_page(Client(), typed)
     assert matter.thread.number in public_page
     assert "/desk/groups/" not in public_page
 
 
 def test_staff_reach_the_public_page_of_another_communitys_matter(town: world.World) -> None:
-    number = open_one(town, say(town, "上楼太累"), "加装电梯").thread.number
+    number = open_matter(town, record_voice(town, "上楼太累"), "加装电梯").thread.number
     other_worker = signed_in("yx-worker", "worker", town.yx)
     public_url = Client().get("/search/", {"q": number})["Location"]
 
     assert other_worker.get("/search/", {"q": number})["Location"] == public_url
-    assert f'href="{public_url}"' in look(other_worker, "电梯")
+    assert f'href="{public_url}"' in fetch_search_page(other_worker, "电梯")
     assert other_worker.get(public_url).status_code == 200
 
 
@@ -289,9 +292,13 @@ def test_a_building_is_not_found_in_a_longer_number(town: world.World, worker: C
         "17幢和7幢漏水": True,
         "７号楼漏水": True,
     }
-    numbers = {title: open_one(town, say(town, title), title).thread.number for title in expected}
+    numbers = {title: open_matter(town, record_voice(town, title), title).thread.number for title in expected}
 
-    for page in (look(worker, typed), look(Client(), typed), worker.get("/desk/matters/", {"q": typed}).text):
+    for page in (
+        fetch_search_page(worker, typed),
+        fetch_search_page(Client(), typed),
+        worker.get("/desk/matters/", {"q": typed}).text,
+    ):
         assert {title: number in page for title, number in numbers.items()} == expected
     assert [contains_all_search_words(typed, [title]) for title in expected] == list(expected.values())
 

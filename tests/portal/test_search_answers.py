@@ -20,9 +20,9 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Facility, Place
 from mulin.core.practices.actions import switch_feature
-from tests.apps.press.test_articles import begun, out
+from tests.apps.press.test_articles import create_draft, publish_article
 from tests.browsers import signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 ERRANDS = (
     "退休人员待遇领取资格认证",
@@ -46,7 +46,7 @@ def add_unit(place: Place, name: str, kind: str, phone: str) -> Group:
 @pytest.fixture
 def town(db: None) -> World:
     cache.clear()
-    world = build()
+    world = build_world()
     Group.objects.filter(pk=world.property.pk).update(phone="0571-8800 0001")
     Group.objects.filter(pk=world.committee.pk).update(phone="0571-8800 0002", hours="每天八点到五点")
     add_unit(world.yx, "绿城服务有限公司", "property", "0571-8800 0003")
@@ -62,7 +62,7 @@ def town(db: None) -> World:
     return world
 
 
-def ask(question: str, client: Client | None = None, **parameters: str) -> lxml.html.HtmlElement:
+def ask_question(question: str, client: Client | None = None, **parameters: str) -> lxml.html.HtmlElement:
     response = (client or Client()).get("/search/", {"q": question, **parameters})
     return lxml.html.fromstring(response.text).xpath("//main")[0]
 
@@ -92,32 +92,32 @@ def test_an_errand_is_found_by_its_everyday_names() -> None:
         "低保申请": ["最低生活保障申请"],
         "身份证丢了": ["咨询方式"],
     }
-    assert {question: list_headings(ask(question)) for question in expected} == expected
+    assert {question: list_headings(ask_question(question)) for question in expected} == expected
 
-    text = ask("医保怎么交").text_content()
+    text = ask_question("医保怎么交").text_content()
     assert [fact in text for fact in ("所需材料：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
 
 
-def test_a_telephone_is_that_of_her_own_community(town: World) -> None:
-    everywhere = ask("物业电话")
+def test_phone_number_is_that_of_the_askers_community(town: World) -> None:
+    everywhere = ask_question("物业电话")
     assert list_phones(everywhere) == ["0571-8800 0001", "0571-8800 0003"]
     assert everywhere.xpath(".//select[@name='community']")
 
-    assert list_phones(ask("物业电话", community="YX")) == ["0571-8800 0003"]
-    assert list_phones(ask("桂花新村物业电话是多少？", community="YX")) == ["0571-8800 0001"]
-    assert list_phones(ask("物业电话", signed_in("gh-worker", "worker", town.gh))) == ["0571-8800 0001"]
+    assert list_phones(ask_question("物业电话", community="YX")) == ["0571-8800 0003"]
+    assert list_phones(ask_question("桂花新村物业电话是多少？", community="YX")) == ["0571-8800 0001"]
+    assert list_phones(ask_question("物业电话", signed_in("gh-worker", "worker", town.gh))) == ["0571-8800 0001"]
 
 
 @pytest.mark.usefixtures("town")
-def test_hours_stand_in_the_answer() -> None:
+def test_answer_includes_the_opening_hours() -> None:
     for question in ("居委会几点上班", "桂花社区周六有人吗"):
-        assert "每天八点到五点" in ask(question).text_content(), question
+        assert "每天八点到五点" in ask_question(question).text_content(), question
 
 
 def test_a_duty_telephone_stands_in_for_a_committee(town: World) -> None:
     Group.objects.filter(place=town.yx, kind="committee").update(ended_on=date(2020, 1, 1))
     Place.objects.filter(pk=town.yx.pk).update(phone="0571-8800 0005")
-    assert list_phones(ask("居委会电话", community="YX")) == ["0571-8800 0005"]
+    assert list_phones(ask_question("居委会电话", community="YX")) == ["0571-8800 0005"]
 
 
 def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
@@ -127,24 +127,24 @@ def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
     add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", "0571-8800 0007"), **common)
     cache.clear()
 
-    assert list_phones(ask("灯坏了找谁", community="GH")) == ["0571-8800 0006", "0571-8800 0001"]
-    assert list_phones(ask("煤气费找谁", community="GH")) == ["0571-8800 0002"]
+    assert list_phones(ask_question("灯坏了找谁", community="GH")) == ["0571-8800 0006", "0571-8800 0001"]
+    assert list_phones(ask_question("煤气费找谁", community="GH")) == ["0571-8800 0002"]
 
 
 def test_staff_give_an_errand_the_name_that_residents_use(town: World) -> None:
-    assert "惠民券申领" not in ask("菜票怎么领").text_content()
+    assert "惠民券申领" not in ask_question("菜票怎么领").text_content()
 
     hall = Facility.objects.get(name="便民中心")
     add_facility_errand(
         facility=hall, name="惠民券申领", papers="", other_names="菜票、红本本", by=town.worker, now=timezone.now()
     )
-    assert list_headings(ask("菜票怎么领")) == ["惠民券申领"]
+    assert list_headings(ask_question("菜票怎么领")) == ["惠民券申领"]
 
 
 def test_only_a_published_notice_answers(town: World) -> None:
-    begun(town, ArticleContent("建筑垃圾草稿", (Paragraph("还没有定。"),), kind="notice"))
-    out(town, ArticleContent("建筑垃圾堆放点", (Paragraph("请送到北门。"),), kind="notice"))
-    text = ask("装修垃圾放哪里").text_content()
+    create_draft(town, ArticleContent("建筑垃圾草稿", (Paragraph("还没有定。"),), kind="notice"))
+    publish_article(town, ArticleContent("建筑垃圾堆放点", (Paragraph("请送到北门。"),), kind="notice"))
+    text = ask_question("装修垃圾放哪里").text_content()
 
     assert "请送到北门。" in text
     assert "草稿" not in text
@@ -152,22 +152,22 @@ def test_only_a_published_notice_answers(town: World) -> None:
 
 def test_errands_are_no_answer_where_the_practice_is_off(town: World) -> None:
     switch_feature(code="nearby", place=town.street, on=False, by=SYSTEM, now=timezone.now())
-    assert "便民中心" not in ask("医保怎么交").text_content()
+    assert "便民中心" not in ask_question("医保怎么交").text_content()
 
 
 @pytest.mark.usefixtures("town")
 def test_an_unanswered_question_is_carried_into_the_report_form() -> None:
-    (offer,) = ask("<鸽子>能养几只", community="YX").xpath(".//form[@action='/say/']")
+    (offer,) = ask_question("<鸽子>能养几只", community="YX").xpath(".//form[@action='/say/']")
     form = lxml.html.fromstring(Client().get("/say/", dict(offer.form_values())).text)
     assert form.xpath("//textarea[@name='words']")[0].text.strip() == "<鸽子>能养几只"
 
 
 @pytest.mark.usefixtures("town")
 def test_words_of_danger_show_whom_to_ring_first() -> None:
-    assert ask("楼道里煤气味很重").xpath("(.//a[starts-with(@href, 'tel:')])[1]/@href") == ["tel:119"]
-    assert not ask("煤气费怎么交").xpath(".//a[@href='tel:119']")
+    assert ask_question("楼道里煤气味很重").xpath("(.//a[starts-with(@href, 'tel:')])[1]/@href") == ["tel:119"]
+    assert not ask_question("煤气费怎么交").xpath(".//a[@href='tel:119']")
 
 
 @pytest.mark.usefixtures("town")
 def test_the_empty_page_suggests_questions() -> None:
-    assert "物业电话" in ask("").xpath(".//a/text()")
+    assert "物业电话" in ask_question("").xpath(".//a/text()")

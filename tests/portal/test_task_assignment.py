@@ -19,10 +19,15 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Membership
 from mulin.portal.todo.rows import list_task_items
-from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import (
+    build_slip_holder,
+    open_sample_matter,
+    promise_and_deliver,
+    record_sample_voice,
+)
 from tests.browsers import signed_in
-from tests.queries import statements
-from tests.world import NOON, World, build, later
+from tests.queries import record_statements
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 WORKER = "gh-worker"
@@ -35,7 +40,7 @@ OFFICE = "office-1"
 def world(time_machine: Any) -> World:
     """A community with two workers and a secretary, on Tuesday, 3 March 2026; no account is tied to a unit."""
     time_machine.move_to(later(days=1))
-    world = build()
+    world = build_world()
     Login.objects.create(username=SECRETARY, display_name=SECRETARY, kind="staff", created_at=NOON)
     Login.objects.filter(kind="staff").update(group=None)
     for name, role, place in (
@@ -70,18 +75,19 @@ def list_own_kinds(username: str) -> list[str]:
 
 def open_unassigned_matter(world: World) -> str:
     """Leave a task `voice.assign`, on which the worker acted last."""
-    return opened(world, heard(world).voice.thread.number, ask=None).thread.number
+    return open_sample_matter(world, record_sample_voice(world).voice.thread.number, ask=None).thread.number
 
 
 def deliver_matter(world: World, *, recorder: str = WORKER, writer: str = "") -> str:
     """Leave a call-back; `writer` is the worker who types the unit's answer, if it does not itself."""
-    number = opened(world, heard(world, by=get_viewer(recorder)).voice.thread.number).thread.number
+    voice = record_sample_voice(world, by=get_viewer(recorder)).voice
+    number = open_sample_matter(world, voice.thread.number).thread.number
     # The hour is also the form token of `delivered`, so each matter needs its own.
-    delivered(world, number, by=get_viewer(writer) if writer else None, start=1 + Matter.objects.count())
+    promise_and_deliver(world, number, by=get_viewer(writer) if writer else None, start=1 + Matter.objects.count())
     return number
 
 
-def assign(world: World, token: str, username: str, by: str = SECRETARY) -> Any:
+def post_assignment(world: World, token: str, username: str, by: str = SECRETARY) -> Any:
     assignee = get_viewer(username).ref if username else "nobody"
     return sign_in(world, by).post(f"/desk/tasks/?do=assign&id={token}", {"assignee": assignee})
 
@@ -128,7 +134,7 @@ def test_the_call_back_of_a_one_worker_community_reaches_the_office(world: World
 
 
 def test_an_extension_is_not_reviewed_by_the_worker_who_requested_it(world: World) -> None:
-    number = opened(world, heard(world).voice.thread.number).thread.number
+    number = open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
@@ -139,13 +145,15 @@ def test_an_extension_is_not_reviewed_by_the_worker_who_requested_it(world: Worl
 
 
 def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_machine: Any) -> None:
-    slip = heard(world)
-    number = opened(world, slip.voice.thread.number).thread.number
+    slip = record_sample_voice(world)
+    number = open_sample_matter(world, slip.voice.thread.number).thread.number
     own_kinds = []
     for index, unit in enumerate([world.unit, world.worker, world.clerk]):
-        delivered(world, number, by=unit, start=2 + 3 * index)
+        promise_and_deliver(world, number, by=unit, start=2 + 3 * index)
         verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip"}
-        evaluations.record_evaluation(voice=number, **verdict, by=holder_of(slip), now=later(hours=4 + 3 * index))
+        evaluations.record_evaluation(
+            voice=number, **verdict, by=build_slip_holder(slip), now=later(hours=4 + 3 * index)
+        )
         own_kinds.append((list_own_kinds(WORKER), list_own_kinds(OFFICE)))
         if index == 1:
             assert "已提级到街道" in sign_in(world, WORKER).get(f"/desk/matter/{number}/").text
@@ -158,7 +166,7 @@ def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_mac
 
 
 def test_a_returned_matter_is_the_offices_own_task(world: World) -> None:
-    number = opened(world, heard(world).voice.thread.number).thread.number
+    number = open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number
     unit_actions.decline_matter(number=number, reason="不归我们管", by=world.unit, now=later(hours=2))
     assert list_own_kinds(OFFICE) == ["voice.returned"]
 
@@ -177,11 +185,11 @@ def test_only_colleagues_who_may_do_a_task_are_offered(world: World) -> None:
     form = sign_in(world, SECRETARY).get("/desk/tasks/", {"do": "assign", "id": token}).context["form"]
 
     assert [name for _ref, name in form.fields["assignee"].choices] == [SECRETARY, COLLEAGUE, OFFICE]
-    assert assign(world, token, WORKER).status_code == 422
+    assert post_assignment(world, token, WORKER).status_code == 422
 
 
 def test_an_assigned_task_is_announced_until_the_colleague_looks(world: World) -> None:
-    assign(world, f"voice.assign {open_unassigned_matter(world)}", COLLEAGUE)
+    post_assignment(world, f"voice.assign {open_unassigned_matter(world)}", COLLEAGUE)
     colleague = sign_in(world, COLLEAGUE)
     assert "gh-secretary指派给您：派单：3 幢楼道灯不亮" in colleague.get("/desk/").text
     assert "指派给您" not in sign_in(world, WORKER).get("/desk/").text
@@ -195,7 +203,7 @@ def test_an_assignment_can_be_changed_or_taken_back(world: World) -> None:
     token = f"voice.assign {open_unassigned_matter(world)}"
     assignees = []
     for username in (COLLEAGUE, OFFICE, ""):
-        assign(world, token, username)
+        post_assignment(world, token, username)
         assignees += list_assignees("voice.assign")
 
     assert assignees == [COLLEAGUE, OFFICE, WORKER]
@@ -203,7 +211,7 @@ def test_an_assignment_can_be_changed_or_taken_back(world: World) -> None:
 
 def test_a_worker_cannot_assign(world: World) -> None:
     token = f"voice.assign {open_unassigned_matter(world)}"
-    assert assign(world, token, COLLEAGUE, by=WORKER).status_code == 404
+    assert post_assignment(world, token, COLLEAGUE, by=WORKER).status_code == 404
     assert "do=assign" not in sign_in(world, WORKER).get("/desk/").text
     assert "do=assign" in sign_in(world, SECRETARY).get("/desk/").text
 
@@ -222,7 +230,7 @@ def test_tasks_go_to_the_stand_in_from_the_first_day_to_the_last(world: World, t
 
 def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
     record_absence(world, WORKER, COLLEAGUE, (2, 9), by=WORKER)
-    assign(world, f"voice.assign {open_unassigned_matter(world)}", WORKER)
+    post_assignment(world, f"voice.assign {open_unassigned_matter(world)}", WORKER)
     assert list_own_kinds(COLLEAGUE) == ["voice.assign"]
     assert "代gh-worker" in sign_in(world, COLLEAGUE).get("/desk/?view=mine").text
 
@@ -282,7 +290,7 @@ def test_queries_do_not_grow_with_tasks_that_are_passed_on(world: World) -> None
         for writer in writers:
             deliver_matter(world, writer=writer)
         office.get("/desk/")
-        with statements() as queries:
+        with record_statements() as queries:
             office.get("/desk/")
         counts.append(len(queries))
 

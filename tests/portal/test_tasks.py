@@ -22,18 +22,18 @@ from mulin.core.notifications import direct_recipients
 from mulin.core.places.models import Place
 from mulin.core.records import tasks
 from tests.apps.surveys import surveys
-from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.world import NOON, build, later
+from tests.world import NOON, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
 def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
-    world = build()
-    number = heard(world).voice.thread.number
-    opened(world, number)
+    world = build_world()
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     for day, what in ((6, "刷墙"), (4, "换<灯>"), (5, "修扶手")):
         unit_actions.make_commitment(
             number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2)
@@ -52,7 +52,7 @@ def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
 
 
 def test_a_task_names_its_community_in_english() -> None:
-    world = build()
+    world = build_world()
     Place.objects.filter(pk=world.gh.pk).update(name_en="Osmanthus")
     cache.clear()
     secretary = signed_in("gh-colleague", "secretary", world.gh)
@@ -64,26 +64,26 @@ def test_a_task_names_its_community_in_english() -> None:
 
 
 def test_news_to_pass_on_is_one_task_until_it_is_told() -> None:
-    world = build()
+    world = build_world()
     drafts = [direct_recipients.build_person_addressee(world.wang), direct_recipients.build_person_addressee(world.li)]
     notifications.queue_notifications(
         app=direct_recipients.APP, about="GH-1", text="明天开会。", drafts=drafts, now=later()
     )
 
-    def days() -> list[date]:
+    def list_due_days() -> list[date]:
         return [task.due for task in tasks.list_open_tasks(world.worker, now=later()) if task.url == "/desk/told/"]
 
-    assert days() == [date(2026, 3, 3)]
-    notifications.record_contact_attempt(
-        numbers=[one.number for one in drafts], reached=True, by=world.worker, now=later()
-    )
-    assert days() == []
+    assert list_due_days() == [date(2026, 3, 3)]
+
+    numbers = [draft.number for draft in drafts]
+    notifications.record_contact_attempt(numbers=numbers, reached=True, by=world.worker, now=later())
+    assert list_due_days() == []
 
 
 def test_a_survey_whose_time_is_over_asks_for_its_results() -> None:
-    world = build()
-    surveys.homes(6)
-    survey = surveys.drawn(world, 4)
+    world = build_world()
+    surveys.create_households(6)
+    survey = surveys.open_street_survey(world, 4)
     last_day = start_of_day(survey.closes_on)
 
     for now, is_listed in ((last_day, False), (last_day + timedelta(days=1), True)):
@@ -91,33 +91,38 @@ def test_a_survey_whose_time_is_over_asks_for_its_results() -> None:
 
 
 def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
-    world = build()
-    number = heard(world).voice.thread.number
-    opened(world, number)
+    world = build_world()
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     unit_actions.make_commitment(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
     worker = signed_in("gh-worker", "worker", world.gh)
     caller = signed_in("callback", "callback", world.street)
     clerk = signed_in("office-1", "office", world.street)
     task = f"voice.promise_due {number}"
 
-    def hand() -> Assignee:
+    def read_assignee() -> Assignee:
         (item,) = worker.get("/desk/tasks/?kind=voice.promise_due").context["page"]
         return cast("Assignee", item.hand)
 
-    assert hand() == Assignee(world.worker.name, worked=True)
-    name = clerk.post("/desk/tasks/", {"take": task, "back": "today"}).wsgi_request.viewer.name
-    assert f"</i>{name}</span>" in worker.get("/desk/").text
+    assert read_assignee() == Assignee(world.worker.name, worked=True)
+
+    response = clerk.post("/desk/tasks/", {"take": task, "back": "today"})
+    clerk_name = response.wsgi_request.viewer.name
+    assert f"</i>{clerk_name}</span>" in worker.get("/desk/").text
+
     worker.post("/desk/tasks/", {"leave": task})
     assert "无法认领" in caller.post("/desk/tasks/", {"take": task}, follow=True).text
-    assert hand() == Assignee(name, taken=True)
+    assert read_assignee() == Assignee(clerk_name, taken=True)
+
     worker.post("/desk/tasks/", {"take": task})
-    assert hand() == Assignee(world.worker.name, taken=True, mine=True)
+    assert read_assignee() == Assignee(world.worker.name, taken=True, mine=True)
+
     worker.post("/desk/tasks/", {"leave": task})
-    assert not hand().taken
+    assert not read_assignee().taken
 
 
 def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
-    world = build()
+    world = build_world()
     notifications.queue_notifications(
         app=direct_recipients.APP,
         about="",
@@ -137,25 +142,25 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     assert f"{head}负责" in office.get("/desk/tasks/").text
 
 
-def test_a_kind_that_still_names_a_sign_is_listed() -> None:
-    world = build()
+def test_task_type_with_the_deprecated_sign_is_still_listed() -> None:
+    world = build_world()
     (judgement,) = (kind for kind in tasks.list_task_types() if kind.name == "voice.judgement")
     with pytest.deprecated_call():
         kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=tasks.Sign(Matter, Q()))
     with tasks._KINDS.override({kind.name: kind}, clear=True):
-        number = heard(world).voice.thread.number
-        opened(world, number)
+        number = record_sample_voice(world).voice.thread.number
+        open_sample_matter(world, number)
         assert [task.key for task in tasks.list_open_tasks(world.worker, now=later())] == [number]
 
 
 def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
-    world = build()
+    world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)
     counts = []
     for added_count in (1, 8):
         for _ in range(added_count):
-            number = heard(world).voice.thread.number
-            opened(world, number)
+            number = record_sample_voice(world).voice.thread.number
+            open_sample_matter(world, number)
             unit_actions.make_commitment(
                 number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2)
             )
@@ -166,4 +171,5 @@ def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
 
         counts.append((page.count("刷墙"), len(queries)))
 
-    assert counts[1] == (9 * counts[0][0], counts[0][1])
+    (mentions_of_one, queries_for_one), (mentions_of_nine, queries_for_nine) = counts
+    assert (mentions_of_nine, queries_for_nine) == (9 * mentions_of_one, queries_for_one)

@@ -29,7 +29,7 @@ def test_days_are_days_in_shanghai() -> None:
     assert tags.weekday(LATE) == "星期二"
 
 
-def test_year_only_where_it_says_something() -> None:
+def test_year_is_shown_only_for_other_years_or_on_request() -> None:
     assert tags.day(date(2025, 1, 2)) == "2025年1月2日"
     assert tags.day(date(2026, 1, 2)) == "1月2日"
     assert tags.day(date(2026, 1, 2), "year") == "2026年1月2日"
@@ -43,7 +43,7 @@ def test_days_in_english() -> None:
         assert tags.weekday(LATE) == "Tuesday"
 
 
-def test_nothing_stays_nothing() -> None:
+def test_none_is_rendered_as_empty_text() -> None:
     assert [tags.day(None), tags.moment(None), tags.weekday(None), tags.until(None, LATE), tags.money(None)] == [""] * 5
     assert tags.minutes(None) == ""
 
@@ -74,7 +74,7 @@ def test_money_is_exact(fen: int, says: str) -> None:
 @pytest.mark.parametrize(
     ("minutes", "says"), [(0, "0~分钟"), (45, "45~分钟"), (60, "1~小时"), (90, "1~小时 30~分钟"), (-30, "−30~分钟")]
 )
-def test_minutes_as_one_says_them(minutes: int, says: str) -> None:
+def test_minutes_are_written_as_hours_and_minutes(minutes: int, says: str) -> None:
     assert tags.minutes(minutes).replace("\u00a0", "~") == says
 
 
@@ -89,7 +89,7 @@ def test_one_parameter_changes_and_the_filters_stay(rf: RequestFactory) -> None:
     assert "&amp;" in Template("{% query page=4 %}").render(context)
 
 
-def test_icon_cannot_break_out() -> None:
+def test_icon_name_is_escaped() -> None:
     assert "<script" not in tags.icon('x"><script')
     assert 'aria-hidden="true"' in tags.icon("phone")
 
@@ -119,7 +119,6 @@ def test_heading_ends_its_line_at_a_comma() -> None:
 
     heading = "三号楼加装电梯协商！好不好？"
     assert re.sub("<[^>]+>", "", tags.phrases(heading)) == heading
-    assert (
-        Template("{% filter phrases %}{{ x }}，乙{% endfilter %}").render(Context({"x": "<甲>"})).count("&lt;甲&gt;")
-        == 1
-    )
+
+    template = Template("{% filter phrases %}{{ x }}，乙{% endfilter %}")
+    assert template.render(Context({"x": "<甲>"})).count("&lt;甲&gt;") == 1

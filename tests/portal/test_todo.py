@@ -16,11 +16,18 @@ from mulin.apps.voice.actions import linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
-from tests.apps.care.town import arranged, helps, needs, paired, person, visited
-from tests.apps.voice.test_matter_workflow import delivered, heard, opened
+from tests.apps.care.town import (
+    add_neighbour,
+    complete_visit,
+    enlist_as_helper,
+    pair_everybody,
+    plan_hour_visit,
+    record_need,
+)
+from tests.apps.voice.test_matter_workflow import open_sample_matter, promise_and_deliver, record_sample_voice
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.world import World, build, later
+from tests.world import World, build_world, later
 
 pytestmark = pytest.mark.django_db
 
@@ -28,7 +35,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def world(time_machine: Any) -> World:
     time_machine.move_to(later(days=1, hours=-3))
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -48,8 +55,9 @@ def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client)
     colleague = signed_in("gh-colleague", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
     for _ in range(2):  # sent in by a resident, since a request that staff record is in their name already
-        heard(world, by=Viewer(), channel="web", speaker=Speaker(name="王阿姨"))
-    claimed = colleague.get("/desk/").context["rows"][0][0].first
+        record_sample_voice(world, by=Viewer(), channel="web", speaker=Speaker(name="王阿姨"))
+    first_row, _href = colleague.get("/desk/").context["rows"][0]
+    claimed = first_row.first
 
     colleague.post("/desk/tasks/", {"take": claimed.token})
 
@@ -59,12 +67,12 @@ def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client)
 
 
 def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> None:
-    late, promised, done, _waiting = (heard(world).voice.thread.number for _ in range(4))
+    late, promised, done, _waiting = (record_sample_voice(world).voice.thread.number for _ in range(4))
     for number in (late, promised, done):
-        opened(world, number)
+        open_sample_matter(world, number)
 
     unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 20), by=world.unit, now=later(hours=2))
-    delivered(world, done)
+    promise_and_deliver(world, done)
     time_machine.move_to(later(days=12))
     worker = signed_in("gh-worker", "worker", world.gh)
     figures = worker.get("/desk/").context["figures"]
@@ -80,8 +88,8 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
 
 
 def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: Client) -> None:
-    heard(world)
-    late_voice = heard(world).voice
+    record_sample_voice(world)
+    late_voice = record_sample_voice(world).voice
     type(late_voice).objects.filter(pk=late_voice.pk).update(due_at=timezone.now() - timedelta(hours=1))
 
     assert "逾期 1 小时" in worker.get(reverse("voice:pile")).text
@@ -91,7 +99,7 @@ def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: 
 
 
 def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Client) -> None:
-    voice = heard(world).voice
+    voice = record_sample_voice(world).voice
     type(voice).objects.filter(pk=voice.pk).update(channel="open311")
     page = worker.get(reverse("voice:pile"))
 
@@ -101,7 +109,7 @@ def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Cli
 
 
 def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: Client) -> None:
-    numbers = [heard(world).voice.thread.number for _ in range(3)]
+    numbers = [record_sample_voice(world).voice.thread.number for _ in range(3)]
     colleague = signed_in("gh-colleague", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
 
@@ -116,7 +124,7 @@ def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: C
 
 def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker: Client) -> None:
     for name in ("赵阿婆", "钱阿婆"):
-        needs(person(world, name), replace(world.worker, ref="login:gone"))
+        record_need(add_neighbour(world, name), replace(world.worker, ref="login:gone"))
 
     assert read_rows(worker, "?view=mine") == []
 
@@ -128,17 +136,17 @@ def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker
 
 
 def test_urgent_rows_never_fold_and_name_the_person_with_a_logged_look(world: World, worker: Client) -> None:
-    zhao = person(world, "赵阿婆")
-    for resident, helper in ((world.wang, world.li), (zhao, person(world, "钱义工"))):
-        needs(resident, world.worker)
-        helps(helper, world.worker)
+    zhao = add_neighbour(world, "赵阿婆")
+    for resident, helper in ((world.wang, world.li), (zhao, add_neighbour(world, "钱义工"))):
+        record_need(resident, world.worker)
+        enlist_as_helper(helper, world.worker)
 
-    needs_nobody_yet = [person(world, name) for name in ("孙阿婆", "周阿婆")]
-    for pair in paired(world):
-        visited(pair, world.worker, "nobody")
+    needs_nobody_yet = [add_neighbour(world, name) for name in ("孙阿婆", "周阿婆")]
+    for pair in pair_everybody(world):
+        complete_visit(pair, world.worker, "nobody")
 
     for resident in needs_nobody_yet:
-        needs(resident, world.worker)
+        record_need(resident, world.worker)
 
     text = worker.get("/desk/").text
 
@@ -152,9 +160,9 @@ def test_urgent_rows_never_fold_and_name_the_person_with_a_logged_look(world: Wo
 
 
 def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    visited(paired(world)[0], world.worker, "nobody")
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    complete_visit(pair_everybody(world)[0], world.worker, "nobody")
     colleague = signed_in("gh-colleague", "worker", world.gh)
     links = lxml.html.fromstring(colleague.get("/desk/").text).xpath("//tr[@class='is-urgent']//a[@class='button']")
     contacts_page, result_page = (colleague.get(link.get("href")).text for link in links)
@@ -165,9 +173,9 @@ def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> No
 
 
 def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    visited(paired(world)[0], world.worker)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    complete_visit(pair_everybody(world)[0], world.worker)
     caller = signed_in("callback", "callback", world.street)
 
     assert read_rows(caller) == [("care.confirm", 1)]
@@ -177,7 +185,9 @@ def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) 
 
 
 def test_a_unit_sees_its_own_next_steps(world: World) -> None:
-    unaccepted, promised = (opened(world, heard(world).voice.thread.number).thread.number for _ in range(2))
+    unaccepted, promised = (
+        open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number for _ in range(2)
+    )
     unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 3), by=world.unit, now=later(hours=2))
     unit = signed_in("unit-gh-property", None, world.gh)
 
@@ -189,7 +199,7 @@ def test_a_unit_sees_its_own_next_steps(world: World) -> None:
 
 
 def test_only_the_office_has_a_column_of_communities(world: World, worker: Client) -> None:
-    heard(world)
+    record_sample_voice(world)
     column = '<th scope="col">社区</th>'
     office = signed_in("office-1", "office", world.street)
 
@@ -199,11 +209,11 @@ def test_only_the_office_has_a_column_of_communities(world: World, worker: Clien
 
 
 def test_todays_visits_are_appointments_and_tomorrows_are_not(world: World, worker: Client) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     for days in (1, 2):
-        arranged(pair, world.worker, days)
+        plan_hour_visit(pair, world.worker, days)
 
     assert [(appointment.at, appointment.note) for appointment in worker.get("/desk/").context["appointments"]] == [
         (later(days=1), "李志强")
@@ -212,9 +222,9 @@ def test_todays_visits_are_appointments_and_tomorrows_are_not(world: World, work
 
 
 def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Client, time_machine: Any) -> None:
-    first, second, other = (heard(world).voice.thread.number for _ in range(3))
-    opened(world, first)
-    opened(world, other)
+    first, second, other = (record_sample_voice(world).voice.thread.number for _ in range(3))
+    open_sample_matter(world, first)
+    open_sample_matter(world, other)
     linking.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
 
     assert [(topic.number, topic.voices) for topic in worker.get("/desk/").context["topics"]] == [(first, 2)]
@@ -227,8 +237,8 @@ def test_the_page_sends_as_many_queries_for_many_tasks_as_for_few(world: World, 
     counts = []
     for added_count in (2, 8):
         for _ in range(added_count):
-            heard(world)
-            opened(world, heard(world).voice.thread.number)
+            record_sample_voice(world)
+            open_sample_matter(world, record_sample_voice(world).voice.thread.number)
         worker.get("/desk/")
         with no_query_per_row() as queries:
             worker.get("/desk/")

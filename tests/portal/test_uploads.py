@@ -14,12 +14,12 @@ from mulin.apps.voice.models import Voice
 from mulin.core.places.models import Place
 from mulin.core.records import attachments
 from mulin.portal import uploads
-from tests.world import build
+from tests.world import build_world
 
 WORDS = '三楼的灯坏了，"晚上"看不见 <路>'
 
 
-def hidden(page: str) -> dict[str, str]:
+def read_hidden_fields(page: str) -> dict[str, str]:
     fields = re.findall(r'<input type="hidden" name="([^"]+)" value="([^"]*)"', page)
     return {name: html.unescape(value) for name, value in fields}
 
@@ -31,10 +31,10 @@ def client() -> Client:
 
 @pytest.fixture
 def form(db: None, client: Client, monkeypatch: pytest.MonkeyPatch) -> dict[str, object]:
-    build()
+    build_world()
     monkeypatch.setattr(uploads, "FORM_BYTES", 5000)
     return {
-        **hidden(client.get("/say/").text),
+        **read_hidden_fields(client.get("/say/").text),
         "community": Place.objects.get(code="GH").pk,
         "words": WORDS,
         "photos": [SimpleUploadedFile(f"{index}.jpg", b"x" * 3000) for index in range(2)],
@@ -53,7 +53,7 @@ def test_what_was_typed_can_be_sent_again(client: Client, form: dict[str, object
     assert (refusal.status_code, Voice.objects.count()) == (413, 0)
     assert 'type="file" name="photos" multiple' in refusal.text
     assert "no-store" in refusal["Cache-Control"]
-    assert client.post("/say/", hidden(refusal.text)).status_code == 302
+    assert client.post("/say/", read_hidden_fields(refusal.text)).status_code == 302
 
     voice = Voice.objects.get()
     assert (voice.words.text, voice.speaker_name) == (WORDS, form["name"])
@@ -62,7 +62,7 @@ def test_what_was_typed_can_be_sent_again(client: Client, form: dict[str, object
 def test_without_its_token_the_text_is_only_shown(client: Client, form: dict[str, object]) -> None:
     refusal = client.post("/say/", {**form, "csrfmiddlewaretoken": ""})
     assert WORDS in html.unescape(refusal.text)
-    assert "words" not in hidden(refusal.text)
+    assert "words" not in read_hidden_fields(refusal.text)
 
 
 def test_an_endless_body_is_not_read(client: Client, form: dict[str, object]) -> None:

@@ -19,63 +19,63 @@ from mulin.core.people.queries import has_consented
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.timebank.test_earning import confirmed
+from tests.apps.timebank.test_earning import create_confirmed_help
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
-def other(world: World) -> Person:
+def namesake(world: World) -> Person:
     return add_person(name="王桂芳", place=world.li.place, by=SYSTEM, now=NOON)
 
 
-def noted() -> list[dict[str, str]]:
+def list_corrections() -> list[dict[str, str]]:
     return [json.loads(entry.payload) for entry in Entry.objects.filter(verb="person.corrected").order_by("seq")]
 
 
-def clean() -> bool:
+def passes_integrity_checks() -> bool:
     return not list(checks.run_integrity_checks())
 
 
-def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, other: Person) -> None:
-    session = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
+def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, namesake: Person) -> None:
+    session = claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
     card = Holder.objects.get(person=world.li).account
 
     with pytest.raises(Refusal, match="其他同事"):
         claims.correct_help_people(
-            row=session, helper=other, recipient=world.wang, by=world.colleague, now=later(hours=31)
+            row=session, helper=namesake, recipient=world.wang, by=world.colleague, now=later(hours=31)
         )
 
     session = claims.correct_help_people(
-        row=session, helper=other, recipient=world.wang, by=world.worker, now=later(hours=31)
+        row=session, helper=namesake, recipient=world.wang, by=world.worker, now=later(hours=31)
     )
 
     assert (session.state, session.minutes, build_card_statement(card).balance) == ("given", 0, 0)
-    assert noted() == [{"what": "help", "was": str(world.li.uuid), "now": str(other.uuid)}]
-    assert clean()
+    assert list_corrections() == [{"what": "help", "was": str(world.li.uuid), "now": str(namesake.uuid)}]
+    assert passes_integrity_checks()
 
 
-def test_the_page_of_a_help_asks_which_of_two(world: World, other: Person) -> None:
-    session = confirmed(world)
+def test_correcting_a_help_asks_which_of_two_namesakes(world: World, namesake: Person) -> None:
+    session = create_confirmed_help(world)
     worker = signed_in("gh-worker", "worker", world.gh)
     fields = {"helper": "王桂芳", "served": "李志强", "do": "people"}
     page = worker.post(f"/desk/hours/{session.uuid}/", fields).content.decode()
 
     assert page.count('type="radio" name="helper_is"') == 2
-    assert worker.post(f"/desk/hours/{session.uuid}/", {**fields, "helper_is": str(other.uuid)}).status_code == 302
+    assert worker.post(f"/desk/hours/{session.uuid}/", {**fields, "helper_is": str(namesake.uuid)}).status_code == 302
 
     session.refresh_from_db()
-    assert (session.helper, session.served) == (other, world.li)
+    assert (session.helper, session.served) == (namesake, world.li)
 
 
-def test_a_seat_at_a_meeting(world: World, other: Person) -> None:
+def test_seat_at_a_meeting_is_moved_to_the_right_person(world: World, namesake: Person) -> None:
     acting = {"by": SYSTEM, "now": NOON}
     meeting = meetings.create_meeting(kind="talk", title="电梯", place=world.gh, **acting)
     number = meeting.thread.number
@@ -87,23 +87,23 @@ def test_a_seat_at_a_meeting(world: World, other: Person) -> None:
     address = f"/desk/meetings/{number}/seat/{seat.uuid}/who/"
 
     assert "已签到" in clerk.post(address, {"who": "李志强"}).content.decode()
-    assert clerk.post(address, {"who": "王桂芳", "who_is": str(other.uuid)}).status_code == 302
-    assert {attendance.person for attendance in Attendance.objects.all()} == {other, other_seat.person}
-    assert noted() == [{"what": "seat", "was": str(world.wang.uuid), "now": str(other.uuid)}]
-    assert clean()
+    assert clerk.post(address, {"who": "王桂芳", "who_is": str(namesake.uuid)}).status_code == 302
+    assert {attendance.person for attendance in Attendance.objects.all()} == {namesake, other_seat.person}
+    assert list_corrections() == [{"what": "seat", "was": str(world.wang.uuid), "now": str(namesake.uuid)}]
+    assert passes_integrity_checks()
 
 
-def test_a_consent_that_another_gave(world: World, other: Person) -> None:
+def test_consent_is_moved_to_the_person_who_gave_it(world: World, namesake: Person) -> None:
     consent_fields = {"purpose": Purpose.PHOTO, "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
     consent = record_consent(person=world.wang, **consent_fields)
     worker: Client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/consents/{consent.uuid}/who/"
 
     assert address in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
-    assert worker.post(address, {"who": "王桂芳", "who_is": str(other.uuid)}).status_code == 302
+    assert worker.post(address, {"who": "王桂芳", "who_is": str(namesake.uuid)}).status_code == 302
 
     next_year = later(hours=24 * 400)
-    assert [has_consented(person, Purpose.PHOTO, now=next_year) for person in (world.wang, other)] == [False, True]
-    assert Consent.objects.get(person=other).wording == "可以用我的照片"
-    assert noted() == [{"what": "consent", "was": str(world.wang.uuid), "now": str(other.uuid)}]
+    assert [has_consented(person, Purpose.PHOTO, now=next_year) for person in (world.wang, namesake)] == [False, True]
+    assert Consent.objects.get(person=namesake).wording == "可以用我的照片"
+    assert list_corrections() == [{"what": "consent", "was": str(world.wang.uuid), "now": str(namesake.uuid)}]
     assert signed_in("yx-worker", "worker", world.yx).get(address).status_code == 404

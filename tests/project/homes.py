@@ -23,7 +23,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 from tests.cluster import empty_database
-from tests.world import World, build, photo
+from tests.world import World, build_jpeg, build_world
 
 SAID = "楼道灯不亮，𠮷大爷和𪚥阿姨摔过，备份里不该读到的原话"  # two signs of Extension B
 SECOND = "垃圾没人收，也不该读到"
@@ -39,18 +39,20 @@ class Town:
     photo: Attachment
 
 
-def settle() -> Town:
+def populate_town() -> Town:
     """Build the small street and let two people be heard; a unit works on one of their matters."""
-    world = build()
+    world = build_world()
     now = timezone.now() - timedelta(days=3)
     grant_role(Login.objects.get(username="gh-worker"), role="worker", place=world.gh, by=SYSTEM, now=now)
-    threads = [
-        intake.record_voice(
-            by=world.worker, now=now, words=words, channel="counter", place=world.door, speaker=Speaker(person=who)
-        ).voice.thread
-        for words, who in ((SAID, world.wang), (SECOND, world.li))
-    ]
-    attachment = attachments.create_attachment(threads[0], photo(), role="photo", now=now)
+
+    threads = []
+    for words, person in ((SAID, world.wang), (SECOND, world.li)):
+        slip = intake.record_voice(
+            by=world.worker, now=now, words=words, channel="counter", place=world.door, speaker=Speaker(person=person)
+        )
+        threads.append(slip.voice.thread)
+
+    attachment = attachments.create_attachment(threads[0], build_jpeg(), role="photo", now=now)
     matters.open_matter(
         number=threads[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,

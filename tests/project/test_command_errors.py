@@ -54,7 +54,7 @@ def test_the_first_steward_is_sent_to_the_address_that_people_type(typed: str, o
 
 
 @pytest.mark.parametrize("typed", ["https://", "a..b", "[x"])
-def test_what_is_no_host_is_named(typed: str) -> None:
+def test_invalid_host_is_refused_with_the_settings_name(typed: str) -> None:
     with pytest.raises(ImproperlyConfigured, match="MULIN_HOSTS"):
         address_parsing.parse_allowed_hosts(typed)
 

@@ -17,7 +17,7 @@ REAL = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOST
 
 
 @pytest.mark.parametrize(
-    ("command", "extra", "said"),
+    ("command", "extra", "message"),
     [
         ("serve", REAL | {"MULIN_SECRET_KEY": ""}, "没有设 MULIN_SECRET_KEY"),
         ("check", REAL | {"MULIN_SECRET_KEY": ""}, "没有设 MULIN_SECRET_KEY"),
@@ -28,16 +28,16 @@ REAL = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOST
         ("verify", REAL | {"MULIN_HOME": "/proc/nowhere"}, "数据文件夹无法使用"),
     ],
 )
-def test_it_says_what_is_missing(tmp_path: Path, command: str, extra: dict[str, str], said: str) -> None:
-    done = Home(tmp_path / "home", extra=extra).run(command)
-    told = done.stdout + done.stderr
+def test_command_says_what_is_missing(tmp_path: Path, command: str, extra: dict[str, str], message: str) -> None:
+    process = Home(tmp_path / "home", extra=extra).run(command)
+    output = process.stdout + process.stderr
 
-    assert done.returncode == 2, told
-    assert said in told
-    assert "Traceback" not in told
+    assert process.returncode == 2, output
+    assert message in output
+    assert "Traceback" not in output
 
 
-def test_a_new_home_is_nobody_elses_and_slow_libraries_wait(tmp_path: Path) -> None:
+def test_new_home_is_private_and_slow_libraries_are_not_imported(tmp_path: Path) -> None:
     home = Home(tmp_path / "home", extra=REAL)
     modules = home.ask("import sys, mulin.project.cli, mulin.project.urls; print(*sys.modules)").split()
 
@@ -62,12 +62,12 @@ print(*sys.modules)
     assert [name for name in modules if name.startswith(("mulin.demo", "mulin.bench"))] == []
 
 
-def test_a_command_leaves_everything_in_the_one_file(tmp_path: Path) -> None:
+def test_command_leaves_only_the_sqlite_file(tmp_path: Path) -> None:
     Home(tmp_path).ask("from django.db import connection; connection.cursor().execute('CREATE TABLE some (one)')")
     assert [path.name for path in tmp_path.iterdir()] == ["mulin.sqlite3"]
 
 
-def test_it_says_its_version(capsys: pytest.CaptureFixture[str]) -> None:
+def test_version_option_prints_the_version(capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit):
         main(["--version"])
     assert capsys.readouterr().out == f"mulin {__version__}\n"

@@ -17,13 +17,17 @@ from pathlib import Path
 import pytest
 
 from mulin import __version__
-from tests.child_processes import ROOT, environment
-from tests.live_server import PATIENCE, PRODUCTION, Server, free_port
-from tests.project.homes import settle
+from tests.child_processes import ROOT, build_child_environment
+from tests.live_server import PATIENCE, PRODUCTION, Server, find_free_port
+from tests.project.homes import populate_town
 
 pytestmark = pytest.mark.once
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet"]
-HERE = ["--no-index", "--no-deps", "--no-build-isolation"]  # everything it needs is in the environment of the tests
+OFFLINE_OPTIONS = [
+    "--no-index",
+    "--no-deps",
+    "--no-build-isolation",
+]  # everything it needs is in the environment of the tests
 
 ONE_COMMUNITY = """
 import functools, sys
@@ -42,7 +46,7 @@ ENVIRONMENT = {
 }
 
 
-def run(*command: object, cwd: Path) -> str:
+def run_command(*command: object, cwd: Path) -> str:
     process = subprocess.run(
         [*map(str, command)], cwd=cwd, env=ENVIRONMENT, capture_output=True, text=True, check=False
     )
@@ -62,30 +66,30 @@ def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
     identity = ("-c", "user.name=test", "-c", "user.email=test@localhost")
     for arguments in (["init", "-q"], ["add", "."], [*identity, "commit", "-q", "-m", "All of it"]):
-        run("git", *arguments, cwd=folder)
+        run_command("git", *arguments, cwd=folder)
 
     return folder
 
 
-def install(what: object, place: Path) -> Path:
+def install(package: object, folder: Path) -> Path:
     """Install the package in a new environment that borrows the tests' dependencies; return its `mulin` command."""
-    run(sys.executable, "-m", "venv", "--without-pip", place, cwd=place)
-    python = place / "bin" / "python"
-    [site] = place.glob("lib/python*/site-packages")
+    run_command(sys.executable, "-m", "venv", "--without-pip", folder, cwd=folder)
+    python = folder / "bin" / "python"
+    [site] = folder.glob("lib/python*/site-packages")
     (site / "needed.pth").write_text(sysconfig.get_path("purelib"), encoding="utf-8")
 
-    run(*PIP, "--python", python, "install", "--no-compile", *HERE, what, cwd=place)
-    module_path = run(python, "-c", "import mulin; print(mulin.__file__)", cwd=place)
+    run_command(*PIP, "--python", python, "install", "--no-compile", *OFFLINE_OPTIONS, package, cwd=folder)
+    module_path = run_command(python, "-c", "import mulin; print(mulin.__file__)", cwd=folder)
 
     assert Path(module_path.strip()).is_relative_to(site)
 
-    return place / "bin" / "mulin"
+    return folder / "bin" / "mulin"
 
 
 @pytest.fixture(scope="module")
 def wheel(source: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("wheel")
-    run(*PIP, "wheel", *HERE, "--wheel-dir", folder, f"git+file://{source}", cwd=folder)
+    run_command(*PIP, "wheel", *OFFLINE_OPTIONS, "--wheel-dir", folder, f"git+file://{source}", cwd=folder)
     [wheel_path] = folder.glob("*.whl")
     return wheel_path
 
@@ -97,7 +101,7 @@ def mulin(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_the_wheel_holds_every_file_but_no_tests(source: Path, wheel: Path) -> None:
     wheel_files = {name for name in zipfile.ZipFile(wheel).namelist() if ".dist-info/" not in name}
-    tracked_files = run("git", "ls-files", "src/mulin", cwd=source).splitlines()
+    tracked_files = run_command("git", "ls-files", "src/mulin", cwd=source).splitlines()
     tracked_files += ["mulin/deploy/Caddyfile", "mulin/deploy/mulin.service"]
 
     assert {name for name in wheel_files if not name.endswith(".so")} == {
@@ -105,27 +109,28 @@ def test_the_wheel_holds_every_file_but_no_tests(source: Path, wheel: Path) -> N
     }
 
 
-def test_the_wheel_asks_for_no_peer_of_the_benches(wheel: Path) -> None:
-    def names(lines: list[str]) -> set[str]:
-        return {re.split(r"[^\w-]", line)[0] for line in lines}
+def test_wheel_does_not_require_the_benchmark_dependencies(wheel: Path) -> None:
+    def parse_names(requirements: list[str]) -> set[str]:
+        return {re.split(r"[^\w-]", requirement)[0] for requirement in requirements}
 
     [package] = metadata.distributions(path=[str(wheel)])
     peers = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["dependency-groups"]["bench"]
-    assert "django" in names(package.requires)
-    assert names(package.requires).isdisjoint(names(peers))
+
+    assert "django" in parse_names(package.requires)
+    assert parse_names(package.requires).isdisjoint(parse_names(peers))
 
 
-def test_the_loop_of_siting_runs_without_a_compiler(mulin: Path, tmp_path: Path) -> None:
+def test_siting_kernel_loads_without_a_compiler(mulin: Path, tmp_path: Path) -> None:
     script = "from mulin.engines.siting.kernel import load_siting_c_library; assert load_siting_c_library() is not None"
-    run("env", "PATH=", f"MULIN_CACHE={tmp_path}", mulin.with_name("python"), "-c", script, cwd=tmp_path)
+    run_command("env", "PATH=", f"MULIN_CACHE={tmp_path}", mulin.with_name("python"), "-c", script, cwd=tmp_path)
     assert list(tmp_path.iterdir()) == []
 
 
 def test_the_installed_command_says_its_version(mulin: Path, tmp_path: Path) -> None:
-    assert run(mulin, "--version", cwd=tmp_path) == f"mulin {__version__}\n"
+    assert run_command(mulin, "--version", cwd=tmp_path) == f"mulin {__version__}\n"
 
 
-def answers_with_pages_paper_and_styles(command: list[str], env: dict[str, str], port: int, folder: Path) -> None:
+def check_pages_pdf_and_styles(command: list[str], env: dict[str, str], port: int, folder: Path) -> None:
     def get(path: str) -> bytes:
         with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=PATIENCE) as response:
             return response.read()
@@ -146,15 +151,17 @@ def answers_with_pages_paper_and_styles(command: list[str], env: dict[str, str],
 
 @pytest.mark.django_db(transaction=True)
 def test_the_installed_server_answers_with_pages_paper_and_styles(mulin: Path, tmp_path: Path) -> None:
-    settle()
-    port = free_port()
-    env = environment(tmp_path) | ENVIRONMENT | PRODUCTION
+    populate_town()
+    port = find_free_port()
+    env = build_child_environment(tmp_path) | ENVIRONMENT | PRODUCTION
     command = [str(mulin), "serve", "--bind", f"127.0.0.1:{port}", "--workers", "1"]
-    answers_with_pages_paper_and_styles(command, env, port, tmp_path)
+    check_pages_pdf_and_styles(command, env, port, tmp_path)
 
 
 @pytest.mark.soak
 def test_the_installed_package_builds_and_serves_a_small_demo(mulin: Path, tmp_path: Path) -> None:
-    run(mulin.with_name("python"), "-c", ONE_COMMUNITY, "demo", "--no-serve", "--residents", "100", cwd=tmp_path)
-    port = free_port()
-    answers_with_pages_paper_and_styles([str(mulin), "demo", "--port", str(port)], ENVIRONMENT, port, tmp_path)
+    run_command(
+        mulin.with_name("python"), "-c", ONE_COMMUNITY, "demo", "--no-serve", "--residents", "100", cwd=tmp_path
+    )
+    port = find_free_port()
+    check_pages_pdf_and_styles([str(mulin), "demo", "--port", str(port)], ENVIRONMENT, port, tmp_path)

@@ -11,10 +11,9 @@ from mulin.project.settings import build_database_settings
 
 
 @pytest.mark.django_db
-def test_a_live_sqlite_connection_has_what_keeps_it_safe(tmp_path: Path) -> None:
-    connection = ConnectionHandler({"default": {**build_database_settings(""), "NAME": tmp_path / "live.sqlite3"}})[
-        "default"
-    ]
+def test_sqlite_connection_has_the_safety_pragmas(tmp_path: Path) -> None:
+    handler = ConnectionHandler({"default": {**build_database_settings(""), "NAME": tmp_path / "live.sqlite3"}})
+    connection = handler["default"]
     expected = {
         "journal_mode": "wal",
         "synchronous": 2,  # FULL
@@ -37,7 +36,7 @@ def test_a_live_sqlite_connection_has_what_keeps_it_safe(tmp_path: Path) -> None
 
 
 @pytest.mark.django_db
-def test_a_transaction_takes_the_writers_place_at_once(tmp_path: Path) -> None:
+def test_transaction_takes_the_write_lock_at_once(tmp_path: Path) -> None:
     """With IMMEDIATE, a transaction cannot fail midway because another one wrote first."""
     handler = ConnectionHandler({"default": {**build_database_settings(""), "NAME": tmp_path / "live.sqlite3"}})
     connection = handler["default"]

@@ -19,7 +19,7 @@ from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.dates import to_local_date
 from mulin.core.web.pages import PageAccess
 from tests.browsers import read_logins_once, signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.once  # whom a page admits is asked of no database
 CANARY = "只有社区能看的原话甲乙丙"
@@ -28,25 +28,25 @@ PHONE = "00000001001"
 NOBODYS = "c0ffee00-0000-4000-8000-000000000000"  # a uuid under which there is nothing
 
 
-def patterns(resolver: URLResolver, before: str = "") -> Iterator[tuple[str, URLPattern]]:
+def list_url_patterns(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[str, URLPattern]]:
     for pattern in resolver.url_patterns:
         if isinstance(pattern, URLResolver):
-            yield from patterns(pattern, before + str(pattern.pattern))
+            yield from list_url_patterns(pattern, prefix + str(pattern.pattern))
         else:
-            yield before + str(pattern.pattern), pattern
+            yield prefix + str(pattern.pattern), pattern
 
 
-def admission(pattern: URLPattern) -> PageAccess | None:
+def get_page_access(pattern: URLPattern) -> PageAccess | None:
     return getattr(pattern.callback, "admission", None)
 
 
-ALL = list(patterns(get_resolver()))
+ALL = list(list_url_patterns(get_resolver()))
 VISITORS = ("passer-by", "worker", "worker elsewhere", "callback", "office", "unit", "other unit")
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -99,12 +99,12 @@ def numbers(world: World) -> dict[str, str]:
 
 
 def test_every_address_declares_who_may_see_it() -> None:
-    undeclared_routes = [route for route, pattern in ALL if admission(pattern) is None]
+    undeclared_routes = [route for route, pattern in ALL if get_page_access(pattern) is None]
     assert undeclared_routes == []
     assert len(ALL) > 60
 
 
-def address(route: str, pattern: URLPattern, world: World, number: str) -> str:
+def build_url(route: str, pattern: URLPattern, world: World, number: str) -> str:
     values = {
         "number": number,
         "uuid": str(world.wang.uuid),
@@ -144,26 +144,32 @@ def may_enter(rule: PageAccess, visitor: str, world: World) -> bool:
     return viewer is not None and rule.admits(viewer)
 
 
-def look_at(answer: HttpResponse, *, rule: PageAccess, visitor: str, enters: bool, told: str) -> None:
-    """What one visitor got for one request: never a fault, never more than she may see."""
-    assert answer.status_code < 500, told
-    if told.startswith("get"):  # a program without its key may be told so
-        assert answer.status_code != 403, f"{told}: it would tell that there is something"
-    if told.split(maxsplit=1)[0].upper() not in rule.methods:
-        assert answer.status_code in {405, 404, 302}, told
-    elif not enters:
-        assert answer.status_code in {302, 404}, told
-        if answer.status_code == 302:
-            assert answer.headers["Location"].startswith("/in/"), told
+def check_response(response: HttpResponse, *, rule: PageAccess, visitor: str, enters: bool, label: str) -> None:
+    """Assert that a response is no server error and shows no more than the visitor may see.
 
-    body = b"" if answer.streaming else answer.content
+    `label` begins with the request's method and URL.
+    """
+    assert response.status_code < 500, label
+    if label.startswith("get"):  # a program without its key may be told so
+        assert response.status_code != 403, f"{label}: it would tell that there is something"
+
+    method = label.split(maxsplit=1)[0].upper()
+    if method not in rule.methods:
+        assert response.status_code in {405, 404, 302}, label
+    elif not enters:
+        assert response.status_code in {302, 404}, label
+        if response.status_code == 302:
+            assert response.headers["Location"].startswith("/in/"), label
+
+    body = b"" if response.streaming else response.content
     if visitor in {"passer-by", "worker elsewhere", "callback", "unit", "other unit"}:
-        assert CANARY.encode() not in body, told
-        assert NAME.encode() not in body, told
-    if not (
-        enters and ("/phone/" in told or (told.startswith("post") and "/call/" in told))
-    ):  # the pages that show a number, and write down that they did
-        assert PHONE.encode() not in body, told
+        assert CANARY.encode() not in body, label
+        assert NAME.encode() not in body, label
+
+    # These pages show a telephone number, and log that they did.
+    shows_phone = "/phone/" in label or (label.startswith("post") and "/call/" in label)
+    if not (enters and shows_phone):
+        assert PHONE.encode() not in body, label
 
 
 @pytest.fixture
@@ -173,9 +179,9 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
 
 
-def asking(method: str, pattern: URLPattern, where: str, world: World, *, turn: int) -> Sequence[str]:
+def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *, turn: int) -> Sequence[str]:
     """Choose who sends a request. Where one response stands for several visitors, they take turns, except in soak."""
-    rule = admission(pattern)
+    rule = get_page_access(pattern)
 
     assert rule is not None
 
@@ -191,13 +197,13 @@ def asking(method: str, pattern: URLPattern, where: str, world: World, *, turn: 
     if method == "get" and not pattern.pattern.regex.groups:
         # an address without arguments: other visitors read it in tests/trust/test_every_private_word.py
         admitted = ["office"] if "office" in admitted else admitted[:1]
-    elif 0 < where.count(NOBODYS) == pattern.pattern.regex.groups:  # no row is there that only some may see
-        admitted = one_of(admitted, turn)
+    elif 0 < url.count(NOBODYS) == pattern.pattern.regex.groups:  # no row is there that only some may see
+        admitted = pick_by_turn(admitted, turn)
 
-    return [*admitted, *one_of(refused, turn + (method == "post"))]
+    return [*admitted, *pick_by_turn(refused, turn + (method == "post"))]
 
 
-def one_of(visitors: list[str], turn: int) -> list[str]:
+def pick_by_turn(visitors: list[str], turn: int) -> list[str]:
     return [visitors[turn % len(visitors)]] if visitors else []
 
 
@@ -210,19 +216,19 @@ def test_the_whole_map_for_every_visitor(
     """Whoever is not admitted gets 404 or the sign-in page; nobody gets a 500 or sees private words."""
     request_count = 0
     for turn, (route, pattern) in enumerate(ALL):
-        rule = admission(pattern)
+        rule = get_page_access(pattern)
 
         assert rule is not None
 
         enters = may_enter(rule, visitor, world)
         thread_numbers = numbers.values() if enters else [numbers["running"]]
-        for url in dict.fromkeys(address(route, pattern, world, number) for number in thread_numbers):
+        for url in dict.fromkeys(build_url(route, pattern, world, number) for number in thread_numbers):
             methods = ["get"] if url.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
             for method in methods:
-                if visitor in asking(method, pattern, url, world, turn=turn):
-                    answer = getattr(visitors[visitor], method)(url)
-                    told = f"{method} {url} as {visitor}: {answer.status_code}"
-                    look_at(answer, rule=rule, visitor=visitor, enters=enters, told=told)
+                if visitor in choose_visitors(method, pattern, url, world, turn=turn):
+                    response = getattr(visitors[visitor], method)(url)
+                    label = f"{method} {url} as {visitor}: {response.status_code}"
+                    check_response(response, rule=rule, visitor=visitor, enters=enters, label=label)
                     request_count += 1
 
     assert request_count > 200
@@ -231,10 +237,10 @@ def test_the_whole_map_for_every_visitor(
 def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) -> None:
     client = Client(enforce_csrf_checks=True)
     for route, pattern in ALL:
-        rule = admission(pattern)
+        rule = get_page_access(pattern)
         assert rule is not None
         if "POST" in rule.methods:
-            url = address(route, pattern, world, numbers["running"])
+            url = build_url(route, pattern, world, numbers["running"])
             assert client.post(url).status_code in ({401, 403, 404} if rule.program else {403, 404}), url
 
 

@@ -10,30 +10,32 @@ from django.core.cache import cache
 from django.db import connections, transaction
 from pytest_django.plugin import DjangoDbBlocker
 
-from tests.snapshot import Snapshot, taken
+from tests.snapshot import Snapshot, take_snapshot
 from tests.trust.crawler import Ground
 
 
 @pytest.fixture(scope="session")
 def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) -> Callable[[], Ground]:
     """A function that puts the samples' world into the empty test database: built and crawled once, then restored."""
-    made: list[tuple[Ground, Snapshot]] = []
+    built: list[tuple[Ground, Snapshot]] = []
 
-    def stand() -> Ground:
+    def load_ground() -> Ground:
         cache.clear()
-        if made:
-            made[0][1].restore()
-        else:
-            with pytest.MonkeyPatch.context() as patch:
-                patch.setattr(settings, "MEDIA_ROOT", tmp_path_factory.mktemp("ground"))
-                patch.setattr(
-                    settings, "PASSWORD_HASHERS", ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
-                )
-                made.append((Ground(settings.MEDIA_ROOT), taken()))
+        if built:
+            ground, snapshot = built[0]
+            snapshot.restore()
+            return ground
 
-        return made[0][0]
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(settings, "MEDIA_ROOT", tmp_path_factory.mktemp("ground"))
+            patch.setattr(
+                settings, "PASSWORD_HASHERS", ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+            )
+            ground = Ground(settings.MEDIA_ROOT)
+            built.append((ground, take_snapshot()))
+        return ground
 
-    return stand
+    return load_ground
 
 
 @pytest.fixture(scope="module")

@@ -35,9 +35,9 @@ from django.utils import timezone
 from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
 from tests.pages import samples
-from tests.queries import statements
-from tests.sounds import wav
-from tests.world import photo
+from tests.queries import record_statements
+from tests.sounds import build_wav
+from tests.world import build_jpeg
 
 SOAK = bool(os.environ.get("MULIN_SOAK"))
 # `make test-full` builds and walks this world once, on PostgreSQL, which refuses more; `make soak` on SQLite.
@@ -101,10 +101,12 @@ class Page:
             target = urljoin(self.path, form.get("action", ""))
             method = form.get("method", "get")
             action = target if method == "post" else urlsplit(target).path
-            yield Form(self.path, action, method, "multipart" in form.get("enctype", ""), self.cookies, _fields(form))
+            yield Form(
+                self.path, action, method, "multipart" in form.get("enctype", ""), self.cookies, _read_fields(form)
+            )
 
 
-def _fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
+def _read_fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
     fields: dict[str, Field] = {}
     # the attribute `form` gives a field to another form than the one it stands in
     for element in form.xpath(".//*[not(@form)] | //*[@form = $id]", id=form.get("id", "")):
@@ -127,7 +129,7 @@ def _fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
 
 
 @cache
-def shape(path: str) -> tuple[str, ...] | None:
+def identify_page(path: str) -> tuple[str, ...] | None:
     """Return a key for the kind of page at an address, whatever record it shows; None for an unknown address."""
     try:
         match = resolve(urlsplit(path).path)
@@ -137,7 +139,7 @@ def shape(path: str) -> tuple[str, ...] | None:
     return (match.view_name, *(str(match.kwargs.get(name, "")) for name in SHAPES), *action)
 
 
-def browser(cookies: Cookies, **options: Any) -> Client:
+def build_client(cookies: Cookies, **options: Any) -> Client:
     """Return a test client with these cookies."""
     client = Client(**options)
     client.cookies.load(dict(cookies))
@@ -167,15 +169,15 @@ class Ground:
                     session_data[session_key] = SessionStore(session_key).load()
 
             cookies = sessions[visitor]
-            seen_pages.add(shape(path) or ())
+            seen_pages.add(identify_page(path) or ())
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=True)]
 
         for session_key, session in session_data.items():
-            _open_again(session_key, session)
+            _restore_session(session_key, session)
 
         while queue:
             path, cookies = queue.pop(0)
-            page_key = shape(path)
+            page_key = identify_page(path)
             if page_key is None or page_key in seen_pages or path.startswith(("/size/", "/language/")):
                 continue
             seen_pages.add(page_key)
@@ -184,9 +186,10 @@ class Ground:
         self.forms = self._forms()
 
     def _look(self, path: str, cookies: Cookies, *, sampled: bool) -> list[str]:
-        with statements() as queries:
-            response = browser(cookies, raise_request_exception=False).get(path)
-        page = Page(path, cookies, response, sampled, {found[1] for sql in queries if (found := WRITING.match(sql))})
+        with record_statements() as queries:
+            response = build_client(cookies, raise_request_exception=False).get(path)
+        written_tables = {match[1] for sql in queries if (match := WRITING.match(sql))}
+        page = Page(path, cookies, response, sampled, written_tables)
         self.pages.append(page)
         return page.links()
 
@@ -194,7 +197,7 @@ class Ground:
         distinct_forms: dict[tuple[object, ...], Form] = {}
         for page in self.pages:
             for form in page.forms():
-                distinct_forms.setdefault((form.method, shape(form.action), *sorted(form.fields)), form)
+                distinct_forms.setdefault((form.method, identify_page(form.action), *sorted(form.fields)), form)
         return list(distinct_forms.values())
 
     def posts(self) -> list[Form]:
@@ -204,14 +207,15 @@ class Ground:
     @cached_property
     def accepted(self) -> list[Form]:
         """The forms that accept plausible input with a valid CSRF token. Each is sent once and rolled back."""
-        token = browser({}).get("/say/").cookies["csrf"].value
+        token = build_client({}).get("/say/").cookies["csrf"].value
         accepted_forms = []
         for form in self.posts():
             with self.undone():
-                client = browser({**form.cookies, "csrf": token}, enforce_csrf_checks=True)
-                status = client.post(form.action, {**filled(form), "csrfmiddlewaretoken": token}).status_code
+                client = build_client({**form.cookies, "csrf": token}, enforce_csrf_checks=True)
+                status = client.post(form.action, {**build_form_values(form), "csrfmiddlewaretoken": token}).status_code
             assert status != 403, form
-            accepted_forms += [form] if status in {200, 302} else []
+            if status in {200, 302}:
+                accepted_forms.append(form)
 
         return accepted_forms
 
@@ -220,14 +224,14 @@ class Ground:
         cookies_by_visitor: dict[str, Cookies] = {}
         for page in self.pages:
             if page.sampled:
-                cookies_by_visitor.setdefault(_who(page.cookies), page.cookies)
+                cookies_by_visitor.setdefault(_identify_visitor(page.cookies), page.cookies)
         return sorted(cookies_by_visitor.values(), key=len)
 
     @contextmanager
     def undone(self) -> Iterator[None]:
         """Begin with the original media files, and roll the database back afterwards."""
         folder = Path(settings.MEDIA_ROOT)
-        if not folder.exists() or _names(folder) != _names(self.files):
+        if not folder.exists() or _list_file_names(folder) != _list_file_names(self.files):
             shutil.rmtree(folder, ignore_errors=True)
             shutil.copytree(self.files, folder)
         with transaction.atomic():
@@ -241,25 +245,27 @@ def _is_signed_in(session_key: str | None) -> bool:
     return get_user(request).is_authenticated
 
 
-def _open_again(key: str, session: dict[str, Any]) -> None:
+def _restore_session(key: str, session: dict[str, Any]) -> None:
     """Later samples give out new cards and passwords, which ends a session; its links and forms still need it."""
     if SESSION_KEY in session:
         session[HASH_SESSION_KEY] = Login.objects.get(pk=session[SESSION_KEY]).get_session_auth_hash()
         Session.objects.save(key, session, timezone.now() + timedelta(days=1))
 
 
-def _names(folder: Path) -> set[str]:
+def _list_file_names(folder: Path) -> set[str]:
     return {name for _below, _folders, names in os.walk(folder) for name in names}
 
 
-def _who(cookies: Cookies) -> str:
+def _identify_visitor(cookies: Cookies) -> str:
     """Whose session it is: the login, or the slips in hand."""
-    row = Session.objects.filter(pk=cookies.get(settings.SESSION_COOKIE_NAME, "")).first()
-    return (
-        str(sorted(row.get_decoded().items()))
-        if row and "_auth_user_id" not in row.get_decoded()
-        else (row.get_decoded()["_auth_user_id"] if row else "")
-    )
+    session = Session.objects.filter(pk=cookies.get(settings.SESSION_COOKIE_NAME, "")).first()
+    if not session:
+        return ""
+
+    session_data = session.get_decoded()
+    if "_auth_user_id" in session_data:
+        return session_data["_auth_user_id"]
+    return str(sorted(session_data.items()))
 
 
 def is_html(answer: HttpResponse) -> bool:
@@ -267,7 +273,7 @@ def is_html(answer: HttpResponse) -> bool:
     return answer.headers.get("Content-Type", "").startswith("text/html")
 
 
-def filled(form: Form, **overrides: object) -> dict[str, object]:
+def build_form_values(form: Form, **overrides: object) -> dict[str, object]:
     """Return plausible values for every field of the form; keyword arguments replace some of them."""
     today = to_local_date(timezone.now())
     plausible_texts = {
@@ -278,10 +284,10 @@ def filled(form: Form, **overrides: object) -> dict[str, object]:
     values: dict[str, object] = {}
     for form_field in form.fields.values():
         if form_field.kind == "file" and form_field.name == "recording":
-            values[form_field.name] = io.BytesIO(wav())
+            values[form_field.name] = io.BytesIO(build_wav())
             values[form_field.name].name = "x.wav"  # type: ignore[attr-defined]
         elif form_field.kind == "file":
-            content = "姓名,门牌\n赵小满,3-201\n".encode() if "import" in form.action else photo()
+            content = "姓名,门牌\n赵小满,3-201\n".encode() if "import" in form.action else build_jpeg()
             values[form_field.name] = io.BytesIO(content)
             values[form_field.name].name = "x.csv" if "import" in form.action else "x.jpg"  # type: ignore[attr-defined]
         elif form_field.kind == "checkbox":
@@ -296,32 +302,34 @@ def filled(form: Form, **overrides: object) -> dict[str, object]:
     return {**values, **overrides}
 
 
-def send(form: Form, sent: dict[str, object], **options: Any) -> HttpResponse:
+def submit_crawled_form(form: Form, sent: dict[str, object], **options: Any) -> HttpResponse:
     """Send the form as its page would."""
-    client = browser(form.cookies, **options)
+    client = build_client(form.cookies, **options)
     if form.method != "post":
-        return client.get(form.action, query_string=_encoded(sent))
+        return client.get(form.action, query_string=_encode_query(sent))
     if form.multipart:
-        return client.post(form.action, {name: _part(value) for name, value in sent.items()})
+        return client.post(form.action, {name: _encode_multipart_value(value) for name, value in sent.items()})
     content_type = "application/x-www-form-urlencoded"
-    return client.post(form.action, _encoded(sent), content_type=content_type)
+    return client.post(form.action, _encode_query(sent), content_type=content_type)
 
 
-def _part(value: object) -> object:
+def _encode_multipart_value(value: object) -> object:
     return [value.encode("utf-8", "surrogatepass")] if isinstance(value, str) else value
 
 
-def _encoded(values: dict[str, object]) -> str:
-    return "&".join(f"{_quoted(name)}={_quoted(value)}" for name, value in values.items() if isinstance(value, str))
+def _encode_query(values: dict[str, object]) -> str:
+    return "&".join(
+        f"{_quote_cached(name)}={_quote_cached(value)}" for name, value in values.items() if isinstance(value, str)
+    )
 
 
 @cache
-def _quoted(text: str) -> str:
+def _quote_cached(text: str) -> str:
     """The same long texts are sent again and again."""
     return quote_plus(text.encode("utf-8", "surrogatepass"))
 
 
-def checksums() -> dict[str, str]:
+def compute_table_checksums() -> dict[str, str]:
     """A hash of every row of every table."""
     checksum_by_table = {}
     with connection.cursor() as cursor:

@@ -27,10 +27,10 @@ from mulin.core.places.models import Place
 from mulin.core.records import attachments, checks
 from mulin.core.records.models import Attachment, Entry
 from tests.browsers import signed_in
-from tests.core.records.test_attachments import huge, with_place
+from tests.core.records.test_attachments import build_huge_png, build_photo_with_gps
 from tests.media_folder import get_media_folder
 from tests.prebuilt import prebuilt
-from tests.world import World, build, photo
+from tests.world import World, build_jpeg, build_world
 
 pytestmark = pytest.mark.django_db
 SVG = b"<?xml version='1.0'?><svg xmlns='http://www.w3.org/2000/svg'><script>alert(1)</script></svg>"
@@ -42,7 +42,7 @@ TYPED = "换了一段水管，擦干净了"
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -76,14 +76,14 @@ def secretary(world: World) -> Client:
     return signed_in("gh-colleague", "secretary", world.gh)
 
 
-def deliver(unit: Client, number: str, data: bytes, name: str = "x.jpg") -> tuple[int, str]:
+def post_delivery(unit: Client, number: str, content: bytes, name: str = "x.jpg") -> tuple[int, str]:
     promise = Commitment.objects.get(matter__thread__number=number)
-    fields = {"commitment": str(promise.uuid), "text": TYPED, "photos": SimpleUploadedFile(name, data)}
+    fields = {"commitment": str(promise.uuid), "text": TYPED, "photos": SimpleUploadedFile(name, content)}
     response = unit.post(f"/unit/matter/{number}/deliver/", fields)
     return response.status_code, response.content.decode()
 
 
-def big_photo() -> bytes:
+def build_big_photo() -> bytes:
     """Ten megabytes as a telephone takes them."""
     noise = random.Random(3).randbytes(2400 * 1800 * 3)  # noqa: S311
     buffer = io.BytesIO()
@@ -91,7 +91,7 @@ def big_photo() -> bytes:
     return buffer.getvalue()
 
 
-def animated() -> bytes:
+def build_animated_png() -> bytes:
     """A PNG whose second frame claims to be a thousand times larger."""
     frames = [Image.new("RGB", (10, 10), colour) for colour in ("red", "blue")]
     buffer = io.BytesIO()
@@ -99,7 +99,7 @@ def animated() -> bytes:
     return buffer.getvalue()
 
 
-def text_bomb() -> bytes:
+def build_text_bomb() -> bytes:
     """A photo that carries fifty megabytes of nothing in a comment of a few kilobytes."""
     body = b"k\0\0" + zlib.compress(b"0" * 50_000_000)
     chunk = len(body).to_bytes(4, "big") + b"zTXt" + body + zlib.crc32(b"zTXt" + body).to_bytes(4, "big")
@@ -115,24 +115,26 @@ HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
     "html": (lambda: b"<html><script>alert(1)</script>", "x.png", "仅支持照片"),
     "page that says it is a GIF": (lambda: b"GIF89a<script>alert(1)</script>", "x.gif", "文件不是照片"),
     "animated GIF": (lambda: GIF, "x.jpg", "JPG、PNG 或 WebP"),
-    "54 million pixels in few bytes": (lambda: huge(6000, 9000), "x.png", "照片"),
-    "900 million pixels": (lambda: huge(30000, 30000), "x.png", "照片过大"),
-    "cut off": (lambda: photo(size=(400, 300))[:600], "x.jpg", "无法打开"),
+    "54 million pixels in few bytes": (lambda: build_huge_png(6000, 9000), "x.png", "照片"),
+    "900 million pixels": (lambda: build_huge_png(30000, 30000), "x.png", "照片过大"),
+    "cut off": (lambda: build_jpeg(size=(400, 300))[:600], "x.jpg", "无法打开"),
     "half a PDF": (lambda: b"%PDF-1.7 <script>alert(1)</script>", "x.pdf", "不完整"),
     "photo of an iPhone": (lambda: b"\0\0\0\x18ftypheic" + b"\0" * 500, "IMG_1.HEIC", "兼容性最佳"),
     "program": (lambda: b"MZ\x90\x00" + b"\0" * 500, "x.jpg", "文件不是照片"),
     "office file": (lambda: b"PK\x03\x04" + b"\0" * 500, "x.jpg", "文件不是照片"),
     "too large": (lambda: b"\xff\xd8\xff" + b"0" * attachments.BYTES, "x.jpg", "12 MB"),
-    "comment that unfolds": (text_bomb, "x.png", "无法打开"),
+    "comment that unfolds": (build_text_bomb, "x.png", "无法打开"),
 }  # fmt: skip
 
 
 @pytest.mark.once  # refused before anything is stored
 @pytest.mark.parametrize("kind", HOSTILE)
-def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Client, number: str, kind: str) -> None:
+def test_hostile_file_is_refused_with_a_message_and_the_typed_text_is_kept(
+    unit: Client, number: str, kind: str
+) -> None:
     build_file, name, message = HOSTILE[kind]
     entry_count = Entry.objects.count()
-    status, page = deliver(unit, number, build_file(), name)
+    status, page = post_delivery(unit, number, build_file(), name)
 
     assert status == 422
     assert message in page
@@ -144,20 +146,20 @@ def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Clien
 @pytest.mark.parametrize(
     ("make", "name"),
     [
-        (big_photo, "IMG_0001.JPG"),
-        (with_place, "王桂芳家 3-201.jpg"),
-        (lambda: photo() + b"<script>alert(1)</script>", "x.html"),
-        (lambda: photo() + b"PK\x03\x04", "../../etc/passwd"),
-        (lambda: huge(6000, 6000), "36.png"),
-        (animated, "a.png"),
+        (build_big_photo, "IMG_0001.JPG"),
+        (build_photo_with_gps, "王桂芳家 3-201.jpg"),
+        (lambda: build_jpeg() + b"<script>alert(1)</script>", "x.html"),
+        (lambda: build_jpeg() + b"PK\x03\x04", "../../etc/passwd"),
+        (lambda: build_huge_png(6000, 6000), "36.png"),
+        (build_animated_png, "a.png"),
     ],
     ids=["ten megabytes", "with its place", "polyglot page", "polyglot archive", "36 million pixels", "animated"],
 )
-def test_a_photo_is_stored_anew_under_a_name_of_ours(
+def test_photo_is_reencoded_and_stored_under_a_generated_name(
     unit: Client, number: str, make: Callable[[], bytes], name: str
 ) -> None:
     """The stored file is a new JPEG, without location, camera data, appended content or the uploaded name."""
-    status, page = deliver(unit, number, make(), name)
+    status, page = post_delivery(unit, number, make(), name)
 
     assert status == 302, page
 
@@ -175,8 +177,8 @@ def test_a_photo_is_stored_anew_under_a_name_of_ours(
     assert response["X-Content-Type-Options"] == "nosniff"
 
 
-def test_what_is_no_picture_is_handed_out_to_keep_not_to_open(unit: Client, number: str) -> None:
-    assert deliver(unit, number, b"%PDF-1.7 <script>alert(1)</script>\n%%EOF\n", "x.html")[0] == 302
+def test_pdf_is_served_as_a_download(unit: Client, number: str) -> None:
+    assert post_delivery(unit, number, b"%PDF-1.7 <script>alert(1)</script>\n%%EOF\n", "x.html")[0] == 302
 
     attachment = Attachment.objects.get()
     response = unit.get(f"/photo/{attachment.uuid}/")
@@ -185,7 +187,7 @@ def test_what_is_no_picture_is_handed_out_to_keep_not_to_open(unit: Client, numb
     assert response["X-Content-Type-Options"] == "nosniff"
 
 
-def zipped(**parts: bytes) -> bytes:
+def build_zip(**parts: bytes) -> bytes:
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in parts.items():
@@ -193,7 +195,7 @@ def zipped(**parts: bytes) -> bytes:
     return buffer.getvalue()
 
 
-def entities() -> bytes:
+def build_entity_bomb() -> bytes:
     """A sheet whose XML doubles itself thirty times."""
     original = io.BytesIO()
     workbook = openpyxl.Workbook()
@@ -214,26 +216,26 @@ def entities() -> bytes:
 
 
 @pytest.mark.parametrize(
-    ("data", "said"),
+    ("content", "message"),
     [
         (b"PK\x03\x04 broken", "无法打开，可能已损坏"),
-        (zipped(xl__worksheets__sheet1_xml=b"<"), "无法打开，可能已损坏"),
-        (zipped(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "解压后过大"),
-        (entities(), "损坏"),
+        (build_zip(xl__worksheets__sheet1_xml=b"<"), "无法打开，可能已损坏"),
+        (build_zip(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "解压后过大"),
+        (build_entity_bomb(), "损坏"),
         (b"\xd0\xcf\x11\xe0" + b"0" * 99, "另存后重新上传"),
-        (photo(), "CSV"),
+        (build_jpeg(), "CSV"),
         (SVG, "没有"),
         (b"", "文件内容为空"),
     ],
     ids=["broken", "no workbook", "unfolds", "doubles itself", "old", "photo", "svg", "empty"],
 )
-def test_a_list_that_is_none_is_refused_in_words(secretary: Client, data: bytes, said: str) -> None:
-    answer = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.xlsx", data)})
-    page = answer.content.decode()
-    if answer.status_code == 302:  # read as a list: then its columns make no sense, which the next page says
-        page = secretary.get(answer["Location"]).content.decode()
+def test_invalid_spreadsheet_is_refused_with_a_message(secretary: Client, content: bytes, message: str) -> None:
+    response = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.xlsx", content)})
+    page = response.content.decode()
+    if response.status_code == 302:  # read as a list: then its columns make no sense, which the next page says
+        page = secretary.get(response["Location"]).content.decode()
 
-    assert said in page
+    assert message in page
     assert Person.objects.count() == 2
 
 
@@ -262,9 +264,11 @@ def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) ->
     ("name", "status"),
     [("王" * 500, 422), ("𠮷𣑊𠀀", 302), ("阿依古丽·买买提", 302), ("王🏮芳", 422), ("<b>王</b>", 302)],
 )
-def test_names(worker: Client, world: World, name: str, status: int) -> None:
+def test_unusual_name_is_stored_or_refused_beside_its_field(
+    worker: Client, world: World, name: str, status: int
+) -> None:
     fields = {"name": name, "community": str(world.gh.uuid), "door": "3-201", "key": "n1"}
-    response = worker.post("/desk/people/new/", fields | {"community": community(worker)})
+    response = worker.post("/desk/people/new/", fields | {"community": read_offered_community(worker)})
     page = response.content.decode()
     is_stored = Person.objects.filter(name=name).exists()
 
@@ -275,7 +279,7 @@ def test_names(worker: Client, world: World, name: str, status: int) -> None:
         assert 'aria-invalid="true"' in page
 
 
-def community(client: Client) -> str:
+def read_offered_community(client: Client) -> str:
     """The value the form itself offers for the community."""
     page = client.get("/desk/people/new/").content.decode()
     select_markup = page.partition('name="community"')[2].partition("</select>")[0]
@@ -290,20 +294,20 @@ def test_words_of_every_kind_are_kept_as_they_were_said(client: Client, world: W
     assert Voice.objects.get().words.text == words
 
 
-@pytest.mark.parametrize(("words", "said"), [("话" * 20001, "20000"), ("", "请填"), ("  \n", "请填")])
-def test_words_that_cannot_be_kept(client: Client, world: World, words: str, said: str) -> None:
-    answer = client.post("/say/", {"community": world.gh.pk, "words": words, "kind": "complaint", "name": "王阿姨"})
-    page = answer.content.decode()
+@pytest.mark.parametrize(("words", "message"), [("话" * 20001, "20000"), ("", "请填"), ("  \n", "请填")])
+def test_empty_or_overlong_words_are_refused(client: Client, world: World, words: str, message: str) -> None:
+    response = client.post("/say/", {"community": world.gh.pk, "words": words, "kind": "complaint", "name": "王阿姨"})
+    page = response.content.decode()
 
-    assert answer.status_code == 422
-    assert 'aria-invalid="true"' in page or said in page
+    assert response.status_code == 422
+    assert 'aria-invalid="true"' in page or message in page
     assert "王阿姨" in page
     assert words.strip()[:100] in page
     assert Voice.objects.count() == 0
 
 
 @pytest.mark.parametrize("day", ["1899-01-01", "2999-12-31", "9999-12-31", "2026-02-30", "昨天"])
-def test_days_nobody_means(unit: Client, worker: Client, number: str, day: str) -> None:
+def test_implausible_dates_are_refused(unit: Client, worker: Client, number: str, day: str) -> None:
     """A promise, a day it was heard, a pause: refused beside the field, and the words stay."""
     promise_response = unit.post(f"/unit/matter/{number}/promise/", {"text": "再来一趟", "due": day, "key": "d"})
     intake_response = worker.post(
@@ -311,7 +315,8 @@ def test_days_nobody_means(unit: Client, worker: Client, number: str, day: str) 
         {"community": "BG/GH/", "heard_on": day, "channel": "counter", "words": "路灯坏了", "key": "h"},
     )
     pause_response = worker.post(
-        f"/desk/matter/{number}/pause/", {"reason": first_reason(worker, number), "until": day, "text": "等零件"}
+        f"/desk/matter/{number}/pause/",
+        {"reason": read_first_pause_reason(worker, number), "until": day, "text": "等零件"},
     )
 
     for response, typed in ((promise_response, "再来一趟"), (intake_response, "路灯坏了"), (pause_response, "等零件")):
@@ -321,9 +326,11 @@ def test_days_nobody_means(unit: Client, worker: Client, number: str, day: str) 
     assert Matter.objects.get().paused_until is None
 
 
-def first_reason(client: Client, number: str) -> str:
-    part = client.get(f"/desk/matter/{number}/?do=pause").content.decode().partition('name="reason"')[2]
-    return next(value for value in (one.partition('"')[0] for one in part.split('value="')[1:]) if value)
+def read_first_pause_reason(client: Client, number: str) -> str:
+    page = client.get(f"/desk/matter/{number}/?do=pause").content.decode()
+    select_markup = page.partition('name="reason"')[2]
+    values = [option.partition('"')[0] for option in select_markup.split('value="')[1:]]
+    return next(value for value in values if value)
 
 
 @pytest.mark.parametrize(
@@ -333,7 +340,7 @@ def first_reason(client: Client, number: str) -> str:
         ("𠮷", "未找到相关内容"), ("", ""),
     ],
 )  # fmt: skip
-def test_a_number_that_does_not_exist(client: Client, world: World, typed: str, said: str) -> None:
+def test_unknown_number_or_code_gets_a_message(client: Client, world: World, typed: str, said: str) -> None:
     search_response = client.get("/search/", {"q": typed})
 
     assert search_response.status_code == 200
@@ -349,7 +356,7 @@ def test_a_number_that_does_not_exist(client: Client, world: World, typed: str, 
         assert message in check_response.content.decode()
 
 
-def test_a_wrong_a_revoked_and_an_unknown_card(client: Client, world: World) -> None:
+def test_wrong_revoked_and_unknown_cards_are_refused_alike(client: Client, world: World) -> None:
     now = timezone.now()
     issued = actions.issue_neighbour_card(world.wang, by=SYSTEM, now=now)
     for number, pin in ((issued.card.number, "000000"), ("7K3Q9XHB", issued.pin), ("不是卡号", issued.pin)):

@@ -25,8 +25,8 @@ from mulin.core.gate import Viewer
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.trust.crawler import Form, Ground, filled, send
-from tests.world import World, build, photo
+from tests.trust.crawler import Form, Ground, build_form_values, submit_crawled_form
+from tests.world import World, build_jpeg, build_world
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -49,35 +49,35 @@ def ground(transactional_db: None, walked: Callable[[], Ground], settings: objec
     cache.clear()
 
 
-def together(pool: ThreadPoolExecutor, work: Callable[[int], object], times: int) -> list[object]:
+def run_together(pool: ThreadPoolExecutor, work: Callable[[int], object], times: int) -> list[object]:
     """Start `work` in several threads of the pool at once; return each one's result or exception."""
-    start = threading.Barrier(times)
+    barrier = threading.Barrier(times)
 
-    def one(number: int) -> object:
-        start.wait()
+    def wait_and_work(number: int) -> object:
+        barrier.wait()
         return work(number)
 
-    started = [pool.submit(one, number) for number in range(times)]
-    return [each.exception() or each.result() for each in started]
+    futures = [pool.submit(wait_and_work, number) for number in range(times)]
+    return [future.exception() or future.result() for future in futures]
 
 
 @contextmanager
-def threads(count: int) -> Iterator[ThreadPoolExecutor]:
+def open_thread_pool(count: int) -> Iterator[ThreadPoolExecutor]:
     """Threads that keep their connections to the end, as those of a server do: a new one is slow for a while."""
     with ThreadPoolExecutor(count) as pool:
         try:
             yield pool
         finally:
-            together(pool, lambda _number: connections.close_all(), count)
+            run_together(pool, lambda _number: connections.close_all(), count)
 
 
-def at_once(work: Callable[[int], object], times: int = PRESSES) -> list[object]:
+def run_concurrently(work: Callable[[int], object], times: int = PRESSES) -> list[object]:
     """Start `work` in several new threads at once; return each one's result or exception."""
-    with threads(times) as pool:
-        return together(pool, work, times)
+    with open_thread_pool(times) as pool:
+        return run_together(pool, work, times)
 
 
-def last_writes() -> set[tuple[str, int]]:
+def read_last_writes() -> set[tuple[str, int]]:
     """Each table with the last transaction of PostgreSQL that left a row in it."""
     tables = sorted(set(connection.introspection.table_names()) - BESIDE)
     selects = (f"SELECT %s, max(xmin::text::bigint) FROM {connection.ops.quote_name(table)}" for table in tables)  # noqa: S608 - the database's own names
@@ -86,7 +86,7 @@ def last_writes() -> set[tuple[str, int]]:
         return set(cursor.fetchall())
 
 
-def rows(tables: Iterable[str]) -> Rows:
+def read_rows(tables: Iterable[str]) -> Rows:
     """Return the rows of these tables by table and key, without the columns that differ in every row."""
     rows_by_table: Rows = {}
     with connection.cursor() as cursor:
@@ -96,28 +96,27 @@ def rows(tables: Iterable[str]) -> Rows:
             compared_columns = [index for index, name in enumerate(names) if not name.endswith(OWN) and name not in OWN]
             compared_columns += [names.index(name) for name in TOLD_APART_BY.get(table, ())]
             rows_by_table[table] = {
-                row[0]: tuple(_plain(row[index]) for index in compared_columns) for row in cursor.fetchall()
+                row[0]: tuple(_mask_identifiers(row[index]) for index in compared_columns) for row in cursor.fetchall()
             }
 
     return rows_by_table
 
 
-def _plain(value: object) -> object:
+def _mask_identifiers(value: object) -> object:
     text = value if isinstance(value, str) else repr(value)
     return re.sub(r"[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}|[0-9a-f]{64}", "·", text)
 
 
-def doubled(before: Rows, after: Rows) -> list[str]:
-    """New rows that stand there twice."""
-    return [
-        f"{table}: {row} × {count}"
-        for table, now in after.items()
-        for row, count in Counter(row for key, row in now.items() if key not in before[table]).items()
-        if count > 1
-    ]
+def find_duplicate_rows(before: Rows, after: Rows) -> list[str]:
+    """Describe each new row that was written more than once."""
+    duplicates = []
+    for table, rows in after.items():
+        new_rows = Counter(row for key, row in rows.items() if key not in before[table])
+        duplicates += [f"{table}: {row} × {count}" for row, count in new_rows.items() if count > 1]
+    return duplicates
 
 
-def once_only(form: Form) -> bool:
+def has_once_token(form: Form) -> bool:
     """A form that carries a token of its own, or the version it was read from."""
     return bool({"key", "based_on"} & set(form.fields)) and "gallery" not in form.action
 
@@ -127,26 +126,28 @@ def once_only(form: Form) -> bool:
 @pytest.mark.parametrize("presses", [(PRESSES, *[2] * 7), pytest.param((PRESSES,), marks=pytest.mark.soak)], ids=str)
 def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int, ...]) -> None:
     """Equal requests in parallel, for each accepted form that has one: no new row twice, the register whole."""
-    forms = [form for form in ground.accepted if once_only(form)]
+    forms = [form for form in ground.accepted if has_once_token(form)]
 
     assert len(forms) > 25
 
     accepted_count = 0
-    writes = last_writes()
-    before = rows(dict(writes))
-    with threads(PRESSES) as pool:
+    writes = read_last_writes()
+    before = read_rows(dict(writes))
+    with open_thread_pool(PRESSES) as pool:
         for form, times in zip(forms, cycle(presses)):
-            sent = filled(form)
-            statuses = together(
-                pool, lambda _number, form=form, sent=sent: send(form, rewound(sent)).status_code, times
+            values = build_form_values(form)
+            statuses = run_together(
+                pool,
+                lambda _number, form=form, values=values: submit_crawled_form(form, copy_files(values)).status_code,
+                times,
             )
 
             assert all(isinstance(code, int) and code < 500 for code in statuses), f"{form} {statuses}"
 
             earlier_writes = writes
-            writes = last_writes()
-            after = rows(dict(writes - earlier_writes))
-            assert not doubled(before, after), form
+            writes = read_last_writes()
+            after = read_rows(dict(writes - earlier_writes))
+            assert not find_duplicate_rows(before, after), form
 
             before |= after
             accepted_count += any(code in {200, 302} for code in statuses)
@@ -155,19 +156,19 @@ def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int
     assert list(checks.run_integrity_checks()) == []
 
 
-def rewound(sent: dict[str, object]) -> dict[str, object]:
+def copy_files(values: dict[str, object]) -> dict[str, object]:
     """The same fields; each request reads a file from its beginning."""
     return {
-        name: type(value)(value.getvalue()) if hasattr(value, "getvalue") else value for name, value in sent.items()
+        name: type(value)(value.getvalue()) if hasattr(value, "getvalue") else value for name, value in values.items()
     }
 
 
 @pytest.fixture
 def world(transactional_db: None) -> World:
-    return build()
+    return build_world()
 
 
-def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accepts(world: World) -> None:
+def test_concurrent_acceptances_and_evaluations_count_once(world: World) -> None:
     now = timezone.now()
     slip = intake.record_voice(
         by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door, speaker=Speaker(name="王")
@@ -181,12 +182,12 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     def accept(by: Viewer) -> object:
         return unit_actions.accept_matter(number=number, by=by, now=now)
 
-    outcomes = at_once(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
+    outcomes = run_concurrently(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
     assert Entry.objects.filter(verb="accepted").count() == 1
     assert sum(not isinstance(outcome, Exception) for outcome in outcomes) == 1
 
     due = to_local_date(now) + timedelta(days=2)
-    outcomes = at_once(
+    outcomes = run_concurrently(
         lambda turn: unit_actions.make_commitment(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now)
     )
     assert not [outcome for outcome in outcomes if isinstance(outcome, Exception) and not isinstance(outcome, Refusal)]
@@ -197,7 +198,7 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
             number=number,
             commitment=promise.uuid,
             text="换了",
-            photos=[unit_actions.Photo(photo())],
+            photos=[unit_actions.Photo(build_jpeg())],
             by=world.unit,
             now=now,
         )
@@ -209,7 +210,7 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
             voice=number, heard=True, solved=turn % 2 == 0, satisfied=5, how="slip", by=holder, now=now, key=f"j{turn}"
         )
 
-    outcomes = at_once(judge)
+    outcomes = run_concurrently(judge)
     assert not [outcome for outcome in outcomes if isinstance(outcome, Exception) and not isinstance(outcome, Refusal)]
     assert Evaluation.objects.count() == 1
     assert sum(not isinstance(outcome, Exception) for outcome in outcomes) == 1

@@ -19,10 +19,10 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.records import checks
 from mulin.portal import errors
-from tests.apps.voice.open311.conftest import INSIDE, outlined, token
+from tests.apps.voice.open311.conftest import INSIDE, build_outlined_world, create_api_token
 from tests.browsers import signed_in
-from tests.trust.crawler import checksums
-from tests.world import World, photo
+from tests.trust.crawler import compute_table_checksums
+from tests.world import World, build_jpeg
 
 pytestmark = pytest.mark.django_db(transaction=True)
 WORDS = "三楼的扶手松了，\r\n一只手扶不住 <b>"
@@ -31,11 +31,11 @@ HIDDEN = re.compile(r'<input type="hidden" name="([^"]*)" value="([^"]*)"')
 
 @pytest.fixture
 def world() -> World:
-    return outlined()
+    return build_outlined_world()
 
 
 @contextmanager
-def locked() -> Iterator[None]:
+def lock_database() -> Iterator[None]:
     """Hold a write lock on another connection, and let ours wait for it only briefly."""
     if connection.vendor == "sqlite":
         other_connection = sqlite3.connect(connection.settings_dict["NAME"], isolation_level=None)
@@ -61,7 +61,7 @@ def locked() -> Iterator[None]:
 
 
 @contextmanager
-def cut() -> Iterator[None]:
+def drop_connection() -> Iterator[None]:
     """The database hangs up in the middle of the action."""
     original_record_voice = intake.record_voice
 
@@ -78,14 +78,15 @@ def cut() -> Iterator[None]:
     connection.close()
 
 
-def carried(page: str) -> tuple[str, dict[str, str]]:
+def read_carried_form(page: str) -> tuple[str, dict[str, str]]:
     """Return the address and the fields of the form that the page offers to send again."""
     form = page.partition('<form method="post"')[2].partition("</form>")[0]
     address = form.partition('action="')[2].partition('"')[0]
-    return html.unescape(address), {html.unescape(a): html.unescape(b) for a, b in HIDDEN.findall(form)}
+    fields = {html.unescape(name): html.unescape(value) for name, value in HIDDEN.findall(form)}
+    return html.unescape(address), fields
 
 
-@pytest.mark.parametrize("trouble", [locked, cut])
+@pytest.mark.parametrize("trouble", [lock_database, drop_connection])
 @pytest.mark.parametrize(("language", "said"), [("zh-hans", "已填内容仍保留"), ("en", "your answers have been kept")])
 def test_what_was_typed_is_sent_again_by_one_press(
     world: World, trouble: Callable[[], Any], language: str, said: str
@@ -94,7 +95,7 @@ def test_what_was_typed_is_sent_again_by_one_press(
     client.cookies["language"] = language
     client.get("/say/")
     typed_fields = {"community": str(world.gh.pk), "words": WORDS, "kind": "idea", "name": "王阿姨", "key": "k1"}
-    checksums_before = {table: value for table, value in checksums().items() if table != "access_attempt"}
+    checksums_before = {table: value for table, value in compute_table_checksums().items() if table != "access_attempt"}
     with trouble():
         response = client.post("/say/", {**typed_fields, "csrfmiddlewaretoken": client.cookies["csrf"].value})
 
@@ -105,9 +106,11 @@ def test_what_was_typed_is_sent_again_by_one_press(
     assert said in page
     assert html.escape(WORDS) in page
     assert "Traceback" not in page
-    assert {table: value for table, value in checksums().items() if table != "access_attempt"} == checksums_before
+    assert {
+        table: value for table, value in compute_table_checksums().items() if table != "access_attempt"
+    } == checksums_before
 
-    address, fields = carried(page)
+    address, fields = read_carried_form(page)
     assert {name: fields[name] for name in typed_fields} == typed_fields
     assert client.post(address, fields).status_code == 302
     assert client.post(address, fields).status_code == 302, "the same form twice"
@@ -118,52 +121,57 @@ def test_what_was_typed_is_sent_again_by_one_press(
 
 
 def test_reading_goes_on_while_another_writes(world: World) -> None:
-    with locked():
+    with lock_database():
         assert Client(raise_request_exception=False).get("/matters/").status_code == 200
 
 
-def test_secrets_stay_out_and_files_come_along_and_it_says_so(world: World) -> None:
+def test_carried_form_drops_secrets_keeps_files_and_says_so(world: World) -> None:
     client = signed_in("unit-gh-property", None, world.gh)
     client.raise_request_exception = False
-    with locked():
+    with lock_database():
         visitor = Client(raise_request_exception=False)
         slip_response = visitor.post("/slip/", {"number": "GH-2026-000001-2", "secret": "7K3Q9XHB"})
-        files = {"photos": SimpleUploadedFile("x.jpg", photo())}
+        files = {"photos": SimpleUploadedFile("x.jpg", build_jpeg())}
         report_response = client.post("/unit/say/", {"text": "水管换好了", "key": "k2", **files})
 
     page = slip_response.content.decode()
 
-    assert (slip_response.status_code, carried(page)[1].get("number")) == (503, "GH-2026-000001-2")
+    assert (slip_response.status_code, read_carried_form(page)[1].get("number")) == (503, "GH-2026-000001-2")
     assert "7K3Q9XHB" not in page
     assert "密码和各类验证码不会保留" in page
-    assert carried(report_response.content.decode())[1]["text"] == "水管换好了"
+    assert read_carried_form(report_response.content.decode())[1]["text"] == "水管换好了"
     assert "您选择的照片或文件已保留" in report_response.content.decode()
 
 
 def test_a_form_of_another_site_is_not_carried(rf: RequestFactory) -> None:
     """The form has no valid CSRF token, so carrying it would let another site submit it through our page."""
     request = rf.post("/say/", {"words": "替您写好的", "csrfmiddlewaretoken": "x" * 32})
-    with locked():
+    with lock_database():
         try:
             Voice.objects.update(kind="idea")
         except OperationalError:
             page = errors.handle_server_error(request).content.decode()
 
-    assert carried(page) == ("", {})
+    assert read_carried_form(page) == ("", {})
     assert "请一分钟后重试" in page
     assert "替您写好的" in page
 
 
-def test_a_mistake_of_ours_is_not_called_busy(rf: RequestFactory) -> None:
+def test_programming_error_is_500_and_not_reported_as_busy(rf: RequestFactory) -> None:
+    response = None
+
     try:
         connection.cursor().execute("SELECT 1 FROM no_such_table")
     except Exception:  # noqa: BLE001 - each database names it differently
-        assert errors.handle_server_error(rf.post("/say/", {"words": "话"})).status_code == 500
+        response = errors.handle_server_error(rf.post("/say/", {"words": "话"}))  # it reads the current exception
+
+    assert response is not None
+    assert response.status_code == 500
 
 
 def test_a_program_is_told_in_its_own_format(world: World) -> None:
-    key = token()
-    with locked():
+    key = create_api_token()
+    with lock_database():
         response = Client(raise_request_exception=False).post(
             "/open311/v2/requests.json", {"api_key": key, "service_code": "clean", "description": "x", **INSIDE}
         )

@@ -18,15 +18,15 @@ import psycopg
 import pytest
 
 from tests import schema_dump
-from tests.cluster import _other_user, binaries, cluster
+from tests.cluster import _find_unprivileged_user, binaries, cluster
 from tests.trust.servers import ROOT, Answer, Visit, server
 
 pytestmark = [pytest.mark.postgresql, pytest.mark.usefixtures("django_db_setup")]
 
 PREPARE = """
 from mulin.operations.django_setup import prepare; prepare()
-from tests.world import build
-print(build().gh.pk)
+from tests.world import build_world
+print(build_world().gh.pk)
 """
 VERIFY = """
 from mulin.operations.django_setup import prepare; prepare()
@@ -37,8 +37,8 @@ print(*Voice.objects.values_list("thread__number", flat=True))
 """
 
 
-def control(folder: Path, *words: str) -> None:
-    user = _other_user()
+def run_pg_ctl(folder: Path, *words: str) -> None:
+    user = _find_unprivileged_user()
     command = [str(binaries() / "pg_ctl"), "-D", str(folder / "data"), "-w", "-l", str(folder / "log"), *words]
     subprocess.run(command, check=True, capture_output=True, cwd="/", user=user, extra_groups=[] if user else None)
 
@@ -47,9 +47,8 @@ class Neighbours:
     """Residents who send reports one after another, in three threads, until told to stop."""
 
     def __init__(self, port: int, community: str, *, pause: float = 0.05, outages: bool = False) -> None:
-        # when the server is killed too
         self.pause = pause
-        self.borne = (OSError, HTTPException) if outages else ()
+        self.borne = (OSError, HTTPException) if outages else ()  # tolerated when the server is killed too
         self.port = port
         self.community = community
         self.answers = list[Answer]()
@@ -91,7 +90,7 @@ class Neighbours:
         return self.answers
 
 
-def back(url: str) -> None:
+def wait_for_database(url: str) -> None:
     """Wait until PostgreSQL itself lets somebody in."""
     for _try in range(600):
         try:
@@ -103,21 +102,23 @@ def back(url: str) -> None:
     raise AssertionError("PostgreSQL did not come back")
 
 
-def clear(answer: Answer) -> bool:
+def is_clear_answer(answer: Answer) -> bool:
     """Either it was done, or the page says in words that it was not."""
-    if answer.status < 400 or (
-        answer.status == 403 and "您填写的内容没有丢失" in answer.text
-    ):  # her first page had not come
+    if answer.status < 400:
         return True
-    said = "无法连接" in answer.text or "系统出错" in answer.text or "存储空间已满" in answer.text
-    return answer.status in {500, 503} and said and "Traceback" not in answer.text and "psycopg" not in answer.text
+    if answer.status == 403 and "您填写的内容没有丢失" in answer.text:  # the page with the token had not loaded
+        return True
+
+    is_explained = "无法连接" in answer.text or "系统出错" in answer.text or "存储空间已满" in answer.text
+    leaks_details = "Traceback" in answer.text or "psycopg" in answer.text
+    return answer.status in {500, 503} and is_explained and not leaks_details
 
 
 def kill_one_connection(url: str) -> None:
     """PostgreSQL throws every other connection away too, and recovers."""
     query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
     with suppress(psycopg.OperationalError), psycopg.connect(url) as own_connection:
-        victims = [row[0] for row in own_connection.execute(query)]
+        victims = [pid for (pid,) in own_connection.execute(query)]
         os.kill(victims[0], signal.SIGKILL)
         for _try in range(600):  # until this one is thrown away too
             own_connection.execute("SELECT 1")
@@ -125,12 +126,14 @@ def kill_one_connection(url: str) -> None:
         raise AssertionError("PostgreSQL did not notice")
 
 
-def kill_all_of_it(folder: Path) -> None:
+def kill_and_restart_database(folder: Path) -> None:
     """As when the power goes; then it is started again."""
-    os.kill(int((folder / "data" / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
+    pid = int((folder / "data" / "postmaster.pid").read_text().split()[0])
+    os.kill(pid, signal.SIGKILL)
+
     for _try in range(100):
         try:
-            start(folder)
+            start_database(folder)
         except subprocess.CalledProcessError:  # what is left of it has not noticed yet
             time.sleep(0.1)
         else:
@@ -139,11 +142,11 @@ def kill_all_of_it(folder: Path) -> None:
     raise AssertionError("PostgreSQL did not start again")
 
 
-def start(folder: Path) -> None:
-    control(folder, "-o", f"-k {folder} -c listen_addresses='' -c max_connections=60", "start")
+def start_database(folder: Path) -> None:
+    run_pg_ctl(folder, "-o", f"-k {folder} -c listen_addresses='' -c max_connections=60", "start")
 
 
-def knocked(times: int) -> None:
+def check_database_crashes(times: int) -> None:
     """Kill it so many times while people speak, stop it once for a while, and count what was acknowledged."""
     with cluster(durable=True) as url:
         env = {
@@ -157,7 +160,7 @@ def knocked(times: int) -> None:
             )
             return process.stdout.strip()
 
-        schema_dump.furnish(Path(env["MULIN_HOME"]), url)
+        schema_dump.create_home_tables(Path(env["MULIN_HOME"]), url)
         community = run(PREPARE)
         with server(env, threads=6) as visit:
             people = Neighbours(visit.port, community)
@@ -166,15 +169,14 @@ def knocked(times: int) -> None:
                     people.wait_for_another()
                     time.sleep(0.007 * (turn % 11))
                     if turn % 3 == 2:
-                        kill_all_of_it(folder)
+                        kill_and_restart_database(folder)
                     else:
                         kill_one_connection(url)
-                    back(url)
-                    assert (
-                        visit.ask("GET", "/matters/").status == 200
-                    )  # the first request after it, in the same process
+                    wait_for_database(url)
+                    # the first request after the crash, in the same process
+                    assert visit.ask("GET", "/matters/").status == 200
 
-                control(folder, "-m", "immediate", "stop")
+                run_pg_ctl(folder, "-m", "immediate", "stop")
                 down_answer = visit.ask("GET", "/matters/")
                 assert down_answer.status == 503
                 assert "无法连接" in down_answer.text
@@ -185,13 +187,13 @@ def knocked(times: int) -> None:
                 assert slip_answer.status in {403, 503}
                 assert "GH-2026-000001-2" in slip_answer.text
 
-                start(folder)
-                back(url)
+                start_database(folder)
+                wait_for_database(url)
                 assert visit.ask("GET", "/matters/").status == 200
             finally:
                 answers = people.end()
 
-        assert not [f"{answer.status} {answer.text[:200]}" for answer in answers if not clear(answer)]
+        assert not [f"{answer.status} {answer.text[:200]}" for answer in answers if not is_clear_answer(answer)]
         assert len(people.heard()) >= times
 
         findings, _newline, numbers = run(VERIFY).partition("\n")
@@ -200,9 +202,9 @@ def knocked(times: int) -> None:
 
 
 def test_the_database_is_killed_and_stopped_under_the_server() -> None:
-    knocked(3)
+    check_database_crashes(3)
 
 
 @pytest.mark.soak
 def test_the_database_is_killed_two_hundred_times() -> None:
-    knocked(200)
+    check_database_crashes(200)

@@ -24,15 +24,15 @@ from mulin.core.records.models import Attachment, Sealed
 from mulin.core.records.writing import write_to_register
 from mulin.portal import errors
 from tests.media_folder import get_media_folder
-from tests.trust.crawler import checksums
-from tests.world import NOON, build, photo
+from tests.trust.crawler import compute_table_checksums
+from tests.world import NOON, build_jpeg, build_world
 
 CHANCE = random.Random(3)  # noqa: S311
 WORDS = "三楼的扶手松了，" + "".join(chr(CHANCE.randrange(0x4E00, 0x9FA5)) for _sign in range(18_000))
 
 
 @contextmanager
-def full() -> Iterator[None]:
+def limit_sqlite_pages() -> Iterator[None]:
     """Let SQLite take no further page."""
     cursor = connection.cursor()
     cursor.execute("VACUUM")  # pages that earlier tests gave back would still be room
@@ -46,7 +46,7 @@ def full() -> Iterator[None]:
 
 
 @contextmanager
-def no_file_grows() -> Iterator[None]:
+def limit_file_size() -> Iterator[None]:
     """Let no file of this process grow beyond 4096 bytes, as at a quota."""
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (4096, hard))
@@ -57,7 +57,7 @@ def no_file_grows() -> Iterator[None]:
 
 
 @contextmanager
-def no_table_grows() -> Iterator[None]:
+def limit_postgresql_table() -> Iterator[None]:
     """Stop PostgreSQL's table of sealed texts from growing; its log goes on, as its files are always 16 MB."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT string_agg(md5(n::text), '') FROM generate_series(1, 550000) n")
@@ -78,15 +78,15 @@ def no_table_grows() -> Iterator[None]:
             cursor.execute(limit % "unlimited")
 
 
-LIMITS = (no_table_grows,) if os.environ.get("DATABASE_URL") else (full, no_file_grows)
+LIMITS = (limit_postgresql_table,) if os.environ.get("DATABASE_URL") else (limit_sqlite_pages, limit_file_size)
 
 
-def written() -> dict[str, str]:
+def compute_data_checksums() -> dict[str, str]:
     """Return a checksum of every table but the attempt counter, which is written before the action."""
-    return {table: value for table, value in checksums().items() if table != "access_attempt"}
+    return {table: value for table, value in compute_table_checksums().items() if table != "access_attempt"}
 
 
-def say(client: Client) -> tuple[int, str]:
+def post_report(client: Client) -> tuple[int, str]:
     place = Place.objects.get(path="BG/GH/")
     response = client.post("/say/", {"community": place.pk, "words": WORDS, "kind": "complaint", "key": "k1"})
     return response.status_code, response.content.decode()
@@ -95,11 +95,11 @@ def say(client: Client) -> tuple[int, str]:
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("limit", LIMITS)
 def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], AbstractContextManager[None]]) -> None:
-    build()
+    build_world()
     client = Client(raise_request_exception=False)
     with limit():
-        before = written()
-        status, page = say(client)
+        before = compute_data_checksums()
+        status, page = post_report(client)
 
         assert status == 507
         assert "存储空间已满" in page
@@ -108,15 +108,15 @@ def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], Abstra
         assert "Traceback" not in page
         assert client.get("/matters/").status_code == 200
         assert client.get("/register/").status_code == 200
-    assert written() == before
+    assert compute_data_checksums() == before
 
-    status, _page = say(client)
+    status, _page = post_report(client)
     assert status == 302
     assert Voice.objects.count() == 1
     assert list(checks.run_integrity_checks()) == []
 
 
-def half(folder: Path, data: bytes) -> int:
+def write_half(folder: Path, data: bytes) -> int:
     """Write the first half, then say what a full disk says."""
     with folder.open("wb") as file:
         file.write(data[: len(data) // 2])
@@ -124,21 +124,21 @@ def half(folder: Path, data: bytes) -> int:
 
 
 @pytest.mark.django_db
-def test_a_photo_that_does_not_fit_leaves_no_half(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_photo_that_does_not_fit_leaves_no_partial_file(monkeypatch: pytest.MonkeyPatch) -> None:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(thread, "said", {})
 
     with monkeypatch.context() as patch:
-        patch.setattr(Path, "write_bytes", half)
+        patch.setattr(Path, "write_bytes", write_half)
         with pytest.raises(OSError, match="No space"):
-            attachments.create_attachment(thread, photo(), role="after", now=NOON)
+            attachments.create_attachment(thread, build_jpeg(), role="after", now=NOON)
     assert Attachment.objects.count() == 0
     assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
-    assert attachments.create_attachment(thread, photo(), role="after", now=NOON).size > 0
+    assert attachments.create_attachment(thread, build_jpeg(), role="after", now=NOON).size > 0
 
 
-def page_for(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
+def render_error_page(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
     request: HttpRequest = rf.post("/say/", {"words": "我写的字", "pin": "472905"})
     try:
         raise fault
@@ -147,9 +147,9 @@ def page_for(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
     return response.status_code, response.content.decode()
 
 
-def caused(by: BaseException) -> OperationalError:
+def wrap_in_operational_error(cause: BaseException) -> OperationalError:
     fault = OperationalError("no")
-    fault.__cause__ = by
+    fault.__cause__ = cause
     return fault
 
 
@@ -158,14 +158,14 @@ def caused(by: BaseException) -> OperationalError:
     [
         (OSError(errno.ENOSPC, "x"), 507, "存储空间已满"),
         (OSError(errno.EDQUOT, "x"), 507, "存储空间已满"),
-        (caused(psycopg.errors.DiskFull("x")), 507, "存储空间已满"),
-        (caused(psycopg.OperationalError("x")), 503, "无法连接"),
+        (wrap_in_operational_error(psycopg.errors.DiskFull("x")), 507, "存储空间已满"),
+        (wrap_in_operational_error(psycopg.OperationalError("x")), 503, "无法连接"),
         (OSError(errno.EACCES, "x"), 500, "系统出错"),
         (ValueError("x"), 500, "系统出错"),
     ],
 )
 def test_each_fault_has_its_page(fault: BaseException, status: int, words: str, rf: RequestFactory) -> None:
-    actual_status, page = page_for(fault, rf)
+    actual_status, page = render_error_page(fault, rf)
     assert actual_status == status
     assert words in page
     assert "我写的字" in page

@@ -22,34 +22,37 @@ YEARS = timedelta(days=40_000)
 Row = tuple[type[Any], Any]
 
 
-def due(kept: RetentionCategory, now: datetime, **options: int) -> set[Row]:
+def list_due_rows(category: RetentionCategory, now: datetime, **options: int) -> set[Row]:
     """Rows, and files that wait for a decision."""
     return {
         (type(row), row.pk if isinstance(row, Model) else row.uuid)
-        for row in retention.list_expired_rows(kept, now=now, **options)
+        for row in retention.list_expired_rows(category, now=now, **options)
     }
 
 
-def first_day(kept: RetentionCategory, now: datetime) -> datetime | None:
+def find_first_due_day(category: RetentionCategory, now: datetime) -> datetime | None:
     """When the oldest of it is due."""
     early = -YEARS.days
     late = YEARS.days
-    if not due(kept, now + YEARS):
+    if not list_due_rows(category, now + YEARS):
         return None
 
     while early < late:
         middle = (early + late) // 2
-        early, late = (early, middle) if due(kept, now + timedelta(days=middle)) else (middle + 1, late)
+        if list_due_rows(category, now + timedelta(days=middle)):
+            late = middle
+        else:
+            early = middle + 1
     return now + timedelta(days=early)
 
 
-def rows(of: set[Row]) -> dict[Row, tuple[object, ...]]:
+def read_tables(due_rows: set[Row]) -> dict[Row, tuple[object, ...]]:
     """Every row of the tables these lie in."""
-    models = {model for model, _key in of if issubclass(model, Model)}
-    return {(model, row["pk"]): tuple(row.values()) for model in models for row in _values(model)}
+    models = {model for model, _key in due_rows if issubclass(model, Model)}
+    return {(model, row["pk"]): tuple(row.values()) for model in models for row in _read_values(model)}
 
 
-def _values(model: type[Model]) -> Any:
+def _read_values(model: type[Model]) -> Any:
     return model._default_manager.values("pk", *(field.attname for field in model._meta.concrete_fields))
 
 
@@ -58,24 +61,24 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
     due_categories = []
     seal_pending_access_log(now=now + timedelta(hours=2))
     for category in retention.list_data_categories():
-        day = first_day(category, now)
+        day = find_first_due_day(category, now)
         if day is None:
             continue
 
         due_categories.append((category, day))
         with ground.undone():
-            due_rows = due(category, day)
+            due_rows = list_due_rows(category, day)
 
-            assert not due(category, day, days=category.days + 2), f"{category.name}: a longer rule keeps it"
+            assert not list_due_rows(category, day, days=category.days + 2), f"{category.name}: a longer rule keeps it"
 
-            before = rows(due_rows)
+            before = read_tables(due_rows)
             deleted_count = 0
             while batch_count := retention.delete_expired_batch(category, now=day):
                 deleted_count += batch_count
             assert deleted_count >= len(due_rows), category.name
-            assert not due(category, day), category.name
+            assert not list_due_rows(category, day), category.name
 
-            after = rows(due_rows)
+            after = read_tables(due_rows)
             other_rows = before.keys() - due_rows
             assert {row: before[row] for row in other_rows} == {row: after.get(row) for row in other_rows}, (
                 category.name

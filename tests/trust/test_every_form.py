@@ -23,8 +23,20 @@ from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
 from tests.fast_hasher import use_quick_hasher
 from tests.pages.samples_voice import NUMBERS
-from tests.project.test_url_access_by_role import ALL, address, admission
-from tests.trust.crawler import SOAK, TYPED, WALK, Cookies, Form, Ground, browser, checksums, filled, send, shape
+from tests.project.test_url_access_by_role import ALL, build_url, get_page_access
+from tests.trust.crawler import (
+    SOAK,
+    TYPED,
+    WALK,
+    Cookies,
+    Form,
+    Ground,
+    build_client,
+    build_form_values,
+    compute_table_checksums,
+    identify_page,
+    submit_crawled_form,
+)
 
 pytestmark = [pytest.mark.django_db, WALK]
 
@@ -60,31 +72,31 @@ HOSTILE = {
 }
 
 
-def attempt(ground: Ground, form: Form, sent: dict[str, object]) -> tuple[HttpResponse | None, str]:
+def attempt_form(ground: Ground, form: Form, sent: dict[str, object]) -> tuple[HttpResponse | None, str]:
     """Send the form and roll back; return the response and a description of any server fault."""
     with ground.undone():
         try:
-            response = send(form, sent)
+            response = submit_crawled_form(form, sent)
         except Exception as fault:  # noqa: BLE001 - whatever it is, it is the finding
             frame = traceback.extract_tb(fault.__traceback__)[-1]
             return None, f"{fault!r:.200} at {frame.filename}:{frame.lineno}"
     return response, f"answers {response.status_code}" if response.status_code >= 500 else ""
 
 
-def filled_in(form: Form) -> list[str]:
+def list_text_field_names(form: Form) -> list[str]:
     return [
         field.name for field in form.fields.values() if field.kind != "file" and field.name != "csrfmiddlewaretoken"
     ]
 
 
-def route_of(path: str) -> str:
+def resolve_route(path: str) -> str:
     return resolve(urlsplit(path).path).route
 
 
-def test_every_address_that_takes_a_post_has_a_form_on_some_page_or_is_tried_without(ground: Ground) -> None:
+def test_most_post_addresses_have_a_form_on_some_page(ground: Ground) -> None:
     """The walk sees the forms of the pages; what no page offers just now is tried with the names of all of them."""
-    offered_routes = {route_of(form.action) for form in ground.posts()}
-    post_routes = {route for route, pattern in ALL if (rule := admission(pattern)) and "POST" in rule.methods}
+    offered_routes = {resolve_route(form.action) for form in ground.posts()}
+    post_routes = {route for route, pattern in ALL if (rule := get_page_access(pattern)) and "POST" in rule.methods}
 
     assert len(offered_routes) > 50
     assert len(post_routes - offered_routes) < len(post_routes) / 3
@@ -93,19 +105,19 @@ def test_every_address_that_takes_a_post_has_a_form_on_some_page_or_is_tried_wit
 @pytest.mark.usefixtures("_unset_paper")
 def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground) -> None:
     """As the visitor who sees the form: without the token of her browser 403 and nothing written, with it no 403."""
-    before = checksums()
-    for form in {route_of(form.action): form for form in ground.posts()}.values():
-        client = browser(form.cookies, enforce_csrf_checks=True)
-        values = {name: value for name, value in filled(form).items() if name != "csrfmiddlewaretoken"}
+    before = compute_table_checksums()
+    for form in {resolve_route(form.action): form for form in ground.posts()}.values():
+        client = build_client(form.cookies, enforce_csrf_checks=True)
+        values = {name: value for name, value in build_form_values(form).items() if name != "csrfmiddlewaretoken"}
         response = client.post(form.action, values)
         assert response.status_code == 403, form
         assert "您填写的内容没有丢失" in response.content.decode(), form
 
-    assert checksums() == before
+    assert compute_table_checksums() == before
     assert len(ground.accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
 
 
-def rotated(names: list[str], shift: int) -> dict[str, str]:
+def assign_hostile_texts(names: list[str], shift: int) -> dict[str, str]:
     """Another hostile text in each field, and with each shift another in the same.
 
     Only one is very long: a request that is too large is refused before anybody reads its fields.
@@ -116,18 +128,19 @@ def rotated(names: list[str], shift: int) -> dict[str, str]:
     return values | dict.fromkeys(long_fields[1:], HOSTILE["five hundred"])
 
 
-def hostile(ground: Ground, turns: list[tuple[int, int]]) -> None:
+def check_hostile_texts(ground: Ground, turns: list[tuple[int, int]]) -> None:
     """Send the form of each number with the texts of that shift: at an odd one in all fields, else in those typed."""
     faults = []
     for number, shift in turns:
         form = ground.forms[number]
-        all_texts = rotated(filled_in(form), shift * 8 + number)
+        all_texts = assign_hostile_texts(list_text_field_names(form), shift * 8 + number)
         hostile_values = {
             name: text for name, text in all_texts.items() if shift % 2 or form.fields[name].kind in TYPED
         }
-        _response, fault = attempt(ground, form, filled(form, **hostile_values))
+        _response, fault = attempt_form(ground, form, build_form_values(form, **hostile_values))
         if fault:
-            faults.append(f"{form.action} { ({name: text[:20] for name, text in hostile_values.items()}) } {fault}")
+            excerpts = {name: text[:20] for name, text in hostile_values.items()}
+            faults.append(f"{form.action} {excerpts} {fault}")
 
     assert len(turns) > 100
     assert not faults, "\n".join(faults)
@@ -141,86 +154,96 @@ def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
     turns = []
     for number, form in enumerate(ground.forms):
         has_typed_field = any(field.kind in TYPED for field in form.fields.values())
-        turns += [(number, 0)] if has_typed_field else []
-        turns += [(number, 1)] if not has_typed_field or number % 4 == 1 else []
-    hostile(ground, turns)
+        if has_typed_field:
+            turns.append((number, 0))
+        if not has_typed_field or number % 4 == 1:
+            turns.append((number, 1))
+    check_hostile_texts(ground, turns)
 
 
 @pytest.mark.soak
 def test_no_hostile_text_in_any_field(ground: Ground) -> None:
-    hostile(ground, list(product(range(len(ground.forms)), range(2 * len(HOSTILE)))))
+    check_hostile_texts(ground, list(product(range(len(ground.forms)), range(2 * len(HOSTILE)))))
 
 
 def test_addresses_that_no_page_offers(ground: Ground) -> None:
     """POST to each of them as two who are let in, by turns, with every field name there is and hostile texts."""
-    names = sorted({name for form in ground.posts() for name in filled_in(form)})
-    offered_routes = {route_of(form.action) for form in ground.posts()}
+    names = sorted({name for form in ground.posts() for name in list_text_field_names(form)})
+    offered_routes = {resolve_route(form.action) for form in ground.posts()}
     sample_world = SimpleNamespace(
         wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property")
     )
     faults = []
-    visitors = [(cookies, browser(cookies).get("/").wsgi_request.viewer) for cookies in ground.visitors()]
+    visitors = [(cookies, build_client(cookies).get("/").wsgi_request.viewer) for cookies in ground.visitors()]
 
     for number, (route, pattern) in enumerate(ALL):
-        rule = admission(pattern)
+        rule = get_page_access(pattern)
         if rule and "POST" in rule.methods and route not in offered_routes:
-            url = address(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
+            url = build_url(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
             admitted = [cookies for cookies, viewer in visitors if rule.admits(viewer)] or [{}]
             for shift in range(len(admitted) if SOAK else 2):
                 cookies = admitted[(number + shift) % len(admitted)]
-                response, fault = attempt(ground, Form(url, url, "post", False, cookies), rotated(names, shift))
+                response, fault = attempt_form(
+                    ground, Form(url, url, "post", False, cookies), assign_hostile_texts(names, shift)
+                )
                 assert response is None or response.status_code != 413, url
-                faults += [f"{url} {fault}"] if fault else []
+                if fault:
+                    faults.append(f"{url} {fault}")
 
     assert not faults, "\n".join(faults)
 
 
-def questions(ground: Ground) -> Iterator[tuple[str, Cookies]]:
+def list_hostile_urls(ground: Ground) -> Iterator[tuple[str, Cookies]]:
     """Each view with hostile arguments, in the path and behind the question mark."""
     parameter_names = sorted(
         {name for form in ground.forms if form.method == "get" for name in form.fields} | {"page", "next"}
     )
-    first_page_by_route = {route_of(page.path): page for page in reversed(ground.pages)}
+    first_page_by_route = {resolve_route(page.path): page for page in reversed(ground.pages)}
     for number, page in enumerate(first_page_by_route.values()):
         path = page.path.partition("?")[0]
         query = {
-            name: text.encode("utf-8", "surrogatepass")[:200] for name, text in rotated(parameter_names, number).items()
+            name: text.encode("utf-8", "surrogatepass")[:200]
+            for name, text in assign_hostile_texts(parameter_names, number).items()
         }
         yield f"{path}?{urlencode(query)}", page.cookies
 
         kinds = ("nul", "huge") if SOAK or number % 8 == 0 else ("huge",)  # `page` refuses a NUL for every view alike
         for value in resolve(path).kwargs.values():
-            for kind in kinds if str(value) in path else ():
-                if shape(changed := path.replace(str(value), quote(HOSTILE[kind]))):  # else it reaches no view
-                    yield changed, page.cookies
+            if str(value) not in path:
+                continue
+            for kind in kinds:
+                hostile_path = path.replace(str(value), quote(HOSTILE[kind]))
+                if identify_page(hostile_path):  # else it reaches no view
+                    yield hostile_path, page.cookies
 
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
     faults = []
     request_count = 0
-    for path, cookies in questions(ground):
+    for path, cookies in list_hostile_urls(ground):
         request_count += 1
         try:
             with transaction.atomic():
-                response = browser(cookies).get(path)
+                response = build_client(cookies).get(path)
             fault = f"answers {response.status_code}" if response.status_code >= 500 else ""
         except Exception as error:  # noqa: BLE001 - whatever it is, it is the finding
             fault = f"{error!r:.200}"
-        faults += [f"{path[:150]} {fault}"] if fault else []
+        if fault:
+            faults.append(f"{path[:150]} {fault}")
 
     assert request_count > 150
     assert not faults, "\n".join(faults)
 
 
-def emptied(form: Form) -> dict[str, object]:
+def build_empty_values(form: Form) -> dict[str, object]:
     """As its page shows it to somebody who types nothing and chooses nothing."""
     return {field.name: field.value if field.kind == "hidden" else "" for field in form.fields.values()}
 
 
 def is_refused(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
     """Send these texts and nothing else. A refusal says in Chinese what is missing, and shows every text again."""
-    response, fault = attempt(ground, form, emptied(form) | typed)
+    response, fault = attempt_form(ground, form, build_empty_values(form) | typed)
 
     assert not fault, f"{form} {fault}"
     assert response is not None
@@ -263,10 +286,14 @@ def test_who_reads_an_old_version_does_not_overwrite_a_new_one(ground: Ground) -
 
         name = text_fields[0]
         with ground.undone():
-            first_response = send(form, filled(form, **{name: f"{form.fields[name].value}一"}))
+            first_response = submit_crawled_form(
+                form, build_form_values(form, **{name: f"{form.fields[name].value}一"})
+            )
             if first_response.status_code != 302:
                 continue
-            second_response = send(form, filled(form, **{name: f"{form.fields[name].value}二"}))
+            second_response = submit_crawled_form(
+                form, build_form_values(form, **{name: f"{form.fields[name].value}二"})
+            )
         assert second_response.status_code == 422, form
         assert f"{form.fields[name].value}二" in second_response.content.decode(), form
 
@@ -282,13 +309,15 @@ LETTERS = st.text(st.characters(codec="utf-8"), max_size=60) | st.sampled_from(s
 @given(st.data())
 def test_whatever_is_typed_is_no_fault_of_ours(ground: Ground, data: st.DataObject) -> None:
     form = data.draw(st.sampled_from(ground.forms))
-    names = filled_in(form)
+    names = list_text_field_names(form)
     if not names:
         return
 
     changed_values = data.draw(st.dictionaries(st.sampled_from(names), LETTERS, min_size=1, max_size=3))
     omitted_names = data.draw(st.sets(st.sampled_from(names), max_size=1))
-    values = {name: value for name, value in filled(form, **changed_values).items() if name not in omitted_names}
-    _response, fault = attempt(ground, form, values)
+    values = {
+        name: value for name, value in build_form_values(form, **changed_values).items() if name not in omitted_names
+    }
+    _response, fault = attempt_form(ground, form, values)
 
     assert not fault, f"{form} {fault}"

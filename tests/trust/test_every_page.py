@@ -37,77 +37,81 @@ class Inline(HTMLParser):
         self.feed(text)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = dict(attrs)
-        if tag == "style" or (tag == "script" and "src" not in given):
+        attributes = dict(attrs)
+        if tag == "style" or (tag == "script" and "src" not in attributes):
             self.found.append(f"<{tag}>")
-        for name, value in given.items():
+
+        for name, value in attributes.items():
             if name == "style" or name.startswith("on"):
                 self.found.append(f"<{tag} {name}>")
             if name in {"href", "src", "action", "formaction", "data"}:
-                kind = (value or "").strip().lower()
-                fetched = tag in FETCHED and given.get("rel") != "canonical"
-                if kind.startswith(("javascript:", "data:", "vbscript:")) or (fetched and "//" in kind):
+                target = (value or "").strip().lower()
+                is_fetched = tag in FETCHED and attributes.get("rel") != "canonical"
+                if target.startswith(("javascript:", "data:", "vbscript:")) or (is_fetched and "//" in target):
                     self.found.append(f"<{tag} {name}={value}>")
 
 
-def faults(answer: HttpResponse) -> list[str]:
+def list_header_faults(answer: HttpResponse) -> list[str]:
     """Everything an answer lacks that a browser needs to protect its visitor."""
     headers = answer.headers
-    found = []
+    faults = []
     if headers.get("X-Content-Type-Options") != "nosniff":
-        found.append("no nosniff")
+        faults.append("no nosniff")
     if not is_html(answer):
-        return found
-    policy = dict(
-        part.strip().split(" ", 1) for part in headers.get("Content-Security-Policy", "").split(";") if " " in part
-    )
-    found += [f"{name} is {policy.get(name)}" for name, value in POLICY.items() if policy.get(name) != value]
-    found += [f"{name}: {value}" for name, value in policy.items() if "unsafe" in value or "*" in value]
+        return faults
+
+    directives = headers.get("Content-Security-Policy", "").split(";")
+    policy = dict(directive.strip().split(" ", 1) for directive in directives if " " in directive)
+    faults += [f"{name} is {policy.get(name)}" for name, value in POLICY.items() if policy.get(name) != value]
+    faults += [f"{name}: {value}" for name, value in policy.items() if "unsafe" in value or "*" in value]
+
     for name, value in (
         ("X-Frame-Options", "DENY"),
         ("Referrer-Policy", "same-origin"),
         ("Cross-Origin-Opener-Policy", "same-origin"),
     ):
         if headers.get(name) != value:
-            found.append(f"{name} is {headers.get(name)}")
-    return found + Inline(answer.content.decode()).found
+            faults.append(f"{name} is {headers.get(name)}")
+
+    return faults + Inline(answer.content.decode()).found
 
 
 def test_the_walk_reaches_every_sampled_page_and_more(ground: Ground) -> None:
-    assert {page.path for page in ground.pages} >= {page.path for page in ground.pages if page.sampled}
     assert sum(page.sampled for page in ground.pages) == len(samples.PAGES)
     assert len(ground.pages) > len(samples.PAGES)
-    met = zip(samples.PAGES, ground.pages, strict=False)
-    assert not [str(sample) for sample, page in met if page.answer.status_code != sample.status]
+
+    samples_and_pages = zip(samples.PAGES, ground.pages, strict=False)
+    assert not [str(sample) for sample, page in samples_and_pages if page.answer.status_code != sample.status]
     assert len(ground.visitors()) >= 6
     assert not [f"{page.path}: {page.answer.status_code}" for page in ground.pages if page.answer.status_code >= 500]
 
 
 def test_every_page_carries_the_headers_and_nothing_inline(ground: Ground) -> None:
-    assert not {page.path: found for page in ground.pages if (found := faults(page.answer))}
+    assert not {page.path: faults for page in ground.pages if (faults := list_header_faults(page.answer))}
 
 
 def test_pages_for_somebody_stay_in_no_cache(ground: Ground) -> None:
     """The computer at the counter is shared: the key Back shows nothing after signing out."""
-    signed_in = [page for page in ground.pages if not resolve_everybody(page.path) and page.answer.status_code == 200]
+    signed_in = [page for page in ground.pages if not is_public_page(page.path) and page.answer.status_code == 200]
     assert len(signed_in) > 20
     assert not [page.path for page in signed_in if "no-store" not in page.answer.headers.get("Cache-Control", "")]
 
 
-def resolve_everybody(path: str) -> bool:
+def is_public_page(path: str) -> bool:
     return resolve(path.partition("?")[0]).func.admission.everybody
 
 
-def test_inline_things_would_be_seen() -> None:
+def test_inline_content_and_missing_headers_are_detected() -> None:
     planted = (
         "<p style='x'><script>1</script><style></style><a href='javascript:1' onclick='2'>"
         "<img src='//evil.example/x.png'>"
     )
+
     assert len(Inline(planted).found) == 6
-    assert len(faults(HttpResponse("<p>"))) >= 8
+    assert len(list_header_faults(HttpResponse("<p>"))) >= 8
 
 
-def error_pages(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str, int, HttpResponse]]:
+def list_error_responses(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str, int, HttpResponse]]:
     client = Client(raise_request_exception=False)
     yield "host", 400, client.get("/", headers={"host": "evil.example"})
     yield "missing", 404, client.get("/there-is-no-such-page/")
@@ -120,18 +124,20 @@ def error_pages(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str, int, Htt
         raise RequestDataTooBig
 
     for code, view in ((500, broken), (413, large)):
-        first = next(pattern for pattern in get_resolver().url_patterns if getattr(pattern, "name", "") == "home")
+        home_pattern = next(
+            pattern for pattern in get_resolver().url_patterns if getattr(pattern, "name", "") == "home"
+        )
         with monkeypatch.context() as patch:
-            patch.setattr(first, "callback", view)
+            patch.setattr(home_pattern, "callback", view)
             get_resolver()._callback_strs.clear()
             yield str(code), code, client.get("/")
 
 
 def test_error_pages_too(ground: Ground, monkeypatch: pytest.MonkeyPatch) -> None:
-    for name, code, answer in error_pages(monkeypatch):
-        page = answer.content.decode()
-        assert answer.status_code == code, name
-        assert not faults(answer), name
+    for name, code, response in list_error_responses(monkeypatch):
+        page = response.content.decode()
+        assert response.status_code == code, name
+        assert not list_header_faults(response), name
         assert re.search(r"[一-龥]{4}", page), name
         assert "Traceback" not in page, name
         assert "secret detail" not in page, name

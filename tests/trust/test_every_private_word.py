@@ -43,8 +43,8 @@ from mulin.core.records import fragment_cache
 from mulin.core.records.writing import load_thread_entries
 from tests.browsers import read_logins_once, signed_in
 from tests.pages.samples_voice import NUMBERS
-from tests.project.test_url_access_by_role import ALL, address
-from tests.trust.crawler import SOAK, WALK, WRITTEN_BY_READING, Ground, checksums, shape
+from tests.project.test_url_access_by_role import ALL, build_url
+from tests.trust.crawler import SOAK, WALK, WRITTEN_BY_READING, Ground, compute_table_checksums, identify_page
 from tests.trust.private_columns import MARKS, ONLY, OPEN, PHONES, PRIVATE
 
 pytestmark = pytest.mark.django_db
@@ -62,7 +62,7 @@ SCOUTS = {"colleague", "unit", "resident", "passer-by"}  # one of each kind, who
 SIGN = re.compile(rb"88123\d{6}")
 
 
-def _sealed_by(text: Model) -> list[Model]:
+def _list_owners(text: Model) -> list[Model]:
     """The rows whose words a sealed text is."""
     owners: list[Model] = []
     for model in apps.get_models():
@@ -80,7 +80,7 @@ def _sealed_by(text: Model) -> list[Model]:
     return owners
 
 
-def _paired(person: Any, viewer: Viewer) -> bool:
+def _sees_her_care(person: Any, viewer: Viewer) -> bool:
     """Whether a pair or a visit that the viewer may see is about her."""
     pairs = gate.filter_visible(Pair.objects.filter(Q(person=person) | Q(helper__person=person)), viewer, "read")
     about_person = Q(pair__person=person) | Q(pair__helper__person=person)
@@ -92,7 +92,7 @@ def _paired(person: Any, viewer: Viewer) -> bool:
     )
 
 
-def _beside(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each model
+def _may_read_indirectly(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each model
     """What may be read of a row for another reason than its own policy."""
     match row._meta.label:
         case "people.Person":  # who hears her knows who speaks; who helps her, or arranges it, knows both
@@ -106,7 +106,9 @@ def _beside(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each m
             delegations = Delegation.objects.filter(
                 Q(principal=row, delegate__in=own_record) | Q(delegate=row, principal__in=own_record)
             )
-            return any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations)) or _paired(row, viewer)
+            return any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations)) or _sees_her_care(
+                row, viewer
+            )
         case "places.Place":  # a door is read with whoever lives or spoke there
             voices = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
             return voices.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
@@ -131,11 +133,10 @@ def may_read(row: Any, viewer: Viewer) -> bool:
     label = row._meta.label
     model = type(row)
     if label == "records.Sealed":
-        return any(may_read(owner, viewer) for owner in _sealed_by(row))
+        return any(may_read(owner, viewer) for owner in _list_owners(row))
 
-    if (
-        label == "records.Attachment" and row.role in RESIDENT_PHOTO_ROLES
-    ):  # what somebody sent with her words is seen with them
+    # What somebody sent with her words is seen with them.
+    if label == "records.Attachment" and row.role in RESIDENT_PHOTO_ROLES:
         return may_read(row.thread.voice, viewer)
 
     if label in THROUGH:
@@ -150,16 +151,16 @@ def may_read(row: Any, viewer: Viewer) -> bool:
         model in gate.get_registered_policies()
         and gate.filter_visible(model._default_manager.filter(pk=row.pk), viewer, "read").exists()
     )
-    return is_visible or _beside(row, viewer)
+    return is_visible or _may_read_indirectly(row, viewer)
 
 
-def told_where(voice: Voice, viewer: Viewer) -> bool:
+def may_read_location(voice: Voice, viewer: Viewer) -> bool:
     """Whether the viewer works on the matter, and the reporter was told that the unit reads its location."""
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).first()
     return voice.for_unit and matter is not None and gate.has_permission(viewer, "work", matter)
 
 
-def plant() -> dict[bytes, tuple[Model, str]]:
+def plant_markers() -> dict[bytes, tuple[Model, str]]:
     """A number of its own into each private column of each row."""
     planted: dict[bytes, tuple[Model, str]] = {}
     for label, columns in PRIVATE.items():
@@ -175,7 +176,7 @@ def plant() -> dict[bytes, tuple[Model, str]]:
     return planted
 
 
-def _by_card(name: str) -> Client:
+def _sign_in_by_card(name: str) -> Client:
     client = Client()
     issued = access.issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
 
@@ -184,7 +185,7 @@ def _by_card(name: str) -> Client:
     return client
 
 
-def _with_slip(number: str) -> Client:
+def _sign_in_by_slip(number: str) -> Client:
     client = Client()
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [number]
@@ -192,7 +193,7 @@ def _with_slip(number: str) -> Client:
     return client
 
 
-def visitors() -> dict[str, Client]:
+def sign_in_visitors() -> dict[str, Client]:
     """One of each kind, two residents and two units among them; who may see most stands first."""
     street, gh, yx = (Place.objects.get(path=path) for path in ("BG/", "BG/GH/", "BG/YX/"))
     return {
@@ -204,14 +205,14 @@ def visitors() -> dict[str, Client]:
         "worker elsewhere": signed_in("yx-worker", "worker", yx),
         "unit": signed_in("unit-gh-property", None, gh),
         "other unit": signed_in("unit-water", None, street),
-        "resident": _by_card("王桂芳"),
-        "neighbour": _by_card("李志强"),
-        "slip": _with_slip(NUMBERS["waiting"]),
+        "resident": _sign_in_by_card("王桂芳"),
+        "neighbour": _sign_in_by_card("李志强"),
+        "slip": _sign_in_by_slip(NUMBERS["waiting"]),
         "passer-by": Client(),
     }
 
 
-def everywhere(ground: Ground) -> Iterator[str]:
+def list_all_paths(ground: Ground) -> Iterator[str]:
     """Every page of the walk, and each further address once."""
     reached_routes = set()
     for page in ground.pages:
@@ -223,16 +224,16 @@ def everywhere(ground: Ground) -> Iterator[str]:
     )
     for route, pattern in ALL:
         if route not in reached_routes:
-            yield address(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
+            yield build_url(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
 
 
-def admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]:
+def list_admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]:
     """Those who get as far as the view; that the others learn nothing is `tests/project/test_url_access_by_role.py`."""
     rule = vars(resolve(path.partition("?")[0]).func)["admission"]
     return [visitor for visitor, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
 
 
-def _read(client: Client, path: str, fields: dict[str, object] | None) -> set[bytes] | None:
+def _read_markers(client: Client, path: str, fields: dict[str, object] | None) -> set[bytes] | None:
     """The numbers that stand on a page; None where she gets no page and no number."""
     response = client.post(path, fields) if fields else client.get(path)
     assert response.status_code < 500, path
@@ -242,17 +243,23 @@ def _read(client: Client, path: str, fields: dict[str, object] | None) -> set[by
     return signs if signs or response.status_code == 200 else None
 
 
-def readings(path: str, clients: dict[str, Client], sent: dict[str, object] | None) -> dict[str, set[bytes] | None]:
+def read_markers_by_visitor(
+    path: str, clients: dict[str, Client], sent: dict[str, object] | None
+) -> dict[str, set[bytes] | None]:
     """What each reads there. Where the SCOUTS get the page and see no number, the others ask only in soak."""
-    markers = {visitor: _read(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS and not SOAK}
+    markers = {
+        visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS and not SOAK
+    }
     match = resolve(path.partition("?")[0])
     by_role = not match.kwargs and not vars(match.func)["admission"].everybody  # such as Today: another page for each
     if by_role or any(markers.values()) or set() not in markers.values():
-        markers |= {visitor: _read(clients[visitor], path, sent) for visitor in clients if visitor not in markers}
+        markers |= {
+            visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor not in markers
+        }
     return markers
 
 
-def typing() -> dict[str, dict[str, object]]:
+def build_suggestion_requests() -> dict[str, dict[str, object]]:
     """Return the read-only POSTs that suggest similar matters while somebody types."""
     matter = Matter.objects.get(thread__number=NUMBERS["running"])
     home = Place.objects.get(path=get_community_path(matter.place_path))
@@ -276,25 +283,25 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 @WALK
 @pytest.mark.usefixtures("_unset_paper", "_less_repeated")
 def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Ground) -> None:
-    paths = [path for path in dict.fromkeys(everywhere(ground)) if shape(path)]
-    all_clients = visitors()
-    suggestion_requests = typing()
-    planted = plant()
+    paths = [path for path in dict.fromkeys(list_all_paths(ground)) if identify_page(path)]
+    all_clients = sign_in_visitors()
+    suggestion_requests = build_suggestion_requests()
+    planted = plant_markers()
     cache.clear()
-    before = checksums()
+    before = compute_table_checksums()
 
     viewers = {visitor: client.get("/").wsgi_request.viewer for visitor, client in all_clients.items()}
     sightings: dict[tuple[bytes, str], str] = {}
     for path in (*paths, *suggestion_requests):
         clients = {
             visitor: all_clients[visitor]
-            for visitor in admitted(path, viewers, method="POST" if path in suggestion_requests else "GET")
+            for visitor in list_admitted(path, viewers, method="POST" if path in suggestion_requests else "GET")
         }
-        for visitor, signs in readings(path, clients, suggestion_requests.get(path)).items():
+        for visitor, signs in read_markers_by_visitor(path, clients, suggestion_requests.get(path)).items():
             for sign in planted.keys() & (signs or ()):
                 sightings.setdefault((sign, visitor), path)
 
-    assert {table for table, value in checksums().items() if value != before[table]} <= WRITTEN_BY_READING
+    assert {table for table, value in compute_table_checksums().items() if value != before[table]} <= WRITTEN_BY_READING
 
     readers_by_column: dict[str, set[str]] = {}
     leaks: dict[str, str] = {}
@@ -302,7 +309,7 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
         row, column = planted[sign]
         column_label = f"{row._meta.label}.{column}"
         readers_by_column.setdefault(column_label, set()).add(visitor)
-        if not (may_read(row, viewers[visitor]) or (column == "where" and told_where(row, viewers[visitor]))):
+        if not (may_read(row, viewers[visitor]) or (column == "where" and may_read_location(row, viewers[visitor]))):
             leaks.setdefault(f"{column_label} to {visitor}", path)
 
     assert not leaks, "\n".join(f"{column_label}: {path}" for column_label, path in leaks.items())

@@ -32,10 +32,10 @@ from mulin.operations.serving import worker
 from mulin.portal import context_processors, errors
 from mulin.project.settings import build_database_settings
 from tests.core.jobs import counting_job
-from tests.sounds import upload, wav
+from tests.sounds import build_recording_upload, build_wav
 from tests.trust.outages import lose_commit, make_read_only, refused, standby
-from tests.trust.test_database_busy import carried
-from tests.world import NOON, World, build, photo
+from tests.trust.test_database_busy import read_carried_form
+from tests.world import NOON, World, build_jpeg, build_world
 
 pytestmark = pytest.mark.django_db(transaction=True)
 WORDS = "三楼的扶手松了 <b>"
@@ -43,7 +43,7 @@ WORDS = "三楼的扶手松了 <b>"
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 def open_form(world: World, *, signed_in: bool = False, key: str = "k1") -> tuple[Client, dict[str, Any]]:
@@ -57,14 +57,14 @@ def open_form(world: World, *, signed_in: bool = False, key: str = "k1") -> tupl
 
 
 def pick_photo(colour: str = "olive") -> SimpleUploadedFile:
-    return SimpleUploadedFile("楼道:1.jpg", photo(colour), "image/jpeg")
+    return SimpleUploadedFile("楼道:1.jpg", build_jpeg(colour), "image/jpeg")
 
 
-def list_roles(voice: Voice) -> list[str]:
+def list_attachment_types(voice: Voice) -> list[str]:
     return sorted(kind.partition("/")[0] for kind in voice.thread.attachments.values_list("content_type", flat=True))
 
 
-def read_shown(page: str) -> list[str]:
+def read_textareas(page: str) -> list[str]:
     return [html.unescape(text) for text in re.findall(r"<textarea[^>]*>([^<]*)</textarea>", page)]
 
 
@@ -76,20 +76,22 @@ def test_words_photos_and_recording_outlast_two_failed_tries(
     client, form_values = open_form(world, signed_in=signed_in)
     with outage():
         first_response = client.post(
-            "/say/", form_values | {"photos": [pick_photo(), pick_photo("red")], "recording": upload(wav())}
+            "/say/",
+            form_values
+            | {"photos": [pick_photo(), pick_photo("red")], "recording": build_recording_upload(build_wav())},
         )
 
     with outage():
-        second_response = client.post(*carried(first_response.text))
+        second_response = client.post(*read_carried_form(first_response.text))
     for response in (first_response, second_response):
-        assert (response.status_code, read_shown(response.text)) == (503, [WORDS])
+        assert (response.status_code, read_textareas(response.text)) == (503, [WORDS])
         assert "您的录音已保留" in response.text
         assert "您选择的照片或文件已保留" in response.text
-    assert client.post(*carried(second_response.text)).status_code == 302
+    assert client.post(*read_carried_form(second_response.text)).status_code == 302
 
     voice = Voice.objects.get()
     assert (voice.words.text, voice.speaker) == (WORDS, world.wang if signed_in else None)
-    assert list_roles(voice) == ["audio", "image", "image"]
+    assert list_attachment_types(voice) == ["audio", "image", "image"]
 
 
 @pytest.mark.parametrize("signed_in", [False, True])
@@ -112,7 +114,7 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         assert "不会重复记录" in response.text
 
         stored_despite_error += Voice.objects.count() == nth
-        receipt = client.post(*carried(response.text), follow=True)
+        receipt = client.post(*read_carried_form(response.text), follow=True)
         assert Voice.objects.count() == nth
 
         voice = Voice.objects.latest("pk")
@@ -120,7 +122,7 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         assert any(
             receipts.is_receipt_secret_valid(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
         )
-        assert list_roles(voice) == ["image"]
+        assert list_attachment_types(voice) == ["image"]
 
     assert stored_despite_error >= (2 if stored else 1), "the report's own commit, and the session's after it"
     assert list(checks.run_integrity_checks()) == []
@@ -128,16 +130,16 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
 
 @pytest.mark.parametrize("erased", [False, True])
 def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: World, *, erased: bool) -> None:
-    thread = intake.record_voice(
-        by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door
-    ).voice.thread
+    slip = intake.record_voice(by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door)
+    thread = slip.voice.thread
     with transaction.atomic():
         first, never_again = (
-            attachments.create_attachment(thread, photo(colour), role="photo", now=NOON) for colour in ("red", "navy")
+            attachments.create_attachment(thread, build_jpeg(colour), role="photo", now=NOON)
+            for colour in ("red", "navy")
         )
         transaction.set_rollback(True)
 
-    second = attachments.create_attachment(thread, photo("red"), role="photo", now=NOON)
+    second = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
     if erased:
         attachments.delete_attachment(second, by=world.worker, now=NOON)
 
@@ -180,28 +182,30 @@ def test_a_session_that_cannot_be_saved_is_answered_in_her_language(world: World
 def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: Any) -> None:
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 200_000
     client, form_values = open_form(world)
-    large_photos = [SimpleUploadedFile("a.jpg", photo() + bytes(60_000)) for _one in range(2)]
+    large_photos = [SimpleUploadedFile("a.jpg", build_jpeg() + bytes(60_000)) for _one in range(2)]
     with refused():
-        page = client.post("/say/", form_values | {"photos": large_photos, "recording": upload(wav())}).text
+        page = client.post(
+            "/say/", form_values | {"photos": large_photos, "recording": build_recording_upload(build_wav())}
+        ).text
     assert "您的录音已保留" in page
     assert "您选择的照片或文件已保留" not in page
     assert "如需提交，请重新选择" in page
     assert re.search(r'<input[^>]* type="file" name="photos"[^>]* multiple>', page)
 
-    address, fields = carried(page)
+    address, fields = read_carried_form(page)
     assert client.post(address, fields | {"photos": pick_photo()}).status_code == 302
-    assert list_roles(Voice.objects.get()) == ["audio", "image"]
+    assert list_attachment_types(Voice.objects.get()) == ["audio", "image"]
 
 
 def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: World) -> None:
     client, form_values = open_form(world)
-    refusal = client.post("/say/", form_values | {"kind": "", "recording": upload(wav())})
+    refusal = client.post("/say/", form_values | {"kind": "", "recording": build_recording_upload(build_wav())})
     kept_recording = re.findall(r'name="recording_kept" value="([^"]+)"', refusal.text)[0]
     with refused():
         page = client.post("/say/", form_values | {"recording_kept": kept_recording}).text
-    assert (read_shown(page), "您的录音已保留" in page) == ([WORDS], True)
-    assert client.post(*carried(page)).status_code == 302
-    assert list_roles(Voice.objects.get()) == ["audio"]
+    assert (read_textareas(page), "您的录音已保留" in page) == ([WORDS], True)
+    assert client.post(*read_carried_form(page)).status_code == 302
+    assert list_attachment_types(Voice.objects.get()) == ["audio"]
 
 
 @pytest.mark.parametrize("damaged", ["", "photos:a.jpg:image%2Fjpeg:A", "photos:a.jpg::照片"])
@@ -211,7 +215,7 @@ def test_a_damaged_carried_file_is_a_bad_request(world: World, damaged: str) -> 
     assert not Voice.objects.exists()
 
 
-def test_a_form_without_a_token_promises_nothing_about_twice(world: World) -> None:
+def test_form_without_a_key_does_not_promise_to_be_stored_once(world: World) -> None:
     client, form_values = open_form(world, key="")
     with refused():
         page = client.post("/say/", form_values).text
@@ -259,8 +263,8 @@ def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
 @pytest.mark.parametrize("stored", [True, False])
 @pytest.mark.parametrize("nth", [1, 2, 4], ids=["taking", "first step", "last step"])
 def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored: bool) -> None:
-    counting_job.know()
-    counting_job.ask()
+    counting_job.register_counting_job()
+    counting_job.enqueue_counting_job()
     with lose_commit(nth, stored=stored) as commits:
         try:
             run_next_job(timezone.now)
@@ -269,15 +273,15 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
     assert commits.seen == nth
 
     run_next_job(lambda: timezone.now() + timedelta(minutes=3))
-    assert (Job.objects.get().state, counting_job.counted()) == (State.DONE, [1] * 9)
+    assert (Job.objects.get().state, counting_job.list_row_counts()) == (State.DONE, [1] * 9)
 
 
 @pytest.mark.parametrize("outage", [refused, standby])
 def test_the_worker_and_the_tick_go_on_after_an_outage(
     outage: Callable[[], Any], monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    counting_job.know()
-    counting_job.ask(3)
+    counting_job.register_counting_job()
+    counting_job.enqueue_counting_job(3)
     trouble = outage()
     rests = count(1)
 
@@ -292,11 +296,11 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
             return self.is_set()
 
     monkeypatch.setattr(worker, "MINUTE", 0)
-    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count(100))
+    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count_row(100))
     monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
 
     trouble.__enter__()
     worker.run_worker_loop(Rests())
 
     assert "the tick failed" in caplog.messages
-    assert (Job.objects.get().state, counting_job.counted()) == (State.DONE, [1, 1, 1, 1])
+    assert (Job.objects.get().state, counting_job.list_row_counts()) == (State.DONE, [1, 1, 1, 1])

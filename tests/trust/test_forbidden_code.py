@@ -41,18 +41,18 @@ DANGEROUS = {"eval", "exec", "compile", "__import__"}
 VIEWER_CHECKS = (".build_scope_filter", ".can", ".can_somewhere")
 
 
-def modules() -> list[Path]:
+def list_modules() -> list[Path]:
     return [path for path in sorted(SOURCE.rglob("*.py")) if "migrations" not in path.parts]
 
 
-def named(node: ast.AST) -> str:
+def get_dotted_name(node: ast.AST) -> str:
     """The dotted name of a call or an attribute, as far as it is plain."""
     if isinstance(node, ast.Attribute):
-        return f"{named(node.value)}.{node.attr}"
+        return f"{get_dotted_name(node.value)}.{node.attr}"
     return node.id if isinstance(node, ast.Name) else ""
 
 
-def built(node: ast.AST) -> bool:
+def is_built_at_runtime(node: ast.AST) -> bool:
     """Whether a text is put together while the program runs."""
     if isinstance(node, ast.JoinedStr):
         return any(isinstance(part, ast.FormattedValue) for part in node.values)
@@ -61,48 +61,49 @@ def built(node: ast.AST) -> bool:
     return isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in {"format", "join"}
 
 
-def faults(text: str, where: str) -> Iterator[str]:  # noqa: C901, PLR0912 - a list of what is refused
+def list_forbidden_code(text: str, where: str) -> Iterator[str]:  # noqa: C901, PLR0912 - a list of what is refused
     for node in list_nodes(text):
         if not isinstance(node, CHECKED_NODES):
             continue
-        at = f"{where}:{node.lineno}"
+
+        location = f"{where}:{node.lineno}"
         if isinstance(node, ast.Call):
-            name = named(node.func).rpartition(".")[2]
-            web = not where.startswith(("engines/", "bench/", *SQL))
-            if (
-                name in {"execute", "executemany", "raw", "RawSQL", "extra"}
-                and node.args
-                and web
-                and built(node.args[0])
-            ):
-                yield f"{at} SQL put together"
+            name = get_dotted_name(node.func).rpartition(".")[2]
+            may_not_build_sql = not where.startswith(("engines/", "bench/", *SQL))
+            runs_sql = name in {"execute", "executemany", "raw", "RawSQL", "extra"}
+            if runs_sql and node.args and may_not_build_sql and is_built_at_runtime(node.args[0]):
+                yield f"{location} SQL put together"
+
             if name in {"RawSQL", "extra"}:
-                yield f"{at} {name}"
-            if named(node.func) in DANGEROUS:
-                yield f"{at} {named(node.func)}"
+                yield f"{location} {name}"
+            if get_dotted_name(node.func) in DANGEROUS:
+                yield f"{location} {get_dotted_name(node.func)}"
             if name in {"mark_safe", "SafeString", "SafeText"} and where not in SAFE:
-                yield f"{at} {name}"
-            if name == "format_html" and node.args and built(node.args[0]):
-                yield f"{at} format_html of a text put together"
+                yield f"{location} {name}"
+            if name == "format_html" and node.args and is_built_at_runtime(node.args[0]):
+                yield f"{location} format_html of a text put together"
             if any(word.arg == "shell" and getattr(word.value, "value", False) for word in node.keywords):
-                yield f"{at} shell"
+                yield f"{location} shell"
         elif isinstance(node, ast.Import | ast.ImportFrom):
             names = {getattr(node, "module", "") or "", *(alias.name for alias in node.names)}
-            for bad in {"pickle", "marshal", "shelve", "telnetlib", "ftplib"} & names:
-                yield f"{at} {bad}"
+            for module in {"pickle", "marshal", "shelve", "telnetlib", "ftplib"} & names:
+                yield f"{location} {module}"
+
         if isinstance(node, ast.Name | ast.Attribute | ast.alias):
             word = getattr(node, "attr", "") or getattr(node, "name", "") or getattr(node, "id", "")
             if word == "csrf_exempt" and where not in TOKENLESS:
-                yield f"{at} csrf_exempt"
+                yield f"{location} csrf_exempt"
 
 
 @pytest.mark.once
 def test_nothing_dangerous_in_any_module() -> None:
-    found = [
-        fault for path in modules() for fault in faults(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
+    faults = [
+        fault
+        for path in list_modules()
+        for fault in list_forbidden_code(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
     ]
-    assert not found, "\n".join(found)
-    assert len(modules()) > 2000
+    assert not faults, "\n".join(faults)
+    assert len(list_modules()) > 2000
 
 
 @pytest.mark.parametrize(
@@ -115,7 +116,7 @@ def test_nothing_dangerous_in_any_module() -> None:
     ],
 )  # fmt: skip
 def test_each_would_be_seen(line: str) -> None:
-    assert list(faults(line, "apps/new/views.py"))
+    assert list(list_forbidden_code(line, "apps/new/views.py"))
 
 
 def test_modules_with_a_reason_are_there_and_no_page_is_among_them() -> None:
@@ -126,11 +127,11 @@ def test_modules_with_a_reason_are_there_and_no_page_is_among_them() -> None:
         assert not {"apps", "portal", "views", "desk", "forms.py", "queries"} & set(Path(where).parts)
 
 
-def gated() -> set[str]:
+def list_gated_model_names() -> set[str]:
     return {model.__name__ for model in gate.get_registered_policies()}
 
 
-def ungated(text: str, where: str) -> Iterator[str]:
+def list_ungated_queries(text: str, where: str) -> Iterator[str]:
     """Lists that a page makes straight from a model with a policy, in a function that never asks the gate.
 
     A row found by a key of the visitor's own (her person, her form's token) is hers; a list of all is not.
@@ -138,28 +139,42 @@ def ungated(text: str, where: str) -> Iterator[str]:
     for function in list_nodes(text):
         if not isinstance(function, ast.FunctionDef):
             continue
+
         calls = [node for node in ast.walk(function) if isinstance(node, ast.Call)]
-        asks = {named(call.func) for call in calls}
-        guarded = any(name.startswith("gate.") or name.endswith(VIEWER_CHECKS) for name in asks)
-        handed = {id(call.args[0]) for call in calls if call.args and named(call.func).startswith("gate.")}
+        called_names = {get_dotted_name(call.func) for call in calls}
+        is_guarded = any(name.startswith("gate.") or name.endswith(VIEWER_CHECKS) for name in called_names)
+        gated_call_ids = {
+            id(call.args[0]) for call in calls if call.args and get_dotted_name(call.func).startswith("gate.")
+        }
         for call in calls:
-            parts = named(call.func).split(".")
-            everything = len(parts) == 3 and parts[1] == "objects" and parts[2] in {"all", "order_by"}
-            if everything and parts[0] in gated() and not guarded and id(call) not in handed:
-                yield f"{where}:{call.lineno} {named(call.func)}"
+            parts = get_dotted_name(call.func).split(".")
+            lists_all_rows = len(parts) == 3 and parts[1] == "objects" and parts[2] in {"all", "order_by"}
+            if (
+                lists_all_rows
+                and parts[0] in list_gated_model_names()
+                and not is_guarded
+                and id(call) not in gated_call_ids
+            ):
+                yield f"{where}:{call.lineno} {get_dotted_name(call.func)}"
 
 
 def test_no_page_lists_rows_past_the_gate() -> None:
-    assert {"Voice", "Matter", "Person", "Attachment"} <= gated()
+    assert {"Voice", "Matter", "Person", "Attachment"} <= list_gated_model_names()
     assert all(hasattr(gate.Viewer, name[1:]) for name in VIEWER_CHECKS)
-    pages = [path for path in modules() if {"views", "desk"} & {*path.relative_to(SOURCE).parts, path.stem}]
+
+    pages = [path for path in list_modules() if {"views", "desk"} & {*path.relative_to(SOURCE).parts, path.stem}]
     assert len(pages) > 250
-    found = [
-        fault for path in pages for fault in ungated(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
+
+    faults = [
+        fault
+        for path in pages
+        for fault in list_ungated_queries(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
     ]
-    assert not found, "\n".join(found)
-    assert list(ungated("def page(request):\n    return Voice.objects.all()", "x"))
-    assert not list(ungated("def page(v):\n    return gate.filter_visible(Voice.objects.all(), v, 'list')", "x"))
+    assert not faults, "\n".join(faults)
+    assert list(list_ungated_queries("def page(request):\n    return Voice.objects.all()", "x"))
+    assert not list(
+        list_ungated_queries("def page(v):\n    return gate.filter_visible(Voice.objects.all(), v, 'list')", "x")
+    )
 
 
 def test_every_app_of_ours_is_read() -> None:

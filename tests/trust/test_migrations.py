@@ -38,17 +38,17 @@ REVIEWED: dict[str, str] = {
 TAKES_AWAY = {"RemoveField", "DeleteModel", "RenameField", "RenameModel", "AlterModelTable", "RunSQL"}
 
 
-def later() -> list[Path]:
+def list_later_migrations() -> list[Path]:
     """Every migration that meets a database in use: not the first of its app."""
     return [path for path in sorted(SOURCE.rglob("migrations/0*.py")) if not path.name.startswith("0001")]
 
 
-def text_of(call: ast.Call, word: str) -> str:
+def read_keyword_text(call: ast.Call, word: str) -> str:
     value = next((keyword.value for keyword in call.keywords if keyword.arg == word), None)
     return str(value.value) if isinstance(value, ast.Constant) else ""
 
 
-def risky(text: str) -> Iterator[str]:
+def list_risky_operations(text: str) -> Iterator[str]:
     """Operations that lose data, or that the code of yesterday cannot live with while they run."""
     for node in ast.walk(ast.parse(text)):
         if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute)):
@@ -56,7 +56,7 @@ def risky(text: str) -> Iterator[str]:
 
         name = node.func.attr
         if name in TAKES_AWAY:
-            yield f"{name} {text_of(node, 'name') or text_of(node, 'old_name')}"
+            yield f"{name} {read_keyword_text(node, 'name') or read_keyword_text(node, 'old_name')}"
         elif name in {"AddField", "AlterField"}:
             field = next((keyword.value for keyword in node.keywords if keyword.arg == "field"), None)
             options = {keyword.arg for keyword in field.keywords} if isinstance(field, ast.Call) else set()
@@ -66,7 +66,7 @@ def risky(text: str) -> Iterator[str]:
                 is_text and "blank" in options
             )  # old rows get ""
             if name == "AddField" and not is_many_to_many and not has_value_for_old_rows:
-                yield f"{name} {text_of(node, 'name')}"
+                yield f"{name} {read_keyword_text(node, 'name')}"
 
 
 @pytest.mark.django_db
@@ -88,8 +88,8 @@ def test_every_migration_was_applied() -> None:
 def test_a_later_migration_takes_nothing_away_unseen() -> None:
     operations = [
         f"{path.parent.parent.name}/{path.name}: {operation}"
-        for path in later()
-        for operation in risky(path.read_text("utf-8"))
+        for path in list_later_migrations()
+        for operation in list_risky_operations(path.read_text("utf-8"))
     ]
     assert not set(operations) - set(REVIEWED)
     assert not set(REVIEWED) - set(operations), "a reason for something that is not there"
@@ -109,4 +109,4 @@ def test_a_later_migration_takes_nothing_away_unseen() -> None:
     ],
 )
 def test_each_would_be_seen(line: str, seen: bool) -> None:  # noqa: FBT001
-    assert bool(list(risky(line))) is seen
+    assert bool(list(list_risky_operations(line))) is seen

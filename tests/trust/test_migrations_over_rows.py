@@ -19,8 +19,8 @@ from django.core.management import call_command
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 from mulin.core.records import appendonly, checks
-from tests.project.homes import settle
-settle()
+from tests.project.homes import populate_town
+populate_town()
 tables = connection.introspection.table_names
 def counts():
     with connection.cursor() as cursor:
@@ -43,11 +43,12 @@ print(json.dumps([len(steps), {name: [number, early[name], after[name]] for name
 pytestmark = pytest.mark.django_db
 
 
-def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
+def undo_and_redo_migrations(stay: list[tuple[str, str]], folder: Path) -> int:
     """Undo what comes after these migrations in their apps, and do it again; gives how many that were."""
     with new_home(folder) as home:
-        schema_dump.furnish(home.folder, home.url)
-        steps, tables, findings, missing = json.loads(home.ask(f"STAY = {stay}{BACK_AND_FORTH}").splitlines()[-1])
+        schema_dump.create_home_tables(home.folder, home.url)
+        output = home.ask(f"STAY = {stay}{BACK_AND_FORTH}")
+        steps, tables, findings, missing = json.loads(output.splitlines()[-1])
 
     assert not {name: numbers for name, numbers in tables.items() if len(set(numbers)) > 1}
     assert sum(numbers[0] > 0 for numbers in tables.values()) >= 20, "an empty database proves nothing"
@@ -63,13 +64,13 @@ def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> N
     one, and `voice` comes last.
     """
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", schema_dump.DUMP.read_text("utf-8")))
-    last_change = max(step for step in dumped if step[0] == "voice" and not step[1].endswith("reword_labels"))
-    dumped = [step for step in dumped if step[0] != "voice" or step < last_change]
+    last_change = max(name for app, name in dumped if app == "voice" and not name.endswith("reword_labels"))
+    dumped = [(app, name) for app, name in dumped if app != "voice" or name < last_change]
 
-    assert back_and_forth([*dict(dumped).items()], tmp_path) > 0
+    assert undo_and_redo_migrations([*dict(dumped).items()], tmp_path) > 0
 
 
 @pytest.mark.soak
 def test_every_later_migration_runs_over_rows(tmp_path: Path) -> None:
-    first_migrations = [step for step in MigrationLoader(None).disk_migrations if step[1].startswith("0001")]
-    assert back_and_forth(first_migrations, tmp_path) > 25
+    first_migrations = [(app, name) for app, name in MigrationLoader(None).disk_migrations if name.startswith("0001")]
+    assert undo_and_redo_migrations(first_migrations, tmp_path) > 25

@@ -9,9 +9,9 @@ from urllib.error import URLError
 
 import pytest
 
-from tests.network_guard import Outbound, stays, watched
+from tests.network_guard import Outbound, block_outbound_connections, is_local_address
 from tests.source_code import list_nodes
-from tests.trust.test_forbidden_code import SOURCE, modules
+from tests.trust.test_forbidden_code import SOURCE, list_modules
 
 CLIENTS = {
     "aiohttp", "ftplib", "http.client", "httpx", "imaplib", "poplib", "requests", "smtplib", "socket", "ssl",
@@ -31,7 +31,7 @@ PLUGS = {
 @pytest.mark.parametrize("host", ["192.0.2.1", "2001:db8::1", "example.org", "10.0.0.1", "0.0.0.1"])
 def test_what_leaves_the_machine_is_refused_and_noted(host: str) -> None:
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    with watched() as attempts, socket.socket(family) as client:
+    with block_outbound_connections() as attempts, socket.socket(family) as client:
         with pytest.raises(Outbound):
             client.connect((host, 80))
         with pytest.raises(Outbound):
@@ -40,14 +40,17 @@ def test_what_leaves_the_machine_is_refused_and_noted(host: str) -> None:
 
 
 def test_what_a_library_swallows_is_noted_too() -> None:
-    with watched() as attempts:
+    with block_outbound_connections() as attempts:
         with pytest.raises(URLError):
             urllib.request.urlopen("http://192.0.2.1/", timeout=1)
         assert attempts
 
 
 def test_loopback_and_unix_sockets_stay() -> None:
-    assert all(stays(address) for address in (("127.0.0.1", 1), ("::1", 1, 0, 0), ("localhost", 1), "/run/x", b"\0x"))
+    assert all(
+        is_local_address(address)
+        for address in (("127.0.0.1", 1), ("::1", 1, 0, 0), ("localhost", 1), "/run/x", b"\0x")
+    )
 
     with socket.socket() as server, socket.socket() as client:
         server.bind(("127.0.0.1", 0))
@@ -61,7 +64,7 @@ def test_this_test_runs_under_the_guard(outbound: list[str]) -> None:
     assert outbound.pop() == "('192.0.2.1', 80)"
 
 
-def imported(text: str) -> set[str]:
+def list_imported_modules(text: str) -> set[str]:
     """Every module a text imports, and the packages these lie in."""
     names: set[str] = set()
     for node in list_nodes(text):
@@ -75,7 +78,8 @@ def imported(text: str) -> set[str]:
 @pytest.mark.once
 def test_no_module_has_the_means_to_go_out() -> None:
     clients_by_module = {
-        str(path.relative_to(SOURCE)): CLIENTS & imported(path.read_text("utf-8")) for path in modules()
+        str(path.relative_to(SOURCE)): CLIENTS & list_imported_modules(path.read_text("utf-8"))
+        for path in list_modules()
     }
     assert {module for module, names in clients_by_module.items() if names} == set(PLUGS)
-    assert CLIENTS & imported("from urllib import request")
+    assert CLIENTS & list_imported_modules("from urllib import request")

@@ -10,7 +10,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 PAGE = (ROOT / "docs" / "security.md").read_text(encoding="utf-8")
 
 
-def functions(path: Path) -> set[str]:
+def list_function_names(path: Path) -> set[str]:
     tree = ast.parse(path.read_text(encoding="utf-8"))
     return {node.name for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)}
 
@@ -23,7 +23,7 @@ def test_every_test_it_names_exists() -> None:
     missing = [
         f"{file}::{name}"
         for file, name in named_tests
-        if not (ROOT / file).exists() or (name and name not in functions(ROOT / file))
+        if not (ROOT / file).exists() or (name and name not in list_function_names(ROOT / file))
     ]
     assert not missing
 

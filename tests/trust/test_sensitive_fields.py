@@ -32,8 +32,8 @@ from mulin.operations.backup import creation
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.backup.snapshot import locate_postgres_tool
 from tests import world as worlds
-from tests.core.street_setup import client
-from tests.project.homes import new_home, settle
+from tests.core.street_setup import sign_in_with_role
+from tests.project.homes import new_home, populate_town
 from tests.project.test_url_access_by_role import ALL
 from tests.sample_residents import build_roll
 
@@ -44,19 +44,18 @@ WRONG_ROLES = ("steward", "accountant", "election", "callback", "deputy")
 QUERIES = ("", "?export=csv", "?export=xlsx", "?mark=disabled", "?mark.disabled=yes&export=csv", "?do=remove")
 
 
-def unpack(data: bytes) -> Iterator[bytes]:
+def list_unpacked_contents(data: bytes) -> Iterator[bytes]:
     """The bytes, and whatever is packed in them."""
     yield data
     if data.startswith(b"\x1f\x8b"):
-        yield from unpack(gzip.decompress(data))
+        yield from list_unpacked_contents(gzip.decompress(data))
     elif data.startswith(b"PGDMP"):
-        yield subprocess.run(
-            [locate_postgres_tool("pg_restore"), "--file=-"], input=data, capture_output=True, check=True
-        ).stdout
+        command = [locate_postgres_tool("pg_restore"), "--file=-"]
+        yield subprocess.run(command, input=data, capture_output=True, check=True).stdout
     elif data.startswith(b"PK"):
         with zipfile.ZipFile(io.BytesIO(data)) as archive:
             for name in archive.namelist():
-                yield from unpack(archive.read(name))
+                yield from list_unpacked_contents(archive.read(name))
 
 
 def list_addresses(*keys: object) -> Iterator[str]:
@@ -71,7 +70,7 @@ def list_addresses(*keys: object) -> Iterator[str]:
 @pytest.mark.full
 @pytest.mark.once
 def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
-    world = worlds.build()
+    world = worlds.build_world()
     now = timezone.now()
     roll = build_roll(world)
     wu = update_personal_details(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
@@ -100,11 +99,12 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
 
     addresses = list(list_addresses(wu.uuid, mark.uuid, wu.place.uuid, wu.place.parent.uuid))
 
-    def read(browser: Client) -> set[str]:
+    def find_secrets(browser: Client) -> set[str]:
         printed_texts.clear()
         pages = [browser.post(f"/desk/people/{wu.uuid}/number/show/")]
         for address in addresses:
-            pages.append(page := browser.get(address))
+            page = browser.get(address)
+            pages.append(page)
             if page.status_code == 200 and address.startswith(("/desk/people/", "/desk/buildings/")):
                 pages += [browser.get(address + query) for query in QUERIES[1:]]
 
@@ -112,14 +112,17 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
             for address in ("/desk/people/", "/search/"):
                 assert "吴月娥" not in browser.get(address, {"q": words}).text, (address, words)
 
-        seen = [data for page in pages for data in unpack(page.getvalue())] + [" ".join(printed_texts).encode()]
-        return {sign for sign in secrets if any(sign.encode() in data for data in seen)}
+        contents = [content for page in pages for content in list_unpacked_contents(page.getvalue())]
+        contents.append(" ".join(printed_texts).encode())
+        return {secret for secret in secrets if any(secret.encode() in content for content in contents)}
 
-    assert read(client("worker", world.gh)) >= secrets - {f",{ETHNICITY}"}, "the walk must be able to find them"
+    assert find_secrets(sign_in_with_role("worker", world.gh)) >= secrets - {f",{ETHNICITY}"}, (
+        "the walk must be able to find them"
+    )
 
-    wrong_clients = {role: client(role, world.street) for role in WRONG_ROLES}
+    wrong_clients = {role: sign_in_with_role(role, world.street) for role in WRONG_ROLES}
     wrong_clients |= {
-        "another community": client("secretary", world.yx),
+        "another community": sign_in_with_role("secretary", world.yx),
         "passer-by": Client(),
         "her husband": Client(),
     }
@@ -130,7 +133,9 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
     )
 
     look_count = Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count()
-    assert {role: read(browser) for role, browser in wrong_clients.items()} == {role: set() for role in wrong_clients}
+    assert {role: find_secrets(browser) for role, browser in wrong_clients.items()} == {
+        role: set() for role in wrong_clients
+    }
     assert Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count() == look_count
     assert "吴月娥" not in wrong_clients["steward"].get("/desk/people/?mark=disabled").text
 
@@ -154,10 +159,10 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     transactional_db: None, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    world = worlds.build()
+    world = worlds.build_world()
     now = timezone.now()
     roll = build_roll(world)
-    worker = client("worker", world.gh)
+    worker = sign_in_with_role("worker", world.gh)
     typed_number = "990101193211020015"
     imported_number = "99010119350308028X"
     refused_number = "990101195001010018"
@@ -185,7 +190,7 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
     assert {".data", ".problems"} <= {path.suffix for path in files}
     contents = {"database": dump_database(), "log": caplog.text.encode(), "preview": preview}
-    contents |= {str(path): b"\n".join(unpack(path.read_bytes())) for path in files}
+    contents |= {str(path): b"\n".join(list_unpacked_contents(path.read_bytes())) for path in files}
     assert any("严阿娣".encode() in content for name, content in contents.items() if "backups" in name), (
         "the backup was read"
     )
@@ -209,7 +214,7 @@ print(numbers, Mark.objects.count())
 def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     transactional_db: None, tmp_path: Path
 ) -> None:
-    roll = build_roll(settle().world)
+    roll = build_roll(populate_town().world)
     backup_folder = BackupFolder(tmp_path / "backups")
     now = timezone.now()
     old_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=now - timedelta(hours=1))

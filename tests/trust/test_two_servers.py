@@ -14,9 +14,9 @@ from mulin.apps.voice.models import Voice
 from mulin.core.access.actions.passwords import TRIES
 from mulin.core.access.models import Login
 from mulin.core.records import checks
-from tests.child_processes import environment
+from tests.child_processes import build_child_environment
 from tests.trust.servers import Answer, Visit, server
-from tests.world import build
+from tests.world import build_world
 
 PASSWORD = "院子里有三棵银杏树"
 WRONG = "登录名或密码错误"
@@ -25,7 +25,7 @@ LOCKED = "尝试次数过多"
 
 @pytest.fixture(scope="module")
 def servers(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -> Iterator[tuple[Visit, Visit]]:
-    env = environment(tmp_path_factory.mktemp("servers"))
+    env = build_child_environment(tmp_path_factory.mktemp("servers"))
     with server(env) as first, server(env) as second:
         yield first, second
 
@@ -33,14 +33,14 @@ def servers(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -
 @pytest.mark.django_db(transaction=True)
 def test_the_eleventh_wrong_password_is_locked_wherever_it_is_typed(servers: tuple[Visit, Visit]) -> None:
     """Twelve tries on each of two servers, all at once: ten are looked at, no more; then the right one is refused."""
-    build()
+    build_world()
     tomorrow = timezone.now() + timedelta(days=1)
     Login.objects.filter(username="unit-water").update(password=make_password(PASSWORD), first_until=tomorrow)
-    (first, second) = servers
+    first, second = servers
     pages = []
 
     def guess(number: int) -> None:
-        visit = Visit((first, second)[number % 2].port)
+        visit = Visit(servers[number % 2].port)
         pages.append(visit.send("/in/unit/", {"username": "unit-water", "password": f"falsch {number}"}).text)
 
     threads = [threading.Thread(target=guess, args=(number,)) for number in range(24)]
@@ -65,13 +65,12 @@ def test_the_eleventh_wrong_password_is_locked_wherever_it_is_typed(servers: tup
 @pytest.mark.django_db(transaction=True)
 def test_forty_say_the_same_at_the_same_moment(servers: tuple[Visit, Visit]) -> None:
     """Forty phones send the same words at once, half of them to each server: forty voices, each with its own number."""
-    community = str(build().gh.pk)
-    (one, two) = servers
+    community = str(build_world().gh.pk)
     answers = list[Answer]()
     barrier = threading.Barrier(40)
 
     def speak(number: int) -> None:
-        visit = Visit((one, two)[number % 2].port, source=f"127.0.1.{number + 1}")
+        visit = Visit(servers[number % 2].port, source=f"127.0.1.{number + 1}")
         visit.ask("GET", "/say/")
         barrier.wait()
         answers.append(visit.send("/say/", {"community": community, "words": "路灯坏了", "kind": "complaint"}))

@@ -19,19 +19,24 @@ CACHE = Path("/var/cache/mulin_cluster")
 
 
 def build_parser() -> argparse.ArgumentParser:
-    top = argparse.ArgumentParser(prog="cluster")
-    commands = top.add_subparsers(dest="command", required=True)
+    parser = argparse.ArgumentParser(prog="cluster")
+    commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("configure-cluster", help=f"write this machine's files from {SETTINGS}")
-    one = commands.add_parser("add-street", help="add a street, or do what is still missing of it")
-    one.add_argument("key", help="small letters and digits, like baiguo")
-    one.add_argument("name", help="like 百果街道")
-    one.add_argument("address", help="what people open, like baiguo.example.cn")
-    one.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
-    one.add_argument("--district", action="store_true", help="the district's own installation, which reads the streets")
+
+    street_parser = commands.add_parser("add-street", help="add a street, or do what is still missing of it")
+    street_parser.add_argument("key", help="small letters and digits, like baiguo")
+    street_parser.add_argument("name", help="like 百果街道")
+    street_parser.add_argument("address", help="what people open, like baiguo.example.cn")
+    street_parser.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
+    street_parser.add_argument(
+        "--district", action="store_true", help="the district's own installation, which reads the streets"
+    )
+
     commands.add_parser("trial", help="lose the primary and a server on loopback, and count")
-    one = commands.add_parser("idle", help="measure idle streets on loopback")
-    one.add_argument("--streets", type=int, default=25, choices=range(1, 31), metavar="1..30")
-    return top
+
+    idle_parser = commands.add_parser("idle", help="measure idle streets on loopback")
+    idle_parser.add_argument("--streets", type=int, default=25, choices=range(1, 31), metavar="1..30")
+    return parser
 
 
 def run_add_street(order: Order) -> None:

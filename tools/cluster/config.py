@@ -58,8 +58,11 @@ class Cluster:
 
     def build_url(self, role: str, *, database: str = DATABASE, schema: str = "") -> str:
         hosts = ",".join(server.at(POSTGRES) for server in self.servers)
-        query = "target_session_attrs=read-write&connect_timeout=3" + (f"&schema={schema}" if schema else "")
-        return f"postgresql://{role}:{self.derive(f'role {role}')}@{hosts}/{database}?{query}"
+        query = "target_session_attrs=read-write&connect_timeout=3"
+        if schema:
+            query += f"&schema={schema}"
+        password = self.derive(f"role {role}")
+        return f"postgresql://{role}:{password}@{hosts}/{database}?{query}"
 
 
 def read_env(path: Path) -> dict[str, str]:
@@ -98,9 +101,10 @@ def read_cluster(path: Path) -> tuple[Cluster, Machine]:
 def find_postgres() -> Path:
     """The folder of PostgreSQL's programs."""
     debian_programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: float(path.parts[-3]))
-    if initdb := debian_programs[-1] if debian_programs else shutil.which("initdb"):
-        return Path(initdb).parent
-    raise ClusterError("PostgreSQL is missing. On Debian, as root: deploy/install-cluster-packages")
+    initdb = debian_programs[-1] if debian_programs else shutil.which("initdb")
+    if not initdb:
+        raise ClusterError("PostgreSQL is missing. On Debian, as root: deploy/install-cluster-packages")
+    return Path(initdb).parent
 
 
 def write_file(template: str, target: Path, values: dict[str, str], *, mode: int = 0o644, group: str = "") -> None:

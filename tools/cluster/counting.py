@@ -54,13 +54,14 @@ class Outcome:
             f"acknowledged writes lost: {self.lost} (must be 0)",
             f"doubled: {self.doubled} (must be 0)",
             f"photos readable: {self.photos} of {self.acknowledged}",
-            *(
-                f"seconds until writes work again, {what}: {'never' if pause is None else f'{pause:.1f}'} (goal {GOAL})"
-                for what, pause in self.pauses.items()
-            ),
-            f"mulin verify: {'nothing wrong' if self.verified else 'FAILED'}",
         ]
-        return "\n".join([*lines, "It held." if self.held else "It did NOT hold."])
+        for event, pause in self.pauses.items():
+            seconds = "never" if pause is None else f"{pause:.1f}"
+            lines.append(f"seconds until writes work again, {event}: {seconds} (goal {GOAL})")
+
+        lines.append(f"mulin verify: {'nothing wrong' if self.verified else 'FAILED'}")
+        lines.append("It held." if self.held else "It did NOT hold.")
+        return "\n".join(lines)
 
 
 def count(receipts: Sequence[Receipt], stored: Sequence[Stored], *, kills: dict[str, float], verified: bool) -> Outcome:

@@ -81,7 +81,9 @@ class Processes:
             )  # fmt: skip
 
     def list_members(self, name: str) -> list[int]:
-        heads = [self.running[name].pid, *(find_postmasters(self.data[name]) if name in self.data else [])]
+        heads = [self.running[name].pid]
+        if name in self.data:
+            heads += find_postmasters(self.data[name])
         return list(dict.fromkeys(pid for head in heads for pid in list_family(head)))
 
     def list_all(self) -> list[int]:

@@ -25,9 +25,13 @@ BOUNDARY = "mulin-trial-boundary"
 
 def encode_form(fields: dict[str, str], photo: bytes = b"") -> bytes:
     parts = [(f'name="{name}"', value.encode()) for name, value in fields.items()]
-    parts += [('name="photos"; filename="a.jpg"\r\nContent-Type: image/jpeg', photo)] if photo else []
-    heads = (f"--{BOUNDARY}\r\nContent-Disposition: form-data; {head}\r\n\r\n".encode() + data for head, data in parts)
-    return b"\r\n".join([*heads, f"--{BOUNDARY}--\r\n".encode()])
+    if photo:
+        parts.append(('name="photos"; filename="a.jpg"\r\nContent-Type: image/jpeg', photo))
+
+    sections = [
+        f"--{BOUNDARY}\r\nContent-Disposition: form-data; {head}\r\n\r\n".encode() + content for head, content in parts
+    ]
+    return b"\r\n".join([*sections, f"--{BOUNDARY}--\r\n".encode()])
 
 
 def take_photo() -> bytes:
@@ -51,7 +55,9 @@ class Resident(threading.Thread):
     def ask(self, path: str, body: bytes | None = None) -> tuple[HTTPResponse, bytes]:
         connection = HTTPConnection(self.front, timeout=60, source_address=(f"127.0.0.{10 + self.number}", 0))
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
-        headers |= {"Content-Type": f"multipart/form-data; boundary={BOUNDARY}"} if body else {}
+        if body:
+            headers["Content-Type"] = f"multipart/form-data; boundary={BOUNDARY}"
+
         try:
             connection.request("POST" if body else "GET", path, body, headers)
             response = connection.getresponse()

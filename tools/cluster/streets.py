@@ -90,12 +90,14 @@ def choose_street(key: str, site: str, known: list[Street], *, is_district: bool
         if is_district and street.is_district != (street.key == key):
             raise ClusterError(f"{street.key} is already {'the district' if street.is_district else 'a street'}.")
 
-    new = Street(key, site, max((street.port for street in known), default=FIRST_PORT - 1) + 1, is_district)
-    return next((street for street in known if street.key == key), new)
+    next_port = max((street.port for street in known), default=FIRST_PORT - 1) + 1
+    new_street = Street(key, site, next_port, is_district)
+    return next((street for street in known if street.key == key), new_street)
 
 
 def list_streets(admin: psycopg.Connection) -> list[Street]:
-    return sorted((Street(**json.loads(text)) for (text,) in admin.execute(STREETS) if text), key=lambda one: one.port)
+    streets = [Street(**json.loads(comment)) for (comment,) in admin.execute(STREETS) if comment]
+    return sorted(streets, key=lambda street: street.port)
 
 
 def note_street(admin: psycopg.Connection, street: Street) -> None:
@@ -112,7 +114,8 @@ def create_roles(cluster: Cluster, admin: psycopg.Connection, street: Street) ->
     role = sql.Identifier(street.role)
     with admin.transaction():
         for name, rights in ((street.owner, "NOCREATEDB"), (street.role, "CREATEDB")):  # the nightly drill makes one
-            verifier = admin.pgconn.encrypt_password(cluster.derive(f"role {name}").encode(), name.encode()).decode()
+            password = cluster.derive(f"role {name}")
+            verifier = admin.pgconn.encrypt_password(password.encode(), name.encode()).decode()
             create = sql.SQL("CREATE ROLE {} LOGIN {} PASSWORD {}")
             admin.execute(create.format(sql.Identifier(name), sql.SQL(rights), verifier))
 
@@ -139,7 +142,9 @@ def _run_postgres(cluster: Cluster, role: str, program: str, *words: str) -> Non
 def create_tables(cluster: Cluster, street: Street, cache: Path) -> None:
     """Load empty tables. The migrations take minutes, so they run for the first street only."""
     migrations = sorted(REPOSITORY.glob("src/**/migrations/*.py"))
-    dump = cache / f"{hashlib.sha256(b''.join(map(Path.read_bytes, migrations))).hexdigest()[:16]}.sql"
+    digest = hashlib.sha256(b"".join(map(Path.read_bytes, migrations))).hexdigest()
+    dump = cache / f"{digest[:16]}.sql"
+
     with psycopg.connect(cluster.build_url("postgres"), autocommit=True) as admin:
         if admin.execute("SELECT 1 FROM pg_namespace WHERE nspname = %s", [street.schema]).fetchone():
             return
@@ -191,18 +196,23 @@ def write_settings(cluster: Cluster, machine: Machine, street: Street) -> None:
         unit.mkdir(parents=True, exist_ok=True)
         shutil.copy(REPOSITORY / "deploy" / "outbound.conf", unit)
 
-    if not (settings := machine.path(f"/etc/mulin/{street.key}.env")).exists():
-        write_file("street.env", settings, values, mode=0o640 if user else 0o600, group=user)
-    if not (entry := machine.path(f"/etc/caddy/streets/{street.key}.caddy")).exists():
-        write_file("street.caddy", entry, values)
+    settings_file = machine.path(f"/etc/mulin/{street.key}.env")
+    if not settings_file.exists():
+        write_file("street.env", settings_file, values, mode=0o640 if user else 0o600, group=user)
+
+    caddy_file = machine.path(f"/etc/caddy/streets/{street.key}.caddy")
+    if not caddy_file.exists():
+        write_file("street.caddy", caddy_file, values)
 
 
 def build_environment(machine: Machine, street: Street) -> dict[str, str]:
     """What mulin@.service gives the street's processes, for a machine on loopback."""
     unit = (REPOSITORY / "deploy" / "mulin@.service").read_text(encoding="utf-8").replace("%i", street.key)
-    pairs = " ".join(re.findall(r"(?m)^Environment=(.*)", unit)).replace("=/", f"={machine.root}/").split()
+    assignments = " ".join(re.findall(r"(?m)^Environment=(.*)", unit))
+    pairs = assignments.replace("=/", f"={machine.root}/").split()  # absolute paths move below the machine's root
     settings = read_env(machine.path(f"/etc/mulin/{street.key}.env"))
-    return {"PATH": os.environ.get("PATH", ""), **dict(pair.split("=", 1) for pair in pairs), **settings}
+    unit_variables = dict(pair.split("=", 1) for pair in pairs)
+    return {"PATH": os.environ.get("PATH", ""), **unit_variables, **settings}
 
 
 def run_mulin(machine: Machine, street: Street, *words: str, given: str = "") -> str:

@@ -33,8 +33,8 @@ from mulin.core.access.models import Login
 from mulin.core.jobs.running import run_next_job
 from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.care.town import YES, helps, needs, paired, person
-from tests.world import NOON, photo
+from tests.apps.care.town import YES, add_neighbour, enlist_as_helper, pair_everybody, record_need
+from tests.world import NOON, build_jpeg
 
 WORKER = "care.work"
 HELPERS_SIDE = "care.work or helper"
@@ -50,23 +50,25 @@ UNCHECKED = {
 }
 
 
-def list_both(s: Scene) -> None:
-    s.now = NOON
-    needs(s.world.wang, s.worker)
-    helps(s.world.li, s.worker)
-    s.party("household", s.world.wang)
-    s.party("helper", s.world.li)
+def list_household_and_helper(scene: Scene) -> None:
+    scene.now = NOON
+    record_need(scene.world.wang, scene.worker)
+    enlist_as_helper(scene.world.li, scene.worker)
+    scene.party("household", scene.world.wang)
+    scene.party("helper", scene.world.li)
 
 
-def pair_both(s: Scene) -> Pair:
-    list_both(s)
-    return paired(s.world)[0]
+def pair_household_and_helper(s: Scene) -> Pair:
+    list_household_and_helper(s)
+    return pair_everybody(s.world)[0]
 
 
-def arrange(s: Scene, pair: Pair) -> Visit:
+def arrange_visit(scene: Scene, pair: Pair) -> Visit:
     """Plan a visit, and move the clock to its start."""
-    visit = visits.plan_visit(pair=pair, starts_at=s.now + timedelta(days=1), minutes=60, service="company", **s.system)
-    s.wait(days=1)
+    visit = visits.plan_visit(
+        pair=pair, starts_at=scene.now + timedelta(days=1), minutes=60, service="company", **scene.system
+    )
+    scene.wait(days=1)
     return visit
 
 
@@ -122,15 +124,16 @@ def test_listing_households_and_helpers(s: Scene) -> None:
     }
 )
 def test_pairing_and_parting(s: Scene) -> None:
-    list_both(s)
+    list_household_and_helper(s)
     do = partial(s.do, by=s.worker)
     path = s.world.gh.path
     do(pairing_job.enqueue_pairing_job, path=s.world.street.path, by=s.clerk)
-    do(pairing.discard_pairing_run, run=do(pairing.create_pairing_run, path=path))
-    do(
-        pair_ending.withdraw_proposed_pair,
-        pair=do(pairing.adopt_pairing_run, run=pairing.create_pairing_run(path=path, **s.system))[0],
-    )
+    discarded_run = do(pairing.create_pairing_run, path=path)
+    do(pairing.discard_pairing_run, run=discarded_run)
+
+    adopted_run = pairing.create_pairing_run(path=path, **s.system)
+    proposed_pairs = do(pairing.adopt_pairing_run, run=adopted_run)
+    do(pair_ending.withdraw_proposed_pair, pair=proposed_pairs[0])
 
     (pair,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path=path, **s.system), by=s.worker, now=s.now)
     do(pairing.answer_proposed_pair, pair=pair, side="helper", yes=True)
@@ -147,8 +150,8 @@ def test_pairing_and_parting(s: Scene) -> None:
 
 
 @who_may({})
-def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
-    list_both(s)
+def test_pairing_job_checks_its_requester_again_when_it_runs(s: Scene) -> None:
+    list_household_and_helper(s)
     login = Login.objects.get(username=s.worker.name)
     for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where the worker works by the time the job runs
         pairing_job.enqueue_pairing_job(path=s.world.gh.path, by=s.worker, now=s.now)
@@ -173,11 +176,12 @@ def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
 )
 def test_visits(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    pair = pair_both(s)
+    pair = pair_household_and_helper(s)
     tomorrow = s.now + timedelta(days=1)
-    do(visits.cancel_visit, visit=do(visits.plan_visit, pair=pair, starts_at=tomorrow, minutes=60, service="company"))
+    visit = do(visits.plan_visit, pair=pair, starts_at=tomorrow, minutes=60, service="company")
+    do(visits.cancel_visit, visit=visit)
 
-    visit = do(visits.begin_visit, visit=arrange(s, pair), how="code")
+    visit = do(visits.begin_visit, visit=arrange_visit(s, pair), how="code")
     s.wait(hours=1)
     do(visits.end_visit, visit=visit, outcome="well")
     s.party("recorder", s.worker)
@@ -185,12 +189,12 @@ def test_visits(s: Scene) -> None:
     do(visits.confirm_or_deny_visit, visit=visit, happened=False, allowed="care.confirm or household but not helper")
     do(visits.undo_visit_denial, visit=visit, by=s.colleague)
 
-    visit = do(visits.record_door_code_scan, visit=arrange(s, pair), outcome="")
+    visit = do(visits.record_door_code_scan, visit=arrange_visit(s, pair), outcome="")
     do(visits.end_visit_retroactively, visit=visit, left_at=s.wait(hours=1), outcome="thing")
     visit.refresh_from_db()
     do(visits.mark_visit_followed_up, visit=visit)
     do(visits.mark_visit_followed_up, visit=visit, allowed=WORKER)  # its follow-up, which checks too, is done by now
-    do(visits.begin_visit, visit=arrange(s, pair), how=Visit.How.SLIP, allowed="care.work but not helper")
+    do(visits.begin_visit, visit=arrange_visit(s, pair), how=Visit.How.SLIP, allowed="care.work but not helper")
 
 
 @who_may(
@@ -207,21 +211,18 @@ def test_visits(s: Scene) -> None:
 )
 def test_the_week_on_paper_and_absences(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    pair = pair_both(s)
-    (visit,) = do(
-        weekly_visits.plan_weekly_visits, agreed=[weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")]
-    )
-    do(
-        weekly_visits.record_paper_visit_reports,
-        slips=[weekly_visits.VisitSlip(visit, visit.starts_at, s.wait(days=1, hours=1), "nobody", signed=False)],
-    )
+    pair = pair_household_and_helper(s)
+    agreed_visit = weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")
+    (visit,) = do(weekly_visits.plan_weekly_visits, agreed=[agreed_visit])
+    slip = weekly_visits.VisitSlip(visit, visit.starts_at, s.wait(days=1, hours=1), "nobody", signed=False)
+    do(weekly_visits.record_paper_visit_reports, slips=[slip])
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
     do(follow_ups.record_follow_up_result, row=FollowUp.objects.get(), result="spoke")
 
-    other_helper = helps(person(s.world, "赵义工"), s.worker)
+    other_helper = enlist_as_helper(add_neighbour(s.world, "赵义工"), s.worker)
     do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=s.world.wang)
-    distant_person = person(s.world, "银杏里的阿婆", community="YX")
-    needs(distant_person, s.clerk)
+    distant_person = add_neighbour(s.world, "银杏里的阿婆", community="YX")
+    record_need(distant_person, s.clerk)
     two_places = {"allowed": "care.work and care.work elsewhere", "by": s.clerk}
     do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=distant_person, **two_places)
 
@@ -250,11 +251,12 @@ def test_contacts_and_emergencies(s: Scene) -> None:
         "role": Contact.Role.values[0],
         "name": "小周",
         "phone": "000-1234",
-        "photo": photo(),
+        "photo": build_jpeg(),
         "agreed": True,
     }
     contact = do(contacts.appoint_contact, place=s.world.gh, **contact_details)
-    do(contacts.mark_contact_request_answered, asked=do(contacts.create_contact_request, contact=contact, person=wang))
+    contact_request = do(contacts.create_contact_request, contact=contact, person=wang)
+    do(contacts.mark_contact_request_answered, asked=contact_request)
     do(contacts.delete_contact_photo, contact=contact)
     do(contacts.end_contact_appointment, contact=contact)
 
@@ -274,7 +276,7 @@ def test_contacts_and_emergencies(s: Scene) -> None:
 )
 def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    pair = pair_both(s)
+    pair = pair_household_and_helper(s)
     next_follow_up = do(
         follow_up_outcomes.report_resident_missing,
         row=follow_ups.create_follow_up("nobody", pair, s.now),

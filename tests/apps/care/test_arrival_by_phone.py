@@ -18,10 +18,8 @@ def test_only_staff_of_the_place_record_an_arrival():
     for role, viewer in town.viewers.items():
         visit = town.make(Visit, pair=pair, state="planned", planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
         with suppress(Http404):
-            assert (
-                dispatch_pair_button(pair=pair, data=QueryDict(f"do=begin&visit={visit.uuid}"), by=viewer, now=NOW)
-                == "已登记到达。"
-            )
+            data = QueryDict(f"do=begin&visit={visit.uuid}")
+            assert dispatch_pair_button(pair=pair, data=data, by=viewer, now=NOW) == "已登记到达。"
             recording_roles.add(role)
 
         visit.refresh_from_db()

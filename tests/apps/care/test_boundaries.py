@@ -9,7 +9,7 @@ from mulin.apps.care.actions import absence, emergency, visits
 from mulin.apps.care.models import Assessment, FollowUp, Helper, Pair, Run, Visit
 from mulin.apps.care.queries import pairs, weekly_visits
 from mulin.core.records import figures, retention
-from tests.apps.care.town import by_card, needs, person, seen_by, tasks
+from tests.apps.care.town import add_neighbour, build_card_viewer, list_tasks_of_kind, record_need, sign_in_by_card
 from tests.boundary_values import day, moment, refusal_of
 from tests.browsing import Page
 from tests.world import NOON, World
@@ -17,67 +17,74 @@ from tests.world import NOON, World
 pytestmark = pytest.mark.django_db
 
 
-def plan(world: World, pair: Pair, starts: str, minutes: int = 60) -> Visit:
+def plan_visit_at(world: World, pair: Pair, starts: str, minutes: int = 60) -> Visit:
     return visits.plan_visit(
         pair=pair, starts_at=moment(starts), minutes=minutes, service="company", by=world.worker, now=NOON
     )
 
 
-def begin(world: World, visit: Visit, now: str) -> Visit:
-    return visits.begin_visit(visit=visit, how="code", by=seen_by(world.li), now=moment(now))
+def begin_visit_at(world: World, visit: Visit, now: str) -> Visit:
+    return visits.begin_visit(visit=visit, how="code", by=build_card_viewer(world.li), now=moment(now))
 
 
-def end(world: World, visit: Visit, now: str, outcome: str = "well") -> Visit:
-    return visits.end_visit(visit=visit, outcome=outcome, by=seen_by(world.li), now=moment(now))
+def end_visit_at(world: World, visit: Visit, now: str, outcome: str = "well") -> Visit:
+    return visits.end_visit(visit=visit, outcome=outcome, by=build_card_viewer(world.li), now=moment(now))
 
 
-def next_due() -> str:
+def get_next_due_day() -> str:
     return str(Pair.objects.get().next_due)
 
 
-def due_days(world: World, kind: str, now: str) -> list[str]:
-    return [str(task.due) for task in tasks(world.worker, kind, moment(now))]
+def list_task_due_days(world: World, kind: str, now: str) -> list[str]:
+    return [str(task.due) for task in list_tasks_of_kind(world.worker, kind, moment(now))]
 
 
-def is_listed(world: World, which: str, *days: str) -> list[bool]:
-    return [pairs.select_pairs_for_staff_list(world.worker, which, day(day_text)).exists() for day_text in days]
+def is_listed(world: World, tab: str, *days: str) -> list[bool]:
+    return [pairs.select_pairs_for_staff_list(world.worker, tab, day(day_text)).exists() for day_text in days]
 
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
     starts = ("2026-03-02 12:00", "2026-03-02 12:01", "2026-06-02 12:01", "2026-06-02 12:00")
-    assert ["今后三个月内" in refusal_of(plan, world, pair, start) for start in starts] == [True, False, True, False]
+    assert ["今后三个月内" in refusal_of(plan_visit_at, world, pair, start) for start in starts] == [
+        True,
+        False,
+        True,
+        False,
+    ]
 
     lengths = {9: "2026-03-03 09:00", 10: "2026-03-04 09:00", 480: "2026-03-05 09:00", 481: "2026-03-06 09:00"}
-    assert [minutes for minutes, start in lengths.items() if not refusal_of(plan, world, pair, start, minutes)] == [
-        10,
-        480,
-    ]
+    assert [
+        minutes for minutes, start in lengths.items() if not refusal_of(plan_visit_at, world, pair, start, minutes)
+    ] == [10, 480]
     assert Visit.objects.count() == 4
 
 
 def test_a_visit_begins_on_its_day_ends_within_twelve_hours_and_sets_the_next_due_day(world: World, pair: Pair) -> None:
-    visit = plan(world, pair, "2026-03-04 19:00")
+    visit = plan_visit_at(world, pair, "2026-03-04 19:00")
 
     for now in ("2026-03-03 23:59", "2026-03-05 00:00"):
-        assert refusal_of(begin, world, visit, now) == "这次走访不在今天。"
+        assert refusal_of(begin_visit_at, world, visit, now) == "这次走访不在今天。"
 
-    begin(world, visit, "2026-03-04 19:00")
-    assert "不能早于到达时间" in refusal_of(end, world, visit, "2026-03-04 18:59")
-    assert "已超过签退时间" in refusal_of(end, world, visit, "2026-03-05 07:01")
-    assert next_due() == "2026-03-09"
+    begin_visit_at(world, visit, "2026-03-04 19:00")
+    assert "不能早于到达时间" in refusal_of(end_visit_at, world, visit, "2026-03-04 18:59")
+    assert "已超过签退时间" in refusal_of(end_visit_at, world, visit, "2026-03-05 07:01")
+    assert get_next_due_day() == "2026-03-09"
 
-    end(world, visit, "2026-03-05 07:00")
-    assert (next_due(), due_days(world, "care.confirm", "2026-03-05 08:00")) == ("2026-03-12", ["2026-03-08"])
+    end_visit_at(world, visit, "2026-03-05 07:00")
+    assert (get_next_due_day(), list_task_due_days(world, "care.confirm", "2026-03-05 08:00")) == (
+        "2026-03-12",
+        ["2026-03-08"],
+    )
 
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=world.colleague, now=moment("2026-03-06 07:00"))
-    assert next_due() == "2026-03-06"
+    assert get_next_due_day() == "2026-03-06"
 
 
 def test_a_worker_records_a_forgotten_end_of_up_to_eight_hours(world: World, pair: Pair) -> None:
-    visit = begin(world, plan(world, pair, "2026-03-04 09:00"), "2026-03-04 09:00")
+    visit = begin_visit_at(world, plan_visit_at(world, pair, "2026-03-04 09:00"), "2026-03-04 09:00")
 
-    def end_late(left: str, now: str) -> str:
-        times = {"left_at": moment(f"2026-03-04 {left}"), "now": moment(f"2026-03-04 {now}")}
+    def end_late(left_time: str, now: str) -> str:
+        times = {"left_at": moment(f"2026-03-04 {left_time}"), "now": moment(f"2026-03-04 {now}")}
         return refusal_of(visits.end_visit_retroactively, visit=visit, outcome="well", by=world.worker, **times)
 
     assert "不能早于到达时间" in end_late("09:00", "18:00")
@@ -86,10 +93,8 @@ def test_a_worker_records_a_forgotten_end_of_up_to_eight_hours(world: World, pai
     assert end_late("17:00", "17:00") == ""
 
 
-def test_a_helper_is_rung_an_hour_after_the_agreed_length_and_the_visit_lapses_after_twelve(
-    world: World, pair: Pair
-) -> None:
-    begin(world, plan(world, pair, "2026-03-04 09:00", 90), "2026-03-04 09:10")
+def test_open_visit_gets_a_follow_up_after_an_hour_and_lapses_after_twelve(world: World, pair: Pair) -> None:
+    begin_visit_at(world, plan_visit_at(world, pair, "2026-03-04 09:00", 90), "2026-03-04 09:10")
     for now, follow_up_count, state in (
         ("11:40", 0, "begun"),
         ("11:41", 1, "begun"),
@@ -102,36 +107,29 @@ def test_a_helper_is_rung_an_hour_after_the_agreed_length_and_the_visit_lapses_a
 
 
 def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World, pair: Pair) -> None:
-    plan(world, pair, "2026-03-04 06:00")
+    plan_visit_at(world, pair, "2026-03-04 06:00")
 
-    assert [due_days(world, "care.slip", now) for now in ("2026-03-04 06:59", "2026-03-04 07:00")] == [
-        [],
-        ["2026-03-10"],
-    ]
-    assert [
+    due_days = [list_task_due_days(world, "care.slip", now) for now in ("2026-03-04 06:59", "2026-03-04 07:00")]
+    assert due_days == [[], ["2026-03-10"]]
+
+    upcoming_counts = [
         weekly_visits.select_upcoming_visits(world.worker, moment(now)).count()
         for now in ("2026-03-04 05:59", "2026-03-04 06:00")
-    ] == [
-        1,
-        0,
     ]
+    assert upcoming_counts == [1, 0]
+
     assert [visits.cancel_lapsed_visits(now=moment(now)) for now in ("2026-03-11 06:00", "2026-03-11 06:01")] == [0, 1]
 
 
 def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(world: World, pair: Pair) -> None:
-    assert [
-        weekly_visits.select_pairs_needing_visit_planned(world.worker, day(on)).count()
-        for on in ("2026-03-01", "2026-03-02")
-    ] == [
-        0,
-        1,
+    unplanned_counts = [
+        weekly_visits.select_pairs_needing_visit_planned(world.worker, day(day_text)).count()
+        for day_text in ("2026-03-01", "2026-03-02")
     ]
-    assert is_listed(world, "soon", "2026-03-05", "2026-03-06", "2026-03-09", "2026-03-10") == [
-        False,
-        True,
-        True,
-        False,
-    ]
+    assert unplanned_counts == [0, 1]
+
+    listed_as_soon = is_listed(world, "soon", "2026-03-05", "2026-03-06", "2026-03-09", "2026-03-10")
+    assert listed_as_soon == [False, True, True, False]
     assert is_listed(world, "late", "2026-03-09", "2026-03-10") == [False, True]
     assert is_listed(world, "long", "2026-03-16", "2026-03-17") == [False, True]
     assert pairs.count_managed_pairs(world.worker, day("2026-03-10")) == pairs.PairCounts(
@@ -145,31 +143,37 @@ def test_assessment_and_training_are_listed_30_days_and_a_task_14_days_before_th
     Pair.objects.update(next_due=day("2026-12-01"))
 
     assert is_listed(world, "soon", "2026-07-01", "2026-07-02") == [False, True]
-    assert [due_days(world, "care.assess", now) for now in ("2026-07-17 23:59", "2026-07-18")] == [[], ["2026-08-01"]]
+    assert [list_task_due_days(world, "care.assess", now) for now in ("2026-07-17 23:59", "2026-07-18")] == [
+        [],
+        ["2026-08-01"],
+    ]
 
     Helper.objects.update(trained_until=day("2026-06-01"))
     assert is_listed(world, "soon", "2026-05-01", "2026-05-02") == [False, True]
-    assert [due_days(world, "care.training", now) for now in ("2026-05-17 23:59", "2026-05-18")] == [[], ["2026-06-01"]]
+    assert [list_task_due_days(world, "care.training", now) for now in ("2026-05-17 23:59", "2026-05-18")] == [
+        [],
+        ["2026-06-01"],
+    ]
 
 
 def test_a_new_assessment_brings_the_next_visit_forward_but_never_puts_it_off(world: World, pair: Pair) -> None:
     for interval_days, due in ((30, "2026-03-09"), (3, "2026-03-05")):
-        needs(world.wang, world.worker, every=interval_days)
-        assert next_due() == due
+        record_need(world.wang, world.worker, every=interval_days)
+        assert get_next_due_day() == due
 
 
 def test_a_helper_is_to_be_found_within_a_week_and_the_riskiest_household_is_first(world: World) -> None:
-    needs(world.wang, world.worker, risk=2)
-    needs(world.li, world.worker, risk=3)
+    record_need(world.wang, world.worker, risk=2)
+    record_need(world.li, world.worker, risk=3)
 
     assert [assessment.person for assessment in pairs.select_unpaired_assessments(world.worker)] == [
         world.li,
         world.wang,
     ]
-    assert due_days(world, "care.alone", "2026-03-03") == ["2026-03-09"] * 2
+    assert list_task_due_days(world, "care.alone", "2026-03-03") == ["2026-03-09"] * 2
 
 
-def go_away(world: World, first: str, last: str) -> str:
+def try_recording_absence(world: World, first: str, last: str) -> str:
     days = {"first_on": day(first), "last_on": day(last)}
     return refusal_of(absence.record_helper_absence, helper=Helper.objects.get(), by=world.worker, now=NOON, **days)
 
@@ -178,9 +182,9 @@ def test_a_helpers_new_first_day_keeps_the_last_day_that_a_worker_entered(
     world: World, pair: Pair, time_machine: TimeMachineFixture
 ) -> None:
     time_machine.move_to(NOON, tick=True)
-    go_away(world, "2026-03-05", "2026-03-10")
-    stale_page = Page(by_card(pair.helper.person), "/help/away/")
-    go_away(world, "2026-03-05", "2026-03-20")
+    try_recording_absence(world, "2026-03-05", "2026-03-10")
+    stale_page = Page(sign_in_by_card(pair.helper.person), "/help/away/")
+    try_recording_absence(world, "2026-03-05", "2026-03-20")
 
     stale_page.submit(first_on="2026-03-06")
 
@@ -188,17 +192,20 @@ def test_a_helpers_new_first_day_keeps_the_last_day_that_a_worker_entered(
 
 
 def test_an_absence_reaches_183_days_each_way(world: World, pair: Pair) -> None:
-    assert "结束日期不能早于开始日期" in go_away(world, "2026-03-05", "2026-03-04")
-    assert "半年以内" in go_away(world, "2026-03-01", "2026-03-01")
-    assert "半年以内" in go_away(world, "2026-03-02", "2026-09-02")
-    assert "开始日期过早" in go_away(world, "2025-08-30", "2026-03-02")
-    assert [go_away(world, "2026-03-02", "2026-03-02"), go_away(world, "2025-08-31", "2026-09-01")] == ["", ""]
+    assert "结束日期不能早于开始日期" in try_recording_absence(world, "2026-03-05", "2026-03-04")
+    assert "半年以内" in try_recording_absence(world, "2026-03-01", "2026-03-01")
+    assert "半年以内" in try_recording_absence(world, "2026-03-02", "2026-09-02")
+    assert "开始日期过早" in try_recording_absence(world, "2025-08-30", "2026-03-02")
+    assert [
+        try_recording_absence(world, "2026-03-02", "2026-03-02"),
+        try_recording_absence(world, "2025-08-31", "2026-09-01"),
+    ] == ["", ""]
 
 
 def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world: World, pair: Pair) -> None:
     for starts in ("2026-03-09 23:00", "2026-03-10 00:00", "2026-03-12 23:00", "2026-03-13 00:00"):
-        plan(world, pair, starts)
-    go_away(world, "2026-03-10", "2026-03-12")
+        plan_visit_at(world, pair, starts)
+    try_recording_absence(world, "2026-03-10", "2026-03-12")
     states = Visit.objects.order_by("starts_at").values_list("state", flat=True)
 
     assert list(states) == ["planned", "cancelled", "cancelled", "planned"]
@@ -209,7 +216,7 @@ def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world
 
 
 def test_visits_are_published_from_ten_households_on_with_both_days_counted(world: World, pair: Pair) -> None:
-    def record(home: Pair, ended: str) -> None:
+    def record(visited_pair: Pair, ended: str) -> None:
         ended_at = moment(ended)
         times = {
             "planned_at": NOON,
@@ -218,12 +225,14 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
             "began_at": NOON,
             "ended_at": ended_at,
         }
-        Visit.objects.create(pair=home, state="confirmed", recorder="a", confirmer="b", **times)
+        Visit.objects.create(pair=visited_pair, state="confirmed", recorder="a", confirmer="b", **times)
 
     for ended in ("2026-03-31 23:59", "2026-04-01 00:00", "2026-04-02 09:00", "2026-05-01 00:00"):
         record(pair, ended)
     for number in range(9):
-        home = Pair.objects.create(helper=pair.helper, person=person(world, f"邻居{number}"), walk=60, made_at=NOON)
+        home = Pair.objects.create(
+            helper=pair.helper, person=add_neighbour(world, f"邻居{number}"), walk=60, made_at=NOON
+        )
         record(home, "2026-04-15 09:00" if number else "2026-04-30 23:59")
 
     counts = [
@@ -249,9 +258,7 @@ def test_how_long_records_of_care_are_kept(world: World, pair: Pair) -> None:
     last_days = {"emergencies": "2027-03-03", "runs": "2028-03-02", "pairs": "2056-03-02", "assessments": "2056-03-02"}
     for name, last_day in last_days.items():
         category = retention.find_retention_category(f"care.{name}")
-        assert [
-            len(retention.list_expired_rows(category, now=moment(f"{last_day} {at}"))) for at in ("12:00", "12:01")
-        ] == [
-            0,
-            1,
-        ], name
+        expired_counts = [
+            len(retention.list_expired_rows(category, now=moment(f"{last_day} {time}"))) for time in ("12:00", "12:01")
+        ]
+        assert expired_counts == [0, 1], name

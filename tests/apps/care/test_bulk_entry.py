@@ -22,9 +22,9 @@ from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import helps, needs, paired, person
+from tests.apps.care.town import add_neighbour, enlist_as_helper, pair_everybody, record_need
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 TODAY = to_local_date(NOON)
@@ -33,31 +33,30 @@ HOUR = timedelta(hours=1)
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
-def told() -> Iterator[list[HelpGiven]]:
+def confirmed_help() -> Iterator[list[HelpGiven]]:
     given_help: list[HelpGiven] = []
     with event_bus._handlers.override({HelpConfirmed: (lambda event: given_help.extend(event.given),)}):
         yield given_help
 
 
-def two(world: World) -> list[Pair]:
+def create_two_pairs(world: World) -> list[Pair]:
     """Pair one helper with two households."""
-    needs(world.wang, world.worker, risk=4)
-    needs(person(world, "周阿婆"), world.worker)
-    helps(world.li, world.worker, capacity=2, slots=["week-pm"])
-    return paired(world)
+    record_need(world.wang, world.worker, risk=4)
+    record_need(add_neighbour(world, "周阿婆"), world.worker)
+    enlist_as_helper(world.li, world.worker, capacity=2, slots=["week-pm"])
+    return pair_everybody(world)
 
 
 def test_slips_that_came_back_begin_the_pairs_both_sides_signed(world: World) -> None:
-    needs(world.wang, world.worker)
-    needs(person(world, "周阿婆"), world.worker)
-    helps(world.li, world.worker, capacity=2)
-    first_pair, second_pair = pairing.adopt_pairing_run(
-        run=pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON), by=world.worker, now=NOON
-    )
+    record_need(world.wang, world.worker)
+    record_need(add_neighbour(world, "周阿婆"), world.worker)
+    enlist_as_helper(world.li, world.worker, capacity=2)
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    first_pair, second_pair = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     willing = {str(first_pair.uuid): ["home", "helper"], str(second_pair.uuid): ["home"]}
 
     with pytest.raises(Http404):
@@ -71,8 +70,8 @@ def test_slips_that_came_back_begin_the_pairs_both_sides_signed(world: World) ->
     assert pairing.record_pair_agreements(willing=willing, by=world.worker, now=later(hours=1)) == 0, "typed in twice"
 
 
-def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> None:
-    pairs = two(world)
+def test_suggested_visit_times_suit_the_helper_and_do_not_overlap(world: World) -> None:
+    pairs = create_two_pairs(world)
     suggestions = weekly_visits_queries.suggest_visit_times(pairs, TODAY)
 
     assert len({suggestion.starts_at for suggestion in suggestions}) == 2
@@ -95,8 +94,10 @@ def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> N
     assert not weekly_visits_queries.select_pairs_needing_visit_planned(world.worker, TODAY).exists()
 
 
-def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: World, told: list[HelpGiven]) -> None:
-    pairs = two(world)
+def test_signed_slip_counts_at_once_and_unsigned_slip_needs_confirmation(
+    world: World, confirmed_help: list[HelpGiven]
+) -> None:
+    pairs = create_two_pairs(world)
     start = later(days=1)
     agreed_visits = [AgreedVisit(pair, start + number * HOUR, "company") for number, pair in enumerate(pairs)]
     first_visit, second_visit = weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)
@@ -115,13 +116,10 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
     ):
         with pytest.raises(Refusal, match=message):
             weekly_visits.record_paper_visit_reports(slips=wrong_slips, by=world.worker, now=entered_at)
-    assert (
-        weekly_visits.record_paper_visit_reports(
-            slips=[slip(first_visit, 0, 55), slip(second_visit, 60, 100, signed=False)], by=world.worker, now=entered_at
-        )
-        == 1
-    )
-    assert [(help_.served, help_.confirmer, help_.recorder) for help_ in told] == [
+
+    slips = [slip(first_visit, 0, 55), slip(second_visit, 60, 100, signed=False)]
+    assert weekly_visits.record_paper_visit_reports(slips=slips, by=world.worker, now=entered_at) == 1
+    assert [(help_.served, help_.confirmer, help_.recorder) for help_ in confirmed_help] == [
         (str(pairs[0].person.uuid), str(pairs[0].person.uuid), visits.get_actor_uuid(world.worker))
     ]
 
@@ -135,7 +133,7 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
     assert not weekly_visits.record_paper_visit_reports(
         slips=[slip(first_visit, 0, 55)], by=world.worker, now=entered_at
     ), "the same slip at another desk"
-    assert len(told) == 2
+    assert len(confirmed_help) == 2
     assert not list(checks.run_integrity_checks())
 
     Visit.objects.filter(pk=first_visit.pk).update(
@@ -145,7 +143,7 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
 
 
 def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
-    (pair, _other) = two(world)
+    (pair, _other) = create_two_pairs(world)
     (visit,) = weekly_visits.plan_weekly_visits(
         agreed=[AgreedVisit(pair, later(days=1), "company")], by=world.worker, now=NOON
     )
@@ -157,7 +155,7 @@ def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
 
 
 def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) -> None:
-    first_pair, second_pair = two(world)
+    first_pair, second_pair = create_two_pairs(world)
     hours = ((first_pair, 24), (second_pair, 27))
     earlier_visit, later_visit = weekly_visits.plan_weekly_visits(
         agreed=[AgreedVisit(pair, later(hours=hour), "company") for pair, hour in hours], by=world.worker, now=NOON
@@ -184,7 +182,8 @@ def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) ->
 
 def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(world: World, time_machine) -> None:
     agreed_visits = [
-        AgreedVisit(pair, later(hours=hour), "company") for pair, hour in zip(two(world), (24, 27), strict=True)
+        AgreedVisit(pair, later(hours=hour), "company")
+        for pair, hour in zip(create_two_pairs(world), (24, 27), strict=True)
     ]
     lapsed_visit, cancelled_visit = weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=world.worker, now=NOON)
     visits.cancel_visit(visit=cancelled_visit, by=world.worker, now=NOON)
@@ -214,11 +213,11 @@ def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(w
     assert Help.objects.get().uuid == lapsed_visit.uuid
 
 
-def test_whose_assessment_has_run_out_keeps_her_helper_and_is_counted(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker, capacity=2)
-    paired(world)
-    needs(person(world, "周阿婆"), world.worker, expires_on=later(days=300).date())
+def test_household_with_lapsed_assessment_keeps_its_helper_and_is_counted(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker, capacity=2)
+    pair_everybody(world)
+    record_need(add_neighbour(world, "周阿婆"), world.worker, expires_on=later(days=300).date())
 
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=200))
     summary = told_of(run, pairing.load_pairing_proposal(run))
@@ -227,7 +226,7 @@ def test_whose_assessment_has_run_out_keeps_her_helper_and_is_counted(world: Wor
 
 
 def test_a_helper_is_at_one_door_at_a_time(world: World) -> None:
-    first_pair, second_pair = two(world)
+    first_pair, second_pair = create_two_pairs(world)
     first_visit, second_visit = weekly_visits.plan_weekly_visits(
         agreed=[
             AgreedVisit(first_pair, later(hours=1), "company"),
@@ -242,13 +241,12 @@ def test_a_helper_is_at_one_door_at_a_time(world: World) -> None:
         visits.begin_visit(visit=second_visit, how="phone", by=world.worker, now=later(hours=2))
 
 
-def test_the_pages_do_it(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
+def test_answers_visits_and_slips_are_entered_through_the_pages(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
     client = signed_in("gh-worker", "worker", world.gh)
-    (pair,) = pairing.adopt_pairing_run(
-        run=pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON), by=world.worker, now=NOON
-    )
+    run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
+    (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     pair_uuid = str(pair.uuid)
 
     client.post(reverse("care:answers"), {"home": pair_uuid, "helper": pair_uuid})
@@ -287,13 +285,13 @@ def test_the_pages_do_it(world: World) -> None:
     assert (visit.state, visit.how, visit.confirmer) == ("confirmed", "slip", str(world.wang.uuid))
 
 
-def test_who_needs_her_more_has_her_and_the_other_waits_for_somebody(world: World) -> None:
-    needs(world.wang, world.worker, risk=1)
-    helps(world.li, world.worker)
-    (old_pair,) = paired(world)
+def test_helper_moves_to_the_riskier_household_and_the_old_pair_ends(world: World) -> None:
+    record_need(world.wang, world.worker, risk=1)
+    enlist_as_helper(world.li, world.worker)
+    (old_pair,) = pair_everybody(world)
 
-    needs(person(world, "周阿婆"), world.worker, risk=4)
-    (new_pair,) = paired(world)
+    record_need(add_neighbour(world, "周阿婆"), world.worker, risk=4)
+    (new_pair,) = pair_everybody(world)
     old_pair.refresh_from_db()
 
     assert (new_pair.person.name, old_pair.state, old_pair.end) == ("周阿婆", "ended", "urgent")
@@ -301,8 +299,8 @@ def test_who_needs_her_more_has_her_and_the_other_waits_for_somebody(world: Worl
 
 
 def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
     client = signed_in("gh-worker", "worker", world.gh)
     monkeypatch.setattr(pairing_job, "MAX_INLINE_HOUSEHOLDS", 0)
 

@@ -12,8 +12,18 @@ from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
-from tests.pending_notifications import ring, waiting_for
+from tests.apps.care.town import (
+    add_neighbour,
+    build_card_viewer,
+    complete_visit,
+    enlist_as_helper,
+    list_tasks_of_kind,
+    pair_everybody,
+    plan_hour_visit,
+    read_pending_news,
+    record_need,
+)
+from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -21,32 +31,31 @@ FIRST = date(2026, 3, 4)
 LAST = date(2026, 4, 3)
 
 
-def proposed(world: World) -> list[Pair]:
-    return pairing.adopt_pairing_run(
-        run=pairing.create_pairing_run(path=world.gh.path, by=world.worker, now=NOON), by=world.worker, now=NOON
-    )
+def propose_pairs(world: World) -> list[Pair]:
+    run = pairing.create_pairing_run(path=world.gh.path, by=world.worker, now=NOON)
+    return pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
 
 
-def agree(world: World, pair: Pair) -> int:
+def record_agreement(world: World, pair: Pair) -> int:
     return pairing.record_pair_agreements(willing={str(pair.uuid): ["helper", "home"]}, by=world.worker, now=NOON)
 
 
 def test_a_pair_with_a_lapsed_assessment_still_takes_up_room(world: World, pair: Pair) -> None:
     Assessment.objects.update(assessed_on=date(2025, 6, 1), expires_on=date(2026, 3, 1))
-    needs(person(world, "周阿婆"), world.worker, risk=4)
+    record_need(add_neighbour(world, "周阿婆"), world.worker, risk=4)
 
-    assert paired(world) == [pair]
+    assert pair_everybody(world) == [pair]
     assert not Pair.objects.filter(state="proposed").exists()
 
 
 def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: World, pair: Pair) -> None:
-    helps(world.li, world.worker, sex="m")
-    helps(person(world, "钱阿姨"), world.worker, sex="f")
-    needs(person(world, "赵阿公"), world.worker, risk=4, only_sex="m")
-    proposed_by_name = {proposed_pair.person.name: proposed_pair for proposed_pair in proposed(world)}
+    enlist_as_helper(world.li, world.worker, sex="m")
+    enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker, sex="f")
+    record_need(add_neighbour(world, "赵阿公"), world.worker, risk=4, only_sex="m")
+    proposed_by_name = {proposed_pair.person.name: proposed_pair for proposed_pair in propose_pairs(world)}
 
-    assert agree(world, proposed_by_name["赵阿公"]) == 0
-    assert agree(world, proposed_by_name["王桂芳"]) == 2
+    assert record_agreement(world, proposed_by_name["赵阿公"]) == 0
+    assert record_agreement(world, proposed_by_name["王桂芳"]) == 2
     assert pair.helper.pairs.get(state="active") == proposed_by_name["赵阿公"]
     assert not list(checks.run_integrity_checks())
 
@@ -55,44 +64,46 @@ def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: 
 def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: str) -> None:
     pair_ending.end_pair(pair=pair, side=side, by=world.worker, now=NOON)
 
-    assert tasks(world.worker, "care.alone")
-    assert not proposed(world)
+    assert list_tasks_of_kind(world.worker, "care.alone")
+    assert not propose_pairs(world)
 
     pair_ending.allow_pairing_again(pair=pair, by=world.worker, now=NOON)
-    (new_pair,) = proposed(world)
+    (new_pair,) = propose_pairs(world)
     pairing.answer_proposed_pair(pair=new_pair, side=side, yes=False, by=world.worker, now=NOON)
-    assert not proposed(world)
+    assert not propose_pairs(world)
 
 
 def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
-    visit_before = arranged(pair, world.worker, 1)
-    _during = arranged(pair, world.worker, 5)
-    absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.li), now=NOON)
+    visit_before = plan_hour_visit(pair, world.worker, 1)
+    _during = plan_hour_visit(pair, world.worker, 5)
+    absence.record_helper_absence(
+        helper=pair.helper, first_on=FIRST, last_on=LAST, by=build_card_viewer(world.li), now=NOON
+    )
 
     assert Visit.objects.get(state="planned") == visit_before
-    assert [task.due for task in tasks(world.worker, "care.stand_in")] == [FIRST]
+    assert [task.due for task in list_tasks_of_kind(world.worker, "care.stand_in")] == [FIRST]
 
     with pytest.raises(Refusal, match="请假"):
-        arranged(pair, world.worker, 6)
+        plan_hour_visit(pair, world.worker, 6)
 
     stand_in_pair = absence.propose_stand_in(
-        pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
+        pair=pair, helper=enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
     )
-    agree(world, stand_in_pair)
-    assert "钱阿姨替班" in news(world.wang)
-    assert not tasks(world.worker, "care.stand_in")
+    record_agreement(world, stand_in_pair)
+    assert "钱阿姨替班" in read_pending_news(world.wang)
+    assert not list_tasks_of_kind(world.worker, "care.stand_in")
     assert filter_overdue_pairs(Pair.objects.all(), LAST).get() == stand_in_pair
 
     with pytest.raises(Refusal, match="不在替班"):
-        arranged(stand_in_pair, world.worker, 40)
+        plan_hour_visit(stand_in_pair, world.worker, 40)
 
-    visited(stand_in_pair, world.worker, days=30)
+    complete_visit(stand_in_pair, world.worker, days=30)
     absence.end_expired_absences(now=later(days=32))
     assert Pair.objects.filter(state="active").count() == 2
 
     absence.end_expired_absences(now=later(days=33))
     assert Pair.objects.values_list("pk", "next_due").get(state="active") == (pair.pk, date(2026, 4, 8))
-    assert "会继续上门看望您" in news(world.wang)
+    assert "会继续上门看望您" in read_pending_news(world.wang)
     assert not list(checks.run_integrity_checks())
 
 
@@ -108,22 +119,21 @@ def test_impossible_absences_are_refused(world: World, pair: Pair) -> None:
 
     with pytest.raises(Http404):
         absence.record_helper_absence(
-            helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.wang), now=NOON
+            helper=pair.helper, first_on=FIRST, last_on=LAST, by=build_card_viewer(world.wang), now=NOON
         )
 
 
-def test_a_full_helper_takes_one_more_only_while_she_stands_in(world: World, pair: Pair) -> None:
-    full_helper = helps(person(world, "钱阿姨"), world.worker)
-    needs(person(world, "周阿婆"), world.worker)
-    paired(world)
+def test_full_helper_takes_an_extra_household_only_while_standing_in(world: World, pair: Pair) -> None:
+    full_helper = enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker)
+    record_need(add_neighbour(world, "周阿婆"), world.worker)
+    pair_everybody(world)
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
 
     with pytest.raises(Refusal, match="户数已满"):
         absence.propose_stand_in(pair=pair, helper=full_helper, by=world.worker, now=NOON)
-    assert (
-        agree(world, absence.propose_stand_in(pair=pair, helper=full_helper, extra=True, by=world.worker, now=NOON))
-        == 1
-    )
+
+    stand_in_pair = absence.propose_stand_in(pair=pair, helper=full_helper, extra=True, by=world.worker, now=NOON)
+    assert record_agreement(world, stand_in_pair) == 1
     assert not list(checks.run_integrity_checks())
 
     absence.cancel_helper_absence(helper=pair.helper, by=world.worker, now=later(days=5))
@@ -134,7 +144,7 @@ def test_a_full_helper_takes_one_more_only_while_she_stands_in(world: World, pai
 def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) -> None:
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
     stand_in_pair = absence.propose_stand_in(
-        pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
+        pair=pair, helper=enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
     )
     pairing.answer_proposed_pair(pair=stand_in_pair, side="home", yes=True, by=world.worker, now=later(days=32))
 
@@ -142,21 +152,21 @@ def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) 
         pairing.answer_proposed_pair(pair=stand_in_pair, side="helper", yes=True, by=world.worker, now=later(days=33))
 
 
-def test_she_hears_only_the_days_of_an_absence_that_hold(world: World, pair: Pair) -> None:
+def test_household_is_told_only_the_current_days_of_an_absence(world: World, pair: Pair) -> None:
     as_worker = {"by": world.worker, "now": NOON}
-    ring(world.wang, NOON)
+    deliver_pending_notifications(world.wang, NOON)
     for first in (FIRST, date(2026, 3, 20)):
         absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=LAST, **as_worker)
 
-    (text,) = waiting_for(world.wang, NOON)
+    (text,) = list_pending_texts(world.wang, NOON)
 
     assert text.startswith("请假时间有变：")
     assert "3月20日" in text
-    assert waiting_for(world.wang, later(days=33)) == []
+    assert list_pending_texts(world.wang, later(days=33)) == []
 
     follow_up_outcomes.pause_visits(person=world.wang, until=FIRST, **as_worker)
     follow_up_outcomes.resume_visits(person=world.wang, **as_worker)
-    assert "3月20日" in waiting_for(world.wang, NOON)[-1]
+    assert "3月20日" in list_pending_texts(world.wang, NOON)[-1]
 
     absence.cancel_helper_absence(helper=pair.helper, **as_worker)
-    assert waiting_for(world.wang, NOON) == ["李志强会继续上门看望您。"]
+    assert list_pending_texts(world.wang, NOON) == ["李志强会继续上门看望您。"]

@@ -25,8 +25,8 @@ from mulin.core.people.actions import withdraw_consent
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import helps, needs, paired, person, seen_by
-from tests.world import NOON, World, build, later
+from tests.apps.care.town import add_neighbour, build_card_viewer, enlist_as_helper, pair_everybody, record_need
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 TODAY = to_local_date(NOON)
@@ -34,21 +34,21 @@ TODAY = to_local_date(NOON)
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
-def told() -> Iterator[list[HelpGiven]]:
+def confirmed_help() -> Iterator[list[HelpGiven]]:
     """The help that `HelpConfirmed` events announce to other apps."""
     given_help: list[HelpGiven] = []
     with event_bus._handlers.override({HelpConfirmed: (lambda event: given_help.extend(event.given),)}):
         yield given_help
 
 
-def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: list[HelpGiven]) -> None:
-    needs(world.wang, world.worker)
-    li = seen_by(world.li)
-    helps(world.li, world.worker)
+def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confirmed_help: list[HelpGiven]) -> None:
+    record_need(world.wang, world.worker)
+    li = build_card_viewer(world.li)
+    enlist_as_helper(world.li, world.worker)
 
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
     proposal = pairing.load_pairing_proposal(run)
@@ -56,9 +56,8 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
 
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     assert my_care.list_own_helping_pairs(li) == []
-    assert [[str(need) for need in words] for _pair, words in my_care.list_pairs_awaiting_helper(li)] == [
-        ["有人说说话"]
-    ]
+    awaited_needs = [[str(need) for need in words] for _pair, words in my_care.list_pairs_awaiting_helper(li)]
+    assert awaited_needs == [["有人说说话"]]
 
     pairing.answer_proposed_pair(pair=pair, side="helper", yes=True, by=li, now=NOON)
     assert my_care.list_own_helping_pairs(li) == []
@@ -70,7 +69,7 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
 
     assert my_care.find_pair_by_door_code(li, my_care.derive_door_code(world.wang)) == pair
-    assert my_care.find_pair_by_door_code(seen_by(world.wang), my_care.derive_door_code(world.wang)) is None
+    assert my_care.find_pair_by_door_code(build_card_viewer(world.wang), my_care.derive_door_code(world.wang)) is None
 
     visit = visits.begin_visit(visit=visit, how="code", by=li, now=start)
     visit = visits.end_visit(visit=visit, outcome="well", by=li, now=start + timedelta(minutes=50))
@@ -82,17 +81,17 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
     pair.refresh_from_db()
     assert pair.next_due == TODAY + timedelta(days=9)
 
-    (help_,) = told
+    (help_,) = confirmed_help
     assert (help_.helper, help_.served, help_.recorder) == (str(world.li.uuid), str(world.wang.uuid), li.person)
     assert help_.confirmer not in {help_.helper, help_.recorder, ""}
     assert help_.planned_at < help_.planned_from <= help_.began < help_.ended
     assert not list(checks.run_integrity_checks())
 
 
-def test_who_wrote_it_down_does_not_confirm_it(world: World, told: list[HelpGiven]) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+def test_visit_cannot_be_confirmed_by_those_who_recorded_it(world: World, confirmed_help: list[HelpGiven]) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     visit = visits.plan_visit(
         pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=world.worker, now=NOON
     )
@@ -103,21 +102,21 @@ def test_who_wrote_it_down_does_not_confirm_it(world: World, told: list[HelpGive
         with pytest.raises(Refusal):
             visits.confirm_or_deny_visit(visit=visit, happened=True, by=recorder, now=later(hours=3))
 
-    assert not told
+    assert not confirmed_help
 
-    visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=later(days=1))
-    assert not told
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=build_card_viewer(world.wang), now=later(days=1))
+    assert not confirmed_help
 
     pair.refresh_from_db()
     assert pair.next_due == TODAY + timedelta(days=1), "nobody came, so somebody has to go"
 
 
-def test_nothing_is_earned_where_nobody_was_met_and_somebody_looks_again_the_next_day(
-    world: World, told: list[HelpGiven]
+def test_visit_that_met_nobody_earns_nothing_and_is_due_again_the_next_day(
+    world: World, confirmed_help: list[HelpGiven]
 ) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     visit = visits.plan_visit(
         pair=pair, starts_at=later(hours=1), minutes=30, service="company", by=world.worker, now=NOON
     )
@@ -135,14 +134,14 @@ def test_nothing_is_earned_where_nobody_was_met_and_somebody_looks_again_the_nex
 
     pair.refresh_from_db()
 
-    assert (pair.next_due, told) == (TODAY + timedelta(days=1), [])
+    assert (pair.next_due, confirmed_help) == (TODAY + timedelta(days=1), [])
 
 
-def test_a_visit_is_planned_beforehand_and_nobody_is_in_two_places(world: World) -> None:
-    needs(world.wang, world.worker)
-    needs(person(world, "周阿婆"), world.worker)
-    helps(world.li, world.worker, capacity=2)
-    first_pair, second_pair = paired(world)
+def test_visit_must_be_planned_ahead_and_must_not_overlap_another(world: World) -> None:
+    record_need(world.wang, world.worker)
+    record_need(add_neighbour(world, "周阿婆"), world.worker)
+    enlist_as_helper(world.li, world.worker, capacity=2)
+    first_pair, second_pair = pair_everybody(world)
 
     def plan(pair: Pair, **span: float) -> Visit:
         return visits.plan_visit(
@@ -161,10 +160,10 @@ def test_a_visit_is_planned_beforehand_and_nobody_is_in_two_places(world: World)
     plan(second_pair, hours=3)
 
 
-def test_late_is_said_in_one_place_and_risk_before_it(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+def test_pair_is_soon_overdue_three_days_before_and_overdue_after_its_due_day(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     all_pairs = Pair.objects.all()
     due = pair.next_due
 
@@ -178,10 +177,10 @@ def test_late_is_said_in_one_place_and_risk_before_it(world: World) -> None:
     assert not filter_pairs_soon_overdue(all_pairs, due - timedelta(days=3)).exists()
 
 
-def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+def test_reported_problem_is_listed_until_followed_up_or_a_later_visit_is_fine(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     all_pairs = Pair.objects.all()
 
     def visit(outcome: str, days: int) -> Visit:
@@ -198,7 +197,7 @@ def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> N
     assert filter_pairs_with_reported_problems(all_pairs).get() == pair
 
     with pytest.raises(Http404):
-        visits.mark_visit_followed_up(visit=worrying_visit, by=seen_by(world.li), now=later(days=2))
+        visits.mark_visit_followed_up(visit=worrying_visit, by=build_card_viewer(world.li), now=later(days=2))
     visits.mark_visit_followed_up(visit=worrying_visit, by=world.colleague, now=later(days=2))
     assert not filter_pairs_with_reported_problems(all_pairs).exists()
 
@@ -209,45 +208,49 @@ def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> N
     assert not filter_pairs_with_reported_problems(all_pairs).exists(), "the next visit found nothing any more"
 
 
-def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, told: list[HelpGiven]) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, confirmed_help: list[HelpGiven]) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     start = later(hours=1)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=world.worker, now=NOON)
     visit = visits.begin_visit(visit=visit, how="phone", by=world.worker, now=start)
 
     with pytest.raises(Refusal, match="已超过签退时间"):
         visits.end_visit(visit=visit, outcome="well", by=world.worker, now=start + timedelta(hours=25))
-    assert (
-        visits.cancel_lapsed_visits(now=start + timedelta(hours=12)),
-        visits.cancel_lapsed_visits(now=start + timedelta(hours=13)),
-    ) == (0, 1)
+
+    cancelled_after_12_hours = visits.cancel_lapsed_visits(now=start + timedelta(hours=12))
+    cancelled_after_13_hours = visits.cancel_lapsed_visits(now=start + timedelta(hours=13))
+    assert (cancelled_after_12_hours, cancelled_after_13_hours) == (0, 1)
 
     pair.refresh_from_db()
-    assert (pair.next_due, told) == (TODAY + timedelta(days=7), [])
+    assert (pair.next_due, confirmed_help) == (TODAY + timedelta(days=7), [])
 
 
-def test_without_her_yes_nothing_is_written_and_taking_it_back_ends_it(world: World) -> None:
+def test_assessment_needs_consent_and_withdrawing_it_ends_the_pair(world: World) -> None:
     assessment = AssessmentInput(needs=["company"], risk=2, every=7, expires_on=TODAY + timedelta(days=90))
     with pytest.raises(Refusal):
         record_assessment(person=world.wang, said=assessment, by=world.worker, now=NOON)
     assert not world.wang.consents.exists()
 
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
-    withdraw_consent(person=world.wang, purpose="care", by=seen_by(world.wang), now=later(days=1))
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
+    withdraw_consent(person=world.wang, purpose="care", by=build_card_viewer(world.wang), now=later(days=1))
     pair.refresh_from_db()
-    assert (pair.state, pair.end, my_care.list_own_helping_pairs(seen_by(world.li))) == ("ended", "consent", [])
+    assert (pair.state, pair.end, my_care.list_own_helping_pairs(build_card_viewer(world.li))) == (
+        "ended",
+        "consent",
+        [],
+    )
 
     with pytest.raises(Refusal):
         pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=1))
 
 
 def test_a_lapsed_assessment_pairs_nobody_and_says_so(world: World) -> None:
-    needs(world.wang, world.worker, expires_on=TODAY + timedelta(days=5))
-    helps(world.li, world.worker)
+    record_need(world.wang, world.worker, expires_on=TODAY + timedelta(days=5))
+    enlist_as_helper(world.li, world.worker)
     proposal = pairing.load_pairing_proposal(
         pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=6))
     )
@@ -255,28 +258,28 @@ def test_a_lapsed_assessment_pairs_nobody_and_says_so(world: World) -> None:
     assert (proposal.lines, [unpaired.reason for unpaired in proposal.alone]) == ((), ["not_assessed"])
 
 
-def test_who_helps_and_is_helped_is_not_sent_to_her_own_door(world: World) -> None:
+def test_helper_who_needs_help_is_not_paired_with_themselves(world: World) -> None:
     Person.objects.update(household=None)
-    needs(world.li, world.worker)
-    helps(world.li, world.worker)
+    record_need(world.li, world.worker)
+    enlist_as_helper(world.li, world.worker)
     proposal = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
 
     assert (proposal.lines, [unpaired.counts for unpaired in proposal.alone]) == ((), [{"banned": 1}])
 
 
-def test_nobody_is_proposed_to_somebody_she_lives_with(world: World) -> None:
+def test_members_of_one_household_are_not_paired(world: World) -> None:
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
     proposal = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
 
     assert (proposal.lines, [unpaired.counts for unpaired in proposal.alone]) == ((), [{"banned": 1}])
 
 
-def test_where_nobody_has_room_left_a_change_moves_others_too(world: World) -> None:
+def test_every_proposed_pair_has_a_next_best_even_when_all_helpers_are_full(world: World) -> None:
     for number in range(12):
-        needs(person(world, f"邻居{number}"), world.worker)
-        helps(person(world, f"义工{number}"), world.worker)
+        record_need(add_neighbour(world, f"邻居{number}"), world.worker)
+        enlist_as_helper(add_neighbour(world, f"义工{number}"), world.worker)
 
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
     proposal = pairing.load_pairing_proposal(run)
@@ -286,12 +289,12 @@ def test_where_nobody_has_room_left_a_change_moves_others_too(world: World) -> N
     assert all(new_pair.next_best for new_pair in told_of(run, proposal)["new"])
 
 
-def test_only_those_who_arrange_help_there_do(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+def test_only_care_staff_of_the_place_see_and_arrange_pairs(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
 
-    for by in (world.stranger, world.unit, seen_by(person(world, "过路人"))):
+    for by in (world.stranger, world.unit, build_card_viewer(add_neighbour(world, "过路人"))):
         assert not gate.filter_visible(Pair.objects.all(), by, "read").exists()
         assert not gate.filter_visible(Run.objects.all(), by, "read").exists()
         with pytest.raises(Http404):
@@ -301,10 +304,10 @@ def test_only_those_who_arrange_help_there_do(world: World) -> None:
 
 
 def test_the_door_code_finds_the_running_visit_before_a_later_one_of_the_day(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
-    li = seen_by(world.li)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
+    li = build_card_viewer(world.li)
     first_visit, second_visit = (
         visits.plan_visit(pair=pair, starts_at=later(hours=hours), minutes=30, service="company", by=li, now=NOON)
         for hours in (1, 4)

@@ -29,10 +29,17 @@ from mulin.core.records import checks
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import by_card, helps, needs, paired, person, seen_by
+from tests.apps.care.town import (
+    add_neighbour,
+    build_card_viewer,
+    enlist_as_helper,
+    pair_everybody,
+    record_need,
+    sign_in_by_card,
+)
 from tests.browsers import signed_in
 from tests.media_folder import get_media_folder
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 
@@ -40,42 +47,42 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    return build()
+    return build_world()
 
 
-def named(world: World, place: Place, name: str, role: str = "grid") -> actions.Contact:
+def appoint_named_contact(world: World, place: Place, name: str, role: str = "grid") -> actions.Contact:
     return actions.appoint_contact(place=place, role=role, name=name, phone="000-1", by=world.worker, now=NOON)
 
 
-def test_the_nearest_of_each_role_is_there_for_a_door(world: World) -> None:
-    named(world, world.gh, "小桂", "worker")
-    named(world, world.gh, "网格老李")
+def test_door_gets_the_nearest_contact_of_each_role(world: World) -> None:
+    appoint_named_contact(world, world.gh, "小桂", "worker")
+    appoint_named_contact(world, world.gh, "网格老李")
     building = Place.objects.get(path="BG/GH/3/")
-    named(world, building, "网格小王")
+    appoint_named_contact(world, building, "网格小王")
 
     assert [contact.name for contact in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小王"]
 
-    named(world, building, "网格小赵")
+    appoint_named_contact(world, building, "网格小赵")
     assert [contact.name for contact in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小赵"]
 
     with pytest.raises(Http404):
         actions.appoint_contact(place=world.gh, role="grid", name="x", phone="1", by=world.stranger, now=NOON)
 
 
-def test_a_resident_sees_the_names_of_her_own_community_first(world: World) -> None:
-    named(world, world.gh, "小桂", "worker")
+def test_resident_sees_the_contacts_of_their_own_community_by_default(world: World) -> None:
+    appoint_named_contact(world, world.gh, "小桂", "worker")
     address = reverse("care:near")
 
-    assert "小桂" in by_card(world.wang).get(address).content.decode()
+    assert "小桂" in sign_in_by_card(world.wang).get(address).content.decode()
     assert "小桂" not in Client().get(address).content.decode()
     assert "小桂" in Client().get(address, {"community": "GH"}).content.decode()
 
 
-def test_who_asked_reads_by_when_somebody_gets_in_touch(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    contact = named(world, world.gh, "小桂", "worker")
+def test_requester_sees_by_when_the_contact_will_get_in_touch(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    contact = appoint_named_contact(world, world.gh, "小桂", "worker")
     clock = [NOON]
     monkeypatch.setattr(timezone, "now", lambda: clock[0])
-    resident_client = by_card(world.wang)
+    resident_client = sign_in_by_card(world.wang)
     address = reverse("care:mine")
 
     assert "请联系我" in resident_client.get(address).content.decode()
@@ -90,45 +97,52 @@ def test_who_asked_reads_by_when_somebody_gets_in_touch(world: World, monkeypatc
 
 def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: World) -> None:
     for number in range(12):
-        person(world, f"邻居{number}")
-    contact = named(world, world.gh, "小桂", "worker")
+        add_neighbour(world, f"邻居{number}")
+    contact = appoint_named_contact(world, world.gh, "小桂", "worker")
 
-    def told(days: float) -> tuple[int | None, int | None]:
-        (found,) = contacts.compute_contact_coverage([world.gh], later(days=days))
-        return found.named, found.prompt
+    def count_covered_doors(days: float) -> tuple[int | None, int | None]:
+        (coverage,) = contacts.compute_contact_coverage([world.gh], later(days=days))
+        return coverage.named, coverage.prompt
 
-    assert told(0) == (14, 0), "nobody has asked yet"
-    asked = actions.create_contact_request(contact=contact, person=world.wang, by=seen_by(world.wang), now=NOON)
-    assert (
-        actions.create_contact_request(contact=contact, person=world.wang, by=world.worker, now=later(hours=1)) == asked
+    assert count_covered_doors(0) == (14, 0), "nobody has asked yet"
+
+    request = actions.create_contact_request(
+        contact=contact, person=world.wang, by=build_card_viewer(world.wang), now=NOON
     )
-    assert told(0.5) == (14, 0)
-    actions.mark_contact_request_answered(asked=asked, by=world.worker, now=later(hours=20))
-    assert told(1) == (14, 14)
+    repeated_request = actions.create_contact_request(
+        contact=contact, person=world.wang, by=world.worker, now=later(hours=1)
+    )
+    assert repeated_request == request
+    assert count_covered_doors(0.5) == (14, 0)
+
+    actions.mark_contact_request_answered(asked=request, by=world.worker, now=later(hours=20))
+    assert count_covered_doors(1) == (14, 14)
+
     actions.create_contact_request(contact=contact, person=world.li, by=world.worker, now=later(days=1))
-    assert told(1.5) == (14, 14), "there is still time"
-    assert told(2.1) == (14, 0)
-    (other,) = contacts.compute_contact_coverage([world.yx], NOON)
-    assert (other.named, other.prompt) == (0, 0)
+    assert count_covered_doors(1.5) == (14, 14), "there is still time"
+    assert count_covered_doors(2.1) == (14, 0)
+
+    (other_coverage,) = contacts.compute_contact_coverage([world.yx], NOON)
+    assert (other_coverage.named, other_coverage.prompt) == (0, 0)
 
 
-def test_few_doors_are_not_told(world: World) -> None:
-    named(world, Place.objects.get(path="BG/GH/3/"), "小桂", "stair")
+def test_coverage_of_very_few_doors_is_withheld(world: World) -> None:
+    appoint_named_contact(world, Place.objects.get(path="BG/GH/3/"), "小桂", "stair")
     (coverage,) = contacts.compute_contact_coverage([world.gh], NOON)
     assert (coverage.doors, coverage.named) == (2, None)
 
 
-def test_a_contact_is_asked_only_by_her_own_doors(world: World) -> None:
-    contact = named(world, world.gh, "小桂")
-    stranger = Person.objects.get(pk=person(world, "远方客", community="YX").pk)
+def test_resident_of_another_community_cannot_ask_a_contact(world: World) -> None:
+    contact = appoint_named_contact(world, world.gh, "小桂")
+    stranger = Person.objects.get(pk=add_neighbour(world, "远方客", community="YX").pk)
     with pytest.raises(Refusal):
-        actions.create_contact_request(contact=contact, person=stranger, by=seen_by(stranger), now=NOON)
+        actions.create_contact_request(contact=contact, person=stranger, by=build_card_viewer(stranger), now=NOON)
 
 
-def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: World) -> None:
-    needs(world.wang, world.worker, expires_on=NOON.date() + timedelta(days=360))
-    helps(world.li, world.worker)
-    notices.record_pair_notified_in_person(paired(world)[0], world.worker, NOON)
+def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(world: World) -> None:
+    record_need(world.wang, world.worker, expires_on=NOON.date() + timedelta(days=360))
+    enlist_as_helper(world.li, world.worker)
+    notices.record_pair_notified_in_person(pair_everybody(world)[0], world.worker, NOON)
     outside_worker = signed_in("yx-worker", "worker", world.yx)
     signed_in("office-1", "office", world.street)
     form_data = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
@@ -145,10 +159,8 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     assert set(logged_looks) == {(world.wang.uuid, "care"), (world.li.uuid, "phone")}
 
     emergency_access = Emergency.objects.get()
-    assert (
-        entry_text.describe_care_entry(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
-        == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
-    )
+    last_entry = load_thread_entries(Thread.objects.get(kind="care"))[-1]
+    assert entry_text.describe_care_entry(last_entry)[0] == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
 
     with pytest.raises(Http404):
         emergency.review_emergency_access(emergency=emergency_access, by=world.worker, now=timezone.now())
@@ -167,7 +179,7 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     assert gate.filter_visible(Emergency.objects.all(), world.clerk, "read").exists()
 
 
-def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
+def test_emergency_access_cannot_be_reviewed_by_its_opener(world: World) -> None:
     emergency_access = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
 
@@ -175,16 +187,16 @@ def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
         emergency.review_emergency_access(emergency=emergency_access, by=world.clerk, now=NOON)
 
 
-def photo() -> bytes:
+def build_portrait() -> bytes:
     buffer = BytesIO()
     Image.new("RGB", (600, 800), "tan").save(buffer, "JPEG")
     return buffer.getvalue()
 
 
-def test_a_helpers_face_is_for_those_she_comes_to(
+def test_helpers_photo_is_shown_only_to_the_households_they_visit(
     world: World, django_capture_on_commit_callbacks: Callable[..., Any]
 ) -> None:
-    needs(world.wang, world.worker)
+    record_need(world.wang, world.worker)
     desk = signed_in("gh-worker", "worker", world.gh)
     form_data = {
         "kind": "party",
@@ -195,16 +207,18 @@ def test_a_helpers_face_is_for_those_she_comes_to(
     }
     enlist_url = reverse("care:enlist", args=[world.li.uuid])
 
-    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(photo())}).status_code == 422, "she was not asked"
+    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait())}).status_code == 422, (
+        "she was not asked"
+    )
     assert not Helper.objects.exists()
-    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(photo()), "agreed": "on"}).status_code == 302
+    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait()), "agreed": "on"}).status_code == 302
 
     photo_url = reverse("care:face", args=[Helper.objects.get().uuid])
-    household_client = by_card(world.wang)
-    other_client = by_card(person(world, "周阿婆"))
+    household_client = sign_in_by_card(world.wang)
+    other_client = sign_in_by_card(add_neighbour(world, "周阿婆"))
     assert household_client.get(photo_url).status_code == 404, "not paired yet"
 
-    (pair,) = paired(world)
+    (pair,) = pair_everybody(world)
     page = household_client.get("/help/").content.decode()
     assert photo_url in page
     assert "双休日" in page
@@ -223,18 +237,18 @@ def test_a_helpers_face_is_for_those_she_comes_to(
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
+def test_contacts_photo_needs_consent_and_can_be_deleted(
     world: World, django_capture_on_commit_callbacks: Callable[..., Any]
 ) -> None:
     arguments = {"place": world.gh, "role": "worker", "name": "小桂", "phone": "000-1", "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="本人同意"):
-        actions.appoint_contact(**arguments, photo=photo())
+        actions.appoint_contact(**arguments, photo=build_portrait())
 
     with pytest.raises(Refusal):
         actions.appoint_contact(**arguments, photo=b"%PDF-1 %%EOF", agreed=True)
     assert not Contact.objects.exists()
 
-    contact = actions.appoint_contact(**arguments, photo=photo(), agreed=True)
+    contact = actions.appoint_contact(**arguments, photo=build_portrait(), agreed=True)
     assert contact.photo
 
     file = get_media_folder() / contact.photo.path
@@ -256,7 +270,7 @@ def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
     assert not list(checks.run_integrity_checks())
 
 
-def test_two_of_one_name_behind_one_door_are_asked_about(world: World) -> None:
+def test_emergency_access_asks_which_of_two_namesakes_is_meant(world: World) -> None:
     resident = world.wang
     home = {"household": resident.household, "place": resident.place, "place_path": resident.place_path}
     namesake = Person.objects.create(

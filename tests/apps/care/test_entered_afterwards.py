@@ -31,15 +31,15 @@ def enter_visits(street: NewStreet, *lines: dict[str, Any]) -> Page:
     return street.open("/desk/care/visits/", "worker").follow("补记走访").send(**values)
 
 
-def confirm_and_approve(street: NewStreet, row: Help) -> Help:
-    url = f"/desk/hours/{row.uuid}/"
-    if row.state == "given":
+def confirm_and_approve(street: NewStreet, help_record: Help) -> Help:
+    url = f"/desk/hours/{help_record.uuid}/"
+    if help_record.state == "given":
         street.open(f"{url}?do=confirm", "colleague").submit()
     street.open(f"{url}?do=approve", "office").submit()
-    return Help.objects.get(pk=row.pk)
+    return Help.objects.get(pk=help_record.pk)
 
 
-def test_an_existing_pair_is_one_form_and_a_plan_leaves_it_alone(street: NewStreet) -> None:
+def test_existing_pair_is_entered_in_one_form_and_kept_by_later_proposals(street: NewStreet) -> None:
     assert "须经本人同意才能登记" in enter_pair(street, agreed=[]).text
     assert enter_pair(street, since="2019-03-01").status == 200
     for name, action, form_values in (
@@ -108,7 +108,7 @@ def test_a_line_typed_twice_is_named_and_nothing_is_saved(street: NewStreet) -> 
     assert (Visit.objects.count(), DiaryEntry.objects.count()) == (0, 0)
 
 
-def test_a_workers_own_visit_goes_to_her_diary_and_a_namesake_is_asked_about(street: NewStreet) -> None:
+def test_workers_own_visit_goes_to_the_diary_after_choosing_among_namesakes(street: NewStreet) -> None:
     question = enter_visits(street, {"person": "王建国", "day": "2026-12-02", "outcome": "thing"})
 
     question.submit(**question.choose("王建国 · 3幢402"))

@@ -16,7 +16,14 @@ from mulin.core.access.models import Login, Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import arranged, by_card, needs, news, tasks, visited
+from tests.apps.care.town import (
+    complete_visit,
+    list_tasks_of_kind,
+    plan_hour_visit,
+    read_pending_news,
+    record_need,
+    sign_in_by_card,
+)
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
@@ -26,14 +33,14 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def desk(world: World, pair: Pair, time_machine: Any) -> Client:
     """A worker on the afternoon of 3 March, after a visit at which nobody opened; the next is on the 7th."""
-    visited(pair, world.worker, "nobody")
-    arranged(pair, world.worker, 5)
+    complete_visit(pair, world.worker, "nobody")
+    plan_hour_visit(pair, world.worker, 5)
     time_machine.move_to(later(days=1, hours=2))
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def urgent(world: World) -> str:
-    (task,) = tasks(world.worker, "care.danger")
+def get_urgent_task_url(world: World) -> str:
+    (task,) = list_tasks_of_kind(world.worker, "care.danger")
     return task.url
 
 
@@ -44,46 +51,48 @@ def test_not_found_stays_urgent_and_goes_up_a_level_with_each_further_try(world:
     handovers = []
     for _ in range(3):
         result = "escalated" if len(handovers) == 2 else "missing"
-        assert desk.post(urgent(world), {"do": "finish", "result": result})["Location"] == urgent(world)
+        assert desk.post(get_urgent_task_url(world), {"do": "finish", "result": result})[
+            "Location"
+        ] == get_urgent_task_url(world)
         handovers.append(FollowUp.objects.values_list("kind", "owner__username").get(done_at=None))
 
     assert handovers == [("nobody", "gh-worker"), ("missing", "gh-colleague"), ("missing", "office-1")]
-    assert "社区已处理" not in news(world.li)
+    assert "社区已处理" not in read_pending_news(world.li)
 
-    desk.post(urgent(world), {"do": "finish", "result": "went"})
-    assert not tasks(world.worker, "care.danger")
-    assert "社区已处理" in news(world.li)
+    desk.post(get_urgent_task_url(world), {"do": "finish", "result": "went"})
+    assert not list_tasks_of_kind(world.worker, "care.danger")
+    assert "社区已处理" in read_pending_news(world.li)
 
 
 def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: World, pair: Pair, desk: Client) -> None:
-    url = urgent(world)
+    url = get_urgent_task_url(world)
     assert desk.post(url, {"do": "finish", "result": "hospital"})["Location"] == f"{url}?do=hospital"
     assert desk.post(url, {"do": "hospital", "until": "2026-03-03"}).status_code == 422
-    assert urgent(world) == url
+    assert get_urgent_task_url(world) == url
 
     desk.post(url, {"do": "hospital", "until": "2026-03-10"})
-    assert not tasks(world.worker, "care.danger")
+    assert not list_tasks_of_kind(world.worker, "care.danger")
     assert not Visit.objects.filter(state="planned").exists()
-    assert "走访暂停" in news(world.li)
-    assert "住院" not in news(world.li)
-    assert "暂时不用上门" in by_card(world.li).get("/help/").text
+    assert "走访暂停" in read_pending_news(world.li)
+    assert "住院" not in read_pending_news(world.li)
+    assert "暂时不用上门" in sign_in_by_card(world.li).get("/help/").text
     assert "暂停走访" in desk.get(f"/desk/people/{world.wang.uuid}/").text
 
-    needs(world.wang, world.worker)  # a new assessment does not end the pause
+    record_need(world.wang, world.worker)  # a new assessment does not end the pause
     assert not filter_overdue_pairs(Pair.objects.all(), date(2026, 4, 1)).exists()
 
     with pytest.raises(Refusal, match="暂停"):
-        arranged(pair, world.worker, 6)
-    assert [len(tasks(world.worker, "care.paused", later(days=days))) for days in (7, 8)] == [0, 1]
+        plan_hour_visit(pair, world.worker, 6)
+    assert [len(list_tasks_of_kind(world.worker, "care.paused", later(days=days))) for days in (7, 8)] == [0, 1]
 
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=later(days=8))
-    assert [task.due for task in tasks(world.worker, "care.visit", later(days=8))] == [date(2026, 3, 13)]
-    assert "请继续上门看望" in news(world.li)
-    assert "走访暂停" not in news(world.li)
+    assert [task.due for task in list_tasks_of_kind(world.worker, "care.visit", later(days=8))] == [date(2026, 3, 13)]
+    assert "请继续上门看望" in read_pending_news(world.li)
+    assert "走访暂停" not in read_pending_news(world.li)
 
 
 def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: World, desk: Client) -> None:
-    url = urgent(world)
+    url = get_urgent_task_url(world)
 
     assert "不能晚于今天" in desk.post(url, {"do": "died", "on": "2026-03-04"}).text
 
@@ -93,28 +102,28 @@ def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: Worl
     assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == ["ended"]
 
     undo_departure(person=world.wang, by=world.worker, now=later(days=1, hours=3))
-    assert urgent(world) == url
+    assert get_urgent_task_url(world) == url
 
 
 def test_a_death_that_a_colleague_registered_keeps_its_day(world: World, desk: Client) -> None:
     record_departure(person=world.wang, on=date(2026, 3, 1), by=world.colleague, now=later(days=1))
-    desk.post(urgent(world), {"do": "died", "on": "2026-03-03"})
+    desk.post(get_urgent_task_url(world), {"do": "died", "on": "2026-03-03"})
     world.wang.refresh_from_db()
 
-    assert (world.wang.left_on, tasks(world.worker, "care.danger")) == (date(2026, 3, 1), [])
+    assert (world.wang.left_on, list_tasks_of_kind(world.worker, "care.danger")) == (date(2026, 3, 1), [])
 
 
 @pytest.mark.usefixtures("desk")
 @pytest.mark.parametrize("result", ["missing", "escalated", "hospital", "died"])
-def test_no_outcome_is_recorded_without_what_follows(world: World, result: str) -> None:
+def test_outcome_that_needs_a_further_step_cannot_be_recorded_alone(world: World, result: str) -> None:
     with pytest.raises(Refusal, match="处理结果"):
         follow_ups.record_follow_up_result(
             row=FollowUp.objects.get(), result=result, by=world.worker, now=later(days=2)
         )
 
 
-def test_opening_her_record_logs_one_look_at_her_care_each_time(world: World, pair: Pair) -> None:
-    visited(pair, world.worker, "well")
+def test_each_opening_of_a_record_logs_one_look_at_its_care_data(world: World, pair: Pair) -> None:
+    complete_visit(pair, world.worker, "well")
     desk = signed_in("gh-worker", "worker", world.gh)
     looks = Look.objects.filter(subject=world.wang.uuid, field="care")
     for count in (1, 2):

@@ -13,120 +13,130 @@ from mulin.core.access import task_assignment
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.records.tasks import Task
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
+from tests.apps.care.town import (
+    add_neighbour,
+    build_card_viewer,
+    complete_visit,
+    enlist_as_helper,
+    list_tasks_of_kind,
+    pair_everybody,
+    plan_hour_visit,
+    read_pending_news,
+    record_need,
+)
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
 
 
-def test_the_neighbour_hears_who_comes_and_when_and_that_it_is_off(world: World, pair: Pair) -> None:
-    visit = arranged(pair, seen_by(world.li))
+def test_household_is_told_of_a_planned_visit_and_of_its_cancellation(world: World, pair: Pair) -> None:
+    visit = plan_hour_visit(pair, build_card_viewer(world.li))
 
-    assert "李志强将于" in news(world.wang)
-    assert "12:00" in news(world.wang)
+    assert "李志强将于" in read_pending_news(world.wang)
+    assert "12:00" in read_pending_news(world.wang)
 
-    visits.cancel_visit(visit=visit, by=seen_by(world.li), now=NOON)
-    assert "李志强将于" not in news(world.wang)
-    assert "走访已取消" in news(world.wang)
+    visits.cancel_visit(visit=visit, by=build_card_viewer(world.li), now=NOON)
+    assert "李志强将于" not in read_pending_news(world.wang)
+    assert "走访已取消" in read_pending_news(world.wang)
 
 
-def owner(task: Task, world: World) -> str:
+def get_task_owner(task: Task, world: World) -> str:
     (assignee,) = task_assignment.find_task_assignees([task], world.worker, task.due).values()
     return assignee.name if assignee.taken else ""
 
 
 @pytest.mark.parametrize("outcome", ["danger", "nobody"])
-def test_a_danger_stays_on_today_until_somebody_dealt_with_it(world: World, pair: Pair, outcome: str) -> None:
-    visited(pair, world.worker, outcome)
-    visited(pair, world.worker, "well", days=2)
-    (task,) = tasks(world.worker, "care.danger")
+def test_danger_task_stays_open_until_somebody_finishes_it(world: World, pair: Pair, outcome: str) -> None:
+    complete_visit(pair, world.worker, outcome)
+    complete_visit(pair, world.worker, "well", days=2)
+    (task,) = list_tasks_of_kind(world.worker, "care.danger")
 
     assert (task.due, task.kind.urgent) == (date(2026, 3, 3), True)
-    assert owner(task, world) == "gh-worker"
-    assert not tasks(world.stranger, "care.danger")
+    assert get_task_owner(task, world) == "gh-worker"
+    assert not list_tasks_of_kind(world.stranger, "care.danger")
     assert signed_in("yx-worker", "worker", world.yx).get(task.url).status_code == 404
 
     desk = signed_in("gh-colleague", "worker", world.gh)
     assert desk.post(task.url, {"do": "finish"}).status_code == 422
 
     desk.post(task.url, {"do": "take"})
-    assert owner(tasks(world.worker, "care.danger")[0], world) == "gh-colleague"
+    assert get_task_owner(list_tasks_of_kind(world.worker, "care.danger")[0], world) == "gh-colleague"
 
     desk.post(task.url, {"do": "finish", "result": "went"})
-    assert not tasks(world.worker, "care.danger")
-    assert "社区已处理" in news(world.li)
+    assert not list_tasks_of_kind(world.worker, "care.danger")
+    assert "社区已处理" in read_pending_news(world.li)
 
 
 def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pair: Pair) -> None:
-    visit = arranged(pair, world.worker)
+    visit = plan_hour_visit(pair, world.worker)
     now = visit.ends_at
     visits.begin_visit(visit=visit, how="phone", by=world.worker, now=visit.starts_at)
     visits.end_visit(visit=visit, outcome="well", by=world.worker, now=now)
-    visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=now)
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=build_card_viewer(world.wang), now=now)
 
     assert FollowUp.objects.get().owner.username == "gh-colleague"
-    assert "未通过核实" in news(world.li)
+    assert "未通过核实" in read_pending_news(world.li)
 
     with pytest.raises(Refusal, match="其他同事"):
         visits.undo_visit_denial(visit=visit, by=world.worker, now=now)
 
     visits.undo_visit_denial(visit=visit, by=world.colleague, now=now)
     assert (
-        visits.confirm_or_deny_visit(visit=visit, happened=True, by=seen_by(world.wang), now=now).state == "confirmed"
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=build_card_viewer(world.wang), now=now).state
+        == "confirmed"
     )
 
 
-def test_a_helper_who_never_scans_out_is_asked_after(world: World, pair: Pair) -> None:
-    visit = arranged(pair, world.worker)
-    visits.begin_visit(visit=visit, how="code", by=seen_by(world.li), now=visit.starts_at)
+def test_visit_that_is_never_ended_creates_an_urgent_task(world: World, pair: Pair) -> None:
+    visit = plan_hour_visit(pair, world.worker)
+    visits.begin_visit(visit=visit, how="code", by=build_card_viewer(world.li), now=visit.starts_at)
     for hours, task_count in ((2, 0), (3, 1), (20, 1)):
         visits.cancel_lapsed_visits(now=later(days=1, hours=hours))
-        assert len(tasks(world.worker, "care.danger")) == task_count
+        assert len(list_tasks_of_kind(world.worker, "care.danger")) == task_count
 
     arguments = {"visit": visit, "outcome": "well", "now": later(days=2)}
     with pytest.raises(Refusal, match="他人"):
-        visits.end_visit_retroactively(left_at=visit.ends_at, by=seen_by(world.li), **arguments)
+        visits.end_visit_retroactively(left_at=visit.ends_at, by=build_card_viewer(world.li), **arguments)
 
     with pytest.raises(Refusal, match="八小时"):
         visits.end_visit_retroactively(left_at=later(days=2), by=world.worker, **arguments)
     assert visits.end_visit_retroactively(left_at=visit.ends_at, by=world.worker, **arguments).state == "ended"
-    assert not tasks(world.worker, "care.danger")
+    assert not list_tasks_of_kind(world.worker, "care.danger")
 
 
 @pytest.mark.parametrize("passed_on", [False, True])
 def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pair: Pair, *, passed_on: bool) -> None:
-    cancelled_visit = arranged(pair, world.worker, 2)
-    restored_visit = arranged(pair, world.worker, 3)
+    cancelled_visit = plan_hour_visit(pair, world.worker, 2)
+    restored_visit = plan_hour_visit(pair, world.worker, 3)
     visits.cancel_visit(visit=cancelled_visit, by=world.worker, now=NOON)
     record_departure(person=world.wang, by=world.worker, now=NOON)
 
-    assert "不用再去" in news(world.li)
-    assert [task.due for task in tasks(world.worker, "care.follow_up")] == [NOON.date()]
+    assert "不用再去" in read_pending_news(world.li)
+    assert [task.due for task in list_tasks_of_kind(world.worker, "care.follow_up")] == [NOON.date()]
 
     if passed_on:
         follow_ups.record_follow_up_result(row=FollowUp.objects.get(), result="spoke", by=world.worker, now=NOON)
 
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert Visit.objects.get(state="planned") == restored_visit
-    assert "不用再去" not in news(world.li)
-    assert "结对已恢复" in news(world.li)
+    assert "不用再去" not in read_pending_news(world.li)
+    assert "结对已恢复" in read_pending_news(world.li)
     assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == (["resumed"] if passed_on else [])
 
 
-def test_a_worker_who_is_also_the_helper_checks_nothing_of_her_own(world: World) -> None:
+def test_worker_who_is_also_the_helper_cannot_check_their_own_work(world: World) -> None:
     helping_worker = replace(world.worker, person=str(world.li.uuid))
-    needs(world.wang, helping_worker)
-    helps(world.li, helping_worker)
-    (pair,) = pairing.adopt_pairing_run(
-        run=pairing.create_pairing_run(path=world.gh.path, by=helping_worker, now=NOON), by=helping_worker, now=NOON
-    )
+    record_need(world.wang, helping_worker)
+    enlist_as_helper(world.li, helping_worker)
+    run = pairing.create_pairing_run(path=world.gh.path, by=helping_worker, now=NOON)
+    (pair,) = pairing.adopt_pairing_run(run=run, by=helping_worker, now=NOON)
     pairing.answer_proposed_pair(pair=pair, side="helper", yes=True, by=helping_worker, now=NOON)
     with pytest.raises(Refusal, match="同事"):
         pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=helping_worker, now=NOON)
 
     pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=world.colleague, now=NOON)
-    visit = visited(pair, helping_worker, "danger")
+    visit = complete_visit(pair, helping_worker, "danger")
     with pytest.raises(Refusal, match="不能自行核实"):
         visits.confirm_or_deny_visit(visit=visit, happened=True, by=helping_worker, now=visit.ends_at)
 
@@ -143,27 +153,29 @@ def test_a_death_entered_twice_is_undone_whole(world: World, pair: Pair) -> None
 
 
 @pytest.mark.usefixtures("pair")
-def test_a_helper_who_has_another_household_by_then_hears_that_she_is_alive(world: World) -> None:
+def test_undone_death_is_announced_even_if_the_helper_has_another_household(world: World) -> None:
     record_departure(person=world.wang, by=world.worker, now=NOON)
-    needs(person(world, "赵阿婆"), world.worker)
-    paired(world)
+    record_need(add_neighbour(world, "赵阿婆"), world.worker)
+    pair_everybody(world)
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
 
-    assert all("王桂芳仍住在本社区" in news(resident) for resident in (world.li, world.wang))
-    assert tasks(world.worker, "care.alone")
+    assert all("王桂芳仍住在本社区" in read_pending_news(resident) for resident in (world.li, world.wang))
+    assert list_tasks_of_kind(world.worker, "care.alone")
 
 
 def test_a_week_to_find_another_helper_counts_from_the_loss_of_the_last(world: World, pair: Pair) -> None:
     record_departure(person=pair.helper.person, by=world.worker, now=later(days=40))
-    assert [task.due for task in tasks(world.worker, "care.alone", later(days=40))] == [later(days=47).date()]
+    assert [task.due for task in list_tasks_of_kind(world.worker, "care.alone", later(days=40))] == [
+        later(days=47).date()
+    ]
 
 
-def test_after_a_mistaken_death_she_hears_that_her_helper_took_leave_meanwhile(world: World, pair: Pair) -> None:
-    arranged(pair, world.worker, 3)
+def test_undone_death_tells_the_household_of_the_helpers_absence(world: World, pair: Pair) -> None:
+    plan_hour_visit(pair, world.worker, 3)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     days = {"first_on": later(days=2).date(), "last_on": later(days=30).date()}
     absence.record_helper_absence(helper=pair.helper, by=world.worker, now=NOON, **days)
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
 
-    assert "请假" in news(world.wang)
+    assert "请假" in read_pending_news(world.wang)
     assert not Visit.objects.filter(state="planned").exists()

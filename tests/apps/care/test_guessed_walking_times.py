@@ -19,29 +19,29 @@ from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import MonthRange
 from mulin.core.records.models import Entry
 from tests import street_map
-from tests.apps.care.town import helps, needs, paired, person
+from tests.apps.care.town import add_neighbour, enlist_as_helper, pair_everybody, record_need
 from tests.browsers import signed_in
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def world() -> World:
-    new_world = build()
+    new_world = build_world()
     walking_network.invalidate_walking_map()
-    needs(new_world.wang, new_world.worker)
-    helps(person(new_world, "周阿姨", "5"), new_world.worker)
+    record_need(new_world.wang, new_world.worker)
+    enlist_as_helper(add_neighbour(new_world, "周阿姨", "5"), new_world.worker)
     return new_world
 
 
 def put_on_the_map(world: World) -> None:
-    street_map.build(world.gh)
-    street_map.house(world.gh, "5", 1000)
+    street_map.build_street_map(world.gh)
+    street_map.add_building(world.gh, "5", 1000)
     walking_network.invalidate_walking_map()
 
 
-def show(world: World, run: Run) -> str:
+def read_run_page(world: World, run: Run) -> str:
     return signed_in("gh-worker", "worker", world.gh).get(reverse("care:run", args=[run.uuid])).text
 
 
@@ -55,24 +55,24 @@ def count_walks() -> list[tuple[int | None, bool]]:
 
 
 @pytest.mark.parametrize("mapped", [False, True])
-def test_a_guess_is_neither_printed_nor_called_proven(world: World, mapped: bool) -> None:  # noqa: FBT001
+def test_guessed_walk_is_not_shown_as_a_time_or_called_optimal(world: World, mapped: bool) -> None:  # noqa: FBT001
     if mapped:
-        street_map.build(world.gh)  # building 5 stays without a point
-    page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+        street_map.build_street_map(world.gh)  # building 5 stays without a point
+    page = read_run_page(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
 
     assert ("步行 5 分钟" in page, "最优方案" in page) == (False, False)
     assert ("步行时间未知" in page, "标注楼栋" in page) == (True, True)
     assert json.loads(Entry.objects.get(verb="pairs_proposed").payload)["proven"] is False
 
 
-def test_a_measured_walk_is_both(world: World) -> None:
+def test_measured_walk_is_shown_as_a_time_and_called_optimal(world: World) -> None:
     put_on_the_map(world)
-    page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    page = read_run_page(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert ("步行 7 分钟" in page, "最优方案" in page, "步行时间未知" in page) == (True, True, False)
 
 
-def test_the_median_walk_waits_for_the_map(world: World) -> None:
-    paired(world)
+def test_median_walk_is_counted_only_once_there_is_a_map(world: World) -> None:
+    pair_everybody(world)
     assert count_walks() == [(None, True)]
 
     put_on_the_map(world)
@@ -80,7 +80,7 @@ def test_the_median_walk_waits_for_the_map(world: World) -> None:
 
 
 def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
-    paired(world)
+    pair_everybody(world)
     run = Run.objects.get()
     Run.objects.update(found=run.found.replace(', "guessed": true', ""))
     Pair.objects.update(walk_guessed=False)
@@ -91,7 +91,7 @@ def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))
     assert (Run.objects.get().found, Pair.objects.get().walk_guessed) == (run.found, True)
 
-    street_map.build(world.gh)
+    street_map.build_street_map(world.gh)
     Pair.objects.update(walk_guessed=False)
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))
     assert Pair.objects.get().walk_guessed, "building 5 has no point"

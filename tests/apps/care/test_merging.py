@@ -10,9 +10,9 @@ from mulin.core.people.actions import merge_people, unmerge_people
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import helps, needs, paired, person
-from tests.core.people.test_merging import everything
-from tests.world import NOON, World, build, later
+from tests.apps.care.town import add_neighbour, enlist_as_helper, pair_everybody, record_need
+from tests.core.people.test_merging import dump_tables
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 ACTIVE = Pair.State.ACTIVE
@@ -20,29 +20,29 @@ ACTIVE = Pair.State.ACTIVE
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def merge(world: World, keep: Person, other: Person) -> None:
+def merge_records(world: World, keep: Person, other: Person) -> None:
     merge_people(keep=keep, other=other, by=world.worker, now=later(hours=1))
 
 
-def test_two_records_of_somebody_who_is_helped(world: World) -> None:
-    kept_record = person(world, "周阿婆")
-    duplicate = person(world, "周阿婆")
-    helper = helps(person(world, "陈大姐"), world.worker, capacity=2)
+def test_merging_a_helped_resident_keeps_one_pair_and_can_be_undone(world: World) -> None:
+    kept_record = add_neighbour(world, "周阿婆")
+    duplicate = add_neighbour(world, "周阿婆")
+    helper = enlist_as_helper(add_neighbour(world, "陈大姐"), world.worker, capacity=2)
     for record in (kept_record, duplicate):
-        needs(record, world.worker)
+        record_need(record, world.worker)
 
-    assert len(paired(world)) == 2
+    assert len(pair_everybody(world)) == 2
 
     visit = visits.plan_visit(
         pair=Pair.objects.get(person=duplicate), service="company", starts_at=later(days=1), minutes=60,
         by=world.worker, now=NOON,
     )  # fmt: skip
 
-    state_before = everything()
-    merge(world, kept_record, duplicate)
+    state_before = dump_tables()
+    merge_records(world, kept_record, duplicate)
 
     pair = Pair.objects.get(state=ACTIVE)
     assert [pair.person, pair.helper, pair.visits.get()] == [kept_record, helper, visit]
@@ -50,57 +50,57 @@ def test_two_records_of_somebody_who_is_helped(world: World) -> None:
     assert not list(checks.run_integrity_checks())
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
-    assert everything() == state_before
+    assert dump_tables() == state_before
 
 
-def test_two_records_of_a_helper(world: World) -> None:
-    kept_record = person(world, "陈大姐")
-    duplicate = person(world, "陈大姐")
+def test_merging_a_helper_keeps_both_pairs_and_can_be_undone(world: World) -> None:
+    kept_record = add_neighbour(world, "陈大姐")
+    duplicate = add_neighbour(world, "陈大姐")
     for record in (kept_record, duplicate):
-        needs(person(world, f"{record.pk}家"), world.worker)
-        helps(record, world.worker)
+        record_need(add_neighbour(world, f"{record.pk}家"), world.worker)
+        enlist_as_helper(record, world.worker)
 
-    assert len(paired(world)) == 2
+    assert len(pair_everybody(world)) == 2
 
-    state_before = everything()
-    merge(world, kept_record, duplicate)
+    state_before = dump_tables()
+    merge_records(world, kept_record, duplicate)
     helper = Helper.objects.get(left_at=None)
     assert [helper.person, helper.capacity, helper.pairs.filter(state=ACTIVE).count()] == [kept_record, 2, 2]
     assert not list(checks.run_integrity_checks())
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
-    assert everything() == state_before
+    assert dump_tables() == state_before
 
 
-def test_nobody_becomes_her_own_helper(world: World) -> None:
-    household = person(world, "周阿婆")
-    helper = person(world, "陈大姐")
-    needs(household, world.worker)
-    helps(helper, world.worker)
+def test_helper_and_household_of_one_pair_cannot_be_merged(world: World) -> None:
+    household = add_neighbour(world, "周阿婆")
+    helper = add_neighbour(world, "陈大姐")
+    record_need(household, world.worker)
+    enlist_as_helper(helper, world.worker)
 
-    assert paired(world)
+    assert pair_everybody(world)
 
-    state_before = everything()
+    state_before = dump_tables()
     for keep, other in ((household, helper), (helper, household)):
         with pytest.raises(Refusal, match="互为帮扶人和帮扶对象"):
-            merge(world, keep, other)
-    assert everything() == state_before
+            merge_records(world, keep, other)
+    assert dump_tables() == state_before
 
 
-def test_more_households_than_one_helper_has(world: World) -> None:
-    kept_record = person(world, "陈大姐")
-    duplicate = person(world, "陈大姐")
+def test_merge_is_refused_if_the_helper_would_have_more_than_three_households(world: World) -> None:
+    kept_record = add_neighbour(world, "陈大姐")
+    duplicate = add_neighbour(world, "陈大姐")
     for number in range(4):
-        needs(person(world, f"第{number}家"), world.worker)
+        record_need(add_neighbour(world, f"第{number}家"), world.worker)
 
     for record in (kept_record, duplicate):
-        helps(record, world.worker, capacity=2)
+        enlist_as_helper(record, world.worker, capacity=2)
 
-    assert len(paired(world)) == 4
+    assert len(pair_everybody(world)) == 4
 
     with pytest.raises(Refusal, match="4 户"):
-        merge(world, kept_record, duplicate)
+        merge_records(world, kept_record, duplicate)
 
     pairing.close_pair(Pair.objects.filter(state=ACTIVE)[0], Pair.End.HOME, NOON)
-    merge(world, kept_record, duplicate)
+    merge_records(world, kept_record, duplicate)
     assert Helper.objects.get(left_at=None).capacity == 3

@@ -15,45 +15,45 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import helps, needs, paired, person
-from tests.apps.timebank.test_earning import planned
+from tests.apps.care.town import add_neighbour, enlist_as_helper, pair_everybody, record_need
+from tests.apps.timebank.test_earning import create_planned_help
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
 def pair(world: World) -> Pair:
     """Zhou is helped by Chen."""
-    needs(person(world, "周阿婆"), world.worker)
-    helps(person(world, "陈大姐"), world.worker)
-    return paired(world)[0]
+    record_need(add_neighbour(world, "周阿婆"), world.worker)
+    enlist_as_helper(add_neighbour(world, "陈大姐"), world.worker)
+    return pair_everybody(world)[0]
 
 
-def reload(*rows: Pair | Person | Help) -> None:
+def reload_rows(*rows: Pair | Person | Help) -> None:
     for row in rows:
         row.refresh_from_db()
 
 
 @pytest.mark.parametrize("side", ["helper", "home"])
-def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) -> None:
+def test_undoing_a_departure_restores_pair_visit_and_help(world: World, pair: Pair, side: str) -> None:
     resident = pair.person if side == "home" else pair.helper.person
     start = later(days=3)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
-    planned_help = planned(world)
+    planned_help = create_planned_help(world)
     help_request = helping.request_or_offer_help(
         person=resident, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
 
     record_departure(person=resident, by=world.worker, now=later(hours=1))
     record_departure(person=world.wang, by=world.worker, now=later(hours=1))
-    reload(pair, planned_help, help_request)
+    reload_rows(pair, planned_help, help_request)
 
     assert [pair.state, planned_help.state, help_request.state] == ["ended", "dropped", "dropped"]
     assert pair.visits.get(pk=visit.pk).state == "cancelled"
@@ -62,7 +62,7 @@ def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) ->
         departed.refresh_from_db()
         undo_departure(person=departed, by=world.worker, now=later(hours=2))
 
-    reload(pair, planned_help, help_request, resident)
+    reload_rows(pair, planned_help, help_request, resident)
     assert [pair.state, planned_help.state, help_request.state, resident.left_on] == [
         "active",
         "planned",
@@ -78,17 +78,17 @@ def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) ->
 
 def test_a_pair_that_somebody_else_took_over_stays_ended(world: World, pair: Pair) -> None:
     record_departure(person=pair.person, by=world.worker, now=later(hours=1))
-    needs(person(world, "吴大爷"), world.worker)
+    record_need(add_neighbour(world, "吴大爷"), world.worker)
 
-    assert [active_pair.person.name for active_pair in paired(world)] == ["吴大爷"]
+    assert [active_pair.person.name for active_pair in pair_everybody(world)] == ["吴大爷"]
 
     undo_departure(person=Person.objects.get(pk=pair.person_id), by=world.worker, now=later(hours=2))
-    reload(pair)
+    reload_rows(pair)
     assert pair.state == "ended"
     assert not list(checks.run_integrity_checks())
 
 
-def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: World, pair: Pair) -> None:
+def test_moving_takes_the_card_along_and_lists_the_pair_as_far(world: World, pair: Pair) -> None:
     zhou = pair.person
     today = NOON.date()
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
@@ -96,14 +96,14 @@ def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: 
     assert pairs.count_managed_pairs(world.worker, today).far == 0
 
     move_person(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
-    reload(pair, zhou)
+    reload_rows(pair, zhou)
     card.refresh_from_db()
     assert card.place_path == zhou.place_path == world.yx.path
     assert [pairs.count_managed_pairs(viewer, today).far for viewer in (world.worker, world.stranger)] == [0, 1]
     assert list(pairs.select_pairs_for_staff_list(world.stranger, pairs.FAR, today)) == [pair]
 
 
-def test_back_by_the_page(world: World) -> None:
+def test_return_is_recorded_through_the_page(world: World) -> None:
     desk = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/people/{world.wang.uuid}/"
     record_departure(person=world.wang, by=world.worker, now=NOON)
@@ -124,12 +124,12 @@ def test_back_by_the_page(world: World) -> None:
     assert 'value="99-1"' in refused_response.content.decode()
     assert desk.post(f"{url}back/", {"community": world.gh.pk, "door": "3-202"}).status_code == 302
 
-    reload(world.wang)
+    reload_rows(world.wang)
     assert [world.wang.left_on, world.wang.place.title] == [None, "3 幢 202"]
     assert signed_in("yx-worker", "worker", world.yx).post(f"{url}back/", {"do": "mistake"}).status_code == 404
 
 
-def test_to_the_next_community_by_the_page(world: World, pair: Pair) -> None:
+def test_move_to_another_community_is_recorded_through_the_page(world: World, pair: Pair) -> None:
     old_desk = signed_in("gh-worker", "worker", world.gh)
     new_desk = signed_in("yx-worker", "worker", world.yx)
     zhou = pair.person
@@ -146,7 +146,7 @@ def test_to_the_next_community_by_the_page(world: World, pair: Pair) -> None:
     assert new_desk.get(url).status_code == 200
     assert new_desk.get(f"/desk/people/{chen.uuid}/").status_code == 404
 
-    reload(pair, zhou)
+    reload_rows(pair, zhou)
     card.refresh_from_db()
     assert [pair.state, zhou.left_on, card.place_path] == ["active", None, world.yx.path]
 

@@ -11,26 +11,26 @@ from django.urls import reverse
 from mulin.apps.care.models import Pair
 from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access.models import Look
-from tests.apps.care.town import by_card, helps, needs, paired
+from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need, sign_in_by_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def text(client: Client, path: str) -> str:
+def read_page(client: Client, path: str) -> str:
     response = client.get(path)
     assert response.status_code == 200, path
     return response.content.decode()
 
 
-def test_from_the_form_to_both_yes(world: World) -> None:
+def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -> None:
     desk = signed_in("gh-worker", "worker", world.gh)
     wang_url, li_url = (reverse("care:person", args=[resident.uuid]) for resident in (world.wang, world.li))
     assessment_data = {
@@ -51,52 +51,52 @@ def test_from_the_form_to_both_yes(world: World) -> None:
     assert desk.post(f"{li_url}enlist/", offer).status_code == 302
 
     run_response = desk.post(reverse("care:runs"), {"place": "GH"})
-    page = text(desk, run_response.url)
+    page = read_page(desk, run_response.url)
     assert "王桂芳" in page
     assert "可提供：有人说说话；暂不能提供：买菜买药" in page
     assert desk.post(run_response.url, {"do": "adopt"}).url.endswith("?show=asked")
 
     pair = Pair.objects.get()
-    helper = by_card(world.li)
-    home = by_card(world.wang)
-    page_before = text(helper, "/help/")
+    helper = sign_in_by_card(world.li)
+    home = sign_in_by_card(world.wang)
+    page_before = read_page(helper, "/help/")
     assert "王桂芳" not in page_before
     assert "有人说说话" in page_before
     for client in (helper, home):
         assert client.post(reverse("care:act", args=[pair.uuid]), {"do": "yes"}).status_code == 302
 
-    page_after = text(helper, "/help/")
+    page_after = read_page(helper, "/help/")
     for expected_text in ("王桂芳", "3 幢 201", "00000001001", "耳朵背"):
         assert expected_text in page_after
-    assert "李志强" in text(home, "/help/")
+    assert "李志强" in read_page(home, "/help/")
 
     logged_viewers = Look.objects.filter(subject=world.wang.uuid, field="care").values_list("viewer", flat=True)
     assert f"login:{world.li.login.uuid}" in logged_viewers
 
 
 @pytest.mark.parametrize("trained_until", [date(2026, 6, 1), date(2099, 12, 31)], ids=["lapsed", "trained"])
-def test_a_former_helper_sees_nothing_the_same_second(world: World, trained_until: date) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker, trained_until=trained_until)
-    (pair,) = paired(world)
-    helper = by_card(world.li)
+def test_former_helper_loses_access_at_once(world: World, trained_until: date) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker, trained_until=trained_until)
+    (pair,) = pair_everybody(world)
+    helper = sign_in_by_card(world.li)
     door_code_url = reverse("care:here", args=[derive_door_code(world.wang)])
 
-    assert "王桂芳" in text(helper, door_code_url)
+    assert "王桂芳" in read_page(helper, door_code_url)
 
     desk = signed_in("gh-worker", "worker", world.gh)
     response = desk.post(reverse("care:leave", args=[world.li.uuid]))
-    assert "李志强退出，暂无人接替" in text(desk, response.url)
-    assert "王桂芳" not in text(helper, "/help/")
+    assert "李志强退出，暂无人接替" in read_page(desk, response.url)
+    assert "王桂芳" not in read_page(helper, "/help/")
     for path in (door_code_url, reverse("care:plan", args=[pair.uuid])):
         assert helper.get(path).status_code == 404
     assert helper.post(reverse("care:act", args=[pair.uuid]), {"do": "stop"}).status_code == 404
 
 
-def test_paper_for_both_sides_the_door_and_the_way(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+def test_letters_slip_and_door_card_are_pdfs(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     desk = signed_in("gh-worker", "worker", world.gh)
     for name, subject in (("letters", pair), ("slip", pair), ("door", world.wang)):
         response = desk.get(reverse(f"care:{name}", args=[subject.uuid]))
@@ -104,11 +104,11 @@ def test_paper_for_both_sides_the_door_and_the_way(world: World) -> None:
 
 
 def test_pages_send_no_query_per_row(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     desk = signed_in("gh-worker", "worker", world.gh)
-    helper = by_card(world.li)
+    helper = sign_in_by_card(world.li)
     pages = [
         (desk, reverse("care:desk")),
         (desk, reverse("care:pair", args=[pair.uuid])),
@@ -122,11 +122,11 @@ def test_pages_send_no_query_per_row(world: World) -> None:
             assert client.get(path).status_code == 200
 
 
-def test_who_died_is_seen_by_no_helper_the_same_second(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
-    helper_client = by_card(world.li)
+def test_helper_no_longer_sees_a_resident_who_has_died(world: World) -> None:
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
+    helper_client = sign_in_by_card(world.li)
 
     assert world.wang.name in helper_client.get("/help/").content.decode()
 

@@ -10,22 +10,22 @@ from mulin.apps.care.models import Ban, Visit
 from mulin.apps.care.queries import my_care
 from mulin.core import gate
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import helps, needs, paired, person, seen_by
+from tests.apps.care.town import add_neighbour, build_card_viewer, enlist_as_helper, pair_everybody, record_need
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.mark.parametrize("first", ["home", "helper"])
 def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: World, first: str) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
     subject, other_person = (world.wang, world.li) if first == "home" else (world.li, world.wang)
     desk = signed_in("gh-worker", "worker", world.gh)
     url = reverse("care:apart_from", args=[subject.uuid])
@@ -51,18 +51,18 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
     assert "没有合适的帮扶人（已设置回避 1）" in run_page, "which household has nobody, and why"
 
 
-def test_who_helps_nobody_cannot_be_kept_from_anybody(world: World) -> None:
+def test_ban_needs_one_of_the_two_to_be_a_helper(world: World) -> None:
     with pytest.raises(Refusal, match="都不是帮扶人"):
         pair_ending.ban_pairing_between_people(
-            one=world.wang, other=person(world, "周阿婆"), side="home", reason="x", by=world.worker, now=NOON
+            one=world.wang, other=add_neighbour(world, "周阿婆"), side="home", reason="x", by=world.worker, now=NOON
         )
 
 
 def test_a_helper_kept_away_in_mid_visit_earns_nothing_and_sees_nothing(world: World) -> None:
-    needs(world.wang, world.worker)
-    helper = helps(world.li, world.worker)
-    (pair,) = paired(world)
-    li = seen_by(world.li)
+    record_need(world.wang, world.worker)
+    helper = enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
+    li = build_card_viewer(world.li)
     start = later(hours=1)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
     visits.begin_visit(visit=visit, how="code", by=li, now=start)

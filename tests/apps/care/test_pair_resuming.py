@@ -9,62 +9,69 @@ from mulin.apps.care.models import FollowUp, Pair
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import arranged, helps, needs, news, paired, person
+from tests.apps.care.town import (
+    add_neighbour,
+    enlist_as_helper,
+    pair_everybody,
+    plan_hour_visit,
+    read_pending_news,
+    record_need,
+)
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def ended(world: World, pair: Pair) -> Pair:
-    arranged(pair, world.worker)
+def ended_pair(world: World, pair: Pair) -> Pair:
+    plan_hour_visit(pair, world.worker)
     pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=later(minutes=1))
     return pair
 
 
-def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) -> None:
+def test_undo_restores_the_pair_and_tells_only_those_who_heard_of_the_end(world: World, ended_pair: Pair) -> None:
     helpers_notifications = Notification.objects.filter(person=world.li, done_at=None).values_list("number", flat=True)
     notifications.record_contact_attempt(
         numbers=list(helpers_notifications), reached=True, by=world.worker, now=later(minutes=2)
     )
 
-    assert pair_resuming.undo_pair_end(pair=ended, by=world.colleague, now=later(minutes=10)) == 1
+    assert pair_resuming.undo_pair_end(pair=ended_pair, by=world.colleague, now=later(minutes=10)) == 1
 
-    ended.refresh_from_db()
-    assert (ended.state, ended.parted, ended.visits.get().state) == ("active", False, "planned")
-    assert "操作有误" in news(world.li)
-    assert "李志强将于" in news(world.wang)
-    assert not [word for word in ("操作有误", "不再上门", "走访已取消") if word in news(world.wang)]
+    ended_pair.refresh_from_db()
+    assert (ended_pair.state, ended_pair.parted, ended_pair.visits.get().state) == ("active", False, "planned")
+    assert "操作有误" in read_pending_news(world.li)
+    assert "李志强将于" in read_pending_news(world.wang)
+    assert not [word for word in ("操作有误", "不再上门", "走访已取消") if word in read_pending_news(world.wang)]
     assert not FollowUp.objects.filter(done_at=None).exists()
 
     with pytest.raises(Refusal, match="该操作已撤回"):
-        pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=10))
+        pair_resuming.undo_pair_end(pair=ended_pair, by=world.worker, now=later(minutes=10))
 
 
-def test_not_after_ten_minutes_nor_across_a_ban(world: World, ended: Pair) -> None:
+def test_undo_is_refused_after_ten_minutes_or_after_a_ban(world: World, ended_pair: Pair) -> None:
     with pytest.raises(Refusal, match="十分钟"):
-        pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=11))
+        pair_resuming.undo_pair_end(pair=ended_pair, by=world.worker, now=later(minutes=11))
 
     as_worker = {"by": world.worker, "now": later(minutes=2)}
-    pair_ending.ban_pairing(helper=ended.helper, person=ended.person, side="home", reason="吵过", **as_worker)
+    pair_ending.ban_pairing(helper=ended_pair.helper, person=ended_pair.person, side="home", reason="吵过", **as_worker)
     with pytest.raises(Refusal, match="已设置回避"):
-        pair_resuming.undo_pair_end(pair=ended, **as_worker)
+        pair_resuming.undo_pair_end(pair=ended_pair, **as_worker)
     assert Pair.objects.get().parted
 
 
-def test_a_successor_is_no_longer_asked(world: World, ended: Pair) -> None:
-    helps(person(world, "赵新"), world.worker)
+def test_undo_withdraws_the_proposal_to_a_successor(world: World, ended_pair: Pair) -> None:
+    enlist_as_helper(add_neighbour(world, "赵新"), world.worker)
     as_worker = {"by": world.worker, "now": later(minutes=2)}
     (proposed_pair,) = pairing.adopt_pairing_run(
         run=pairing.create_pairing_run(path="BG/GH/", **as_worker), **as_worker
     )
-    pair_resuming.undo_pair_end(pair=ended, **as_worker)
+    pair_resuming.undo_pair_end(pair=ended_pair, **as_worker)
 
     assert Pair.objects.get(pk=proposed_pair.pk).end == "withdrawn"
 
 
-def test_not_when_the_helper_is_full_by_now(world: World, ended: Pair) -> None:
-    needs(person(world, "孙老"), world.worker)
-    paired(world)
+def test_undo_is_refused_if_the_helper_is_full_by_now(world: World, ended_pair: Pair) -> None:
+    record_need(add_neighbour(world, "孙老"), world.worker)
+    pair_everybody(world)
     with pytest.raises(Refusal, match="户数已满"):
-        pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=2))
+        pair_resuming.undo_pair_end(pair=ended_pair, by=world.worker, now=later(minutes=2))

@@ -111,7 +111,7 @@ def test_pair(town):
     }
 
 
-def my_visits(part):
+def make_own_visits_query(part):
     return lambda viewer: my_care.group_own_visits_by_state(viewer, NOW)[part] if viewer.person else []
 
 
@@ -152,8 +152,8 @@ def my_visits(part):
         any other                   NOBODY
     """,
     to_confirm=pairs.select_visits_to_confirm,
-    made_by_me=my_visits("made"),
-    mine_to_confirm=my_visits("to_confirm"),
+    made_by_me=make_own_visits_query("made"),
+    mine_to_confirm=make_own_visits_query("to_confirm"),
     agreed=lambda viewer: weekly_visits.select_upcoming_visits(viewer, NOW),
 )
 def test_visit(town):

@@ -7,7 +7,7 @@ import pytest
 from mulin.apps.care.models import Assessment
 from mulin.core.people.actions.moves import record_departure
 from mulin.core.records import retention
-from tests.apps.care.town import needs
+from tests.apps.care.town import record_need
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 def test_assessments_wait_thirty_years_and_then_for_appraisal(world: World) -> None:
     for risk in (1, 2):
-        needs(world.wang, world.worker, risk=risk)
+        record_need(world.wang, world.worker, risk=risk)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     list(retention.delete_all_expired(now=later(days=11_000)))
 

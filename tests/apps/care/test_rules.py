@@ -59,10 +59,13 @@ def test_an_assessment_holds_from_tomorrow_for_at_most_366_days() -> None:
     assert refused == [True, False, False, True]
 
 
-def test_a_helper_takes_one_to_three_households_while_her_training_holds() -> None:
-    assert [
-        n for n in range(5) if not refusal_of(validate_helper_offer, Person(), HelperOffer("party", TODAY, n), TODAY)
-    ] == [1, 2, 3]
+def test_helper_takes_one_to_three_households_and_needs_valid_training() -> None:
+    accepted_capacities = [
+        capacity
+        for capacity in range(5)
+        if not refusal_of(validate_helper_offer, Person(), HelperOffer("party", TODAY, capacity), TODAY)
+    ]
+    assert accepted_capacities == [1, 2, 3]
     assert "须完成培训" in refusal_of(validate_helper_offer, Person(), HelperOffer("party", day("2026-03-01")), TODAY)
 
 

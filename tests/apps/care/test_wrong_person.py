@@ -14,8 +14,8 @@ from mulin.apps.timebank.models import Help, Holder
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import needs, person, seen_by, tasks, visited
-from tests.portal.test_wrong_person_corrections import noted
+from tests.apps.care.town import add_neighbour, build_card_viewer, complete_visit, list_tasks_of_kind, record_need
+from tests.portal.test_wrong_person_corrections import list_corrections
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -24,14 +24,16 @@ NOW = later(days=2)
 
 @pytest.fixture
 def visit(world: World, pair: Pair) -> Visit:
-    return visits.confirm_or_deny_visit(visit=visited(pair, world.worker), happened=True, by=world.callback, now=NOW)
+    return visits.confirm_or_deny_visit(
+        visit=complete_visit(pair, world.worker), happened=True, by=world.callback, now=NOW
+    )
 
 
-def saved(who: Person) -> int:
-    return accounts.get_account_balance(Holder.objects.get(person=who).account)
+def get_saved_minutes(resident: Person) -> int:
+    return accounts.get_account_balance(Holder.objects.get(person=resident).account)
 
 
-def test_who_arranged_a_visit_does_not_approve_its_hours(world: World, visit: Visit) -> None:
+def test_hours_cannot_be_approved_by_whoever_arranged_the_visit(world: World, visit: Visit) -> None:
     with pytest.raises(Refusal, match="安排"):
         claims.approve_help(row=Help.objects.get(uuid=visit.uuid), by=world.worker, now=NOW)
 
@@ -39,7 +41,7 @@ def test_who_arranged_a_visit_does_not_approve_its_hours(world: World, visit: Vi
 @pytest.mark.parametrize("what", ["visit", "help"])
 def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World, visit: Visit, what: str) -> None:
     hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
-    right_person = person(world, "王桂英")
+    right_person = add_neighbour(world, "王桂英")
 
     def move() -> None:
         if what == "visit":
@@ -52,25 +54,25 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
     with pytest.raises(Refusal, match="征得本人同意"):
         move()
 
-    needs(right_person, world.worker)
+    record_need(right_person, world.worker)
     move()
-    assert noted() == [{"what": what, "was": str(world.wang.uuid), "now": str(right_person.uuid)}]
+    assert list_corrections() == [{"what": what, "was": str(world.wang.uuid), "now": str(right_person.uuid)}]
     assert Pair.objects.get(person=world.wang).next_due < date(2026, 3, 10), "she has not been visited after all"
-    assert saved(world.li) == 0
+    assert get_saved_minutes(world.li) == 0
 
-    visits.confirm_or_deny_visit(visit=visit, happened=True, by=seen_by(right_person), now=NOW)
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=build_card_viewer(right_person), now=NOW)
     assert claims.approve_help(row=hours, by=world.colleague, now=later(days=60)).served == right_person
-    assert saved(world.li) == 60
+    assert get_saved_minutes(world.li) == 60
     assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize(("counts", "state", "minutes"), [(False, "denied", 0), (True, "confirmed", 60)])
 def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: bool, state: str, minutes: int) -> None:
     hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
-    visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=NOW)
+    visits.confirm_or_deny_visit(visit=visit, happened=False, by=build_card_viewer(world.wang), now=NOW)
 
-    assert tasks(world.clerk, "hours.objection")
+    assert list_tasks_of_kind(world.clerk, "hours.objection")
 
     objections.answer_help_objection(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
-    assert (Visit.objects.get().state, saved(world.li)) == (state, minutes)
+    assert (Visit.objects.get().state, get_saved_minutes(world.li)) == (state, minutes)
     assert not list(checks.run_integrity_checks())

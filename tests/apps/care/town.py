@@ -22,7 +22,7 @@ from tests.world import NOON, World, later
 YES = "我同意社区登记我需要什么帮助。"
 
 
-def person(world: World, name: str, building: str = "3", community: str = "GH") -> Person:
+def add_neighbour(world: World, name: str, building: str = "3", community: str = "GH") -> Person:
     """Add a resident behind a new door."""
     community_place = getattr(world, community.lower())
     building_place, _new = Place.objects.get_or_create(
@@ -58,19 +58,19 @@ def person(world: World, name: str, building: str = "3", community: str = "GH") 
     return resident
 
 
-def needs(who: Person, by: Viewer, *, risk: int = 2, **more: object) -> None:
+def record_need(who: Person, by: Viewer, *, risk: int = 2, **more: object) -> None:
     """Record that a resident needs somebody to talk to."""
     assessment_fields = {"needs": ["company"], "risk": risk, "every": 7, "expires_on": date(2026, 8, 1), **more}
     record_assessment(person=who, said=AssessmentInput(**assessment_fields), wording=YES, by=by, now=NOON)  # type: ignore[arg-type]
 
 
-def helps(who: Person, by: Viewer, **more: object) -> Helper:
+def enlist_as_helper(who: Person, by: Viewer, **more: object) -> Helper:
     """Enlist a resident as a helper, by default for one household."""
     offer_fields = {"kind": "party", "trained_until": date(2099, 12, 31), "skills": ["company"], **more}
     return enlist_helper(person=who, said=HelperOffer(**offer_fields), by=by, now=NOON)  # type: ignore[arg-type]
 
 
-def paired(world: World, *, path: str = "BG/GH/") -> list[Pair]:
+def pair_everybody(world: World, *, path: str = "BG/GH/") -> list[Pair]:
     """Adopt a pairing proposal, let both sides of every pair agree, and return the active pairs."""
     run = pairing.create_pairing_run(path=path, by=world.worker, now=NOON)
     for pair in pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON):
@@ -79,7 +79,7 @@ def paired(world: World, *, path: str = "BG/GH/") -> list[Pair]:
     return list(Pair.objects.filter(state=Pair.State.ACTIVE).order_by("pk"))
 
 
-def by_card(person: Person) -> Client:
+def sign_in_by_card(person: Person) -> Client:
     issued = access.issue_neighbour_card(person, by=SYSTEM, now=NOON)
     client = Client()
 
@@ -88,29 +88,29 @@ def by_card(person: Person) -> Client:
     return client
 
 
-def seen_by(who: Person) -> Viewer:
+def build_card_viewer(who: Person) -> Viewer:
     """Return the viewer of a resident who is signed in with a card."""
     return Viewer(ref=f"login:{who.uuid}", name=who.name, person=str(who.uuid))
 
 
-def arranged(pair: Pair, by: Viewer, days: int = 1) -> Visit:
+def plan_hour_visit(pair: Pair, by: Viewer, days: int = 1) -> Visit:
     """Plan an hour's visit some days from now."""
     return visits.plan_visit(pair=pair, starts_at=later(days=days), minutes=60, service="company", by=by, now=NOON)
 
 
-def visited(pair: Pair, by: Viewer, outcome: str = "well", days: int = 1) -> Visit:
+def complete_visit(pair: Pair, by: Viewer, outcome: str = "well", days: int = 1) -> Visit:
     """Plan a visit, and let the helper scan in and out."""
-    visit = arranged(pair, by, days)
-    helper = seen_by(pair.helper.person)
+    visit = plan_hour_visit(pair, by, days)
+    helper = build_card_viewer(pair.helper.person)
     visits.begin_visit(visit=visit, how="code", by=helper, now=visit.starts_at)
     return visits.end_visit(visit=visit, outcome=outcome, by=helper, now=visit.starts_at + timedelta(hours=1))
 
 
-def news(who: Person) -> str:
+def read_pending_news(who: Person) -> str:
     """Return everything that a resident has yet to be told."""
     return " ".join(Notification.objects.filter(person=who, done_at=None).values_list("text", flat=True))
 
 
-def tasks(viewer: Viewer, kind: str, now: datetime = NOON) -> list[records_tasks.Task]:
+def list_tasks_of_kind(viewer: Viewer, kind: str, now: datetime = NOON) -> list[records_tasks.Task]:
     """List the viewer's open tasks of one type."""
     return records_tasks.list_open_tasks(viewer, now=now, only=kind)

@@ -12,12 +12,12 @@ from tests.apps.collective.cooperative import Cooperative
 from tests.apps.collective.village import Village
 from tests.browsers import signed_in
 from tests.prebuilt import prebuilt
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture

@@ -22,7 +22,7 @@ from mulin.apps.collective.models import Asset, Books, Contract, Stake
 from mulin.core.records import money
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.collective.village import PAPER
-from tests.world import photo
+from tests.world import build_jpeg
 
 KEEPER = "collective.keep"
 NOT_THE_TENANT = "collective.keep but not tenant"
@@ -71,7 +71,7 @@ def test_books_and_assets(s: Scene) -> None:
         statement=statement,
         on=s.today,
         where="公开栏",
-        photo=photo(),
+        photo=build_jpeg(),
         by=s.secretary,
     )
 

@@ -13,15 +13,15 @@ from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Contract, Payout, Stake
 from mulin.apps.deliberation import actions as floor
 from mulin.core.refusals import Refusal
-from tests.apps.collective.cooperative import at, iso, moment
-from tests.apps.collective.village import acting, day, file
+from tests.apps.collective.cooperative import as_system_on, iso, moment
+from tests.apps.collective.village import as_system, build_named_file, day
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.usefixtures("_verified")
 
 
 @pytest.fixture
-def send(world, time_machine):
+def send_form(world, time_machine):
     """Send a form of a contract on 15 June 2026. Return the answer's status."""
     time_machine.move_to(moment("2026-06-15"))
     client = signed_in("office-1", "office", world.street)
@@ -37,84 +37,86 @@ def send(world, time_machine):
     return post
 
 
-def read(row):
-    return Client().get(f"/contracts/{row.thread.number}/").text
+def read_contract_page(contract):
+    return Client().get(f"/contracts/{contract.thread.number}/").text
 
 
-def dues(row):
-    row.refresh_from_db()
-    return [instalment.fen // 100 for instalment in queries.list_contract_instalments(row)]
+def list_dues_in_yuan(contract):
+    contract.refresh_from_db()
+    return [instalment.fen // 100 for instalment in queries.list_contract_instalments(contract)]
 
 
-def test_a_wrong_last_day_is_put_right_in_public_and_can_be_taken_back(coop, send):
+def test_wrong_last_day_is_corrected_publicly_and_can_be_reverted(coop, send_form):
     contract = coop.lease(last="2028-12-31", months=12)
 
-    assert send(contract, "end", on="2026-12-31", why="要拆迁") == 302
-    assert send(contract, "end", on="2029-01-01", why="晚于原定") == 422
-    assert send(contract, "end", on="2027-12-31", why="年份写错了") == 302
-    assert (dues(contract), contract.why) == ([12_000, 12_000], "要拆迁")
-    assert "原租期至2028年12月31日 · 租期至2026年12月31日 · 要拆迁" in read(contract)
-    assert "原租期至2026年12月31日 · 租期至2027年12月31日 · 年份写错了" in read(contract)
-    assert send(contract, "end", on="2028-12-31", why="不拆了") == 302
-    assert (dues(contract), contract.why) == ([12_000] * 3, "")
+    assert send_form(contract, "end", on="2026-12-31", why="要拆迁") == 302
+    assert send_form(contract, "end", on="2029-01-01", why="晚于原定") == 422
+    assert send_form(contract, "end", on="2027-12-31", why="年份写错了") == 302
+    assert (list_dues_in_yuan(contract), contract.why) == ([12_000, 12_000], "要拆迁")
+    assert "原租期至2028年12月31日 · 租期至2026年12月31日 · 要拆迁" in read_contract_page(contract)
+    assert "原租期至2026年12月31日 · 租期至2027年12月31日 · 年份写错了" in read_contract_page(contract)
+    assert send_form(contract, "end", on="2028-12-31", why="不拆了") == 302
+    assert (list_dues_in_yuan(contract), contract.why) == ([12_000] * 3, "")
 
 
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
     contract = coop.lease(last="2028-12-31")
-    with books_transaction(contract.books, contract, **at("2026-06-01")) as locked:
+    with books_transaction(contract.books, contract, **as_system_on("2026-06-01")) as locked:
         contract.ends_on = iso("2026-06-30")
         contract.why = "退租"
         locked.save_with_entry(contract, "contract_ended", was="2028-12-31")
 
     coop.lease("2027-07-01", "2029-06-30", of=list(contract.assets.all()), tenant="新租户")
     with pytest.raises(Refusal, match="2027年7月1日起已租给新租户"):
-        contracts.terminate_contract(contract=contract, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))
+        contracts.terminate_contract(
+            contract=contract, on=iso("2027-07-02"), why="写错了", **as_system_on("2026-09-01")
+        )
 
-    contracts.terminate_contract(contract=contract, on=iso("2027-06-30"), why="写错了", **at("2026-09-01"))
+    contracts.terminate_contract(contract=contract, on=iso("2027-06-30"), why="写错了", **as_system_on("2026-09-01"))
 
     assert (contract.ends_on, contract.agreed_until) == (iso("2027-06-30"), iso("2028-12-31"))
 
 
-def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop, send):
+def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop, send_form):
     contract = coop.lease("2026-07-01", "2027-06-30")
     coop.pay(contract, "2026-07-01", 3000_00)
 
-    assert send(contract, "call_off", on="2026-06-15", why="没有办下执照") == 302
-    assert "多交 ¥3,000" in read(contract)
+    assert send_form(contract, "call_off", on="2026-06-15", why="没有办下执照") == 302
+    assert "多交 ¥3,000" in read_contract_page(contract)
     assert "已在起租前解除 · 没有办下执照" in Client().get(f"/collective/{coop.books.thread.number}/").text
-    assert send(contract, "refund", fen="3000.01", on="2026-06-15", why="退还") == 422
-    assert send(contract, "refund", fen="3000", on="2026-06-15", why="退还") == 302
-    assert "多交 ¥" not in read(contract)
-    assert send(contract, "counter", line=contract.thread.money.get(kind="rent").uuid, why="记错了") == 422
+    assert send_form(contract, "refund", fen="3000.01", on="2026-06-15", why="退还") == 422
+    assert send_form(contract, "refund", fen="3000", on="2026-06-15", why="退还") == 302
+    assert "多交 ¥" not in read_contract_page(contract)
+    assert send_form(contract, "counter", line=contract.thread.money.get(kind="rent").uuid, why="记错了") == 422
 
     coop.lease("2026-07-01", "2027-06-30", of=list(contract.assets.all()))
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.cancel_contract_before_start(
-            contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **at("2026-06-15")
+            contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **as_system_on("2026-06-15")
         )
 
 
-def test_one_transfer_pays_several_periods(coop, send):
+def test_one_transfer_pays_several_periods(coop, send_form):
     contract = coop.lease()
-    assert send(contract, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
-    assert send(contract, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
-    assert send(contract, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
+    assert send_form(contract, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
+    assert send_form(contract, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
+    assert send_form(contract, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
     assert list(queries.get_rent_paid(contract).values()) == [3000_00, 3000_00, 3000_00, 1000_00]
 
 
-def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
+def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send_form):
     contract = coop.lease("2020-01-01", counts_from=iso("2026-01-10"))
     coop.pay(contract, "2026-04-01", 3000_00)
 
-    assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read(contract)
-    assert send(contract, "arrears", fen="5000", why="旧账第 3 页") == 302
+    assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read_contract_page(contract)
+    assert send_form(contract, "arrears", fen="5000", why="旧账第 3 页") == 302
 
     owed = "欠租 5,000.00 元（截至2026年5月15日）；2026年1月10日以前的租金未在此登记，旧账结转欠租 5,000.00 元"
-    assert owed in read(contract)
+    assert owed in read_contract_page(contract)
 
     with pytest.raises(Refusal, match="须经会议表决"):
-        settlements.set_carried_over_arrears(contract=contract, fen=1, why="少收", **at("2026-06-23"))
-    assert send(contract, "rent", due="2026-01-09", on="2026-06-15") == 302
+        settlements.set_carried_over_arrears(contract=contract, fen=1, why="少收", **as_system_on("2026-06-23"))
+    assert send_form(contract, "rent", due="2026-01-09", on="2026-06-15") == 302
     assert contract.next_due == iso("2026-07-01")
 
 
@@ -135,34 +137,34 @@ def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(villa
 
 def test_the_preview_reads_a_rise_by_a_sum_back(village, keeper):
     text = "资产编号,承租方,起始日期,终止日期,年租金（元）,递增\nZ02,店,2020-01-01,2039-12-31,1000,每两年递增100元\n"
-    page = keeper.post("/desk/import/contracts/", {"file": file(text.encode(), "表.csv")}, follow=True)
+    page = keeper.post("/desk/import/contracts/", {"file": build_named_file(text.encode(), "表.csv")}, follow=True)
     assert "每 2 年递增 100 元" in page.text
 
 
-def draft(row, kind, **facts):
-    amendments.draft_amendment(contract=row, kind=kind, why="受灾", **facts, **acting(160))
-    return queries.find_pending_amendment(row)
+def draft_amendment_for(contract, kind, **facts):
+    amendments.draft_amendment(contract=contract, kind=kind, why="受灾", **facts, **as_system(160))
+    return queries.find_pending_amendment(contract)
 
 
 def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(village, keeper):
     contract = village.earlier("Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1))
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
     with pytest.raises(Refusal, match=r"合计仅 18,000\.00"):
-        draft(contract, "remission", first=second_due_day, fen=18_000_01)
+        draft_amendment_for(contract, "remission", first=second_due_day, fen=18_000_01)
 
-    remission = draft(contract, "remission", first=second_due_day, fen=7000_00)
+    remission = draft_amendment_for(contract, "remission", first=second_due_day, fen=7000_00)
 
     assert "?do=propose" in keeper.get(f"/contracts/{contract.thread.number}/").context["action_menu"].primary.href
 
     village.decide(remission, text="不同意减免")
-    assert dues(contract) == [6000] * 4
+    assert list_dues_in_yuan(contract) == [6000] * 4
 
     resolution = village.decide(remission)
-    assert dues(contract) == [6000, 0, 5000, 6000]
-    assert "经会议决定减免 7,000.00 元" in read(contract)
+    assert list_dues_in_yuan(contract) == [6000, 0, 5000, 6000]
+    assert "经会议决定减免 7,000.00 元" in read_contract_page(contract)
 
-    floor.revoke_resolution(number=resolution, reason="重议", **acting())
-    assert dues(contract) == [6000] * 4
+    floor.revoke_resolution(number=resolution, reason="重议", **as_system())
+    assert list_dues_in_yuan(contract) == [6000] * 4
 
 
 def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
@@ -170,24 +172,26 @@ def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
     later_end = contract.ends_on.replace(year=contract.ends_on.year + 4)
 
-    assert dues(contract) == [12_000, 12_500, 13_000]
+    assert list_dues_in_yuan(contract) == [12_000, 12_500, 13_000]
 
-    resolution = village.decide(draft(contract, "terms", first=second_due_day, fen=9000_00, ends_on=later_end))
-    assert dues(contract) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
+    resolution = village.decide(
+        draft_amendment_for(contract, "terms", first=second_due_day, fen=9000_00, ends_on=later_end)
+    )
+    assert list_dues_in_yuan(contract) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
 
-    floor.revoke_resolution(number=resolution, reason="重议", **acting())
-    assert dues(contract) == [12_000, 12_500, 13_000]
+    floor.revoke_resolution(number=resolution, reason="重议", **as_system())
+    assert list_dues_in_yuan(contract) == [12_000, 12_500, 13_000]
 
 
-def test_the_pages_draft_and_withdraw_an_amendment(coop, send):
+def test_the_pages_draft_and_withdraw_an_amendment(coop, send_form):
     contract = coop.lease()
 
-    assert send(contract, "remit", first="2026-04-01", fen="3000", why="受淹") == 302
-    assert "从2026年4月1日那一期起共减免3000元" in read(contract).replace(",", "")
-    assert send(contract, "withdraw", why="金额写错") == 302
-    assert send(contract, "amend", first="2026-07-01", why="什么都没改") == 422
-    assert send(contract, "amend", ends_on="2027-12-31", why="延长") == 302
-    assert dues(contract) == [3000] * 4
+    assert send_form(contract, "remit", first="2026-04-01", fen="3000", why="受淹") == 302
+    assert "从2026年4月1日那一期起共减免3000元" in read_contract_page(contract).replace(",", "")
+    assert send_form(contract, "withdraw", why="金额写错") == 302
+    assert send_form(contract, "amend", first="2026-07-01", why="什么都没改") == 422
+    assert send_form(contract, "amend", ends_on="2027-12-31", why="延长") == 302
+    assert list_dues_in_yuan(contract) == [3000] * 4
 
 
 def test_rows_without_the_optional_facts_keep_the_hashes_of_earlier_releases():

@@ -5,10 +5,10 @@ from __future__ import annotations
 from mulin.apps.collective import board
 from mulin.apps.collective.actions import books, contracts
 from mulin.core.records import figures
-from tests.apps.collective.cooperative import Cooperative, at, iso
+from tests.apps.collective.cooperative import Cooperative, as_system_on, iso
 
 
-def shown(coop, day):
+def list_board_tenants(coop, day):
     return [lease["tenant"] for lease in board.list_public_board_leases(coop.books, iso(day))]
 
 
@@ -26,7 +26,7 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
 
     coop.pay(coop.lease(), "2026-01-01", 300_00, on="2026-05-05")
     books.reverse_money_line(
-        books=coop.books, line=coop.record("wages", 99_00, "2026-05-06"), why="记错了", **at("2026-08-01")
+        books=coop.books, line=coop.record("wages", 99_00, "2026-05-06"), why="记错了", **as_system_on("2026-08-01")
     )
     Cooperative(world.yx).record("subsidy", 77_00, "2026-05-01")
 
@@ -42,7 +42,7 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
     assert income(world.street.path, iso("2026-03-31"), iso("2026-07-01")) == 9917
 
 
-def test_each_kind_of_money_goes_its_way(coop):
+def test_each_kind_of_money_counts_as_income_or_spending(coop):
     for kind in ("yield", "subsidy", "other_in"):
         coop.record(kind, 100_00, "2026-02-01")
     for kind in ("repairs", "welfare", "wages", "running", "tax", "other_out"):
@@ -75,19 +75,23 @@ def test_an_ended_lease_stays_on_the_board_only_while_rent_is_owed(coop):
     coop.pay(coop.lease(months=12, tenant="交清的"), "2026-01-01", 12_000_00)
     coop.pay(coop.lease(months=12, tenant="欠一分的"), "2026-01-01", 11_999_99)
 
-    assert shown(coop, "2026-12-31") == ["交清的", "欠一分的"]
-    assert shown(coop, "2027-01-01") == ["欠一分的"]
+    assert list_board_tenants(coop, "2026-12-31") == ["交清的", "欠一分的"]
+    assert list_board_tenants(coop, "2027-01-01") == ["欠一分的"]
 
 
 def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
     for tenant, day in (("第七天", "2026-01-17"), ("第八天", "2026-01-18")):
-        contracts.void_contract(contract=coop.lease(tenant=tenant), why="录错了", **at(day))
-    contracts.void_contract(contract=coop.draft("2026-03-01", "2027-02-28"), why="不租了", **at("2026-01-18"))
+        contracts.void_contract(contract=coop.lease(tenant=tenant), why="录错了", **as_system_on(day))
+    contracts.void_contract(contract=coop.draft("2026-03-01", "2027-02-28"), why="不租了", **as_system_on("2026-01-18"))
 
-    assert [shown(coop, day) for day in ("2026-01-18", "2026-04-28", "2026-04-29")] == [["第八天"], ["第八天"], []]
+    assert [list_board_tenants(coop, day) for day in ("2026-01-18", "2026-04-28", "2026-04-29")] == [
+        ["第八天"],
+        ["第八天"],
+        [],
+    ]
 
 
-def test_prices_are_compared_at_home_where_two_others_run_there(coop, world):
+def test_prices_are_compared_within_the_community_once_it_has_two_other_leases(coop, world):
     def compared():
         day = iso("2026-06-01")
         own_summary = board.load_lease_summary(contract, day)
@@ -128,6 +132,7 @@ def test_an_asset_is_let_from_the_first_to_the_last_day_of_a_signed_lease(coop):
     coop.draft("2026-06-01", "2026-12-31", of=shop)
     days = {"2026-02-28": False, "2026-03-01": True, "2026-05-31": True, "2026-06-01": False}
 
-    assert {
+    is_let_by_day = {
         day: board.build_public_accounts_content(coop.books, *[iso(day)] * 3)["assets"][0]["let"] for day in days
-    } == days
+    }
+    assert is_let_by_day == days

@@ -49,7 +49,7 @@ PAYOUT = Payout(
 
 
 @pytest.mark.parametrize(
-    ("fen", "said"),
+    ("fen", "expected_text"),
     [
         (0, "0.00"),
         (5, "0.05"),
@@ -60,16 +60,16 @@ PAYOUT = Payout(
         (-150, "−1.50"),
     ],
 )
-def test_a_sum_is_shown_to_the_fen(fen, said):
-    assert board_text.format_yuan(fen) == f"{said} 元"
+def test_a_sum_is_shown_to_the_fen(fen, expected_text):
+    assert board_text.format_yuan(fen) == f"{expected_text} 元"
 
 
 @pytest.mark.parametrize(
-    ("hundredths", "said"),
+    ("hundredths", "expected_text"),
     [(0, ""), (600_00, "600 平方米（0.9 亩）"), (49_99, "49.99 平方米（0.07 亩）"), (50_00, "50 平方米（0.08 亩）")],
 )
-def test_an_area_is_shown_in_mu_as_well(hundredths, said):
-    assert amounts.format_area(hundredths) == said
+def test_an_area_is_shown_in_mu_as_well(hundredths, expected_text):
+    assert amounts.format_area(hundredths) == expected_text
 
 
 @pytest.mark.parametrize(
@@ -90,25 +90,23 @@ def test_the_warnings_of_a_lease(facts, warnings):
 
 
 @pytest.mark.parametrize(
-    ("facts", "said"),
+    ("facts", "expected_text"),
     [
         ({"owed": 1, "paid": 9000_00}, "欠租 0.01 元（截至2026年5月15日）"),
         ({"paid": 1}, "截至2026年5月15日的租金已交清"),
         ({}, "暂无收款，也没有逾期满一个月的租金"),
     ],
 )
-def test_arrears_are_said_whatever_else_was_paid(facts, said):
-    assert board_text.build_lease_description(LEASE | facts).paid == said
+def test_arrears_are_said_whatever_else_was_paid(facts, expected_text):
+    assert board_text.build_lease_description(LEASE | facts).paid == expected_text
 
 
 @pytest.mark.parametrize(
-    ("rise", "years", "said"), [(0, 1, ""), (250, 1, "，每年递增 2.5%"), (500, 3, "，每 3 年递增 5%")]
+    ("rise", "years", "expected_text"), [(0, 1, ""), (250, 1, "，每年递增 2.5%"), (500, 3, "，每 3 年递增 5%")]
 )
-def test_the_rent_is_said_with_its_rise(rise, years, said):
-    assert (
-        board_text.build_lease_description(LEASE | {"rise": rise, "rise_years": years}).rent
-        == f"每年 12,000.00 元，每季度交{said}"
-    )
+def test_the_rent_is_said_with_its_rise(rise, years, expected_text):
+    description = board_text.build_lease_description(LEASE | {"rise": rise, "rise_years": years})
+    assert description.rent == f"每年 12,000.00 元，每季度交{expected_text}"
 
 
 def test_the_account_reads_from_top_to_bottom_with_all_arrears_beside_it():
@@ -134,20 +132,21 @@ def test_the_proof_adds_up_to_what_is_shared():
 
 
 @pytest.mark.parametrize(
-    ("shares", "fen", "said"),
+    ("shares", "fen", "expected_text"),
     [
         (1000, 22_535_22, "10 股 ÷ 35.5 股 = 22,535.219718… 元，实得 22,535.22 元"),
         (1775, 40_000_02, "17.75 股 ÷ 35.5 股 = 40,000.015000 元，实得 40,000.02 元"),
     ],
 )
-def test_a_members_own_line_can_be_checked_with_a_calculator(shares, fen, said):
-    assert (
-        board_text.describe_member_payout_calculation(Portion(stake=Stake(shares=shares), fen=fen), PAYOUT)
-        == f"80,000.03 元 × {said}"
-    )
+def test_a_members_own_line_can_be_checked_with_a_calculator(shares, fen, expected_text):
+    portion = Portion(stake=Stake(shares=shares), fen=fen)
+    assert board_text.describe_member_payout_calculation(portion, PAYOUT) == f"80,000.03 元 × {expected_text}"
 
 
 def test_the_bank_gets_yuan_to_the_fen():
     portions = [Portion(stake=Stake(name="荷大"), fen=22_535_22), Portion(stake=Stake(name="荷二"), fen=5)]
     _head, *rows = paper.list_bank_transfer_rows(PAYOUT, portions)
-    assert [(row[0], row[1], str(row[3])) for row in rows] == [(1, "荷大", "22535.22"), (2, "荷二", "0.05")]
+    assert [(number, name, str(yuan)) for number, name, _account, yuan, *_rest in rows] == [
+        (1, "荷大", "22535.22"),
+        (2, "荷二", "0.05"),
+    ]

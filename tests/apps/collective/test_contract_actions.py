@@ -11,15 +11,15 @@ from mulin.apps.collective.actions import assets, books, contracts, rent_payment
 from mulin.apps.collective.models import Contract, LocalRule
 from mulin.core.records.money import MoneyLineInput
 from mulin.core.refusals import Refusal
-from tests.apps.collective.cooperative import OPENED, PAPER, at, iso
+from tests.apps.collective.cooperative import OPENED, PAPER, as_system_on, iso
 
 
-def unsaved(first, last, yearly=12_000_00, months=3):
+def build_unsaved_contract(first, last, yearly=12_000_00, months=3):
     return Contract(starts_on=iso(first), ends_on=iso(last), yearly=yearly, months=months)
 
 
-def owed(row, day):
-    return queries.compute_rent_owed(row, queries.get_rent_paid(row), iso(day))
+def get_rent_owed(contract, day):
+    return queries.compute_rent_owed(contract, queries.get_rent_paid(contract), iso(day))
 
 
 @pytest.mark.parametrize(
@@ -34,10 +34,10 @@ def owed(row, day):
     ],
 )
 def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, paid_through, expected):
-    contract = unsaved("2025-01-01", "2027-12-31", months=months)
-    assert contracts.compute_rent_tracking_start(
-        contract, paid_through and iso(paid_through), iso("2026-08-20")
-    ) == iso(expected)
+    contract = build_unsaved_contract("2025-01-01", "2027-12-31", months=months)
+    paid_through_day = iso(paid_through) if paid_through else None
+    start = contracts.compute_rent_tracking_start(contract, paid_through_day, iso("2026-08-20"))
+    assert start == iso(expected)
 
 
 @pytest.mark.parametrize(
@@ -52,7 +52,7 @@ def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, pai
 def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(months, paid_through, offered):
     with pytest.raises(Refusal, match=offered):
         contracts.compute_rent_tracking_start(
-            unsaved("2025-01-01", "2027-12-31", months=months), iso(paid_through), iso("2026-08-20")
+            build_unsaved_contract("2025-01-01", "2027-12-31", months=months), iso(paid_through), iso("2026-08-20")
         )
 
 
@@ -67,10 +67,10 @@ def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(month
 )
 def test_a_contract_is_small_by_its_whole_rent_and_its_term(last, yearly, small_fen, small):
     rule = LocalRule(small_fen=small_fen, small_years=2)
-    assert contracts.is_small_contract(unsaved("2026-01-01", last, yearly), rule) is small
+    assert contracts.is_small_contract(build_unsaved_contract("2026-01-01", last, yearly), rule) is small
 
 
-def test_the_limits_of_a_term(coop):
+def test_term_must_be_positive_plausible_and_at_most_twenty_years_for_a_draft(coop):
     for accepted, refused, message in (
         (("2026-01-01", "2026-01-02"), ("2026-01-01", "2026-01-01"), "须晚于起始日期"),
         (("1950-01-01", "1950-12-31"), ("1949-12-31", "1950-12-31"), "须晚于起始日期"),
@@ -121,9 +121,14 @@ def test_a_lease_has_the_area_of_all_its_assets_only_if_each_has_one(coop):
         assert (contract.kind, contract.area) == expected
 
 
-def sign(row, signed_on, starts_on, **minutes):
+def sign_draft(contract, signed_on, starts_on, **minutes):
     contracts.sign_contract(
-        contract=row, signed_on=iso(signed_on), starts_on=iso(starts_on), paper=PAPER, **minutes, **at("2026-03-20")
+        contract=contract,
+        signed_on=iso(signed_on),
+        starts_on=iso(starts_on),
+        paper=PAPER,
+        **minutes,
+        **as_system_on("2026-03-20"),
     )
 
 
@@ -137,18 +142,18 @@ def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
         ("2026-03-21", "2026-03-10", "不能晚于今天"),
     ):
         with pytest.raises(Refusal, match=message):
-            sign(contract, signed_on, starts_on)
+            sign_draft(contract, signed_on, starts_on)
 
     assert Contract.objects.get().next_due is None
 
-    sign(contract, "2026-03-10", "2026-03-10")
+    sign_draft(contract, "2026-03-10", "2026-03-10")
     days = Contract.objects.values_list("signed_on", "starts_on", "next_due", "ends_on").get()
     assert list(map(str, days)) == ["2026-03-10", "2026-03-10", "2026-03-10", "2027-03-04"]
 
 
 def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
     books.create_local_finance_thresholds(
-        starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED)
+        starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **as_system_on(OPENED)
     )
     contract = coop.draft("2026-03-20", "2027-03-19")
     for signed_on, minutes_on, message in (
@@ -156,9 +161,9 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
         ("2026-03-19", "2026-03-20", "倒签"),
     ):
         with pytest.raises(Refusal, match=message):
-            sign(contract, signed_on, "2026-03-20", minutes="第 7 页", minutes_on=iso(minutes_on))
+            sign_draft(contract, signed_on, "2026-03-20", minutes="第 7 页", minutes_on=iso(minutes_on))
 
-    sign(contract, "2026-03-20", "2026-03-20", minutes="第 7 页", minutes_on=iso("2026-03-20"))
+    sign_draft(contract, "2026-03-20", "2026-03-20", minutes="第 7 页", minutes_on=iso("2026-03-20"))
 
     assert (contract.state, contract.ground, contract.decided_on) == ("signed", "minutes", iso("2026-03-20"))
 
@@ -166,19 +171,15 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
 def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
     contract = coop.lease()
 
-    assert [owed(contract, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")] == [
-        0,
-        3000_00,
-        3000_00,
-        6000_00,
-    ]
+    owed_by_day = [get_rent_owed(contract, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")]
+    assert owed_by_day == [0, 3000_00, 3000_00, 6000_00]
 
     coop.pay(contract, "2026-01-01", 1000_00)
     coop.pay(contract, "2026-01-01", 1999_99)
-    assert (contract.next_due, owed(contract, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
+    assert (contract.next_due, get_rent_owed(contract, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
 
     coop.pay(contract, "2026-01-01", 1)
-    assert (contract.next_due, owed(contract, "2026-03-31"), owed(contract, "2026-04-01")) == (
+    assert (contract.next_due, get_rent_owed(contract, "2026-03-31"), get_rent_owed(contract, "2026-04-01")) == (
         iso("2026-04-01"),
         0,
         3000_00,
@@ -194,7 +195,7 @@ def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
 def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
     contract = coop.lease()
     coop.pay(contract, "2026-04-01", 3000_00)
-    assert (contract.next_due, owed(contract, "2026-01-15"), owed(contract, "2026-07-01")) == (
+    assert (contract.next_due, get_rent_owed(contract, "2026-01-15"), get_rent_owed(contract, "2026-07-01")) == (
         iso("2026-01-01"),
         3000_00,
         6000_00,
@@ -208,7 +209,7 @@ def test_payments_written_together_count_against_each_other(coop):
 
     def pay(*sums):
         payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
-        rent_payments.record_rent_payments(books=coop.books, payments=payments, **at(OPENED))
+        rent_payments.record_rent_payments(books=coop.books, payments=payments, **as_system_on(OPENED))
 
     with pytest.raises(Refusal, match="本期租金已交清"):
         pay((contract, 1000_00), (contract, 2000_00), (contract, 1))
@@ -225,13 +226,13 @@ def test_cancelled_rent_is_owed_again(coop):
     contract = coop.lease(months=12)
     coop.pay(contract, "2026-01-01", 12_000_00)
 
-    assert (contract.next_due, owed(contract, "2027-06-01")) == (None, 0)
+    assert (contract.next_due, get_rent_owed(contract, "2027-06-01")) == (None, 0)
 
     rent_payments.reverse_rent_payment(
-        contract=contract, line=str(contract.thread.money.get().uuid), why="记错了", **at("2026-02-01")
+        contract=contract, line=str(contract.thread.money.get().uuid), why="记错了", **as_system_on("2026-02-01")
     )
     contract.refresh_from_db()
-    assert (contract.next_due, owed(contract, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
+    assert (contract.next_due, get_rent_owed(contract, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
 
 
 def test_only_rent_that_is_followed_here_is_owed(coop):
@@ -239,7 +240,7 @@ def test_only_rent_that_is_followed_here_is_owed(coop):
     farmed_lease = coop.lease(of=[coop.asset("land")], ground="households")
     draft = coop.draft("2026-01-01", "2026-12-31")
 
-    assert [owed(contract, "2026-12-31") for contract in (*tracked_leases, farmed_lease, draft)] == [
+    assert [get_rent_owed(contract, "2026-12-31") for contract in (*tracked_leases, farmed_lease, draft)] == [
         9000_00,
         6000_00,
         0,
@@ -247,8 +248,8 @@ def test_only_rent_that_is_followed_here_is_owed(coop):
     ]
 
 
-def end(row, last, today):
-    contracts.terminate_contract(contract=row, on=iso(last), why="退租", **at(today))
+def end_contract_early(contract, last, today):
+    contracts.terminate_contract(contract=contract, on=iso(last), why="退租", **as_system_on(today))
 
 
 def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
@@ -258,42 +259,42 @@ def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
     ):
         contract = coop.lease()
         with pytest.raises(Refusal, match=message):
-            end(contract, refused, "2026-06-15")
-        end(contract, accepted, "2026-06-15")
+            end_contract_early(contract, refused, "2026-06-15")
+        end_contract_early(contract, accepted, "2026-06-15")
         assert contract.ends_on == iso(accepted)
 
     contract = coop.lease(yearly=365_00, months=12)
-    end(contract, "2026-01-01", "2026-01-15")
+    end_contract_early(contract, "2026-01-01", "2026-01-15")
 
-    assert owed(contract, "2027-01-01") == 1_00
+    assert get_rent_owed(contract, "2027-01-01") == 1_00
 
 
 def test_an_early_end_charges_the_last_period_by_its_days(coop):
     contract = coop.lease()
     coop.pay(contract, "2026-01-01", 3000_00)
-    end(contract, "2026-04-13", "2026-04-13")  # 13 of 91 days
+    end_contract_early(contract, "2026-04-13", "2026-04-13")  # 13 of 91 days
 
-    assert owed(contract, "2027-01-01") == 428_57
+    assert get_rent_owed(contract, "2027-01-01") == 428_57
 
-    end(contract, "2026-03-31", "2026-04-13")
+    end_contract_early(contract, "2026-03-31", "2026-04-13")
     assert Contract.objects.get().next_due is None
 
 
 def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
     contract = coop.lease()
     coop.pay(contract, "2026-04-01", 3000_00)
-    end(contract, "2026-04-13", "2026-04-13")
+    end_contract_early(contract, "2026-04-13", "2026-04-13")
     (summary,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
 
     assert (summary["owed"], summary["paid"]) == (3000_00, 3000_00)
 
 
-def test_a_keeper_drops_her_own_lease_only_in_the_week_after_listing_it(coop, world):
+def test_keeper_voids_their_own_lease_only_within_a_week_of_listing_it(coop, world):
     contract = coop.lease()
     as_tenant = {"by": replace(world.clerk, name="荷香商店")}
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        contracts.void_contract(contract=contract, why="录错了", **at("2026-01-18") | as_tenant)
-    contracts.void_contract(contract=contract, why="录错了", **at("2026-01-17") | as_tenant)
+        contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-18") | as_tenant)
+    contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-17") | as_tenant)
 
     assert (contract.state, contract.next_due) == ("dropped", None)
 
@@ -302,7 +303,7 @@ def test_a_lease_with_one_fen_of_rent_on_it_cannot_be_dropped(coop):
     contract = coop.lease()
     coop.pay(contract, "2026-01-01", 1)
     with pytest.raises(Refusal, match="不能作废"):
-        contracts.void_contract(contract=contract, why="录错了", **at("2026-01-15"))
+        contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-15"))
 
 
 def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
@@ -310,9 +311,9 @@ def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
     coop.lease(of=[shop], last="2026-06-30")
     disposal = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
     with pytest.raises(Refusal, match="尚未到期"):
-        assets.set_asset_state(**disposal, **at("2026-06-30"))
+        assets.set_asset_state(**disposal, **as_system_on("2026-06-30"))
 
-    assets.set_asset_state(**disposal, **at("2026-07-01"))
+    assets.set_asset_state(**disposal, **as_system_on("2026-07-01"))
     with pytest.raises(Refusal, match="已处置的资产"):
         coop.draft("2026-08-01", "2027-07-31", of=[shop])
 
@@ -322,10 +323,10 @@ def test_a_form_sent_twice_writes_its_money_once(coop):
     day = iso(OPENED)
     for _press in range(2):
         rent_payments.record_rent_payment(
-            contract=contract, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED)
+            contract=contract, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **as_system_on(OPENED)
         )
         books.record_income_and_spending(
-            books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **at(OPENED)
+            books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **as_system_on(OPENED)
         )
 
     assert board.compute_account_summary(coop.books, day, day)["closing"] == 970_00

@@ -22,21 +22,21 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.places.actions import add_place
 from mulin.core.records import checks, money
 from mulin.core.refusals import Refusal
-from tests.apps.collective.village import PAPER, acting, day, file, sign
-from tests.apps.governance.meeting_setup import Sitting, serve
-from tests.core.street_setup import viewer
+from tests.apps.collective.village import PAPER, as_system, build_named_file, day, sign_village_contract
+from tests.apps.governance.meeting_setup import Sitting, appoint_member
+from tests.core.street_setup import make_viewer
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import photo
+from tests.world import build_jpeg
 
 verified = pytest.mark.usefixtures("_verified")
 
 
-def page(row, client=None, at="contracts"):
+def read_public_page(row, client=None, at="contracts"):
     return (client or Client()).get(f"/{at}/{row.thread.number}/").text
 
 
-def tasks(village):
-    open_tasks = list_tasks_starting_with("collective.", viewer("secretary", village.place), now=timezone.now())
+def get_tasks_by_kind(village):
+    open_tasks = list_tasks_starting_with("collective.", make_viewer("secretary", village.place), now=timezone.now())
     return {task.kind.name.removeprefix("collective."): task for task in open_tasks}
 
 
@@ -44,14 +44,14 @@ def tasks(village):
 def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     contract = village.write("Z01", ago=160)
     with pytest.raises(Refusal, match="该合同尚无生效决议"):
-        sign(contract)
+        sign_village_contract(contract)
 
     resolution = village.decide(contract)
     for early_dates in ({"signed_on": day(121)}, {"starts_on": day(101)}):
         with pytest.raises(Refusal, match=r"倒签|早于草案"):
-            sign(contract, **early_dates)
+            sign_village_contract(contract, **early_dates)
 
-    assert "signing" in tasks(village)
+    assert "signing" in get_tasks_by_kind(village)
 
     contract_url = f"/contracts/{contract.thread.number}/"
     desk_url = f"/desk/collective/{village.books.thread.number}/"
@@ -60,7 +60,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
         "key": "s",
         "signed_on": day(110),
         "starts_on": day(100),
-        "paper": file(PAPER, "a.pdf"),
+        "paper": build_named_file(PAPER, "a.pdf"),
     }
     assert keeper.post(contract_url, signing_data).status_code == 302
 
@@ -70,7 +70,13 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
 
     period = rent.get_accounting_period(day(), 3)[0]
     statement_url = keeper.post(desk_url, {"do": "account", "period": period}).url
-    posting_data = {"do": "post", "key": "p", "on": day(), "where": "公开栏", "photo": file(photo(), "a.jpg")}
+    posting_data = {
+        "do": "post",
+        "key": "p",
+        "on": day(),
+        "where": "公开栏",
+        "photo": build_named_file(build_jpeg(), "a.jpg"),
+    }
     assert keeper.post(statement_url, posting_data).status_code == 302
 
     statement = Statement.objects.get()
@@ -79,7 +85,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     contract.refresh_from_db()
     for published_text in (
         Client().get(statement_url).text,
-        page(village.books, at="collective"),
+        read_public_page(village.books, at="collective"),
         repr(paper.build_account_notice(statement, day(), "")),
     ):
         for expected_text in (
@@ -94,7 +100,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
         ):
             assert expected_text in published_text
 
-    assert "由他的表弟代交" in page(contract)
+    assert "由他的表弟代交" in read_public_page(contract)
     assert Client().get(f"/photo/{contract.paper.uuid}/").status_code == 404
     assert contract.thread.number in Client().get(f"/say/?about={contract.thread.number}").text
     assert Client().get(f"{statement_url}wall.pdf").content.startswith(b"%PDF")
@@ -102,7 +108,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
 
 
 @verified
-def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, keeper):
+def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(village, keeper):
     cutoff = rent.get_public_arrears_cutoff(day())
     start_days = [add_months(cutoff, -12), add_months(day(5), -12)]
     overdue_lease, recently_due_lease = (
@@ -110,31 +116,31 @@ def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, ke
         for position, starts_on in enumerate(start_days)
     )
 
-    assert "欠租 12,000.00" in page(overdue_lease)
-    assert "欠" not in page(recently_due_lease)
-    assert "欠租 12,000.00" in page(recently_due_lease, keeper)
+    assert "欠租 12,000.00" in read_public_page(overdue_lease)
+    assert "欠" not in read_public_page(recently_due_lease)
+    assert "欠租 12,000.00" in read_public_page(recently_due_lease, keeper)
 
-    payment = {"contract": overdue_lease, "due": overdue_lease.next_due, "on": day(), **acting()}
+    payment = {"contract": overdue_lease, "due": overdue_lease.next_due, "on": day(), **as_system()}
     rent_payments.record_rent_payment(fen=5000_00, **payment)
     with pytest.raises(Refusal, match=r"未收租金仅 7,000\.00"):
         rent_payments.record_rent_payment(fen=7000_01, **payment)
 
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         rent_payments.record_rent_payment(
-            fen=1, **payment | {"by": replace(viewer("secretary", village.place), name="荷香商店")}
+            fen=1, **payment | {"by": replace(make_viewer("secretary", village.place), name="荷香商店")}
         )
 
     rent_payments.reverse_rent_payment(
-        contract=overdue_lease, line=str(overdue_lease.thread.money.get().uuid), why="记错了", **acting()
+        contract=overdue_lease, line=str(overdue_lease.thread.money.get().uuid), why="记错了", **as_system()
     )
-    assert "欠租 12,000.00" in page(overdue_lease)
-    assert "rent" in tasks(village)
+    assert "欠租 12,000.00" in read_public_page(overdue_lease)
+    assert "rent" in get_tasks_by_kind(village)
 
 
-def test_twenty_years_are_the_most_and_an_overlap_names_both(village):
+def test_term_over_twenty_years_and_overlapping_leases_are_refused(village):
     old_lease = village.earlier("Z02", years=30, tenant="老租户")
 
-    assert "超过的部分无效" in page(old_lease)
+    assert "超过的部分无效" in read_public_page(old_lease)
 
     with pytest.raises(Refusal, match=f"荷香商店.*{old_lease.thread.number} 老租户"):
         village.write("Z02")
@@ -151,64 +157,64 @@ def test_twenty_years_are_the_most_and_an_overlap_names_both(village):
         village.earlier("Z04", starts_on=day(199))
 
 
-def test_long_and_cheap_is_said_beside_the_neighbours(village):
+def test_long_and_cheap_lease_is_flagged_beside_comparable_ones(village):
     usual_lease, _other = (village.earlier(code, yearly=20_000_00) for code in ("Z02", "Z03"))
-    cheap_page = page(village.earlier("Z04", yearly=10_000_00, years=15))
+    cheap_page = read_public_page(village.earlier("Z04", yearly=10_000_00, years=15))
 
     assert "租期较长，租金偏低：单价仅为附近同类的 50%" in cheap_page
     assert usual_lease.thread.number in cheap_page
-    assert "租金偏低" not in page(usual_lease)
+    assert "租金偏低" not in read_public_page(usual_lease)
 
 
 @verified
 def test_a_board_member_rents_only_after_standing_aside(village):
-    serve(village.books.group, "荷大")
+    appoint_member(village.books.group, "荷大")
     contract = village.write("Z02", ago=160, tenant="荷大")
     resolution = village.decide(contract)
     with pytest.raises(Refusal, match="回避"):
-        sign(contract)
+        sign_village_contract(contract)
 
-    floor.revoke_resolution(number=resolution, reason="没有回避", **acting())
+    floor.revoke_resolution(number=resolution, reason="没有回避", **as_system())
     with pytest.raises(Refusal, match="生效决议"):
-        sign(contract)
+        sign_village_contract(contract)
 
     village.decide(contract, aside="荷大")
-    sign(contract)
+    sign_village_contract(contract)
 
-    assert "表决时本人已回避" in page(contract)
+    assert "表决时本人已回避" in read_public_page(contract)
 
 
 def test_another_bodys_resolution_allows_nothing(village):
     contract = village.write("Z02", ago=160)
     sitting = Sitting(
-        village.place, "village_assembly", "resident", 3, acting(140)["now"], about=contract.thread.number
+        village.place, "village_assembly", "resident", 3, as_system(140)["now"], about=contract.thread.number
     )
     meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
     village.resolve(sitting.how, sitting.open().seats, motions.format_draft_motion(contract))
     with pytest.raises(Refusal, match="生效决议"):
-        sign(contract)
+        sign_village_contract(contract)
 
 
 @verified
-def test_below_the_local_threshold_the_minutes_do(village):
+def test_minutes_suffice_below_the_local_threshold(village):
     small_contract, large_contract, long_contract = (
         village.write(code, yearly=fen, years=years)
         for code, fen, years in (("Z02", 5000_00, 1), ("Z03", 5000_01, 1), ("Z04", 1_00, 2))
     )
     minutes = {"minutes": "第 7 页", "minutes_on": day(115)}
-    books.create_local_finance_thresholds(starts_on=day(), small_fen=5000_00, source="县里的办法", **acting())
+    books.create_local_finance_thresholds(starts_on=day(), small_fen=5000_00, source="县里的办法", **as_system())
     for contract, arguments in (
         (large_contract, minutes),
         (long_contract, minutes),
-        (small_contract, minutes | acting(1)),
+        (small_contract, minutes | as_system(1)),
         (small_contract, {}),
     ):
         with pytest.raises(Refusal):
-            sign(contract, **arguments)
+            sign_village_contract(contract, **arguments)
 
-    sign(small_contract, **minutes)
+    sign_village_contract(small_contract, **minutes)
 
-    assert "依据纪要：第 7 页" in page(small_contract)
+    assert "依据纪要：第 7 页" in read_public_page(small_contract)
 
 
 @verified
@@ -220,10 +226,10 @@ def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
     assert [(item.about, item.meeting.convenor) for item in AgendaItem.objects.all()] == [
         (ending_lease.thread.number, village.books.group)
     ]
-    assert tasks(village)["ending"].key == ending_lease.thread.number
+    assert get_tasks_by_kind(village)["ending"].key == ending_lease.thread.number
 
     village.write("Z02", ago=0, starts_on=day(-91))
-    assert "ending" not in tasks(village)
+    assert "ending" not in get_tasks_by_kind(village)
 
 
 def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(village):
@@ -249,37 +255,40 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
 
 @verified
 def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(village, world):
-    estate = add_place(parent=world.gh, kind="compound", code="A", name="桂花新村", **acting())
+    estate = add_place(parent=world.gh, kind="compound", code="A", name="桂花新村", **as_system())
     village.place = world.gh
     village.doer = world.committee
-    village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **acting(200))
+    village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **as_system(200))
     village.bring("assets", "编号,名称,类别\nP1,一号车位,车位\n")
     contract = village.write("P1", ago=160)
     village.decide(contract, "owners_major")
-    sign(contract)
+    sign_village_contract(contract)
 
-    assert "收益分配" not in page(village.books, at="collective")
+    assert "收益分配" not in read_public_page(village.books, at="collective")
 
 
 @verified
 def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
     large_line = money.MoneyLineInput("repairs", 60_000_00, day(2), incoming=False, what="修路")
-    books.record_income_and_spending(books=village.books, sums=[large_line], **acting())
+    books.record_income_and_spending(books=village.books, sums=[large_line], **as_system())
 
-    assert tasks(village)["large"].due == day(-3)
-    assert "account" in tasks(village)
+    assert get_tasks_by_kind(village)["large"].due == day(-3)
+    assert "account" in get_tasks_by_kind(village)
 
-    period = {"books": village.books, "first": rent.get_accounting_period(day(200), 3)[0], "last": day(), **acting()}
+    period = {"books": village.books, "first": rent.get_accounting_period(day(200), 3)[0], "last": day(), **as_system()}
     statement = statements.create_account_statement(**period)
     assert statements.create_account_statement(**period) == statement
 
-    statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **acting())
-    assert not tasks(village)
+    statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **as_system())
+    assert not get_tasks_by_kind(village)
 
     books.reverse_money_line(
-        books=village.books, line=str(village.books.thread.money.last().uuid), why="多写了零", **acting()
+        books=village.books, line=str(village.books.thread.money.last().uuid), why="多写了零", **as_system()
     )
-    for published_text in (page(statement, at="statements"), repr(paper.build_account_notice(statement, day(), ""))):
+    for published_text in (
+        read_public_page(statement, at="statements"),
+        repr(paper.build_account_notice(statement, day(), "")),
+    ):
         assert "多写了零" in published_text
         assert "40,000.00" in published_text
 
@@ -295,12 +304,12 @@ def test_verify_finds_what_was_changed_behind_the_register(village):
     }
 
 
-def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
-    as_tenant = {"by": replace(viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
+def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
+    as_tenant = {"by": replace(make_viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
     old_lease = village.earlier("Z02")
     draft = village.write("Z03")
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        sign(draft, **as_tenant)
+        sign_village_contract(draft, **as_tenant)
 
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         contracts.terminate_contract(contract=old_lease, on=day(), why="不租了", **as_tenant)
@@ -311,15 +320,15 @@ def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
 
 def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
     for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
-        contracts.void_contract(contract=village.earlier(code), why=why, **acting(ago))
-    board_page = page(village.books, at="collective")
+        contracts.void_contract(contract=village.earlier(code), why=why, **as_system(ago))
+    board_page = read_public_page(village.books, at="collective")
 
     assert [why in board_page for why in ("刚录错的", "很久以前的", "已作废 · 说是录错了")] == [False, False, True]
 
 
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
     village.earlier("Z02", ends_on=day(-30))
-    dissolve_group(group=village.books.group, **acting())
+    dissolve_group(group=village.books.group, **as_system())
     resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
 
     assert not AgendaItem.objects.exists()

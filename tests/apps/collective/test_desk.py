@@ -15,7 +15,7 @@ from mulin.core.meetings.models import Attendance
 from mulin.core.people.actions import add_person
 from mulin.core.publications import news
 from mulin.core.records import figures, fragment_cache
-from tests.apps.collective.village import PAPER, acting, day, file
+from tests.apps.collective.village import PAPER, as_system, build_named_file, day
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.queries import no_query_per_row
@@ -23,58 +23,73 @@ from tests.queries import no_query_per_row
 pytestmark = pytest.mark.usefixtures("_verified")
 
 
-def send(client, url, do, **typed):
+def send_form(client, url, do, **typed):
     response = client.post(url, {"do": do, "key": uuid4().hex, **typed})
     assert response.status_code == 302, response.context["form"].errors
     return response.url
 
 
-def material(kept_at):
+def read_meeting_material(desk_url):
     """Return the public page of the meeting at a desk URL."""
-    return Client().get(kept_at.removeprefix("/desk")).text
+    return Client().get(desk_url.removeprefix("/desk")).text
 
 
 def test_the_keeper_gets_through_every_form(village, keeper):
-    desk_url = send(keeper, "/collective/", "open", kind="collective", place=village.place.path, name="荷塘村合作社")
+    desk_url = send_form(
+        keeper, "/collective/", "open", kind="collective", place=village.place.path, name="荷塘村合作社"
+    )
 
     assert Books.objects.count() == 1
 
-    send(keeper, desk_url, "asset", name="晒场", kind="land", area="1.5亩")
+    send_form(keeper, desk_url, "asset", name="晒场", kind="land", area="1.5亩")
     yard = Asset.objects.get(name="晒场", area=1000_00)
-    send(keeper, desk_url, "state", assets=[yard.uuid], state="idle")
-    send(keeper, desk_url, "months", months=1)
-    send(keeper, desk_url, "money", kind="subsidy", fen="1.2万", day=day(), what="补助", receipt=file(PAPER, "a.pdf"))
+    send_form(keeper, desk_url, "state", assets=[yard.uuid], state="idle")
+    send_form(keeper, desk_url, "months", months=1)
+    send_form(
+        keeper,
+        desk_url,
+        "money",
+        kind="subsidy",
+        fen="1.2万",
+        day=day(),
+        what="补助",
+        receipt=build_named_file(PAPER, "a.pdf"),
+    )
     terms = {"assets": [yard.uuid], "tenant": "晒谷队", "yearly": "3650", "months": 12, "found": "agreed"}
-    old_contract_url = send(
+    old_contract_url = send_form(
         keeper, desk_url, "earlier", ground="before", starts_on=day(300), ends_on=day(-400), **terms
     )
-    send(keeper, old_contract_url, "paper", paper=file(PAPER, "a.pdf"))
-    send(keeper, old_contract_url, "end", on=day(), why="退租")
+    send_form(keeper, old_contract_url, "paper", paper=build_named_file(PAPER, "a.pdf"))
+    send_form(keeper, old_contract_url, "end", on=day(), why="退租")
     copy_page = keeper.get(desk_url, {"do": "draft", "like": old_contract_url.split("/")[2]})
     assert (copy_page.context["form"].initial["starts_on"], "checked" in copy_page.text) == (day(-1), True)
 
-    new_contract_url = send(keeper, desk_url, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms)
-    assert "每年递增 3%" in material(send(keeper, new_contract_url, "propose", procedure="member_delegates"))
+    new_contract_url = send_form(
+        keeper, desk_url, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms
+    )
+    assert "每年递增 3%" in read_meeting_material(
+        send_form(keeper, new_contract_url, "propose", procedure="member_delegates")
+    )
 
-    send(keeper, new_contract_url, "drop", why="不租了")
+    send_form(keeper, new_contract_url, "drop", why="不租了")
     assert list(Contract.objects.order_by("pk").values_list("state", flat=True)) == ["signed", "dropped"]
 
-    plan_url = send(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day(-60))
-    assert "112,000.00" in material(send(keeper, plan_url, "propose", procedure="member_delegates"))
+    plan_url = send_form(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day(-60))
+    assert "112,000.00" in read_meeting_material(send_form(keeper, plan_url, "propose", procedure="member_delegates"))
 
-    add_person(name="荷新", place=village.doors[0], **acting())
-    send(keeper, f"{desk_url}members/", "admit", who="荷新", shares="5", starts_on=day(), why="出生")
+    add_person(name="荷新", place=village.doors[0], **as_system())
+    send_form(keeper, f"{desk_url}members/", "admit", who="荷新", shares="5", starts_on=day(), why="出生")
     stake_url = f"{desk_url}members/?stake={Stake.objects.get(name='荷新').uuid}"
-    send(keeper, stake_url, "account", account="6200 0000 0000 1234")
-    send(keeper, stake_url, "change", shares="6", why="继承")
+    send_form(keeper, stake_url, "account", account="6200 0000 0000 1234")
+    send_form(keeper, stake_url, "change", shares="6", why="继承")
     assert list(Stake.objects.filter(name="荷新").values_list("account", flat=True)) == ["6200000000001234"] * 2
     assert figures.find_quotable_figure("collective.income").ask(village.place.path, day(300), day()) == 12_000
 
-    statement = statements.create_account_statement(books=village.books, first=day(), last=day(), **acting())
-    statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **acting())
+    statement = statements.create_account_statement(books=village.books, first=day(), last=day(), **as_system())
+    statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **as_system())
     (story,) = (
         candidate
-        for candidate in news.collect_stories(news.NewsPeriod("BG/", acting(1)["now"], acting()["now"]))
+        for candidate in news.collect_stories(news.NewsPeriod("BG/", as_system(1)["now"], as_system()["now"]))
         if "account" in candidate.key
     )
     assert "收入 12,000.00 元" in story.text[0]
@@ -102,7 +117,7 @@ def test_the_room_takes_a_proxy(village, keeper):
     assert set(Attendance.objects.values_list("name", "capacity")) == {("荷大", "stakeholder"), ("荷二", "stakeholder")}
 
 
-def test_the_board_asks_no_more_for_more_contracts(village):
+def test_board_sends_no_query_per_contract(village):
     for code in ("Z01", "Z02", "Z03", "Z05"):
         village.earlier(code, counts_from=day(200))
     with no_query_per_row():
@@ -113,7 +128,7 @@ def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monke
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     url = f"/collective/{village.books.thread.number}/"
     member = Client()
-    issued_card = issue_neighbour_card(village.people["塘三"], **acting())
+    issued_card = issue_neighbour_card(village.people["塘三"], **as_system())
     member.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
 
     assert "13 股" in member.get(url).text

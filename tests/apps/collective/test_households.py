@@ -19,7 +19,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.apps.collective.village import acting, day
+from tests.apps.collective.village import as_system, day
 
 pytestmark = pytest.mark.usefixtures("_verified")
 ACCOUNT = "6200000000001234"
@@ -33,18 +33,23 @@ ROLL = f"""序号,户号,姓名,与户主关系,出生日期,住址,股数,银�
 """
 
 
-def bring(village, text, **answers):
+def import_stakes(village, text, **answers):
     """Answer each question with the first of the given values that it offers."""
     kind = IMPORT_TYPES["stakes"]
     sheet = read_spreadsheet(text.encode())
-    acting_arguments = acting(170)
+    acting_arguments = as_system(170)
     draft_arguments = {"by": acting_arguments["by"], "community": village.place}
     questions = prepare_import_draft(
         kind, sheet, guess_column_mapping(kind.fields, sheet.head), **draft_arguments
     ).asked
-    given = {key: one for key, it in questions.items() for one in answers.values() if it.question.find_choice(one)}
+    given_answers = {
+        key: answer
+        for key, asked in questions.items()
+        for answer in answers.values()
+        if asked.question.find_choice(answer)
+    }
     draft = prepare_import_draft(
-        kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given, **draft_arguments
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given_answers, **draft_arguments
     )
 
     assert [key for key, asked in draft.asked.items() if not asked.answer] == []
@@ -57,18 +62,18 @@ def bring(village, text, **answers):
     return plan.new, plan.same, [problem.what for problem in plan.problems]
 
 
-def added(*names):
+def list_added_stakes(*names):
     return list(Stake.objects.order_by("pk").values_list(*names))[4:]
 
 
 @pytest.fixture
 def roll(village):
-    assert bring(village, ROLL, dead="kept") == (6, 0, [])
+    assert import_stakes(village, ROLL, dead="kept") == (6, 0, [])
     return village
 
 
 def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll):
-    assert added("name", "household", "kind", "shares", "payee", "account") == [
+    assert list_added_stakes("name", "household", "kind", "shares", "payee", "account") == [
         ("柳大山", "7", "", 1000, True, ACCOUNT),
         ("柳远芳", "7", "", 1000, False, ""),
         ("柳小芽", "7", "", 0, False, ""),
@@ -76,7 +81,7 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
         ("桥大娘", "8", "", 450, True, ""),
         ("集体股", "", "collective", 3000, False, ""),
     ]
-    assert bring(roll, ROLL, dead="kept") == (0, 6, [])
+    assert import_stakes(roll, ROLL, dead="kept") == (0, 6, [])
 
     voters = [member.name for member in resolutions.list_voting_members(str(roll.books.group.uuid), day())]
     assert voters == ["荷大", "荷二", "塘三", "柳大山", "柳远芳", "桥大娘"]
@@ -99,23 +104,25 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
     ],
 )
 def test_households_are_read_in_the_usual_ways(village, text, expected):
-    assert bring(village, text, blank="above")[2] == []
-    assert added("household", "payee") == expected
+    assert import_stakes(village, text, blank="above")[2] == []
+    assert list_added_stakes("household", "payee") == expected
 
 
 def test_two_accounts_of_one_household_go_back(village):
-    new_count, _same, problems = bring(village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999")
+    new_count, _same, problems = import_stakes(
+        village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999"
+    )
     assert (new_count, ["每户只能保留一个" in problem for problem in problems]) == (0, [True, True])
 
 
-def plan(village):
-    return payouts.create_payout_plan(books=village.books, title="分红", fen=10_000_00, pay_on=day(), **acting(160))
+def create_payout(village):
+    return payouts.create_payout_plan(books=village.books, title="分红", fen=10_000_00, pay_on=day(), **as_system(160))
 
 
 def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public(roll, keeper):
-    members.end_membership(stake=roll.stakes["塘三"], on=day(165), reason="left", why="申请书", **acting(165))
-    add_person(name="新媳妇", place=roll.doors[0], **acting())
-    payout_url = f"/payouts/{plan(roll).thread.number}/"
+    members.end_membership(stake=roll.stakes["塘三"], on=day(165), reason="left", why="申请书", **as_system(165))
+    add_person(name="新媳妇", place=roll.doors[0], **as_system())
+    payout_url = f"/payouts/{create_payout(roll).thread.number}/"
 
     for address in (payout_url, f"{payout_url}?do=propose"):
         assert all(word in keeper.get(address).text for word in ("柳小芽", "股数为零", "塘三", "新媳妇"))
@@ -125,8 +132,8 @@ def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public
     assert ("名册内 2 人，未列入名册的本村居民 1 人" in public_page, "柳小芽" in public_page) == (True, False)
 
 
-def test_a_member_far_away_is_stood_for_by_her_household_alone(roll):
-    sitting_arguments = roll.sit(plan(roll))
+def test_absent_member_is_represented_only_by_their_own_household(roll):
+    sitting_arguments = roll.sit(create_payout(roll))
     lines = dict(roll.books.group.meetings.get().roll.values_list("name", "uuid"))
     father, neighbour = (
         meetings.sign_in_attendee(listed=lines[name], **sitting_arguments).uuid for name in ("柳大山", "桥大娘")
@@ -138,13 +145,13 @@ def test_a_member_far_away_is_stood_for_by_her_household_alone(roll):
     )
 
 
-def bank(row):
-    lines = list(paper.list_bank_transfer_rows(row, list(row.portions.order_by("stake"))))[1:]
+def read_bank_transfers(payout):
+    lines = list(paper.list_bank_transfer_rows(payout, list(payout.portions.order_by("stake"))))[1:]
     return {name: (account, int(yuan)) for _order, name, account, yuan, _title in lines}
 
 
 def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, keeper):
-    payout = plan(roll)
+    payout = create_payout(roll)
     resolution = roll.decide(payout)
     payout_url = f"/payouts/{payout.thread.number}/"
     keys = {payment.payee.name: payment.key for payment in households.list_household_payments(payout)}
@@ -157,26 +164,30 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
         return payout.state, (100_000_00 - board.compute_account_summary(roll.books, day(), day())["closing"]) // 100
 
     payout.refresh_from_db()  # 100 shares of 100 yuan each, 30 of them the collective's
-    assert (payout.retained, bank(payout)["柳大山"], bank(payout)["桥大娘"]) == (3000_00, (ACCOUNT, 2000), ("", 1450))
+    assert (payout.retained, read_bank_transfers(payout)["柳大山"], read_bank_transfers(payout)["桥大娘"]) == (
+        3000_00,
+        (ACCOUNT, 2000),
+        ("", 1450),
+    )
     assert send("pay_part", without=[keys["桥大娘"]]) == ("decided", 5550)
-    assert list(bank(payout)) == ["桥大娘"]
+    assert list(read_bank_transfers(payout)) == ["桥大娘"]
     assert "尚有 1,450.00 元 待发放" in Client().get(f"/collective/{roll.books.thread.number}/").text
 
     assert send("pay") == ("paid", 7000)
     assert send("returned", payments=[keys["柳大山"]], why="银行退回") == ("decided", 5000)
 
-    members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **acting())
-    assert bank(payout) == {"柳远芳": ("6200000000005678", 2000)}
+    members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **as_system())
+    assert read_bank_transfers(payout) == {"柳远芳": ("6200000000005678", 2000)}
 
-    floor.revoke_resolution(number=resolution, reason="重议", **acting())
+    floor.revoke_resolution(number=resolution, reason="重议", **as_system())
     with pytest.raises(Refusal):
-        payouts.record_payout_payment(payout=payout, on=day(), **acting())
+        payouts.record_payout_payment(payout=payout, on=day(), **as_system())
 
     assert send("withdraw", why="都记错了") == ("draft", 0)
     assert Payout.objects.get().unpaid == 0
 
 
-def test_the_pages_admit_a_member_far_away_and_leave_a_dead_payees_share_to_her_household(roll, keeper):
+def test_pages_admit_an_outside_member_and_leave_a_dead_payees_share_to_the_household(roll, keeper):
     members_url = f"/desk/collective/{roll.books.thread.number}/members/"
     admission = {"who": "柳远明", "outside": "on", "household": "7", "shares": "0", "starts_on": day(), "why": "出生"}
 

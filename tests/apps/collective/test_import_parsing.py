@@ -14,9 +14,9 @@ from mulin.core.people.actions import add_person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from mulin.operations.import_commands.command import add_list_import_parsers
-from tests.apps.collective.village import acting, file
+from tests.apps.collective.village import as_system, build_named_file
 from tests.core.imports import import_runner
-from tests.core.spreadsheet.files import xlsx
+from tests.core.spreadsheet.files import build_xlsx
 
 verified = pytest.mark.usefixtures("_verified")
 FORM = "编号,类别,名称,原值\n"
@@ -24,15 +24,15 @@ LEASES = "资产名称,承租方,起始日期,终止日期,年租金"
 TERM = "2020-03-05,2049-03-04"
 
 
-def bring(kind, data, answers=None):
-    return import_runner.bring(kind, data, answers, community=Place.objects.get(code="HT"))
+def import_sheet(kind, data, answers=None):
+    return import_runner.import_rows(kind, data, answers, community=Place.objects.get(code="HT"))
 
 
-def added(*fields):
+def list_added_assets(*fields):
     return list(Asset.objects.exclude(code__startswith="Z").order_by("pk").values_list(*fields))
 
 
-def merge(*areas):
+def merge_cells(*areas):
     return lambda book: [book.active.merge_cells(area) for area in areas]
 
 
@@ -46,9 +46,10 @@ def test_the_kind_of_an_asset_is_its_last_word():
         "pond": "坑塘水面 鱼塘",
     }
 
-    assert {
+    parsed_kinds = {
         kind: {collective_terms.parse_asset_kind(word, "") for word in words.split()} for kind, words in kinds.items()
-    } == {kind: {kind} for kind in kinds}
+    }
+    assert parsed_kinds == {kind: {kind} for kind in kinds}
 
     for word in ("地毯", "园艺", "说不上来"):
         with pytest.raises(Refusal):
@@ -60,39 +61,40 @@ def test_a_second_form_does_not_overwrite_the_first(village):
     first_form = f"{FORM}1,房屋,旧砖瓦厂,850\n2,水面,村后鱼塘,200\n"
     second_form = f"{FORM}1,房屋,办公楼,600\n"
 
-    assert (bring("assets", first_form), bring("assets", second_form)) == ((2, 0, 0), (1, 0, 0))
-    assert (bring("assets", first_form), bring("assets", second_form.replace("600", "700"))) == ((0, 0, 2), (0, 1, 0))
-    assert added("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
+    assert (import_sheet("assets", first_form), import_sheet("assets", second_form)) == ((2, 0, 0), (1, 0, 0))
+    assert (import_sheet("assets", first_form), import_sheet("assets", second_form.replace("600", "700"))) == (
+        (0, 0, 2),
+        (0, 1, 0),
+    )
+    assert list_added_assets("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
 
-    *counts, problem = bring("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
+    *counts, problem = import_sheet("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
     assert (counts, "与此同名" in problem) == ([1, 0, 0], True)
 
-    *_counts, problem = bring("contracts", f"{LEASES.replace('名称', '编号')}\n1,禹记,{TERM},900\n")
+    *_counts, problem = import_sheet("contracts", f"{LEASES.replace('名称', '编号')}\n1,禹记,{TERM},900\n")
     assert "有多项（旧砖瓦厂、办公楼、礼堂）" in problem
 
-    bring("contracts", f"资产编号,{LEASES}\n1,办公楼,禹记,{TERM},900\n")
+    import_sheet("contracts", f"资产编号,{LEASES}\n1,办公楼,禹记,{TERM},900\n")
     assert Contract.objects.get().what == "办公楼"
 
 
 @verified
 def test_one_form_may_rename_and_renumber_its_assets(village):
     partial_list = {"extent": "part"}
-    bring("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丙楼,3\n")
+    import_sheet("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丙楼,3\n")
 
-    assert bring("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丁楼,3\n", partial_list) == (0, 1, 2)
-    assert bring("assets", f"{FORM}1,房屋,新楼,9\n2,房屋,甲楼,1\n3,房屋,乙楼,2\n4,房屋,丁楼,3\n", partial_list) == (
-        1,
-        3,
-        0,
-    )
-    assert added("code", "name", "fen") == [
+    assert import_sheet("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丁楼,3\n", partial_list) == (0, 1, 2)
+    assert import_sheet(
+        "assets", f"{FORM}1,房屋,新楼,9\n2,房屋,甲楼,1\n3,房屋,乙楼,2\n4,房屋,丁楼,3\n", partial_list
+    ) == (1, 3, 0)
+    assert list_added_assets("code", "name", "fen") == [
         ("2", "甲楼", 100),
         ("3", "乙楼", 200),
         ("4", "丁楼", 300),
         ("1", "新楼", 900),
     ]
-    assert bring("assets", f"{FORM}1,房屋,戊楼,9\n", {"numbers": "same", **partial_list}) == (0, 1, 0)
+    assert import_sheet("assets", f"{FORM}1,房屋,戊楼,9\n", {"numbers": "same", **partial_list}) == (0, 1, 0)
 
 
 def test_the_states_inventory_form_is_read(village):
@@ -107,23 +109,27 @@ def test_the_states_inventory_form_is_read(village):
         ["合计", None, None, None, None, None, 1253, 904300, 1253],
     )
 
-    assert bring("assets", xlsx(*rows, change=merge("A3:A4", "B3:B4", "C3:C4", "D3:D4", "E3:F3", "G3:H3"))) == (2, 0, 0)
-    assert added("where", "state", "area", "fen") == [
+    assert import_sheet(
+        "assets", build_xlsx(*rows, change=merge_cells("A3:A4", "B3:B4", "C3:C4", "D3:D4", "E3:F3", "G3:H3"))
+    ) == (2, 0, 0)
+    assert list_added_assets("where", "state", "area", "fen") == [
         ("南街1号", "idle", 1250_00, 900_000_00),
         ("河边", "used", 0, 4300_00),
     ]
 
 
 def test_shares_may_be_counted_in_ten_thousands(village):
-    add_person(name="甲一", place=village.doors[0], **acting())
-    assert bring("stakes", "姓名,股数（万股）\n甲一,1.5\n") == (1, 0, 0)
+    add_person(name="甲一", place=village.doors[0], **as_system())
+    assert import_sheet("stakes", "姓名,股数（万股）\n甲一,1.5\n") == (1, 0, 0)
     assert Stake.objects.get(name="甲一").shares == 15_000_00
 
 
 def test_each_row_may_have_its_own_unit(village):
-    *counts, problem = bring("assets", "名称,类别,原值,单位\n甲楼,房屋,90,万元\n乙楼,房屋,4300,元\n丙楼,房屋,7,\n")
+    *counts, problem = import_sheet(
+        "assets", "名称,类别,原值,单位\n甲楼,房屋,90,万元\n乙楼,房屋,4300,元\n丙楼,房屋,7,\n"
+    )
     assert (counts, "是元还是万元" in problem) == ([2, 0, 0], True)
-    assert added("fen") == [(900_000_00,), (4300_00,)]
+    assert list_added_assets("fen") == [(900_000_00,), (4300_00,)]
 
 
 @verified
@@ -137,7 +143,9 @@ def test_a_merged_rent_is_one_contract_over_several_assets(village):
         ["机动地", "别家", *term],
         ["合计", None, None, None, 33000],
     )
-    *counts, first_problem, second_problem = bring("contracts", xlsx(*rows, change=merge("B2:B3", "E2:E3", "E4:E5")))
+    *counts, first_problem, second_problem = import_sheet(
+        "contracts", build_xlsx(*rows, change=merge_cells("B2:B3", "E2:E3", "E4:E5"))
+    )
 
     assert (counts, first_problem, "第 4 至 5 行共用合并单元格“9000”" in first_problem) == (
         [1, 0, 0],
@@ -156,7 +164,7 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
         ["东鱼塘", "禹记", "2020.3.5-2049.3.4", 12000, 0.05],
         ["机动地", "别家", "五年", 900],
     )
-    *counts, problem = bring("contracts", xlsx(*rows, change=percent))
+    *counts, problem = import_sheet("contracts", build_xlsx(*rows, change=percent))
     assert (counts, "无法识别期限“五年”" in problem) == ([1, 0, 0], True)
     assert Contract.objects.values_list("starts_on", "ends_on", "rise").get() == (
         date(2020, 3, 5),
@@ -164,7 +172,7 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
         500,
     )
 
-    assert bring("contracts", f"{LEASES},租期\n机动地,别家,{TERM},900,29年\n") == (1, 0, 0)
+    assert import_sheet("contracts", f"{LEASES},租期\n机动地,别家,{TERM},900,29年\n") == (1, 0, 0)
     terms = {
         "老厂房": "2020-03-05,十年",
         "老小学": ",2020.3.5至2030.3.4（10年）",
@@ -173,7 +181,7 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
     text = "资产名称,承租方,年租金,起始日期,租期\n" + "".join(
         f"{asset_name},丙,9,{term}\n" for asset_name, term in terms.items()
     )
-    assert bring("contracts", text) == (3, 0, 0)
+    assert import_sheet("contracts", text) == (3, 0, 0)
     days = Contract.objects.filter(tenant="丙").values_list("starts_on", "ends_on")
     assert set(days) == {(date(2020, 3, 5), date(2030, 3, 4))}
 
@@ -185,8 +193,13 @@ def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
     text = f"{head}东鱼塘,禹记,{TERM},900,已解除,\n东鱼塘,别家,{TERM},950,履行中,\n"
     text += f"机动地,禹记,{TERM},800,已解除,2022-06-30\n"
 
-    assert [question.key for question in import_runner.ask("contracts", text).open_questions] == list(ended_answer)
-    assert (bring("contracts", text, ended_answer), bring("contracts", text, ended_answer)) == ((3, 0, 0), (0, 0, 3))
+    assert [question.key for question in import_runner.prepare_draft("contracts", text).open_questions] == list(
+        ended_answer
+    )
+    assert (import_sheet("contracts", text, ended_answer), import_sheet("contracts", text, ended_answer)) == (
+        (3, 0, 0),
+        (0, 0, 3),
+    )
     assert [
         (contract.state, str(contract.ends_on), bool(contract.next_due)) for contract in Contract.objects.order_by("pk")
     ] == [
@@ -195,24 +208,24 @@ def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
         ("signed", "2022-06-30", False),
     ]
 
-    *counts, problem = bring("contracts", f"{head}东鱼塘,别家,{TERM},950,已解除,\n", ended_answer)
+    *counts, problem = import_sheet("contracts", f"{head}东鱼塘,别家,{TERM},950,已解除,\n", ended_answer)
     assert (counts, "仍在履行" in problem) == ([0, 0, 0], True)
 
 
 def test_an_account_that_a_spreadsheet_rounded_goes_back(village):
     for name in ("甲一", "乙二"):
-        add_person(name=name, place=village.doors[0], **acting())
+        add_person(name=name, place=village.doors[0], **as_system())
     text = "姓名,股数,银行卡号\n甲一,10,6222020200112230000\n乙二,10,6222020200112240\n荷大,10,\n"
-    *counts, problem, _other = bring("stakes", text)
+    *counts, problem, _other = import_sheet("stakes", text)
 
     assert (counts, "只保留 15 位" in problem) == ([0, 0, 1], True)
-    assert bring("stakes", text, {"rounded:account": "keep"}) == (2, 0, 1)
+    assert import_sheet("stakes", text, {"rounded:account": "keep"}) == (2, 0, 1)
     assert Stake.objects.get(name="甲一").account == "6222020200112230000"
 
 
 def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their_unit(village, keeper):
     def upload(data):
-        staged = keeper.post("/desk/import/assets/", {"file": file(data, "表.csv")}).url
+        staged = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
         return staged, keeper.get(staged)
 
     staged, page = upload(
@@ -222,9 +235,8 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
 
     columns = {name: value or "" for name, value in page.context["form"].data.items()}
     unit = page.context["draft"].asked["unit:原值"].question.field_name
-    text_above_button = keeper.post(staged, {**columns, unit: "万元", "do": "check"}, follow=True).text.partition(
-        'value="store"'
-    )[0]
+    checked_page = keeper.post(staged, {**columns, unit: "万元", "do": "check"}, follow=True)
+    text_above_button = checked_page.text.partition('value="store"')[0]
     for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>· 第 5 行"):
         assert words in text_above_button
 
@@ -234,7 +246,7 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
     assert "已沿用这些行退回前的选择" in page.text
 
     keeper.post(staged, columns)
-    assert added("name", "fen") == [("南街厂房", 900_000_00), ("水泵", 60_000_00), ("屋顶光伏", 350_000_00)]
+    assert list_added_assets("name", "fen") == [("南街厂房", 900_000_00), ("水泵", 60_000_00), ("屋顶光伏", 350_000_00)]
 
 
 def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys):
@@ -250,7 +262,7 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
     head = "名称,类别,原值\n"
     hinted_sheet = f"1万元以上资产\n{head}甲楼,房屋,12000\n乙楼,房屋,500\n"
     status, output = run(hinted_sheet)
-    assert (status, "--answer 'unit:原值=万元'" in output, added("fen")) == (2, True, [])
+    assert (status, "--answer 'unit:原值=万元'" in output, list_added_assets("fen")) == (2, True, [])
 
     status, output = run(hinted_sheet, "--unit", "万元", "--dry-run")
     assert (status, "账面价值 12000 → 120,000,000 元（1.2 亿元）" in output) == (0, True)
@@ -267,4 +279,4 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
 
     status, output = run(f"{head}丁楼,房屋,8000\n")
     assert (status, "上次导入同类表格时选的是“万元”" in output) == (2, True)
-    assert added("fen") == [(12_000_00,), (500_00,), (80_000_00,)]
+    assert list_added_assets("fen") == [(12_000_00,), (500_00,), (80_000_00,)]

@@ -9,7 +9,7 @@ from mulin.apps.collective.models import Asset, Contract, Stake
 from mulin.core.exports.spreadsheets import build_xlsx
 from mulin.core.imports.undo import undoing
 from mulin.core.people.actions import add_person
-from tests.apps.collective.village import ASSETS, acting, file
+from tests.apps.collective.village import ASSETS, as_system, build_named_file
 
 pytestmark = pytest.mark.usefixtures("_verified")
 HEAD = "标的,承租方,起始日期,终止日期,月租金,付款方式,递增,已交至\n"
@@ -25,17 +25,17 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     assert "老小学" in plan.notes[0]
 
     missing_asset = Asset.objects.get(missing_on__isnull=False)
-    undoing.undo_whole_import(village.source, **acting())
+    undoing.undo_whole_import(village.source, **as_system())
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
     assert Asset.objects.get(code="Z04").fen == 92_500_00
 
-    assets.set_asset_state(books=village.books, assets=[missing_asset], state="gone", note="拆了", **acting())
+    assets.set_asset_state(books=village.books, assets=[missing_asset], state="gone", note="拆了", **as_system())
     assert village.bring("assets", ASSETS).same == 10
 
 
 def test_returned_rows_are_no_whole_list(village, keeper):
     def upload(data):
-        staged = keeper.post("/desk/import/assets/", {"file": file(data, "表.csv")}).url
+        staged = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
         keeper.post(staged, {name: value or "" for name, value in keeper.get(staged).context["form"].data.items()})
         return staged
 
@@ -51,11 +51,13 @@ def test_a_bare_area_beside_both_units_is_asked_about(village, head):
     assert list(Asset.objects.filter(code="").order_by("pk").values_list("area", flat=True)) == [2000_00, 500_00]
 
 
-@pytest.mark.parametrize(("total", "said"), [("117.05", ""), ("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")])
-def test_a_total_that_is_not_the_sum_is_asked_about_with_the_difference(village, total, said):
+@pytest.mark.parametrize(
+    ("total", "difference"), [("117.05", ""), ("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")]
+)
+def test_a_total_that_is_not_the_sum_is_asked_about_with_the_difference(village, total, difference):
     plan = village.bring("assets", f"{ASSETS}合计,,,,{total},,,\n")
-    assert [said in question.text for question in plan.questions] == ([True] if said else [])
-    assert (plan.problems, plan.same) == ([], 0 if said else 10)
+    assert [difference in question.text for question in plan.questions] == ([True] if difference else [])
+    assert (plan.problems, plan.same) == ([], 0 if difference else 10)
 
 
 def test_a_unit_in_the_title_holds_for_sums_without_one(village):
@@ -81,13 +83,13 @@ def test_earlier_contracts_come_in_as_they_are_once(village):
     assert plan.same == 1
     assert [contract.thread.number in problem.what for problem in plan.problems] == [True, True]
 
-    undoing.undo_whole_import(first_import, **acting())
+    undoing.undo_whole_import(first_import, **as_system())
     assert Contract.objects.get().state == "dropped"
 
 
 def test_members_are_found_among_the_residents(village):
     for door in village.doors:
-        add_person(name="荷四", place=door, **acting())
+        add_person(name="荷四", place=door, **as_system())
 
     text = "姓名,门牌,股数,银行账号\n荷大,,10,\n荷二,,8,\n荷四,,5,\n荷四,1-2,5,6200 0000 0000 1234\n无名,,1,\n"
     plan = village.bring("stakes", text)
@@ -96,5 +98,5 @@ def test_members_are_found_among_the_residents(village):
     assert Stake.objects.get(name="无名").person is None
     assert Stake.objects.get(name="荷四", person__place=village.doors[1]).account == "6200000000001234"
 
-    undoing.undo_whole_import(village.source, **acting())
+    undoing.undo_whole_import(village.source, **as_system())
     assert Stake.objects.count() == 4

@@ -19,18 +19,18 @@ from mulin.apps.collective.actions import amendments, contracts, rent_payments, 
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.core.records import money
 from mulin.core.refusals import Refusal
-from tests.apps.collective.cooperative import at, iso
+from tests.apps.collective.cooperative import as_system_on, iso
 
-ONE = timedelta(days=1)
+ONE_DAY = timedelta(days=1)
 
 
-def months_after(first, n):
-    year = first.year + (first.month - 1 + n) // 12
-    month = (first.month - 1 + n) % 12 + 1
+def add_calendar_months(first, months):
+    year = first.year + (first.month - 1 + months) // 12
+    month = (first.month - 1 + months) % 12 + 1
     return date(year, month, min(first.day, calendar.monthrange(year, month)[1]))
 
 
-def nearest(value):
+def round_half_up(value):
     return int(value + Fraction(1, 2))
 
 
@@ -57,10 +57,8 @@ class Recount:
             self.void |= verb == "contract_called_off"
             for line in fact.get("lines", ()):
                 what, about = words[line["id"]]
-                assert (
-                    hashlib.sha256(canon.to_canonical_json([line["id"], what, about]).encode()).hexdigest()
-                    == line["words"]
-                )
+                digest = hashlib.sha256(canon.to_canonical_json([line["id"], what, about]).encode()).hexdigest()
+                assert digest == line["words"]
                 self.paid[iso(about)] += line["fen"] if line["in"] else -line["fen"]
 
     def walk_periods(self):
@@ -70,13 +68,13 @@ class Recount:
         step = terms["months"]
         rents = {0: terms["yearly"]}
         for months_passed in range(0, 1200, step):
-            begins = months_after(first, months_passed)
-            next_begins = months_after(first, months_passed + step)
+            begins = add_calendar_months(first, months_passed)
+            next_begins = add_calendar_months(first, months_passed + step)
             if begins > last or (months_passed and begins == last):
                 return
             if months_passed and months_passed % (12 * terms["rise_years"]) == 0:
                 rise = 1 + Fraction(terms["rise"], 10_000)
-                rents = {order: nearest(fen * rise) + terms["rise_fen"] for order, fen in rents.items()}
+                rents = {order: round_half_up(fen * rise) + terms["rise_fen"] for order, fen in rents.items()}
 
             for order, change in self.changes.items():
                 if change["kind"] == "terms" and change.get("first") == str(begins):
@@ -85,19 +83,16 @@ class Recount:
             yearly = rents[max(rents)]
             months_into_year = months_passed % 12
             period_rent = yearly * (months_into_year + step) // 12 - yearly * months_into_year // 12
-            yield (
-                begins,
-                nearest(
-                    Fraction(period_rent * (min(next_begins, last + ONE) - begins).days, (next_begins - begins).days)
-                ),
-            )
+            days_covered = (min(next_begins, last + ONE_DAY) - begins).days
+            days_in_period = (next_begins - begins).days
+            yield begins, round_half_up(Fraction(period_rent * days_covered, days_in_period))
 
     def count_dues(self):
         if self.void:
             return {}
 
         since = iso(self.terms["counts_from"])
-        dues = {since - ONE: self.terms["arrears"]} | {day: fen for day, fen in self.walk_periods() if day >= since}
+        dues = {since - ONE_DAY: self.terms["arrears"]} | {day: fen for day, fen in self.walk_periods() if day >= since}
         for change in self.changes.values():
             remission_left = change["fen"] if change["kind"] == "remission" else 0
             for day in (day for day in dues if remission_left and day >= iso(change["first"])):
@@ -106,33 +101,34 @@ class Recount:
         return dues
 
 
-def amend(row, how, **facts):
+def amend_contract(contract, acting_arguments, **facts):
     """Apply an amendment without a meeting, which has tests of its own."""
-    amendments.draft_amendment(contract=row, why="议", **facts, **how)
-    with books_transaction(row.books, **how) as locked:
-        amendments.apply_amendment(locked, queries.find_pending_amendment(row))
+    amendments.draft_amendment(contract=contract, why="议", **facts, **acting_arguments)
+    with books_transaction(contract.books, **acting_arguments) as locked:
+        amendments.apply_amendment(locked, queries.find_pending_amendment(contract))
 
 
-def revoke(row, chance, how):
-    if applied_amendments := list(row.amendments.filter(state="applied").order_by("order")):
-        with books_transaction(row.books, **how) as locked:
-            amendments.revert_amendment(locked, chance.choice(applied_amendments))
+def revoke_random_amendment(contract, rng, acting_arguments):
+    if applied_amendments := list(contract.amendments.filter(state="applied").order_by("order")):
+        with books_transaction(contract.books, **acting_arguments) as locked:
+            amendments.revert_amendment(locked, rng.choice(applied_amendments))
 
 
-def take_step(row, chance, today):
-    acting_arguments = at(str(today))
-    days = [instalment.day for instalment in queries.list_contract_instalments(row)] or [today]
-    due = chance.choice(days)
-    fen = chance.randint(1, 9000_00)
-    end_day = today + chance.randint(-25, 700) * ONE
+def take_step(contract, rng, today):
+    acting_arguments = as_system_on(str(today))
+    days = [instalment.day for instalment in queries.list_contract_instalments(contract)] or [today]
+    due = rng.choice(days)
+    fen = rng.randint(1, 9000_00)
+    end_day = today + rng.randint(-25, 700) * ONE_DAY
     lines = [
-        str(money_line.uuid) for money_line in money.list_unreversed_money_lines(money.list_money_lines(row.thread))
+        str(money_line.uuid)
+        for money_line in money.list_unreversed_money_lines(money.list_money_lines(contract.thread))
     ]
-    common_arguments = {"contract": row, "why": "记", **acting_arguments}
+    common_arguments = {"contract": contract, "why": "记", **acting_arguments}
     steps = [
         *[
             lambda: rent_payments.record_rent_payment(
-                contract=row, due=due, through=days[-1], fen=fen, on=today, **acting_arguments
+                contract=contract, due=due, through=days[-1], fen=fen, on=today, **acting_arguments
             )
         ]
         * 4,
@@ -140,15 +136,17 @@ def take_step(row, chance, today):
         *[lambda: settlements.refund_rent(fen=1 + fen // 20, on=today, **common_arguments)] * 3,
         lambda: settlements.cancel_contract_before_start(on=today, **common_arguments),
         lambda: settlements.set_carried_over_arrears(fen=fen, **common_arguments),
-        lambda: lines and rent_payments.reverse_rent_payment(line=chance.choice(lines), **common_arguments),
-        lambda: amend(row, acting_arguments, kind="remission", first=due, fen=fen),
-        lambda: amend(row, acting_arguments, kind="terms", first=due, fen=fen, ends_on=chance.choice([None, end_day])),
-        lambda: revoke(row, chance, acting_arguments),
+        lambda: lines and rent_payments.reverse_rent_payment(line=rng.choice(lines), **common_arguments),
+        lambda: amend_contract(contract, acting_arguments, kind="remission", first=due, fen=fen),
+        lambda: amend_contract(
+            contract, acting_arguments, kind="terms", first=due, fen=fen, ends_on=rng.choice([None, end_day])
+        ),
+        lambda: revoke_random_amendment(contract, rng, acting_arguments),
     ]
     with suppress(Refusal):
-        chance.choice(steps)()
+        rng.choice(steps)()
 
-    row.refresh_from_db()
+    contract.refresh_from_db()
 
 
 @pytest.mark.usefixtures("_verified")
@@ -156,16 +154,17 @@ def test_the_board_agrees_with_a_recount(coop):
     rng = random.Random(43)  # noqa: S311
     seen_kinds = Counter()
     for _lease in range(16):
-        first = date(2025, 1, 1) + rng.randint(0, 800) * ONE
+        first = date(2025, 1, 1) + rng.randint(0, 800) * ONE_DAY
         today = date(2026, 2, 1)
         rise = rng.choice([{}, {"rise": rng.randint(1, 900)}, {"rise_fen": rng.randint(1, 900_00)}])
         terms = {"yearly": rng.randint(1000_00, 30_000_00), "months": rng.choice([1, 3, 6, 12]), **rise}
-        last = first + rng.randint(500, 1500) * ONE
+        last = first + rng.randint(500, 1500) * ONE_DAY
         contract = coop.lease(
             str(first), str(last), counts_from=iso("2026-01-10"), rise_years=rng.randint(1, 2), **terms
         )
         for _step in range(20):
-            take_step(contract, rng, today := today + rng.randint(0, 20) * ONE)
+            today += rng.randint(0, 20) * ONE_DAY
+            take_step(contract, rng, today)
 
         entries = [(entry.verb, json.loads(entry.payload)) for entry in contract.thread.entries.order_by("seq")]
         recount = Recount(
@@ -174,13 +173,15 @@ def test_the_board_agrees_with_a_recount(coop):
         )
         dues = recount.count_dues()
 
-        assert {one.day: one.fen for one in queries.list_contract_instalments(contract) if one.fen} == {
-            day: n for day, n in dues.items() if n
-        }
+        instalments = queries.list_contract_instalments(contract)
+        stored_dues = {instalment.day: instalment.fen for instalment in instalments if instalment.fen}
+        assert stored_dues == {day: fen for day, fen in dues.items() if fen}
 
-        for day in (today, today + 400 * ONE):
+        for day in (today, today + 400 * ONE_DAY):
             owed = sum(
-                max(0, fen - recount.paid[due_day]) for due_day, fen in dues.items() if due_day <= months_after(day, -1)
+                max(0, fen - recount.paid[due_day])
+                for due_day, fen in dues.items()
+                if due_day <= add_calendar_months(day, -1)
             )
             summary = board.load_lease_summary(contract, day)
             assert (summary["owed"], summary["paid"]) == (owed, recount.paid.total())

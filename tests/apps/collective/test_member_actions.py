@@ -12,10 +12,10 @@ from mulin.apps.collective.models import Stake
 from mulin.core.records import checks
 from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Changed, Refusal
-from tests.apps.collective.cooperative import at, iso, moment
+from tests.apps.collective.cooperative import as_system_on, iso, moment
 
 
-def shares_on(day):
+def list_shares_on(day):
     return [stake.shares for stake in queries.filter_stakes_held_on_day(Stake.objects.all(), iso(day))]
 
 
@@ -34,26 +34,22 @@ def test_any_other_account_is_refused(typed):
 
 def test_a_changed_stake_holds_from_the_next_day(coop):
     members.change_member_shares(
-        stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **at("2026-03-31")
+        stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **as_system_on("2026-03-31")
     )
 
-    assert [shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")] == [
-        [],
-        [100],
-        [100],
-        [250],
-    ]
+    shares_by_day = [list_shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")]
+    assert shares_by_day == [[], [100], [100], [250]]
 
 
 def test_changing_a_stake_that_has_not_begun_does_not_bring_it_forward(coop):
     members.change_member_shares(
-        stake=coop.member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **at("2026-03-31")
+        stake=coop.member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **as_system_on("2026-03-31")
     )
-    assert [shares_on(day) for day in ("2026-05-31", "2026-06-01")] == [[], [250]]
+    assert [list_shares_on(day) for day in ("2026-05-31", "2026-06-01")] == [[], [250]]
 
 
 def test_a_membership_ends_between_its_first_day_and_today(coop):
-    leaving = {"reason": "left", "why": "申请书", **at("2026-03-31")}
+    leaving = {"reason": "left", "why": "申请书", **as_system_on("2026-03-31")}
     for accepted, refused in (("2026-02-01", "2026-01-31"), ("2026-03-31", "2026-04-01")):
         stake = coop.member(f"到{accepted}", since="2026-02-01")
         with pytest.raises(Refusal, match="终止日期"):
@@ -61,22 +57,24 @@ def test_a_membership_ends_between_its_first_day_and_today(coop):
         members.end_membership(stake=stake, on=iso(accepted), **leaving)
     days = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
 
-    assert {day: len(shares_on(day)) for day in days} == days
+    assert {day: len(list_shares_on(day)) for day in days} == days
 
 
-def test_a_former_member_returns_the_day_after_her_last_at_the_earliest(coop):
+def test_former_member_returns_no_earlier_than_the_day_after_leaving(coop):
     first_stake = coop.member("荷大")
-    members.end_membership(stake=first_stake, on=iso("2026-03-31"), reason="left", why="申请书", **at("2026-03-31"))
+    members.end_membership(
+        stake=first_stake, on=iso("2026-03-31"), reason="left", why="申请书", **as_system_on("2026-03-31")
+    )
 
     def admit(day):
         stake = Stake(person=first_stake.person, name="荷大", shares=300, starts_on=iso(day), why="重新确认")
-        members.admit_members(books=coop.books, rows=[stake], **at("2026-04-10"))
+        members.admit_members(books=coop.books, rows=[stake], **as_system_on("2026-04-10"))
 
     with pytest.raises(Refusal, match="在该日期已是成员"):
         admit("2026-03-31")
 
     admit("2026-04-01")
-    assert shares_on("2026-04-01") == [300]
+    assert list_shares_on("2026-04-01") == [300]
 
 
 def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked(coop):
@@ -95,7 +93,9 @@ def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
     ended_stake = coop.member("荷大")
     _stays = coop.member("荷二")
     Stake.objects.update(account="12345678")
-    members.end_membership(stake=ended_stake, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
+    members.end_membership(
+        stake=ended_stake, on=iso("2026-01-31"), reason="left", why="申请书", **as_system_on("2026-03-31")
+    )
     expired_by_day = [
         personal_data._list_expired_bank_accounts(moment(day), personal_data.ACCOUNT_DAYS)
         for day in ("2028-01-31", "2028-02-01")
@@ -104,31 +104,33 @@ def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
     assert [list(stakes) for stakes in expired_by_day] == [[], [ended_stake]]
 
 
-def test_the_last_day_of_a_membership_is_corrected_but_not_into_her_next_one(coop):
+def test_last_day_of_a_membership_is_corrected_but_not_into_the_next_membership(coop):
     stake = coop.member("荷大")
-    members.end_membership(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **at("2026-03-31"))
-    correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **at("2026-03-31"))
+    members.end_membership(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **as_system_on("2026-03-31"))
+    correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **as_system_on("2026-03-31"))
 
-    assert [len(shares_on(day)) for day in ("2026-02-20", "2026-02-21")] == [1, 0]
+    assert [len(list_shares_on(day)) for day in ("2026-02-20", "2026-02-21")] == [1, 0]
     assert not [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
 
     stake_fields = {"books": stake.books, "person": stake.person, "name": stake.name, "shares": 100}
     Stake.objects.create(starts_on=iso("2026-03-01"), **stake_fields)
     with pytest.raises(Refusal, match="重新登记"):
-        correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-03-31"))
+        correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **as_system_on("2026-03-31"))
 
 
-def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(coop):
+def test_first_day_of_a_membership_is_corrected_but_not_into_the_previous_membership(coop):
     earlier_stake = coop.member("荷大", since="2026-01-01")
-    members.end_membership(stake=earlier_stake, on=iso("2026-01-20"), reason="left", why="申请书", **at("2026-03-31"))
+    members.end_membership(
+        stake=earlier_stake, on=iso("2026-01-20"), reason="left", why="申请书", **as_system_on("2026-03-31")
+    )
     stake = Stake(person=earlier_stake.person, name="荷大", shares=100, starts_on=iso("2026-02-10"), why="重新加入")
-    members.admit_members(books=earlier_stake.books, rows=[stake], **at("2026-03-31"))
+    members.admit_members(books=earlier_stake.books, rows=[stake], **as_system_on("2026-03-31"))
 
     def correct(row, day):
-        correct_record_dates(row=row, days={"starts_on": iso(day)}, **at("2026-03-31"))
+        correct_record_dates(row=row, days={"starts_on": iso(day)}, **as_system_on("2026-03-31"))
 
     correct(stake, "2026-02-20")
-    assert [shares_on(day) for day in ("2026-02-19", "2026-02-20")] == [[], [100]]
+    assert [list_shares_on(day) for day in ("2026-02-19", "2026-02-20")] == [[], [100]]
 
     with pytest.raises(Refusal, match="在该日期已是成员"):
         correct(stake, "2026-01-20")
@@ -137,7 +139,7 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
     with pytest.raises(Refusal, match="不能早于份额起始日期"):
         correct(earlier_stake, "2026-01-21")
 
-    members.change_member_shares(stake=stake, shares=250, why="继承", **at("2026-03-31"))
+    members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
     with pytest.raises(Changed):  # the new row begins where the old one ends
         correct(Stake.objects.get(shares=250), "2026-03-01")
     assert not [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
@@ -145,18 +147,18 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
     stake = coop.member("荷大")
-    members.change_member_shares(stake=stake, shares=250, why="继承", **at("2026-03-31"))
+    members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
     with pytest.raises(Changed):
-        correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-04-10"))
-    assert shares_on("2026-03-15") == [100]
+        correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **as_system_on("2026-04-10"))
+    assert list_shares_on("2026-03-15") == [100]
 
 
 @pytest.mark.parametrize(
     ("act", "more"), [(members.end_membership, {"reason": "left"}), (members.leave_deceased_stake_to_household, {})]
 )
-def test_a_keeper_does_not_end_her_own_stake(coop, act, more):
+def test_keeper_cannot_end_their_own_stake(coop, act, more):
     stake = coop.member("荷大")
-    acting_arguments = at("2026-03-31")
+    acting_arguments = as_system_on("2026-03-31")
     members.set_member_household(stake=stake, household="1", **acting_arguments)
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         act(

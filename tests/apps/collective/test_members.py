@@ -19,54 +19,54 @@ from mulin.core.people import personal_data
 from mulin.core.records import checks
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
-from tests.apps.collective.village import Village, acting, day
+from tests.apps.collective.village import Village, as_system, day
 from tests.browsers import signed_in
-from tests.core.street_setup import viewer
+from tests.core.street_setup import make_viewer
 
 verified = pytest.mark.usefixtures("_verified")
 # 80,000.03 yuan among 10, 7.5, 13 and 5 shares: 22,535.2197, 16,901.4148, 29,295.7856, 11,267.6099
-GETS = {"荷大": 22_535_22, "荷二": 16_901_41, "塘三": 29_295_79, "塘小": 11_267_61}
+EXPECTED_PORTIONS = {"荷大": 22_535_22, "荷二": 16_901_41, "塘三": 29_295_79, "塘小": 11_267_61}
 
 
 @pytest.fixture
 def plan(village: Village) -> Payout:
     sums = {"fen": 90_000_03, "reserve": 7000_00, "welfare": 3000_00}
-    return payouts.create_payout_plan(books=village.books, title="年度分配", pay_on=day(), **sums, **acting(160))
+    return payouts.create_payout_plan(books=village.books, title="年度分配", pay_on=day(), **sums, **as_system(160))
 
 
-def portions():
+def read_portions():
     return dict(Portion.objects.values_list("stake__name", "fen"))
 
 
 @verified
 def test_the_stakes_of_the_decided_day_hold(village, plan):
-    members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **acting(135))
-    members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **acting(130))
+    members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **as_system(135))
+    members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **as_system(130))
     with pytest.raises(Refusal, match="决议生效后才能发放"):
-        payouts.record_payout_payment(payout=plan, on=day(), **acting())
+        payouts.record_payout_payment(payout=plan, on=day(), **as_system())
 
     with pytest.raises(Refusal, match=r"结余仅 9,999\.97"):
-        payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **acting())
+        payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **as_system())
 
     resolution = village.decide(plan)
 
-    assert portions() == GETS
+    assert read_portions() == EXPECTED_PORTIONS
     assert Notification.objects.filter(about=plan.thread.number).count() == 4
 
-    payouts.record_payout_payment(payout=plan, on=day(), **acting())
+    payouts.record_payout_payment(payout=plan, on=day(), **as_system())
     assert "19,999.97" in Client().get(f"/collective/{village.books.thread.number}/").text
 
-    payouts.withdraw_payout(payout=plan, why="还没有发", **acting())
-    floor.revoke_resolution(number=resolution, reason="重议", **acting())
-    assert (portions(), Payout.objects.get().state) == ({}, "draft")
+    payouts.withdraw_payout(payout=plan, why="还没有发", **as_system())
+    floor.revoke_resolution(number=resolution, reason="重议", **as_system())
+    assert (read_portions(), Payout.objects.get().state) == ({}, "draft")
 
     pending_notifications = Notification.objects.filter(about=plan.thread.number, done_at=None)
     assert [notification.text for notification in pending_notifications] == ["“年度分配”的决议已撤销，暂不发放。"] * 4
 
 
-def by_card(person) -> Client:
+def sign_in_by_card(person) -> Client:
     client = Client()
-    issued_card = access.issue_neighbour_card(person, **acting())
+    issued_card = access.issue_neighbour_card(person, **as_system())
 
     assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
 
@@ -75,10 +75,10 @@ def by_card(person) -> Client:
 
 def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world, monkeypatch):
     village.decide(plan)
-    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
-    payouts.record_payout_payment(payout=plan, on=day(), **acting())
-    statements.create_member_statement(books=village.books, **acting())
-    statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
+    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **as_system())
+    payouts.record_payout_payment(payout=plan, on=day(), **as_system())
+    statements.create_member_statement(books=village.books, **as_system())
+    statements.create_account_statement(books=village.books, first=day(9), last=day(), **as_system())
     monkeypatch.setattr("mulin.engines.typeset.sheet", lambda _name, data, **_more: type("", (), {"pdf": repr(data)}))
     books = village.books.thread.number
     number = plan.thread.number
@@ -99,7 +99,9 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
 
     def read(client):
         text = "".join(client.get(path).text for path in paths).replace(",", "")
-        return {name for name, fen in GETS.items() if f"{fen // 100}.{fen % 100}" in text}, "6200000000001234" in text
+        return {
+            name for name, fen in EXPECTED_PORTIONS.items() if f"{fen // 100}.{fen % 100}" in text
+        }, "6200000000001234" in text
 
     outsiders = (
         ("yx-worker", "secretary", world.yx),
@@ -108,10 +110,10 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
     )
     for client in (Client(), *(signed_in(*login_details) for login_details in outsiders)):
         assert read(client) == (set(), False)
-    assert read(by_card(village.people["荷大"])) == ({"荷大"}, False)
+    assert read(sign_in_by_card(village.people["荷大"])) == ({"荷大"}, False)
     # The worker opens 荷二's record, as when she asks at the counter.
     assert read(signed_in("gh-worker", "worker", village.place)) == ({"荷二"}, False)
-    assert read(keeper) == (set(GETS), True)
+    assert read(keeper) == (set(EXPECTED_PORTIONS), True)
     assert Look.objects.filter(subject=member.uuid, field="portion").count() == 2
 
     assert keeper.get(f"/payouts/{number}/?save=xlsx").status_code == 200
@@ -126,12 +128,14 @@ def test_a_member_is_on_one_villages_list_only(village):
 
     def admit(ago):
         stake = Stake(person=member, name=member.name, shares=100, starts_on=day(ago), why="迁入")
-        members.admit_members(books=other_village.books, rows=[stake], **acting())
+        members.admit_members(books=other_village.books, rows=[stake], **as_system())
 
     with pytest.raises(Refusal, match=r"荷塘村合作社.*菱角村合作社"):
         admit(0)
 
-    members.end_membership(stake=village.stakes["荷大"], on=day(1), reason="elsewhere", why="菱角村合作社", **acting())
+    members.end_membership(
+        stake=village.stakes["荷大"], on=day(1), reason="elsewhere", why="菱角村合作社", **as_system()
+    )
     with pytest.raises(Refusal):
         admit(1)
 
@@ -144,7 +148,7 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
     keeper.post(members_url, {"do": "list"})
     statement = village.books.statements.get()
     statements.record_statement_posting(
-        statement=statement, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **acting()
+        statement=statement, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **as_system()
     )
 
     assert statement.objections_on == day(-15)
@@ -157,23 +161,23 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
 
 
 @verified
-def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
-    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
+def test_erasure_removes_the_bank_account_and_keeps_the_name_on_the_list(village):
+    members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **as_system())
     (store,) = (candidate for candidate in personal_data.list_personal_data_stores() if candidate.name == "collective")
     member = village.people["荷二"]
 
     assert "6200000000001234" in [line.text for line in store.lines(member)]
 
-    store.erase(member, acting()["by"], timezone.now())
+    store.erase(member, as_system()["by"], timezone.now())
     assert list(Stake.objects.filter(name="荷二").values_list("person", "account")) == [(None, "")]
 
 
-def test_who_is_struck_off_is_told_and_no_keeper_raises_her_own_stake(village):
-    members.remove_mistaken_member(stake=village.stakes["荷二"], **acting())
+def test_removed_member_is_told_and_no_keeper_raises_their_own_stake(village):
+    members.remove_mistaken_member(stake=village.stakes["荷二"], **as_system())
     assert "已从成员名单中移除" in Notification.objects.get(person=village.people["荷二"]).text
 
-    keeping_member = replace(viewer("secretary", village.place), name="荷大")
+    keeping_member = replace(make_viewer("secretary", village.place), name="荷大")
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         members.change_member_shares(
-            stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": keeping_member}
+            stake=village.stakes["荷大"], shares=9000, why="改", **as_system() | {"by": keeping_member}
         )

@@ -8,7 +8,7 @@ from mulin.apps.collective import board
 from mulin.apps.collective.actions import members, payouts
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.core.refusals import Refusal
-from tests.apps.collective.cooperative import OPENED, at, iso
+from tests.apps.collective.cooperative import OPENED, as_system_on, iso
 
 
 @pytest.fixture
@@ -19,75 +19,79 @@ def funded(coop):
     return coop
 
 
-def plan(coop, fen, pay_on="2026-03-01", **funds):
+def create_plan(coop, fen, pay_on="2026-03-01", **funds):
     return payouts.create_payout_plan(
-        books=coop.books, title="分配", fen=fen, pay_on=iso(pay_on), **funds, **at("2026-03-01")
+        books=coop.books, title="分配", fen=fen, pay_on=iso(pay_on), **funds, **as_system_on("2026-03-01")
     )
 
 
-def decide(row):
+def decide_plan(payout):
     """Voted on 1 April, in force on 16 April."""
-    with books_transaction(row.books, row, **at("2026-04-16")) as locked:
-        row.decided_on = iso("2026-04-01")
-        row.in_force_on = iso("2026-04-16")
-        payouts.allocate_payout_portions(locked, row)
-        locked.save_with_entry(row, "allowed")
-    return row
+    with books_transaction(payout.books, payout, **as_system_on("2026-04-16")) as locked:
+        payout.decided_on = iso("2026-04-01")
+        payout.in_force_on = iso("2026-04-16")
+        payouts.allocate_payout_portions(locked, payout)
+        locked.save_with_entry(payout, "allowed")
+    return payout
 
 
-def balance(coop):
+def get_balance(coop):
     return board.compute_account_summary(coop.books, iso(OPENED), iso("2026-12-31"))["closing"]
 
 
 def test_a_plan_takes_no_more_than_is_there(funded):
     funded.record("tax", 100_00, "2026-03-01")
     with pytest.raises(Refusal, match=r"结余仅 900\.00 元"):
-        plan(funded, 900_01, reserve=500_00)
-    assert plan(funded, 900_00).shared == 900_00
+        create_plan(funded, 900_01, reserve=500_00)
+    assert create_plan(funded, 900_00).shared == 900_00
 
 
 def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded):
-    plan(funded, 100_00, reserve=30_00)
-    decide(plan(funded, 200_00))
-    payouts.withdraw_payout(payout=plan(funded, 50_00), why="不分了", **at("2026-03-01"))
+    create_plan(funded, 100_00, reserve=30_00)
+    decide_plan(create_plan(funded, 200_00))
+    payouts.withdraw_payout(payout=create_plan(funded, 50_00), why="不分了", **as_system_on("2026-03-01"))
     payouts.record_payout_payment(
-        payout=decide(plan(funded, 400_00, reserve=10_00)), on=iso("2026-04-16"), **at("2026-04-16")
+        payout=decide_plan(create_plan(funded, 400_00, reserve=10_00)),
+        on=iso("2026-04-16"),
+        **as_system_on("2026-04-16"),
     )
     with pytest.raises(Refusal, match=r"结余仅 310\.00 元"):
         payouts.create_payout_plan(
-            books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **at("2026-05-01")
+            books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **as_system_on("2026-05-01")
         )
 
 
 def test_the_funds_leave_at_least_a_fen_to_share(funded):
     with pytest.raises(Refusal, match="已无可分配金额"):
-        plan(funded, 100_00, reserve=60_00, welfare=40_00)
-    assert plan(funded, 100_00, reserve=60_00, welfare=39_99).shared == 1
+        create_plan(funded, 100_00, reserve=60_00, welfare=40_00)
+    assert create_plan(funded, 100_00, reserve=60_00, welfare=39_99).shared == 1
 
 
 def test_a_plan_is_paid_today_at_the_earliest(funded):
     with pytest.raises(Refusal, match="不能早于今天"):
-        plan(funded, 100_00, pay_on="2026-02-28")
-    assert plan(funded, 100_00, pay_on="2026-03-01").state == "draft"
+        create_plan(funded, 100_00, pay_on="2026-02-28")
+    assert create_plan(funded, 100_00, pay_on="2026-03-01").state == "draft"
 
 
 def test_a_plan_needs_a_member_on_its_day(coop):
     coop.record("opening", 1000_00, OPENED)
     coop.member("明天才算", since="2026-03-02")
     with pytest.raises(Refusal, match="尚未登记成员"):
-        plan(coop, 100_00)
+        create_plan(coop, 100_00)
 
 
 def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_tie(funded):
     funded.member("当天加入", since="2026-04-01")
     funded.member("次日加入", since="2026-04-02")
     for name, last in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
-        members.end_membership(stake=funded.member(name), on=iso(last), reason="left", why="申请书", **at("2026-04-10"))
+        members.end_membership(
+            stake=funded.member(name), on=iso(last), reason="left", why="申请书", **as_system_on("2026-04-10")
+        )
 
     for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
-        members.change_member_shares(stake=funded.member(name), shares=200, why="继承", **at(day))
+        members.change_member_shares(stake=funded.member(name), shares=200, why="继承", **as_system_on(day))
 
-    payout = decide(plan(funded, 700_02, reserve=70_00, welfare=30_00))
+    payout = decide_plan(create_plan(funded, 700_02, reserve=70_00, welfare=30_00))
 
     assert dict(payout.portions.values_list("stake__name", "fen")) == {
         "荷大": 100_01,
@@ -100,38 +104,47 @@ def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_ti
 
 
 def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_account(funded):
-    payout = decide(plan(funded, 700_00, reserve=70_00, welfare=30_00))
+    payout = decide_plan(create_plan(funded, 700_00, reserve=70_00, welfare=30_00))
     for day, message in (("2026-04-15", "不能早于决议生效日期（2026年4月16日）"), ("2026-04-21", "实际收付后登记")):
         with pytest.raises(Refusal, match=message):
-            payouts.record_payout_payment(payout=payout, on=iso(day), **at("2026-04-20"))
+            payouts.record_payout_payment(payout=payout, on=iso(day), **as_system_on("2026-04-20"))
 
-    payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **at("2026-04-20"))
-    (summary,) = board.build_public_accounts_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))[
-        "payouts"
-    ]
+    payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **as_system_on("2026-04-20"))
+    content = board.build_public_accounts_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))
+    (summary,) = content["payouts"]
 
-    assert (summary["state"], summary["day"], summary["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
+    assert (summary["state"], summary["day"], summary["fen"], get_balance(funded)) == (
+        "paid",
+        "2026-04-16",
+        600_00,
+        400_00,
+    )
 
     with pytest.raises(Refusal, match="不能重复发放"):
-        payouts.record_payout_payment(payout=payout, on=iso("2026-04-20"), **at("2026-04-20"))
+        payouts.record_payout_payment(payout=payout, on=iso("2026-04-20"), **as_system_on("2026-04-20"))
 
 
 def test_a_payment_written_by_mistake_returns_to_the_account_each_time(funded):
-    payout = decide(plan(funded, 700_00))
+    payout = decide_plan(create_plan(funded, 700_00))
     for _time in range(2):
-        payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **at("2026-04-20"))
-        assert balance(funded) == 300_00
-        payouts.withdraw_payout(payout=payout, why="还没有发", **at("2026-04-21"))
-        assert (payout.state, payout.portions.get().fen, balance(funded)) == ("decided", 700_00, 1000_00)
+        payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **as_system_on("2026-04-20"))
+        assert get_balance(funded) == 300_00
+        payouts.withdraw_payout(payout=payout, why="还没有发", **as_system_on("2026-04-21"))
+        assert (payout.state, payout.portions.get().fen, get_balance(funded)) == ("decided", 700_00, 1000_00)
 
 
 def test_a_form_sent_twice_plans_and_pays_once(funded):
     for _press in range(2):
         payout = payouts.create_payout_plan(
-            books=funded.books, title="分配", fen=400_00, pay_on=iso("2026-03-01"), key="a", **at("2026-03-01")
+            books=funded.books,
+            title="分配",
+            fen=400_00,
+            pay_on=iso("2026-03-01"),
+            key="a",
+            **as_system_on("2026-03-01"),
         )
-    decide(payout)
+    decide_plan(payout)
     for _press in range(2):
-        payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), key="b", **at("2026-04-16"))
+        payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), key="b", **as_system_on("2026-04-16"))
 
-    assert (funded.books.payouts.count(), balance(funded)) == (1, 600_00)
+    assert (funded.books.payouts.count(), get_balance(funded)) == (1, 600_00)

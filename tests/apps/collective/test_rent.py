@@ -14,11 +14,11 @@ from mulin.core.dates import add_months
 iso = date.fromisoformat
 
 
-def terms(first, last, yearly=12_000_00, **more):
+def build_terms(first, last, yearly=12_000_00, **more):
     return RentTerms(iso(first), iso(last), yearly, **more)
 
 
-def schedule(lease, since=None):
+def list_schedule(lease, since=None):
     return [
         (str(instalment.day), str(instalment.until), instalment.fen)
         for instalment in rent.list_instalments(lease, since and iso(since))
@@ -73,11 +73,11 @@ def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
 
 
 @pytest.mark.parametrize(
-    ("top", "bottom", "expected"),
+    ("numerator", "denominator", "expected"),
     [(0, 7, 0), (149, 100, 1), (150, 100, 2), (250, 100, 3), (300, 100, 3), (1, 3, 0), (2, 3, 1), (7, 1, 7)],
 )
-def test_a_half_is_rounded_up(top, bottom, expected):
-    assert rent.divide_half_up(top, bottom) == expected
+def test_a_half_is_rounded_up(numerator, denominator, expected):
+    assert rent.divide_half_up(numerator, denominator) == expected
 
 
 @pytest.mark.parametrize(
@@ -97,12 +97,14 @@ def test_a_half_is_rounded_up(top, bottom, expected):
     ],
 )
 def test_rent_rises_on_the_anniversary_and_compounds(rise, rise_years, day, expected):
-    lease = terms("2026-05-15", "2035-05-14", 10_000_00, rise=rise, rise_years=rise_years)
+    lease = build_terms("2026-05-15", "2035-05-14", 10_000_00, rise=rise, rise_years=rise_years)
     assert rent.compute_yearly_rent(lease, iso(day)) == expected
 
 
 def test_each_rise_is_rounded_to_the_fen_before_the_next():
-    lease = terms("2026-01-01", "2029-12-31", 1005, rise=1000)  # 1105.5, 1216.6, 1338.7; unrounded it would be 1337.7
+    lease = build_terms(
+        "2026-01-01", "2029-12-31", 1005, rise=1000
+    )  # 1105.5, 1216.6, 1338.7; unrounded it would be 1337.7
     assert [due.fen for due in rent.list_instalments(lease)] == [1005, 1106, 1217, 1339]
 
 
@@ -110,12 +112,12 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
     ("lease", "expected"),
     [
         pytest.param(
-            terms("2026-05-01", "2028-04-30"),
+            build_terms("2026-05-01", "2028-04-30"),
             [("2026-05-01", "2027-04-30", 12_000_00), ("2027-05-01", "2028-04-30", 12_000_00)],
             id="yearly and ahead",
         ),
         pytest.param(
-            terms("2026-05-01", "2027-04-30", 1000_03, months=3),
+            build_terms("2026-05-01", "2027-04-30", 1000_03, months=3),
             [
                 ("2026-05-01", "2026-07-31", 250_00),
                 ("2026-08-01", "2026-10-31", 250_01),
@@ -125,7 +127,7 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
             id="quarters add up to the year",
         ),
         pytest.param(
-            terms("2026-01-31", "2026-04-29", 1000_00, months=1),
+            build_terms("2026-01-31", "2026-04-29", 1000_00, months=1),
             [
                 ("2026-01-31", "2026-02-27", 83_33),
                 ("2026-02-28", "2026-03-30", 83_33),
@@ -134,7 +136,7 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
             id="monthly from a 31st",
         ),
         pytest.param(
-            terms("2026-01-01", "2027-06-30", 1000_00, months=6, rise=1000),
+            build_terms("2026-01-01", "2027-06-30", 1000_00, months=6, rise=1000),
             [
                 ("2026-01-01", "2026-06-30", 500_00),
                 ("2026-07-01", "2026-12-31", 500_00),
@@ -143,40 +145,42 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
             id="half-years rise with the year",
         ),
         pytest.param(
-            terms("2026-01-01", "2026-01-10", 365_00), [("2026-01-01", "2026-01-10", 10_00)], id="ten of 365 days"
+            build_terms("2026-01-01", "2026-01-10", 365_00), [("2026-01-01", "2026-01-10", 10_00)], id="ten of 365 days"
         ),
         pytest.param(
-            terms("2028-01-01", "2028-01-10", 365_00), [("2028-01-01", "2028-01-10", 9_97)], id="ten of 366 days"
+            build_terms("2028-01-01", "2028-01-10", 365_00), [("2028-01-01", "2028-01-10", 9_97)], id="ten of 366 days"
         ),
         pytest.param(
-            terms("2026-01-01", "2026-12-30", 365_00), [("2026-01-01", "2026-12-30", 364_00)], id="one day short"
+            build_terms("2026-01-01", "2026-12-30", 365_00), [("2026-01-01", "2026-12-30", 364_00)], id="one day short"
         ),
         pytest.param(
-            terms("2026-01-01", "2026-01-01", 365_00), [("2026-01-01", "2026-01-01", 1_00)], id="ended on its first day"
+            build_terms("2026-01-01", "2026-01-01", 365_00),
+            [("2026-01-01", "2026-01-01", 1_00)],
+            id="ended on its first day",
         ),
         pytest.param(
-            terms("2026-04-01", "2026-04-15", 12_12, months=1),
+            build_terms("2026-04-01", "2026-04-15", 12_12, months=1),
             [("2026-04-01", "2026-04-15", 51)],
             id="half a fen of a short period",
         ),
         pytest.param(
-            terms("2026-05-01", "2027-05-01", 366_00), [("2026-05-01", "2027-04-30", 366_00)], id="1 May to 1 May"
+            build_terms("2026-05-01", "2027-05-01", 366_00), [("2026-05-01", "2027-04-30", 366_00)], id="1 May to 1 May"
         ),
         pytest.param(
-            terms("2026-05-01", "2027-05-02", 366_00),
+            build_terms("2026-05-01", "2027-05-02", 366_00),
             [("2026-05-01", "2027-04-30", 366_00), ("2027-05-01", "2027-05-02", 2_00)],
             id="1 May to 2 May",
         ),
         pytest.param(
-            terms("2026-01-01", "2029-01-10", 365_00, months=0, rise=10_000),
+            build_terms("2026-01-01", "2029-01-10", 365_00, months=0, rise=10_000),
             [("2026-01-01", "2029-01-10", 2635_00)],  # 365 + 730 + 1460, and ten days of 2920
             id="all at once",
         ),
-        pytest.param(terms("2026-01-01", "2027-12-31", 0), [], id="no rent"),
+        pytest.param(build_terms("2026-01-01", "2027-12-31", 0), [], id="no rent"),
     ],
 )
 def test_what_falls_due_on_which_day(lease, expected):
-    assert schedule(lease) == expected
+    assert list_schedule(lease) == expected
 
 
 @pytest.mark.parametrize(
@@ -193,7 +197,8 @@ def test_what_falls_due_on_which_day(lease, expected):
     ],
 )
 def test_due_days_from_a_day_on_include_that_day(months, since, days):
-    assert [one[0] for one in schedule(terms("2026-05-15", "2027-11-14", months=months), since)] == days
+    lease = build_terms("2026-05-15", "2027-11-14", months=months)
+    assert [due_day for due_day, _until, _fen in list_schedule(lease, since)] == days
 
 
 JANUARY = date(2026, 1, 1)
@@ -254,7 +259,10 @@ def test_arrears_become_public_after_a_month(today, due_by):
     ],
 )
 def test_the_price_is_the_years_rent_for_one_square_metre(area, day, expected):
-    assert rent.compute_unit_price(terms("2026-01-01", "2028-12-31", 10_000_00, rise=1000), area, iso(day)) == expected
+    assert (
+        rent.compute_unit_price(build_terms("2026-01-01", "2028-12-31", 10_000_00, rise=1000), area, iso(day))
+        == expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -281,5 +289,5 @@ def test_up_to_two_thirds_of_the_usual_price_is_cheap(own, usual, cheap):
     ],
 )
 def test_ten_years_are_long_and_more_than_twenty_too_long(last, long, too_long):
-    lease = terms("2026-05-01", last)
+    lease = build_terms("2026-05-01", last)
     assert (rent.is_long_lease(lease), rent.exceeds_legal_term(lease)) == (long, too_long)

@@ -7,12 +7,12 @@ from django.test import Client
 
 from mulin.apps.collective import contract_forms, forms, queries
 from mulin.apps.collective.actions import contracts
-from tests.apps.collective.cooperative import at, iso, moment
+from tests.apps.collective.cooperative import as_system_on, iso, moment
 from tests.browsers import signed_in
 
 
 @pytest.fixture
-def read(world, time_machine):
+def read_context(world, time_machine):
     """The context of a page on a day, for the keeper or for everybody."""
 
     def context(address, day, *, keeper=True):
@@ -27,74 +27,80 @@ def read(world, time_machine):
     return context
 
 
-def test_the_keeper_reads_of_arrears_on_the_due_day_and_everybody_a_month_later(coop, read):
+def test_keeper_sees_arrears_on_the_due_day_and_the_public_a_month_later(coop, read_context):
     contract = coop.lease(last="2027-12-31")
     for due, fen in (("2026-01-01", 3000_00), ("2026-04-01", 1000_00), ("2026-04-01", 1999_99)):
         coop.pay(contract, due, fen)
 
     url = f"/contracts/{contract.thread.number}/"
 
-    assert read(url, "2026-04-01")["dues"] == [
+    assert read_context(url, "2026-04-01")["dues"] == [
         ["2026年1月1日", "3,000.00 元", "3,000.00 元", "已交清"],
         ["2026年4月1日", "3,000.00 元", "2,999.99 元", "欠租 0.01 元"],
         ["2026年7月1日", "3,000.00 元", "0.00 元", "待收"],
         ["2026年10月1日", "3,000.00 元", "0.00 元", "待收"],
     ]
-    assert read(url, "2026-03-31")["dues"][1][3] == "待收"
-    assert [read(url, day, keeper=False)["dues"][1][3] for day in ("2026-04-30", "2026-05-01")] == [
-        "待收",
-        "欠租 0.01 元",
-    ]
+
+    def read_second_status(day, *, keeper=True):
+        _due_day, _due, _paid, status = read_context(url, day, keeper=keeper)["dues"][1]
+        return status
+
+    assert read_second_status("2026-03-31") == "待收"
+    assert [read_second_status(day, keeper=False) for day in ("2026-04-30", "2026-05-01")] == ["待收", "欠租 0.01 元"]
 
 
-def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read):
+def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read_context):
     contract = coop.lease(months=1, last="2026-08-31")
     for month in range(2, 9):
         coop.pay(contract, f"2026-0{month}-01", 1000_00)
-    contracts.terminate_contract(contract=contract, on=iso("2026-08-10"), why="退租", **at("2026-08-10"))
-    context = read(f"/contracts/{contract.thread.number}/", "2026-08-10")
+    contracts.terminate_contract(contract=contract, on=iso("2026-08-10"), why="退租", **as_system_on("2026-08-10"))
+    context = read_context(f"/contracts/{contract.thread.number}/", "2026-08-10")
 
-    assert [one[0] for one in context["dues"]] == [f"2026年{month}月1日" for month in (1, 3, 4, 5, 6, 7, 8)]
+    assert [due_day for due_day, *_rest in context["dues"]] == [
+        f"2026年{month}月1日" for month in (1, 3, 4, 5, 6, 7, 8)
+    ]
     assert (context["dues"][0][3], context["ahead"]) == ("欠租 1,000.00 元", 677_42)  # 21 of 31 days were paid in vain
 
 
-def test_the_desk_lists_what_is_owed_today(coop, read):
+def test_the_desk_lists_what_is_owed_today(coop, read_context):
     contract = coop.lease(counts_from=iso("2026-04-01"))
     coop.pay(contract, "2026-04-01", 500_00)
     days = ("2026-03-31", "2026-04-01")
-    day_before, due_day = (read(f"/desk/collective/{coop.books.thread.number}/", day) for day in days)
+    day_before, due_day = (read_context(f"/desk/collective/{coop.books.thread.number}/", day) for day in days)
 
     assert (day_before["late"], day_before["account_owed"]) == ([], False)
     assert (due_day["late"], due_day["account_owed"]) == ([(contract, 2500_00)], True)
 
 
-def test_the_members_page_adds_up_todays_stakes(coop, read):
+def test_the_members_page_adds_up_todays_stakes(coop, read_context):
     for name, shares, since in (("荷大", 1000, "2026-02-01"), ("荷二", 750, "2026-04-01"), ("荷三", 500, "2026-04-02")):
         coop.member(name, shares, since)
-    context = read(f"/desk/collective/{coop.books.thread.number}/members/", "2026-04-01")
+    context = read_context(f"/desk/collective/{coop.books.thread.number}/members/", "2026-04-01")
 
     assert context["listing"].subtitle == "成员 2 人，共 17.5 股。"
 
 
-def test_the_board_shows_one_calendar_year(coop, read):
+def test_the_board_shows_one_calendar_year(coop, read_context):
     for fen, day in ((1_00, "2025-12-31"), (20_00, "2026-01-01"), (300_00, "2026-12-31"), (4000_00, "2027-01-01")):
         coop.record("subsidy", fen, day)
     for query, expected in (("", (321_00, 4321_00)), ("?year=2026", (1_00, 321_00))):
-        account = read(f"/collective/{coop.books.thread.number}/{query}", "2027-01-01", keeper=False)["board"]
+        account = read_context(f"/collective/{coop.books.thread.number}/{query}", "2027-01-01", keeper=False)["board"]
         assert (account["opening"], account["closing"]) == expected
 
 
-def test_the_page_of_a_statement_adds_its_corrections_to_what_was_left(coop, read):
+def test_the_page_of_a_statement_adds_its_corrections_to_what_was_left(coop, read_context):
     coop.record("subsidy", 100_00, "2026-02-01")
     statement = coop.statement("2026-01-01", "2026-03-31", on="2026-04-01")
     coop.record("tax", 30_00, "2026-03-31")
 
-    assert read(f"/statements/{statement.thread.number}/", "2026-04-02", keeper=False)["corrected"] == 70_00
+    assert read_context(f"/statements/{statement.thread.number}/", "2026-04-02", keeper=False)["corrected"] == 70_00
 
 
-def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read):
+def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read_context):
     contract = coop.lease(last="2028-12-31", rise=250, rise_years=2)
-    context = read(f"/desk/collective/{coop.books.thread.number}/?do=draft&like={contract.thread.number}", "2026-06-01")
+    context = read_context(
+        f"/desk/collective/{coop.books.thread.number}/?do=draft&like={contract.thread.number}", "2026-06-01"
+    )
     initial = context["form"].initial
 
     assert (initial["starts_on"], initial["yearly"], initial["rise"]) == (iso("2029-01-01"), 12_300_00, "每2年2.5%")

@@ -22,20 +22,20 @@ from mulin.core.meetings import queries as meeting_queries
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from mulin.operations.verifying import run_register_verification
-from tests.apps.collective.village import acting, day, sign
+from tests.apps.collective.village import as_system, day, sign_village_contract
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.usefixtures("_verified")
 
 
-def plan(village, title="年度分配", **more):
+def create_plan(village, title="年度分配", **more):
     return payouts.create_payout_plan(
-        books=village.books, title=title, fen=9000_00, pay_on=day(), **more, **acting(160)
+        books=village.books, title=title, fen=9000_00, pay_on=day(), **more, **as_system(160)
     )
 
 
 def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
-    payout = plan(village)
+    payout = create_plan(village)
     opposing_resolution = village.decide(payout, text="今年不分红，钱留着修路")
 
     assert (Payout.objects.get().state, Portion.objects.count()) == ("draft", 0)
@@ -57,11 +57,11 @@ def test_a_motion_with_another_rent_allows_no_lease(village):
 
     village.decide(contract, text=own_motion.replace("500元", "900元"))
     with pytest.raises(Refusal, match="生效决议"):
-        sign(contract)
+        sign_village_contract(contract)
 
 
 def test_the_room_offers_the_drafts_motion(village, keeper):
-    payout = plan(village)
+    payout = create_plan(village)
     sitting_arguments = village.sit(payout, ago=0)
     for line in village.books.group.meetings.get().roll.all():
         meetings.sign_in_attendee(listed=line.uuid, **sitting_arguments)
@@ -72,13 +72,13 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
 
 
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
-    income_plan = plan(village, "宅基地租金量化分配")
-    land_plan = plan(village, source="compensation")
+    income_plan = create_plan(village, "宅基地租金量化分配")
+    land_plan = create_plan(village, source="compensation")
     with pytest.raises(Refusal, match="请选择会议类别"):
-        resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_delegates", **acting())
+        resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_delegates", **as_system())
 
     for payout in (income_plan, land_plan):
-        meeting = resolutions.propose_draft_to_meeting(row=payout, procedure="member_assembly", **acting())
+        meeting = resolutions.propose_draft_to_meeting(row=payout, procedure="member_assembly", **as_system())
 
     assert [agenda_item.subject for agenda_item in meeting_queries.load_meeting_state(meeting).items.values()] == [
         "collective",
@@ -87,9 +87,9 @@ def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village)
 
 
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
-    payout = plan(village)
+    payout = create_plan(village)
     resolution_number = village.decide(payout, text="今年不分红")
-    with books_transaction(payout.books, payout, **acting()) as locked:  # as that release wrote it
+    with books_transaction(payout.books, payout, **as_system()) as locked:  # as that release wrote it
         payout.resolution = resolution_number
         payout.decided_on = day(140)
         payout.in_force_on = day(120)
@@ -131,16 +131,16 @@ class Secretary:
         return response.url
 
 
-def hold_meeting(village, she):
-    payout_url = she.send(
+def hold_meeting(village, secretary):
+    payout_url = secretary.send(
         f"/desk/collective/{village.books.thread.number}/?do=plan", title="分红", fen=9000, pay_on=day(-40)
     )
-    meeting = she.send(she.follow(payout_url), procedure="member_assembly")
-    she.send(she.follow(meeting), starts_at=f"{day(-11)}T00:00", room="礼堂")
-    she.send(she.follow(meeting), where="公开栏", posted_at=f"{timezone.localtime():%Y-%m-%dT%H:%M}")
-    she.wait(12)
+    meeting = secretary.send(secretary.follow(payout_url), procedure="member_assembly")
+    secretary.send(secretary.follow(meeting), starts_at=f"{day(-11)}T00:00", room="礼堂")
+    secretary.send(secretary.follow(meeting), where="公开栏", posted_at=f"{timezone.localtime():%Y-%m-%dT%H:%M}")
+    secretary.wait(12)
 
-    assert she.follow(payout_url) == meeting
+    assert secretary.follow(payout_url) == meeting
 
     roll = {roll_line.name: str(roll_line.uuid) for roll_line in village.books.group.meetings.get().roll.all()}
     return payout_url, meeting, roll, {"mover": roll["荷大"], "seconder": roll["荷二"], "channel": "hand"}
@@ -194,7 +194,7 @@ def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, t
 
 def test_the_accountant_keeps_the_books_and_calls_no_meeting(village):
     client = signed_in("gh-worker", "accountant", village.place)
-    payout = plan(village)
+    payout = create_plan(village)
     desk_url = f"/desk/collective/{village.books.thread.number}/"
     payout_url = f"/payouts/{payout.thread.number}/"
 

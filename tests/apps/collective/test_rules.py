@@ -24,11 +24,11 @@ def parse_area_in_hundredths(text):
     return parsing.parse_area(text).hundredths
 
 
-def half_up(value: Fraction) -> int:
+def round_half_up(value: Fraction) -> int:
     return floor(value + Fraction(1, 2))
 
 
-def falling_due(terms: rent.RentTerms) -> Counter[date]:
+def count_dues_by_day(terms: rent.RentTerms) -> Counter[date]:
     """Walks the calendar day by day, without the month arithmetic under test."""
     months = terms.months or 12
     period_starts = []
@@ -36,7 +36,8 @@ def falling_due(terms: rent.RentTerms) -> Counter[date]:
     months_passed = 0
     while not period_starts or period_starts[-1] <= terms.ends_on:
         if day.day == terms.starts_on.day or ((day + DAY).day == 1 and day.day < terms.starts_on.day):
-            period_starts += [day] if months_passed % months == 0 else []
+            if months_passed % months == 0:
+                period_starts.append(day)
             months_passed += 1
         day += DAY
 
@@ -48,13 +49,13 @@ def falling_due(terms: rent.RentTerms) -> Counter[date]:
         if month == 0:
             charged_this_year = 0
             if year and year % terms.rise_years == 0:
-                yearly = half_up(yearly * (1 + Fraction(terms.rise, 10_000)))
+                yearly = round_half_up(yearly * (1 + Fraction(terms.rise, 10_000)))
 
         period_rent = floor(Fraction(yearly * (month + months), 12)) - charged_this_year
         charged_this_year += period_rent
         if first < terms.ends_on:
             days_used = min((next_start - first).days, (terms.ends_on - first).days + 1)
-            dues[first if terms.months else terms.starts_on] += half_up(
+            dues[first if terms.months else terms.starts_on] += round_half_up(
                 Fraction(period_rent * days_used, (next_start - first).days)
             )
 
@@ -70,7 +71,7 @@ def falling_due(terms: rent.RentTerms) -> Counter[date]:
 )
 def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chance):
     terms = rent.RentTerms(first, first + days * DAY, *how)
-    dues = falling_due(terms)
+    dues = count_dues_by_day(terms)
     instalments = list(rent.list_instalments(terms))
 
     assert {instalment.day: instalment.fen for instalment in instalments} == dues
@@ -110,31 +111,33 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chanc
 def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen, stakes):
     portions = apportionment.apportion_by_stakes(fen, stakes)
     exact = [Fraction(fen * stake, sum(stakes)) for stake in stakes]
-    extra_fen = [one - floor(part) for one, part in zip(portions, exact, strict=True)]
+    extra_fen = [portion - floor(exact_share) for portion, exact_share in zip(portions, exact, strict=True)]
 
     assert sum(portions) == fen
     assert set(extra_fen) <= {0, 1}
     assert sum(extra_fen) == apportionment.count_fen_left_by_rounding(fen, stakes)
 
-    up, down = ([part % 1 for part, one in zip(exact, extra_fen, strict=True) if one == way] for way in (1, 0))
-    assert not up or min(up) >= max(down)
+    remainders = [(exact_share % 1, extra) for exact_share, extra in zip(exact, extra_fen, strict=True)]
+    rounded_up = [remainder for remainder, extra in remainders if extra == 1]
+    rounded_down = [remainder for remainder, extra in remainders if extra == 0]
+    assert not rounded_up or min(rounded_up) >= max(rounded_down)
 
 
 KINDS = {"机动地": "land", "机耕路": "other", "机房": "building", "地下车库": "parking", "停车场地": "parking"}
 
 
-def fen(text):
+def parse_fen(text):
     return parsing.parse_money(text).hundredths
 
 
 @pytest.mark.parametrize(
-    ("read", "text", "meant"),
+    ("parse", "text", "expected"),
     [
         (parse_area_in_hundredths, "３．５ 亩", 233_333),
         (parse_area_in_hundredths, "1,200.5㎡", 120_050),
         (parse_area_in_hundredths, "1.2万平方米", 1_200_000),
-        (fen, "1.2万元", 1_200_000),
-        (fen, "0", 0),
+        (parse_fen, "1.2万元", 1_200_000),
+        (parse_fen, "0", 0),
         (lambda head: measures.parse_yearly_rent("1200", head), "年租金（按季支付）", 120_000),
         (lambda head: measures.parse_yearly_rent("1200", head), "2026年月租金", 1_440_000),
         (lambda head: measures.parse_yearly_rent("1200", head), "第一年租金", 120_000),
@@ -153,7 +156,7 @@ def fen(text):
             for text in ("每两年递增500元", "每2年500元", "500元/2年")
         ),
         (measures.parse_rent_increase, "每年增加0.1万元", (0, 1, 1000_00)),
-        *((lambda text: collective_terms.parse_asset_kind(text, ""), *one) for one in KINDS.items()),
+        *((lambda text: collective_terms.parse_asset_kind(text, ""), word, kind) for word, kind in KINDS.items()),
         (collective_terms.parse_tenant_selection, "协商（未经招标）", "agreed"),
         *((collective_terms.is_household_land_contract, text, False) for text in ("非家庭承包", "家庭农场租赁")),
         (collective_terms.parse_payment_interval, "一年一交", 12),
@@ -161,15 +164,15 @@ def fen(text):
         (collective_terms.parse_payment_interval, "一次性缴纳", 0),
     ],
 )
-def test_what_is_clear_is_read(read, text, meant):
-    assert read(text) == meant
+def test_what_is_clear_is_read(parse, text, expected):
+    assert parse(text) == expected
 
 
 @pytest.mark.parametrize(
-    ("read", "text"),
+    ("parse", "text"),
     [
         *((parse_area_in_hundredths, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
-        *((fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
+        *((parse_fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
         *(
             (measures.parse_percent_increase, text)
             for text in ("0.05", "每隔一年5%", "每两三年5%", "第三年起3%", "每年3%-5%", "每月1%")
@@ -190,13 +193,13 @@ def test_what_is_clear_is_read(read, text, meant):
         ),
     ],
 )
-def test_what_could_mean_two_things_is_refused(read, text):
+def test_what_could_mean_two_things_is_refused(parse, text):
     with pytest.raises(Refusal):
-        read(text)
+        parse(text)
 
 
 @pytest.mark.parametrize(
-    ("reason", "ground"), [*((one, "证明") for one in law.UNLAWFUL_END_REASONS), ("charter", "第 5 条：外嫁女")]
+    ("reason", "ground"), [*((reason, "证明") for reason in law.UNLAWFUL_END_REASONS), ("charter", "第 5 条：外嫁女")]
 )
 def test_a_reason_that_the_law_forbids_ends_no_membership(reason, ground):
     with pytest.raises(Refusal, match="第 8、18 条"):

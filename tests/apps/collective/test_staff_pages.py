@@ -9,18 +9,18 @@ from django.urls import reverse
 
 from mulin.apps.collective.actions import rent_payments, resolutions, statements
 from mulin.core.access.models import Look
-from tests.apps.collective.village import Village, acting, day, sign
+from tests.apps.collective.village import Village, as_system, day, sign_village_contract
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows
 
 
-def address(village, name):
+def build_books_url(village, name):
     return reverse(f"collective:{name}", args=[village.books.thread.number])
 
 
 def test_a_contract_names_its_next_step(village, keeper):
-    def next_step(row):
-        return read_filled_button(keeper.get(f"/contracts/{row.thread.number}/").text)[0]
+    def next_step(contract):
+        return read_filled_button(keeper.get(f"/contracts/{contract.thread.number}/").text)[0]
 
     contract = village.write("Z01")
     other_contract = village.write("Z02")
@@ -29,10 +29,10 @@ def test_a_contract_names_its_next_step(village, keeper):
     village.decide(contract)
     assert next_step(contract) == "登记签订"
 
-    sign(contract)
+    sign_village_contract(contract)
     assert next_step(contract) == "登记租金"
 
-    resolutions.propose_draft_to_meeting(row=other_contract, procedure="member_assembly", **acting())
+    resolutions.propose_draft_to_meeting(row=other_contract, procedure="member_assembly", **as_system())
     assert next_step(other_contract) == "查看会议"
 
 
@@ -46,12 +46,14 @@ def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(villa
     late_contract = village.earlier("Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100))
     village.earlier("Z02", tenant="按时户", starts_on=day(380), months=12)
     rent_payments.record_rent_payment(
-        contract=late_contract, due=late_contract.next_due, fen=2000_50, on=day(), **acting()
+        contract=late_contract, due=late_contract.next_due, fen=2000_50, on=day(), **as_system()
     )
-    (row,) = read_rows(keeper.get(address(village, "contracts"), {"due": "late"}).text)
+    (row,) = read_rows(keeper.get(build_books_url(village, "contracts"), {"due": "late"}).text)
 
     assert (row[1], row[2], row[-1]) == ("履行中", "欠租户", "9,999.50 元")
-    assert keeper.get(address(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(",9999.5\r\n")
+    assert keeper.get(build_books_url(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(
+        ",9999.5\r\n"
+    )
 
     history = keeper.get(f"/contracts/{late_contract.thread.number}/").context["history"]
     assert [(history_item.title, history_item.text) for history_item in history] == [
@@ -69,32 +71,36 @@ def test_fresh_arrears_of_another_village_are_not_counted_for_a_neighbours_keepe
 
 def test_ticked_assets_get_another_state(village, keeper):
     ticked = [village.books.assets.get(code=code).uuid for code in ("Z04", "Z07")]
-    url = f"{address(village, 'assets')}?do=state&id={ticked[0]}&id={ticked[1]}"
+    url = f"{build_books_url(village, 'assets')}?do=state&id={ticked[0]}&id={ticked[1]}"
 
     assert [asset.code for asset in keeper.get(url).context["form"].initial["assets"]] == ["Z04", "Z07"]
     assert keeper.post(url, {"do": "state", "key": uuid4().hex, "assets": ticked, "state": "used"}).status_code == 302
-    assert [row[0] for row in read_rows(keeper.get(address(village, "assets"), {"use": "idle"}).text)] == ["老小学 Z10"]
+    assert [row[0] for row in read_rows(keeper.get(build_books_url(village, "assets"), {"use": "idle"}).text)] == [
+        "老小学 Z10"
+    ]
     assert keeper.get(url.replace("do=state", "do=draft")).text.count(" checked") == 2
 
 
 def test_the_export_of_members_is_logged_and_holds_no_account(village, keeper):
-    heading_line, member_line = keeper.get(address(village, "members"), {"q": "荷二", "save": "csv"}).text.splitlines()
+    heading_line, member_line = keeper.get(
+        build_books_url(village, "members"), {"q": "荷二", "save": "csv"}
+    ).text.splitlines()
     assert ("账号" in heading_line, member_line.split(",")[:3:2]) == (False, ["荷二", "7.5"])
     assert list(Look.objects.values_list("subject", "field")) == [(village.people["荷二"].uuid, "portion")]
 
 
 def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper):
-    assert read_filled_button(keeper.get(address(village, "desk")).text)[0] == "公布账目"
+    assert read_filled_button(keeper.get(build_books_url(village, "desk")).text)[0] == "公布账目"
 
-    statement = statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
-    button = read_filled_button(keeper.get(address(village, "desk")).text)
+    statement = statements.create_account_statement(books=village.books, first=day(9), last=day(), **as_system())
+    button = read_filled_button(keeper.get(build_books_url(village, "desk")).text)
     assert button == ("登记张贴", f"/statements/{statement.thread.number}/?do=post")
 
 
 def test_no_list_sends_a_query_per_row(village, keeper):
     for code in ("Z01", "Z02", "Z03", "Z05"):
         contract = village.earlier(code, counts_from=day(200))
-        rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=100, on=day(), **acting())
+        rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=100, on=day(), **as_system())
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():
-            assert keeper.get(address(village, name)).status_code == 200
+            assert keeper.get(build_books_url(village, name)).status_code == 200

@@ -10,7 +10,7 @@ from mulin.apps.collective import paper, queries
 from mulin.apps.collective.actions import books, statements
 from mulin.apps.collective.models import LocalRule
 from mulin.core.refusals import Refusal
-from tests.apps.collective.cooperative import OPENED, at, iso
+from tests.apps.collective.cooperative import OPENED, as_system_on, iso
 
 
 def test_a_statement_ends_today_at_the_latest(coop):
@@ -34,7 +34,7 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
 
 def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
     books.create_local_finance_thresholds(
-        starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **at(OPENED)
+        starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **as_system_on(OPENED)
     )
     for first, posted_on, objections in (
         ("2026-01-01", "2026-04-09", "2026-04-24"),
@@ -46,11 +46,11 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
     with pytest.raises(Refusal, match="不能早于今天"):
-        books.create_local_finance_thresholds(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
+        books.create_local_finance_thresholds(starts_on=iso("2026-02-28"), source="县里", **as_system_on("2026-03-01"))
 
     for day, large_days in (("2026-06-01", 9), ("2026-03-01", 7), ("2026-03-01", 8)):
         books.create_local_finance_thresholds(
-            starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01")
+            starts_on=iso(day), large_days=large_days, source="县里", **as_system_on("2026-03-01")
         )
 
     days = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
@@ -80,7 +80,7 @@ def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
 
 def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(coop):
     for months, day, owed in ((1, "2026-02-10", "2026-02-28"), (3, "2026-08-10", "2026-03-31")):
-        books.set_account_posting_interval(books=coop.books, months=months, **at(day))
+        books.set_account_posting_interval(books=coop.books, months=months, **as_system_on(day))
         assert coop.books.next_on == iso(owed)
 
 
@@ -100,7 +100,7 @@ def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
     line = coop.record("opening", 100_00, OPENED)
     with pytest.raises(Refusal, match="建账结余已登记"):
         coop.record("opening", 200_00, OPENED)
-    books.reverse_money_line(books=coop.books, line=line, why="记错了", **at(OPENED))
+    books.reverse_money_line(books=coop.books, line=line, why="记错了", **as_system_on(OPENED))
     coop.record("opening", 200_00, OPENED)
 
     assert json.loads(coop.statement(OPENED, OPENED, on=OPENED).content)["closing"] == 200_00
@@ -109,6 +109,6 @@ def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
 def test_the_list_of_members_adds_up_the_shares_of_its_day(coop):
     for name, shares, since in (("荷大", 1000, OPENED), ("荷二", 750, "2026-03-01"), ("荷三", 500, "2026-03-02")):
         coop.member(name, shares, since)
-    statement = statements.create_member_statement(books=coop.books, **at("2026-03-01"))
+    statement = statements.create_member_statement(books=coop.books, **as_system_on("2026-03-01"))
 
     assert "成员 2 人，共 17.5 股" in repr(paper.build_member_list_notice(statement, iso("2026-03-01"), ""))

@@ -27,7 +27,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import money
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.street_setup import group
+from tests.core.street_setup import make_group
 
 PAPER = b"%PDF-1.4 %%EOF"
 ASSETS = """资产编号,资产名称,资产类别,面积（㎡）,原值（万元）,坐落,使用情况,保管人
@@ -44,7 +44,7 @@ Z10,老小学,房屋,640,15,村西,闲置,老会计
 """
 
 
-def acting(ago: int = 0) -> dict[str, Any]:
+def as_system(ago: int = 0) -> dict[str, Any]:
     return {"by": SYSTEM, "now": timezone.now() - timedelta(days=ago)}
 
 
@@ -52,7 +52,7 @@ def day(ago: int = 0) -> date:
     return timezone.localdate() - timedelta(days=ago)
 
 
-def file(data, name):
+def build_named_file(data, name):
     upload = io.BytesIO(data)
     upload.name = name
     return upload
@@ -62,7 +62,7 @@ class Village:
     """Books that began 200 days ago with ten assets and 100,000 yuan; three adults behind one door and a child."""
 
     def __init__(self, code: str = "HT", name: str = "荷塘村", place: Place | None = None) -> None:
-        arguments = acting(200)
+        arguments = as_system(200)
         street = Place.objects.get(path="BG/")
         self.place = place or add_place(parent=street, kind="village", code=code, name=name, **arguments)
         building = add_place(parent=self.place, kind="building", code="1", name="1 组", **arguments)
@@ -70,7 +70,7 @@ class Village:
             add_place(parent=building, kind="door", code=str(number), name=f"1-{number}", **arguments)
             for number in (1, 2)
         ]
-        self.doer = group(self.place, f"{code}:company", "unit", f"{name}实业公司")
+        self.doer = make_group(self.place, f"{code}:company", "unit", f"{name}实业公司")
         self.books = books.open_account_books(place=self.place, kind="collective", name=f"{name}合作社", **arguments)
         self.bring("assets", ASSETS, ago=200)
         books.record_income_and_spending(
@@ -97,7 +97,7 @@ class Village:
     def bring(self, kind: str, data: str | bytes, ago: int = 0):
         data = data.encode() if isinstance(data, str) else data
         sheet = read_spreadsheet(data)
-        arguments = acting(ago)
+        arguments = as_system(ago)
         self.source = history.create_import_record(kind=kind, name="表", data=data, **arguments)
         mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
         plan = import_list(
@@ -110,7 +110,7 @@ class Village:
         terms = {"tenant": "荷香商店", "starts_on": day(100), "yearly": 12_000_00, "months": 3, **terms}
         contract = Contract(**{"ends_on": rent.compute_term_end(terms["starts_on"], years), **terms})
         return contracts.create_contracts(
-            books=self.books, contracts=[(contract, [self.books.assets.get(code=asset)])], **acting(ago)
+            books=self.books, contracts=[(contract, [self.books.assets.get(code=asset)])], **as_system(ago)
         )[0]
 
     def earlier(self, asset: str, **terms: Any) -> Contract:
@@ -118,9 +118,9 @@ class Village:
 
     def sit(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
-        arguments = acting(ago + 16)
+        arguments = as_system(ago + 16)
         number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **arguments).thread.number
-        starts_at: datetime = acting(ago)["now"]
+        starts_at: datetime = as_system(ago)["now"]
         owner_details = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
         meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owner_details, **arguments)
         if owner_details:
@@ -161,7 +161,7 @@ class Village:
         return number
 
 
-def sign(row: Contract, **more: Any) -> None:
+def sign_village_contract(row: Contract, **more: Any) -> None:
     contracts.sign_contract(
-        contract=row, **{"signed_on": day(110), "starts_on": row.starts_on, "paper": PAPER, **acting(), **more}
+        contract=row, **{"signed_on": day(110), "starts_on": row.starts_on, "paper": PAPER, **as_system(), **more}
     )

@@ -20,18 +20,18 @@ from mulin.core.records.days import record_missing_daily_checksums
 NAMES = [family + given for given in ("春兰", "秋生", "冬梅", "夏荷", "长青") for family in "赵钱孙周吴郑冯陈"]
 
 
-def at(days: int, hour: float = 0) -> datetime:
+def at_day_hour(days: int, hour: float = 0) -> datetime:
     """An hour of a day, counted from today."""
     return start_of_day(to_local_date(timezone.now()) + timedelta(days=days)) + timedelta(hours=hour)
 
 
-def room(name: str, seats: int | None, path: str = "BG/GH/") -> Facility:
-    point = {"lat_e7": 302500000, "lon_e7": 1201500000, "source": "编的", "starts_on": to_local_date(at(-900))}
+def get_or_create_room(name: str, seats: int | None, path: str = "BG/GH/") -> Facility:
+    point = {"lat_e7": 302500000, "lon_e7": 1201500000, "source": "编的", "starts_on": to_local_date(at_day_hour(-900))}
     return Facility.objects.get_or_create(need="activity", name=name, place_path=path, capacity=seats, **point)[0]
 
 
-def neighbours(door: Place, many: int) -> list[Person]:
-    people = [Person(name=name, name_key=build_name_key(name), added_at=at(-900)) for name in NAMES[:many]]
+def add_neighbours(door: Place, many: int) -> list[Person]:
+    people = [Person(name=name, name_key=build_name_key(name), added_at=at_day_hour(-900)) for name in NAMES[:many]]
     for person in people:
         person.place = door
         person.place_path = door.path
@@ -41,7 +41,7 @@ def neighbours(door: Place, many: int) -> list[Person]:
     return people
 
 
-def card(person: Person) -> Viewer:
+def build_card_viewer(person: Person) -> Viewer:
     return Viewer(ref=f"login:{person.uuid}", name=person.name, person=str(person.uuid))
 
 
@@ -54,12 +54,12 @@ class Class:
         facility = more.pop("room", None)
         words = more.pop("words", ActivityDescription("手机课"))
         plans = [
-            OccasionPlan(at(day + 3 + offset, 9), at(day + 3 + offset, 11), facility, "二楼", helpers)
+            OccasionPlan(at_day_hour(day + 3 + offset, 9), at_day_hour(day + 3 + offset, 11), facility, "二楼", helpers)
             for offset in range(dates)
         ]
-        seat_settings = PlaceSettings(seats, kept, at(day + 1, 17), "活到老，学到老") if seats else None
+        seat_settings = PlaceSettings(seats, kept, at_day_hour(day + 1, 17), "活到老，学到老") if seats else None
         activity = planning.announce_activity(
-            kind=kind, words=words, place=place, when=plans, seats=seat_settings, by=by, now=at(day, 8), **more
+            kind=kind, words=words, place=place, when=plans, seats=seat_settings, by=by, now=at_day_hour(day, 8), **more
         )
         self.number = activity.number
 
@@ -68,7 +68,7 @@ class Class:
         return Activity.objects.get(thread__number=self.number)
 
     def how(self, days=0, hour=9, by=None) -> dict:
-        return {"number": self.number, "by": by or self.by, "now": at(self.day + days, hour)}
+        return {"number": self.number, "by": by or self.by, "now": at_day_hour(self.day + days, hour)}
 
     def sign(self, *people) -> list[str]:
         return sign_ups.sign_up_parties(
@@ -76,11 +76,11 @@ class Class:
         )
 
     def close(self) -> Class:
-        lottery.advance_due_lotteries(now=at(self.day + 1, 17))
+        lottery.advance_due_lotteries(now=at_day_hour(self.day + 1, 17))
         return self
 
     def draw(self) -> Class:
-        night = at(self.day + 2, 0.1)
+        night = at_day_hour(self.day + 2, 0.1)
         self.close()
         record_missing_daily_checksums(to_local_date(night), now=night)
         lottery.advance_due_lotteries(now=night)

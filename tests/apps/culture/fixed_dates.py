@@ -26,27 +26,29 @@ def add_room(name: str, seats: int | None = None, starts_on: str = "2020-01-01",
     )
 
 
-def when(starts: str, minutes: int = 120, room: Facility | None = None, helpers: int = 0) -> OccasionPlan:
+def build_occasion_plan(
+    starts: str, minutes: int = 120, room: Facility | None = None, helpers: int = 0
+) -> OccasionPlan:
     return OccasionPlan(moment(starts), moment(starts) + timedelta(minutes=minutes), room, "二楼", helpers)
 
 
-def announce(world: World, *dates: str | OccasionPlan, now: str = NOW, **more: Any) -> Activity:
+def announce_on_dates(world: World, *dates: str | OccasionPlan, now: str = NOW, **more: Any) -> Activity:
     defaults = {"kind": "course", "words": ActivityDescription("手机课"), "place": world.gh, "by": SYSTEM}
-    plans = [when(start) if isinstance(start, str) else start for start in dates]
+    plans = [build_occasion_plan(start) if isinstance(start, str) else start for start in dates]
     return planning.announce_activity(when=plans, now=moment(now), **defaults | more)
 
 
-def on(activity: Activity, now: str = NOW) -> dict[str, Any]:
+def build_action_arguments(activity: Activity, now: str = NOW) -> dict[str, Any]:
     """The arguments that every action on an activity takes."""
     return {"number": activity.number, "by": SYSTEM, "now": moment(now)}
 
 
-def record(activity: Activity, starts: str, minutes: int = 120, **columns: Any) -> Occasion:
+def record_past_occasion(activity: Activity, starts: str, minutes: int = 120, **columns: Any) -> Occasion:
     """Write a past occasion directly, for tests of sums."""
-    plan = when(starts, minutes)
+    plan = build_occasion_plan(starts, minutes)
     defaults = {"starts_at": plan.starts, "ends_at": plan.ends, "changed_at": moment(NOW), "rolled_at": plan.ends}
     return Occasion.objects.create(activity=activity, order=next(_orders), **defaults | columns)
 
 
-def due_days(world: World, kind: str, now: str) -> list[str]:
+def list_task_due_days(world: World, kind: str, now: str) -> list[str]:
     return [str(task.due) for task in tasks.list_open_tasks(world.clerk, now=moment(now), only=kind)]

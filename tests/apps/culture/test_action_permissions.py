@@ -28,7 +28,7 @@ from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.records import money
 from tests.actions.permission_lines import Open
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.culture.activity_setup import Class, at
+from tests.apps.culture.activity_setup import Class, at_day_hour
 
 KEEPERS = "activity.run or leader"
 RUNNERS = "activity.run or leader or officer"
@@ -124,7 +124,7 @@ def announce_course(s: Scene, **more: object) -> Class:
 )
 def test_planning_an_activity(s: Scene) -> None:
     fair = announce_course(s, kind="festival").row
-    plans = [OccasionPlan(at(5, 9), at(5, 11), spot="广场")]
+    plans = [OccasionPlan(at_day_hour(5, 9), at_day_hour(5, 11), spot="广场")]
     announce = partial(
         s.do,
         planning.announce_activity,
@@ -135,12 +135,17 @@ def test_planning_an_activity(s: Scene) -> None:
     )
     announce(when=plans, group=fair.group)
     announce(when=plans, allowed="activity.run")
-    announce(when=[OccasionPlan(at(3, 9), at(3, 10), spot="三楼")], parent=fair, allowed=RUNNERS)
+    announce(when=[OccasionPlan(at_day_hour(3, 9), at_day_hour(3, 10), spot="三楼")], parent=fair, allowed=RUNNERS)
 
     do = partial(s.do, number=fair.number, by=s.worker)
     do(planning.update_activity, words=ActivityDescription("睦邻节"), leader=fair.leader)
     do(dates.add_occasions_to_activity, when=plans)
-    do(dates.reschedule_activity_occasion, order=2, to=OccasionPlan(at(6, 9), at(6, 11), spot="广场"), why="下雨")
+    do(
+        dates.reschedule_activity_occasion,
+        order=2,
+        to=OccasionPlan(at_day_hour(6, 9), at_day_hour(6, 11), spot="广场"),
+        why="下雨",
+    )
     do(dates.cancel_activity_occasion, order=2, why="还下雨")
     do(dates.move_or_cancel_activity_day, day=None, why="不办了")
     do(planning.record_activity_money, sums=[money.MoneyLineInput("gift", 5000, s.today, incoming=True)])
@@ -164,23 +169,24 @@ def test_places_of_a_course(s: Scene) -> None:
     course = announce_course(s, seats=2, kept=1)
     wang = s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
-    do(sign_ups.cancel_sign_up, code=do(sign_ups.sign_up_party, party=[wang]))
-    do(
-        sign_ups.cancel_sign_up,
-        code=do(sign_ups.sign_up_party, party=[wang], kept=True, allowed=f"{RUNNERS} but not guest"),
+
+    code = do(sign_ups.sign_up_party, party=[wang])
+    do(sign_ups.cancel_sign_up, code=code)
+
+    code = do(sign_ups.sign_up_party, party=[wang], kept=True, allowed=f"{RUNNERS} but not guest")
+    do(sign_ups.cancel_sign_up, code=code)
+
+    code = do(
+        sign_ups.sign_up_party, party=[wang], namesake=True, allowed=f"{RUNNERS} or guest and activity.run anywhere"
     )
-    do(
-        sign_ups.cancel_sign_up,
-        code=do(
-            sign_ups.sign_up_party, party=[wang], namesake=True, allowed=f"{RUNNERS} or guest and activity.run anywhere"
-        ),
-    )
+    do(sign_ups.cancel_sign_up, code=code)
+
     do(sign_ups.sign_up_party, party=["没登记的人"], allowed=RUNNERS)
-    do(sign_up_deadline.change_sign_up_deadline, closes_at=at(1, 16))
+    do(sign_up_deadline.change_sign_up_deadline, closes_at=at_day_hour(1, 16))
     course.sign(s.world.li)
     course.draw()
 
-    s.now = at(2, 9)
+    s.now = at_day_hour(2, 9)
     do(lottery.record_lottery_result_posted)
     (code,) = do(sign_ups.sign_up_parties, parties=[[wang]])
     do(lottery.change_activity_seat_counts, places=9, kept=1)
@@ -214,7 +220,7 @@ def test_the_roll(s: Scene) -> None:
     do = partial(s.do, number=course.number, by=s.worker)
     do(sign_ups.sign_up_helpers, order=1, people=[wang])
 
-    s.now = at(3, 12)
+    s.now = at_day_hour(3, 12)
     do(attendance.record_attendance, order=1, came=[wang, s.world.li])
     do(attendance.issue_course_certificates, person=s.world.li, allowed=RUNNERS)
     do(attendance.issue_course_certificates, allowed=RUNNERS)
@@ -240,9 +246,8 @@ def test_the_roll(s: Scene) -> None:
 )
 def test_a_lesson(s: Scene) -> None:
     words = lessons.LessonContent("防诈骗", "不转账。")
-    do = partial(
-        s.do, number=s.do(lessons.create_lesson, words=words, place=s.world.gh, by=s.worker).number, by=s.worker
-    )
+    lesson = s.do(lessons.create_lesson, words=words, place=s.world.gh, by=s.worker)
+    do = partial(s.do, number=lesson.number, by=s.worker)
     s.party("writer", s.worker)
 
     do(lessons.update_lesson_draft, words=replace(words, teacher="吴老师"))

@@ -15,17 +15,17 @@ from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Proof
-from tests.apps.culture.activity_setup import Class, at, neighbours, room
+from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour, get_or_create_room
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
-def with_card(person) -> Client:
+def sign_in_by_card(person) -> Client:
     client = Client()
     issued_card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
 
@@ -36,14 +36,14 @@ def with_card(person) -> Client:
 
 def test_a_class_from_the_counter_to_the_certificate(world):
     desk = signed_in("gh-worker", "worker", world.gh)
-    hall = room("礼堂", 30)
+    hall = get_or_create_room("礼堂", 30)
     activity_data = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
-    time_data = {"day": str(to_local_date(at(6))), "starts": "上午9点", "ends": "十一点"}
+    time_data = {"day": str(to_local_date(at_day_hour(6))), "starts": "上午9点", "ends": "十一点"}
 
     assert desk.post("/desk/activities/new/", activity_data | time_data).status_code == 302
 
     activity = Activity.objects.get()
-    assert (activity.places, activity.closes_at, activity.leader) == (30, at(3, 17), world.li)
+    assert (activity.places, activity.closes_at, activity.leader) == (30, at_day_hour(3, 17), world.li)
 
     public_url = f"/activities/{activity.number}/"
     desk_url = f"/desk/activities/{activity.number}/"
@@ -53,7 +53,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     assert ("小宝" in desk.get(slip_url).text, "王桂芳" in Client().get(slip_url).text) == (True, False)
     assert desk.get(f"{desk_url}slip.pdf?{slip_url.partition('?')[2]}").content.startswith(b"%PDF")
 
-    with time_machine.travel(at(6, 12)):
+    with time_machine.travel(at_day_hour(6, 12)):
         desk = signed_in("gh-colleague", "worker", world.gh)
         roll_url = f"{desk_url}1/"
         lottery.advance_due_lotteries(now=timezone.now())
@@ -72,7 +72,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         )
         assert 'name="based_on" value="new"' not in desk.get(roll_url, {"do": "roll"}).text
 
-        pupil_client = with_card(world.wang)
+        pupil_client = sign_in_by_card(world.wang)
         assert pupil_client.post(public_url, {"do": "certify"}, follow=True).content.startswith(b"%PDF")
         assert "手机课" in pupil_client.get("/me/year/").text
 
@@ -80,12 +80,12 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         assert ("与当前点名册一致" in proof_page, "王桂芳" in proof_page) == (True, False)
 
 
-def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):
-    (pupil,) = neighbours(world.door, 1)
+def test_leader_with_a_card_sees_names_but_no_door_or_telephone(world):
+    (pupil,) = add_neighbours(world.door, 1)
     course = Class(world.gh, day=-3, leader=world.li, dates=3)
     course.sign(world.wang)
-    leader = with_card(world.li)
-    pupil_client = with_card(pupil)
+    leader = sign_in_by_card(world.li)
+    pupil_client = sign_in_by_card(pupil)
     for path in (f"/desk/activities/{course.number}/", f"/desk/activities/{course.number}/1/"):
         text = leader.get(path).text
         assert [word in text for word in ("王桂芳", "3 幢", world.wang.phone)] == [True, False, False]
@@ -101,7 +101,7 @@ def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):
 
 
 def test_the_wall_sheet_and_the_download_show_the_draw_and_no_name(world):
-    people = neighbours(world.door, 5)
+    people = add_neighbours(world.door, 5)
     course = Class(world.gh, day=-2, seats=2)
     course.sign(*people)
     course.draw()
@@ -124,21 +124,22 @@ def test_a_subscribed_calendar_follows_a_move(world):
 
     uid, sequence, _starts = event()
     dates.reschedule_activity_occasion(
-        order=1, to=OccasionPlan(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1)
+        order=1, to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), spot="三楼"), why="老师有事", **course.how(1)
     )
 
-    assert event()[::2] == (uid, at(5, 14))
+    assert event()[::2] == (uid, at_day_hour(5, 14))
     assert event()[1] > sequence
 
     month = f"{to_local_date(Occasion.objects.get().starts_at):%Y-%m}"
-    assert [
-        "手机课" in Client().get("/calendar/", {"month": month, "place": p}).text for p in ("BG/GH/", "BG/YX/")
-    ] == [True, False]
+    is_listed = [
+        "手机课" in Client().get("/calendar/", {"month": month, "place": path}).text for path in ("BG/GH/", "BG/YX/")
+    ]
+    assert is_listed == [True, False]
 
 
 def test_a_course_leads_to_its_published_lessons(world):
     course = Class(world.gh)
-    as_worker = {"by": world.worker, "now": at(0, 9)}
+    as_worker = {"by": world.worker, "now": at_day_hour(0, 9)}
     published_number, _draft = (
         lessons.create_lesson(
             words=lessons.LessonContent(title, "先开机。", course=course.row), place=world.gh, **as_worker
@@ -171,12 +172,11 @@ def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(wo
         "kind": "food",
         "what": "茶叶",
         "fen": "30",
-        "day": to_local_date(at(3)),
+        "day": to_local_date(at_day_hour(3)),
     }
     assert desk.post(desk_url, tea_expense).status_code == 302
     assert "预算 ¥30.00" in desk.get(public_url).text
-    assert (
-        desk.post(desk_url, {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}).status_code
-        == 302
-    )
+
+    reversal = {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}
+    assert desk.post(desk_url, reversal).status_code == 302
     assert "预算 ¥30.00" not in desk.get(public_url).text

@@ -25,17 +25,17 @@ from mulin.core.people.actions import record_departure
 from mulin.core.people.guests import GuestDetails
 from mulin.core.records import tasks as records_tasks
 from mulin.operations.tick import run_minute_tick
-from tests.apps.culture.activity_setup import Class, at, room
+from tests.apps.culture.activity_setup import Class, at_day_hour, get_or_create_room
 from tests.browsers import signed_in
-from tests.pending_notifications import ring, waiting_for
-from tests.queries import statements
+from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
+from tests.queries import record_statements
 
 CLOSED = "“手机课”：活动室已停用，请暂勿前往。新地点确定后社区会通知您。"
 
 
 @pytest.fixture
 def hall(world):
-    return room("活动室", None)
+    return get_or_create_room("活动室", None)
 
 
 @pytest.fixture
@@ -45,112 +45,115 @@ def course(world, hall):
     return new_course
 
 
-def tasks(world, now=None) -> list[str]:
-    run_minute_tick(now := now or at(0, 11))
+def list_setback_tasks(world, now=None) -> list[str]:
+    now = now or at_day_hour(0, 11)
+    run_minute_tick(now)
     return [task.text for task in records_tasks.list_open_tasks(world.worker, now=now, only="culture.setback")]
 
 
-def change(hall, hour: float, **facts) -> None:
+def change_hall(hall, hour: float, **facts) -> None:
     hall.refresh_from_db()
     details = facilities.FacilityDetails(**{name: getattr(hall, name) for name in facilities.EDITABLE_FIELDS})
-    facilities.update_facility(facility=hall, said=replace(details, **facts), by=SYSTEM, now=at(0, hour))
+    facilities.update_facility(facility=hall, said=replace(details, **facts), by=SYSTEM, now=at_day_hour(0, hour))
 
 
-def test_a_closed_room_is_said_once_and_so_is_that_it_is_open_again(world, hall, course):
-    facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
+def test_closing_and_reopening_a_room_are_each_announced_once(world, hall, course):
+    facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 10))
 
-    assert tasks(world) == ["手机课 · 场地已停用"]
-    assert ring(world.wang, at(0, 11)) == [CLOSED]
+    assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [CLOSED]
 
     course.sign(world.li)
-    assert tasks(world, at(1, 9)) == ["手机课 · 场地已停用"]
-    assert [waiting_for(person, at(1, 9)) for person in (world.wang, world.li)] == [[], [CLOSED]]
+    assert list_setback_tasks(world, at_day_hour(1, 9)) == ["手机课 · 场地已停用"]
+    assert [list_pending_texts(person, at_day_hour(1, 9)) for person in (world.wang, world.li)] == [[], [CLOSED]]
 
-    facilities.reopen_facility(facility=hall, by=SYSTEM, now=at(1, 10))
-    assert tasks(world, at(1, 11)) == tasks(world, at(1, 12)) == []
-    assert waiting_for(world.wang, at(1, 12)) == ["“手机课”：活动室已恢复使用，活动照常在此举办。"]
-    assert waiting_for(world.li, at(1, 12)) == []
+    facilities.reopen_facility(facility=hall, by=SYSTEM, now=at_day_hour(1, 10))
+    assert list_setback_tasks(world, at_day_hour(1, 11)) == list_setback_tasks(world, at_day_hour(1, 12)) == []
+    assert list_pending_texts(world.wang, at_day_hour(1, 12)) == ["“手机课”：活动室已恢复使用，活动照常在此举办。"]
+    assert list_pending_texts(world.li, at_day_hour(1, 12)) == []
 
 
 def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, course):
-    facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
+    facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 10))
     for order, remaining_tasks in ((1, ["手机课 · 场地已停用"]), (2, [])):
-        tasks(world)
+        list_setback_tasks(world)
         dates.reschedule_activity_occasion(
             order=order,
-            to=OccasionPlan(at(2 + order, 9), at(2 + order, 11), spot="东门"),
+            to=OccasionPlan(at_day_hour(2 + order, 9), at_day_hour(2 + order, 11), spot="东门"),
             why="换地方",
             **course.how(0, 11),
         )
-        assert tasks(world) == remaining_tasks
+        assert list_setback_tasks(world) == remaining_tasks
 
-    assert CLOSED not in waiting_for(world.wang, at(0, 12))
+    assert CLOSED not in list_pending_texts(world.wang, at_day_hour(0, 12))
 
 
 def test_new_hours_matter_only_for_a_date_that_lay_within_the_old_ones(world, hall):
-    change(hall, 7, hours="每天 8:00-10:00")
+    change_hall(hall, 7, hours="每天 8:00-10:00")
     Class(world.gh, room=hall)
-    change(hall, 9, hours="每天 14:00-17:00")
+    change_hall(hall, 9, hours="每天 14:00-17:00")
 
-    assert tasks(world) == []
+    assert list_setback_tasks(world) == []
 
-    change(hall, 9.5, hours="每天 8:00-17:00")
+    change_hall(hall, 9.5, hours="每天 8:00-17:00")
     Class(world.gh, day=1, room=hall)
     for hour, hours in ((33, "每天 13:00-17:00"), (34, "每天 10:00-17:00")):
-        change(hall, hour, hours=hours)
-        assert tasks(world, at(1, 11)) == ["手机课 · 开放时间已调整，届时场地不开放"]
+        change_hall(hall, hour, hours=hours)
+        assert list_setback_tasks(world, at_day_hour(1, 11)) == ["手机课 · 开放时间已调整，届时场地不开放"]
 
-    change(hall, 35.5, hours="每天 9:00-11:00")
-    assert tasks(world, at(1, 12)) == []
+    change_hall(hall, 35.5, hours="每天 9:00-11:00")
+    assert list_setback_tasks(world, at_day_hour(1, 12)) == []
 
 
-def test_who_might_find_the_door_locked_is_warned_once_and_hears_when_it_is_open(world, hall):
-    change(hall, 7, hours="每天 8:00-17:00")
+def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fit_again(world, hall):
+    change_hall(hall, 7, hours="每天 8:00-17:00")
     Class(world.gh, room=hall, dates=2).sign(world.wang)
-    change(hall, 10, hours="每天 14:00-17:00")
-    tasks(world)
+    change_hall(hall, 10, hours="每天 14:00-17:00")
+    list_setback_tasks(world)
 
-    assert ring(world.wang, at(0, 11)) == [
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [
         "“手机课”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     ]
 
-    tasks(world, at(1, 9))
-    assert waiting_for(world.wang, at(1, 9)) == []
+    list_setback_tasks(world, at_day_hour(1, 9))
+    assert list_pending_texts(world.wang, at_day_hour(1, 9)) == []
 
-    change(hall, 34, hours="每天 8:00-17:00")
-    tasks(world, at(1, 11))
-    assert waiting_for(world.wang, at(1, 11)) == ["“手机课”：活动室到时候开门，请按最近通知的时间来。"]
+    change_hall(hall, 34, hours="每天 8:00-17:00")
+    list_setback_tasks(world, at_day_hour(1, 11))
+    assert list_pending_texts(world.wang, at_day_hour(1, 11)) == ["“手机课”：活动室到时候开门，请按最近通知的时间来。"]
 
 
-def test_a_smaller_room_is_news_only_when_those_with_a_place_do_not_fit(world, hall):
+def test_smaller_room_is_announced_only_when_those_with_a_place_do_not_fit(world, hall):
     course = Class(world.gh, room=hall, seats=3)
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     SignUp.objects.update(state=SignUp.State.IN)
-    change(hall, 9.5, capacity=2)
+    change_hall(hall, 9.5, capacity=2)
 
-    assert tasks(world, at(0, 9.5)) == ["手机课 · 场地容量不足"]
-    assert not any("无法容纳" in text for text in ring(world.wang, at(0, 9.5)))
+    assert list_setback_tasks(world, at_day_hour(0, 9.5)) == ["手机课 · 场地容量不足"]
+    assert not any("无法容纳" in text for text in deliver_pending_notifications(world.wang, at_day_hour(0, 9.5)))
 
-    change(hall, 10, capacity=1)
-    tasks(world)
-    assert ring(world.wang, at(0, 11)) == ["“手机课”：活动室无法容纳所有报名者，社区正在协调。前往前请先致电社区。"]
+    change_hall(hall, 10, capacity=1)
+    list_setback_tasks(world)
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [
+        "“手机课”：活动室无法容纳所有报名者，社区正在协调。前往前请先致电社区。"
+    ]
 
-    change(hall, 11.5, capacity=3)
-    assert tasks(world, at(0, 12)) == []
-    assert waiting_for(world.wang, at(0, 12)) == ["“手机课”：活动室座位已足够，有名额的居民均可参加。"]
+    change_hall(hall, 11.5, capacity=3)
+    assert list_setback_tasks(world, at_day_hour(0, 12)) == []
+    assert list_pending_texts(world.wang, at_day_hour(0, 12)) == ["“手机课”：活动室座位已足够，有名额的居民均可参加。"]
 
 
 def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course):
     course.sign(world.li)
-    change(hall, 10, capacity=1)
+    change_hall(hall, 10, capacity=1)
 
-    assert tasks(world) == ["手机课 · 场地容量不足"]
+    assert list_setback_tasks(world) == ["手机课 · 场地容量不足"]
 
-    arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
-    assert (tasks(world), Notification.objects.count()) == ([], 2)
+    arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at_day_hour(0, 11))
+    assert (list_setback_tasks(world), Notification.objects.count()) == ([], 2)
 
-    facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 11))
-    assert tasks(world) == ["手机课 · 场地已停用"]
+    facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 11))
+    assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
 
 
 def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
@@ -158,26 +161,27 @@ def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     lottery.change_activity_seat_counts(places=1, kept=0, **course.how())
 
-    assert tasks(world) == ["手机课 · 名额少于同行报名人数"]
-    assert "请分开报名" in waiting_for(world.li, at(0, 11))[0]
+    assert list_setback_tasks(world) == ["手机课 · 名额少于同行报名人数"]
+    assert "请分开报名" in list_pending_texts(world.li, at_day_hour(0, 11))[0]
 
 
 def test_ending_the_office_of_a_leader_asks_for_another(world):
-    as_system = {"by": SYSTEM, "now": at(0, 8)}
+    as_system = {"by": SYSTEM, "now": at_day_hour(0, 8)}
     club = create_group(key="GH:club", kind="association", name="老年学堂", place=world.gh, **as_system)
     office = appoint_to_office(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **as_system)
     Class(world.gh, group=club, leader=world.li)
 
     assert [
-        arrangement.title for _watch, arrangement in arrangement_checks.list_dependent_arrangements([office], at(0, 9))
+        arrangement.title
+        for _watch, arrangement in arrangement_checks.list_dependent_arrangements([office], at_day_hour(0, 9))
     ] == ["手机课"]
-    assert tasks(world) == []
+    assert list_setback_tasks(world) == []
 
     end_office_term(office=office, **as_system)
-    assert tasks(world) == ["手机课 · 带队人已卸任或不在本地"]
+    assert list_setback_tasks(world) == ["手机课 · 带队人已卸任或不在本地"]
 
-    appoint_to_office(group=club, title="顾问", person=world.li, starts_on=to_local_date(at(1)), **as_system)
-    assert tasks(world) == []
+    appoint_to_office(group=club, title="顾问", person=world.li, starts_on=to_local_date(at_day_hour(1)), **as_system)
+    assert list_setback_tasks(world) == []
 
 
 def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
@@ -187,22 +191,22 @@ def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
     for path in (f"{facility_url}close/", f"{facility_url}?do=close"):
         assert "相关安排（1）" in client.get(path).text
     assert "手机课 · 场地已停用" in client.post(f"{facility_url}close/", follow=True).text
-    assert waiting_for(world.wang, timezone.now()) == [CLOSED]
+    assert list_pending_texts(world.wang, timezone.now()) == [CLOSED]
     assert "原定场地已停用" in client.get(f"/activities/{course.number}/").text
 
     task_url = f"/desk/setbacks/{Setback.objects.get().uuid}/"
     assert CLOSED in client.get(task_url).text
     assert client.post(task_url, {"do": "handled"})["Location"] == "/desk/"
-    assert tasks(world) == []
+    assert list_setback_tasks(world) == []
 
 
 def test_a_quiet_check_asks_the_same_number_of_queries_however_much_is_arranged(world, hall, course):
-    with statements() as few_statements:
-        arrangement_checks.check_arrangements(now=at(0, 11))
+    with record_statements() as few_statements:
+        arrangement_checks.check_arrangements(now=at_day_hour(0, 11))
     for day in (5, 10, 15):
         Class(world.gh, day=day, room=hall, seats=3).sign(world.li)
-    with statements() as many_statements:
-        arrangement_checks.check_arrangements(now=at(0, 11))
+    with record_statements() as many_statements:
+        arrangement_checks.check_arrangements(now=at_day_hour(0, 11))
     assert len(many_statements) == len(few_statements)
 
 
@@ -226,13 +230,15 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     def name_leader(name):
         planning.update_activity(words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.how(0, 11))
 
-    record_departure(person=world.li, by=world.worker, now=at(0, 10))
+    record_departure(person=world.li, by=world.worker, now=at_day_hour(0, 10))
     name_leader("马兰")
     name_leader("周青")
-    assert ring(world.wang, at(0, 12)) == ["“手机课”：老师或带队人已调整，活动已安排妥当。"]
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 12)) == [
+        "“手机课”：老师或带队人已调整，活动已安排妥当。"
+    ]
 
     name_leader("周青")
-    assert waiting_for(world.wang, at(0, 12)) == []
+    assert list_pending_texts(world.wang, at_day_hour(0, 12)) == []
 
 
 @pytest.fixture
@@ -247,64 +253,76 @@ def fair(world):
 LEFT = "百家宴 · 所属活动当天已取消，本项尚未调整"
 
 
-def move_to(activity, day: int, hour: float = 9) -> None:
+def move_activity_to(activity, day: int, hour: float = 9) -> None:
     dates.reschedule_activity_occasion(
-        order=1, to=OccasionPlan(at(day, hour), at(day, 11), None, "二楼"), why="下雨", **activity.how(0, 10)
+        order=1,
+        to=OccasionPlan(at_day_hour(day, hour), at_day_hour(day, 11), None, "二楼"),
+        why="下雨",
+        **activity.how(0, 10),
     )
 
 
-def name_day(days: int) -> str:
-    return f"{at(days).month}月{at(days).day}日"
+def format_day(days: int) -> str:
+    return f"{at_day_hour(days).month}月{at_day_hour(days).day}日"
 
 
 @pytest.mark.parametrize("step", ["move", "cancel"])
 def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, step):
     festival, _banquet = fair
     worker = signed_in("gh-worker", "worker", world.gh)
-    form = {"do": step, "day": to_local_date(at(10)), "starts": "09:00", "ends": "11:00", "spot": "二楼", "why": "下雨"}
+    form = {
+        "do": step,
+        "day": to_local_date(at_day_hour(10)),
+        "starts": "09:00",
+        "ends": "11:00",
+        "spot": "二楼",
+        "why": "下雨",
+    }
 
     assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
-    assert tasks(world) == [LEFT]
+    assert list_setback_tasks(world) == [LEFT]
     assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
 
-    warning = f"“百家宴”：“睦邻节”有变动，{name_day(3)}的本项目是否举办尚未确定。前往前请先致电社区。"
-    assert ring(world.wang, at(0, 11)) == [warning]
+    warning = f"“百家宴”：“睦邻节”有变动，{format_day(3)}的本项目是否举办尚未确定。前往前请先致电社区。"
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [warning]
 
-    move_to(festival, 3)
-    assert tasks(world, at(0, 12)) == []
-    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常举办，请按最新通知的时间参加。"]
+    move_activity_to(festival, 3)
+    assert list_setback_tasks(world, at_day_hour(0, 12)) == []
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 12)) == [
+        f"“百家宴”：{format_day(3)}照常举办，请按最新通知的时间参加。"
+    ]
 
 
 def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     festival, banquet = fair
-    move_to(festival, 10)
+    move_activity_to(festival, 10)
 
-    assert tasks(world) == [LEFT]
+    assert list_setback_tasks(world) == [LEFT]
 
-    move_to(banquet, 10)
-    assert tasks(world, at(0, 12)) == []
-    assert ["改在" in text for text in ring(world.wang, at(0, 12))] == [True]
+    move_activity_to(banquet, 10)
+    assert list_setback_tasks(world, at_day_hour(0, 12)) == []
+    assert ["改在" in text for text in deliver_pending_notifications(world.wang, at_day_hour(0, 12))] == [True]
 
     dates.move_or_cancel_activity_day(
-        day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13)
+        day=to_local_date(at_day_hour(10)), to=to_local_date(at_day_hour(12)), why="下雨", **festival.how(0, 13)
     )
-    assert tasks(world, at(0, 14)) == []
+    assert list_setback_tasks(world, at_day_hour(0, 14)) == []
 
 
 def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(world, fair):
     festival, banquet = fair
-    move_to(festival, 10)
-    move_to(banquet, 3, hour=10)
+    move_activity_to(festival, 10)
+    move_activity_to(banquet, 3, hour=10)
     Class(world.gh, day=1, kind="outing", parent=festival.row, words=ActivityDescription("彩排"))
 
-    assert tasks(world, at(1, 9)) == []
+    assert list_setback_tasks(world, at_day_hour(1, 9)) == []
 
 
 OUTSIDE = "百家宴 · 所属活动已改期，本项不在其时间内"
 
 
 def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
-    plan = OccasionPlan(at(day, starts), at(day, ends), None, "二楼")
+    plan = OccasionPlan(at_day_hour(day, starts), at_day_hour(day, ends), None, "二楼")
     dates.reschedule_activity_occasion(order=1, to=plan, why="太热", **activity.how(0, 10))
 
 
@@ -313,29 +331,38 @@ def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
 )
 def test_a_part_outside_the_new_hours_of_its_festival_is_a_task(world, fair, starts, ends, flagged):
     set_hours(fair[0], starts, ends)
-    assert tasks(world) == [OUTSIDE] * flagged
+    assert list_setback_tasks(world) == [OUTSIDE] * flagged
     assert [setback.cause for setback in Setback.objects.all()] == ["festival_hours"] * flagged
 
 
-def test_who_comes_to_a_part_hears_of_the_new_hours_and_that_they_were_put_back(world, fair):
+def test_participants_of_a_part_are_told_of_new_festival_hours_and_of_their_reversal(world, fair):
     festival, _banquet = fair
-    form = {"do": "move", "day": to_local_date(at(3)), "starts": "14:00", "ends": "16:00", "spot": "二楼", "why": "冷"}
+    form = {
+        "do": "move",
+        "day": to_local_date(at_day_hour(3)),
+        "starts": "14:00",
+        "ends": "16:00",
+        "spot": "二楼",
+        "why": "冷",
+    }
     worker = signed_in("gh-worker", "worker", world.gh)
 
     assert OUTSIDE in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
 
-    warning = f"“百家宴”：“睦邻节”时间有调整，{name_day(3)}的本项目具体时间尚未确定。前往前请先致电社区。"
-    assert ring(world.wang, at(0, 11)) == [warning]
+    warning = f"“百家宴”：“睦邻节”时间有调整，{format_day(3)}的本项目具体时间尚未确定。前往前请先致电社区。"
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [warning]
 
     set_hours(festival, 9, 11)
-    assert tasks(world, at(0, 12)) == []
-    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常举办，请按最新通知的时间参加。"]
+    assert list_setback_tasks(world, at_day_hour(0, 12)) == []
+    assert deliver_pending_notifications(world.wang, at_day_hour(0, 12)) == [
+        f"“百家宴”：{format_day(3)}照常举办，请按最新通知的时间参加。"
+    ]
 
 
 def test_a_part_stays_outside_after_its_shortened_festival_has_ended(world, fair):
     set_hours(fair[0], 7, 8)
-    assert tasks(world) == [OUTSIDE]
-    assert tasks(world, at(3, 8.5)) == [OUTSIDE]
+    assert list_setback_tasks(world) == [OUTSIDE]
+    assert list_setback_tasks(world, at_day_hour(3, 8.5)) == [OUTSIDE]
 
 
 def test_a_part_arranged_outside_the_hours_of_its_festival_is_left_alone(world, fair):
@@ -343,30 +370,30 @@ def test_a_part_arranged_outside_the_hours_of_its_festival_is_left_alone(world, 
     set_hours(banquet, 18, 20)
     for hours in ((9, 21), (8, 10)):
         set_hours(festival, *hours)
-        assert tasks(world) == []
+        assert list_setback_tasks(world) == []
 
 
 def test_a_part_that_moved_to_another_day_before_its_festival_is_still_watched(world, fair):
     festival, banquet = fair
-    move_to(banquet, 10)
-    move_to(festival, 10)
+    move_activity_to(banquet, 10)
+    move_activity_to(festival, 10)
 
-    assert tasks(world) == []
+    assert list_setback_tasks(world) == []
 
     set_hours(festival, 14, 16, day=10)
-    assert tasks(world) == [OUTSIDE]
+    assert list_setback_tasks(world) == [OUTSIDE]
 
     set_hours(banquet, 14, 16, day=10)
-    assert tasks(world) == []
+    assert list_setback_tasks(world) == []
 
 
 def test_a_setback_stored_without_a_cause_is_migrated_and_stays_handled(world, fair):
-    move_to(fair[0], 10)
+    move_activity_to(fair[0], 10)
 
-    assert tasks(world) == [LEFT]
+    assert list_setback_tasks(world) == [LEFT]
 
-    Setback.objects.update(cause="", handled_at=at(0, 11))
+    Setback.objects.update(cause="", handled_at=at_day_hour(0, 11))
     migration = import_module("mulin.core.notifications.migrations.0005_festival_causes")
     migration.name_festival_cause(apps, SimpleNamespace(connection=connection))
-    assert tasks(world, at(0, 12)) == []
+    assert list_setback_tasks(world, at_day_hour(0, 12)) == []
     assert Setback.objects.get().cause == "festival_day"

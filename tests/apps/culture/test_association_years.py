@@ -11,24 +11,24 @@ from mulin.apps.culture.rules import associations
 from mulin.core.groups.models import Membership
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from tests.apps.culture.activity_setup import neighbours
-from tests.apps.culture.fixed_dates import announce, due_days, record
+from tests.apps.culture.activity_setup import add_neighbours
+from tests.apps.culture.fixed_dates import announce_on_dates, list_task_due_days, record_past_occasion
 from tests.boundary_values import day, moment, refusal_of
 from tests.world import World
 
-EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")
+YEAR_EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")
 
 
-def found(world: World, now: str = "2026-03-01 07:00", name: str = "桂花合唱团") -> Association:
+def found_association(world: World, now: str = "2026-03-01 07:00", name: str = "桂花合唱团") -> Association:
     profile = actions.AssociationProfile(name, "culture", "leisure", "唱歌")
     return actions.found_association(about=profile, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
 
 
-def test_dates_count_from_new_year_to_new_year(world: World) -> None:
-    choir = found(world)
-    practice = announce(world, "2027-03-10 09:00", kind="practice", group=choir.group)
-    for starts, minutes, attendee_count in zip(EDGES, (10, 20, 40, 80), (1, 2, 4, 8), strict=True):
-        occasion = record(practice, starts, minutes, came=attendee_count)
+def test_annual_figures_count_occasions_of_the_calendar_year(world: World) -> None:
+    choir = found_association(world)
+    practice = announce_on_dates(world, "2027-03-10 09:00", kind="practice", group=choir.group)
+    for starts, minutes, attendee_count in zip(YEAR_EDGES, (10, 20, 40, 80), (1, 2, 4, 8), strict=True):
+        occasion = record_past_occasion(practice, starts, minutes, came=attendee_count)
         Presence.objects.bulk_create(
             Presence(occasion=occasion, person=person, helped=True) for person in (world.wang, world.li)
         )
@@ -44,10 +44,10 @@ def test_dates_count_from_new_year_to_new_year(world: World) -> None:
     ) == (2, 60, 6, 2, 120)
 
 
-def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(world: World) -> None:
-    choir = found(world)
+def test_annual_figures_count_money_of_the_calendar_year_and_carry_the_balance_forward(world: World) -> None:
+    choir = found_association(world)
     money_lines = []
-    for edge, fen in zip(EDGES, (1, 2, 4, 8), strict=True):
+    for edge, fen in zip(YEAR_EDGES, (1, 2, 4, 8), strict=True):
         money_lines.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
         money_lines.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
 
@@ -57,9 +57,9 @@ def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(
     assert (annual_figures.fen_before, annual_figures.fen_in, annual_figures.fen_out) == (990, 6000, 60)
 
 
-def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
-    choir = found(world)
-    people = neighbours(world.door, 7)
+def test_members_are_counted_on_the_last_day_of_the_year_or_today(world: World) -> None:
+    choir = found_association(world)
+    people = add_neighbours(world.door, 7)
     start_dates = ("2027-12-31", "2028-01-01", *["2027-01-01"] * 5)
     end_dates = (None, None, "2027-12-31", "2028-01-01", "2028-01-01", None, None)
     Membership.objects.bulk_create(
@@ -69,9 +69,10 @@ def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
     for person, left_on in ((people[5], "2027-12-31"), (people[6], "2028-01-01")):
         Person.objects.filter(pk=person.pk).update(left_on=left_on)
 
-    assert [
+    member_counts = [
         queries.compute_annual_figures(choir, 2027, day(today)).members for today in ("2027-12-30", "2028-02-01")
-    ] == [6, 5]
+    ]
+    assert member_counts == [6, 5]
     assert queries.list_current_memberships(choir).count() == 3
 
 
@@ -94,40 +95,39 @@ def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
 
 
 def test_an_active_association_entered_before_july_owes_its_account_by_the_end_of_march(world: World) -> None:
-    june = found(world, "2026-06-30 23:59")
-    july = found(world, "2026-07-01 00:00", "桂花舞蹈队")
+    june = found_association(world, "2026-06-30 23:59")
+    july = found_association(world, "2026-07-01 00:00", "桂花舞蹈队")
 
-    assert due_days(world, "culture.account", "2027-01-01 00:00") == []
+    assert list_task_due_days(world, "culture.account", "2027-01-01 00:00") == []
 
     Association.objects.update(state=associations.FILED)
-    assert [queries.owes_annual_account(row, 2026) for row in queries.get_association_queryset().order_by("pk")] == [
-        True,
-        False,
-    ]
+    both_associations = queries.get_association_queryset().order_by("pk")
+    assert [queries.owes_annual_account(association, 2026) for association in both_associations] == [True, False]
     assert list(Association.objects.filter(queries.build_annual_account_due_filter(2026))) == [june]
     assert set(Association.objects.filter(queries.build_annual_account_due_filter(2027))) == {june, july}
 
     actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
     assert YearAccount.objects.get().whole is False
-    assert [due_days(world, "culture.account", now) for now in ("2026-12-31 23:59", "2027-01-01")] == [
-        [],
-        ["2027-03-31"],
-    ]
+    assert list_task_due_days(world, "culture.account", "2026-12-31 23:59") == []
+    assert list_task_due_days(world, "culture.account", "2027-01-01") == ["2027-03-31"]
 
     actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2027-01-01 00:00"))
     assert YearAccount.objects.values_list("whole", "posted_on").get() == (True, day("2027-01-01"))
-    assert due_days(world, "culture.account", "2027-01-01") == []
+    assert list_task_due_days(world, "culture.account", "2027-01-01") == []
 
 
-def test_only_years_from_its_first_to_this_one_are_posted(world: World) -> None:
-    how = {"number": found(world, "2026-01-01 00:00").number, "by": world.worker, "now": moment("2027-01-01 00:00")}
-    assert [year for year in range(2025, 2029) if not refusal_of(actions.post_annual_account, year=year, **how)] == [
-        2026,
-        2027,
+def test_annual_account_can_be_posted_from_the_founding_year_to_the_current_year(world: World) -> None:
+    choir = found_association(world, "2026-01-01 00:00")
+    arguments = {"number": choir.number, "by": world.worker, "now": moment("2027-01-01 00:00")}
+
+    accepted_years = [
+        year for year in range(2025, 2029) if not refusal_of(actions.post_annual_account, year=year, **arguments)
     ]
 
+    assert accepted_years == [2026, 2027]
 
-def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
+
+def test_latest_filing_requirements_apply_from_their_start_date() -> None:
     rules = [
         FilingRule(pk=pk, step=step, starts_on=day(starts_on), members=members, fen=0)
         for pk, step, starts_on, members in (
@@ -148,8 +148,8 @@ def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
     ]
 
 
-def test_filing_lies_not_in_the_future_and_registering_not_before_filing(world: World) -> None:
-    arguments = {"number": found(world).number, "by": world.clerk, "now": moment("2026-04-10 00:00")}
+def test_filing_in_the_future_and_registration_before_filing_are_refused(world: World) -> None:
+    arguments = {"number": found_association(world).number, "by": world.clerk, "now": moment("2026-04-10 00:00")}
     for step in ("filed", "registered"):
         actions.set_filing_requirements(
             step=step,

@@ -25,7 +25,7 @@ from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 CHOIR = AssociationProfile("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
 FILING = associations.DEFAULT_REQUIREMENTS[associations.FILED]
@@ -35,7 +35,7 @@ CODE = "51000000MJ0000001" + associations.compute_credit_check_character("510000
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -43,51 +43,51 @@ def choir(world: World) -> Association:
     return actions.found_association(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
 
 
-def joined(world: World, row: Association, count: int) -> None:
+def add_members(world: World, association: Association, count: int) -> None:
     people = [
         Person(name=f"邻居{index}", place=world.door, place_path=world.door.path, added_at=NOON)
         for index in range(count)
     ]
     for person in Person.objects.bulk_create(people):
         search.index_person(person)
-    actions.add_association_members(number=row.number, people=people, by=world.worker, now=NOON)
+    actions.add_association_members(number=association.number, people=people, by=world.worker, now=NOON)
 
 
-def filed(world: World, row: Association, **overrides: Any) -> None:
+def record_filing(world: World, row: Association, **overrides: Any) -> None:
     arguments = {"step": associations.FILED, "papers": FILING.papers, "by": world.clerk, "now": NOON} | overrides
     actions.record_association_filing(number=row.number, **arguments)
 
 
-def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
+def get_task_due_dates(viewer: Viewer, days: int = 0) -> dict[str, date]:
     return {task.kind.name: task.due for task in list_tasks_starting_with("culture.", viewer, now=later(days=days))}
 
 
-def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association) -> None:
+def test_association_is_filed_suspended_reactivated_and_closed(world: World, choir: Association) -> None:
     as_leader: dict[str, Any] = {
         "number": choir.number,
         "by": Viewer("login:li", person=str(world.li.uuid)),
         "now": NOON,
     }
-    joined(world, choir, 8)
+    add_members(world, choir, 8)
     with pytest.raises(Refusal, match=r"须达到 10 人，现有 9 人.*本地做法"):
         actions.request_association_filing(**as_leader)
 
-    joined(world, choir, 1)
+    add_members(world, choir, 1)
     actions.request_association_filing(**as_leader)
 
-    assert tasks(world.clerk)["culture.filing"] == date(2026, 3, 17)
+    assert get_task_due_dates(world.clerk)["culture.filing"] == date(2026, 3, 17)
 
     with pytest.raises(Http404):
-        filed(world, choir, by=world.worker)
+        record_filing(world, choir, by=world.worker)
 
     with pytest.raises(Refusal, match="任职"):
-        filed(world, choir, by=replace(world.clerk, person=str(world.li.uuid)))
+        record_filing(world, choir, by=replace(world.clerk, person=str(world.li.uuid)))
 
     with pytest.raises(Refusal, match="缺少材料：备案申请表。"):
-        filed(world, choir, papers=FILING.papers[1:])
+        record_filing(world, choir, papers=FILING.papers[1:])
 
-    filed(world, choir)
-    assert "culture.filing" not in tasks(world.clerk)
+    record_filing(world, choir)
+    assert "culture.filing" not in get_task_due_dates(world.clerk)
     assert "已在街道备案" in Notification.objects.get().text
 
     with pytest.raises(Refusal, match="如需变更请联系街道办"):
@@ -114,38 +114,40 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
     assert len(list(checks.run_integrity_checks())) == 2
 
 
-def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world: World, choir: Association) -> None:
+def test_registration_requires_fifty_members_thirty_thousand_yuan_and_a_credit_code(
+    world: World, choir: Association
+) -> None:
     registration = {
         "step": associations.REGISTERED,
         "papers": REGISTERING.papers,
         "fen": 30_000_00,
         "code": CODE.lower(),
     }
-    joined(world, choir, 48)
+    add_members(world, choir, 48)
     with pytest.raises(Refusal, match=r"须达到 50 人.*社会团体登记管理条例"):
-        filed(world, choir, **registration)
+        record_filing(world, choir, **registration)
 
-    joined(world, choir, 1)
+    add_members(world, choir, 1)
     for mistake, message in (
         ({"fen": 29_999_99}, "30,000"),
         ({"code": CODE.replace("MJ", "JM")}, "代码有误"),
         ({"code": "91350100M000100Y43"}, "企业"),
     ):
         with pytest.raises(Refusal, match=message):
-            filed(world, choir, **registration | mistake)
+            record_filing(world, choir, **registration | mistake)
 
-    filed(world, choir, **registration)
+    record_filing(world, choir, **registration)
 
     assert Association.objects.get().credit_code == CODE
 
 
-def test_local_terms_hold_from_their_day(world: World, choir: Association) -> None:
+def test_local_filing_requirements_apply_from_their_start_date(world: World, choir: Association) -> None:
     local_requirements = associations.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
     actions.set_filing_requirements(step=associations.FILED, terms=local_requirements, by=world.clerk, now=NOON)
     with pytest.raises(Refusal, match="10 人"):
-        filed(world, choir, on=date(2026, 3, 1))
+        record_filing(world, choir, on=date(2026, 3, 1))
 
-    filed(world, choir, papers=())
+    record_filing(world, choir, papers=())
 
     assert "区里的办法" in choir.thread.entries.get(verb="association_filed").payload
 
@@ -167,7 +169,7 @@ def test_a_committee_or_a_shop_is_refused_with_the_rule(world: World, name: str,
         )
 
 
-def test_a_group_entered_before_is_taken_over_once(world: World) -> None:
+def test_existing_group_is_taken_over_only_once(world: World) -> None:
     group = create_group(key="GH:choir", kind="association", name=CHOIR.name, place=world.gh, by=SYSTEM, now=NOON)
     association = actions.found_association(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
 
@@ -178,8 +180,8 @@ def test_a_group_entered_before_is_taken_over_once(world: World) -> None:
 
 
 def test_the_year_is_counted_posted_and_printed(world: World, choir: Association) -> None:
-    joined(world, choir, 9)
-    filed(world, choir)
+    add_members(world, choir, 9)
+    record_filing(world, choir)
     thread = Thread.objects.create(number="x", kind="activity", state="open", opened_at=NOON, changed_at=NOON)
     practice = Activity.objects.create(thread=thread, kind="practice", title="排练", place=world.gh, group=choir.group)
 
@@ -217,7 +219,7 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
         thread, [expense, replace(expense, planned=True), replace(expense, day=date(2027, 1, 1))], **as_worker
     )
 
-    assert tasks(world.worker, 320)["culture.account"] == date(2027, 3, 31)
+    assert get_task_due_dates(world.worker, 320)["culture.account"] == date(2027, 3, 31)
 
     for _twice in range(2):
         actions.post_annual_account(number=choir.number, year=2026, **as_worker)
@@ -226,14 +228,14 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
         10, 2, 180, 10, 2, 90, 0, 500_00, 70_00
     )
     assert queries.compute_annual_figures(choir, 2027, date(2027, 2, 1)).fen_before == 430_00
-    assert "culture.account" not in tasks(world.worker, 320)
+    assert "culture.account" not in get_task_due_dates(world.worker, 320)
     assert Client().get(f"/associations/{choir.number}/2026.pdf").content.startswith(b"%PDF")
 
     with pytest.raises(Refusal, match="还有 4 场"):
         actions.suspend_or_close_association(number=choir.number, why="歇歇", for_good=False, by=world.worker, now=NOON)
 
 
-def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world: World, choir: Association) -> None:
+def test_counter_reports_all_unknown_names_and_the_public_page_hides_members(world: World, choir: Association) -> None:
     manage_url = f"/associations/{choir.number}/keep/"
     worker = signed_in("gh-worker", "worker", world.gh)
     response = worker.post(manage_url, {"do": "admit", "names": "王桂芳、张无名\n赵没有"})
@@ -256,7 +258,7 @@ def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world:
     assert "王桂芳" not in public_page
 
 
-def test_her_number_leaves_the_page_with_her(world: World, choir: Association) -> None:
+def test_erasing_the_leader_removes_the_leaders_phone_from_the_association(world: World, choir: Association) -> None:
     world.li.phone = "13800001234"
     actions.update_association(
         number=choir.number, about=replace(CHOIR, phone="138 0000 1234"), by=world.worker, now=NOON

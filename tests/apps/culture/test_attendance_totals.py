@@ -11,18 +11,26 @@ from mulin.apps.culture.queries.attendance import list_attended_activities, list
 from mulin.core.gate import SYSTEM
 from mulin.core.publications import news
 from mulin.core.records import figures, indicator_definitions, money, retention
-from tests.apps.culture.fixed_dates import NOW, announce, on, record, when
+from tests.apps.culture.fixed_dates import (
+    NOW,
+    announce_on_dates,
+    build_action_arguments,
+    build_occasion_plan,
+    record_past_occasion,
+)
 from tests.boundary_values import day, moment
 from tests.world import World
 
 
 def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) -> None:
-    festival = announce(world, "2027-03-10 09:00", kind="festival", words=ActivityDescription("睦邻节", hoped=40))
-    stall = announce(world, "2027-03-10 09:00", kind="stall", parent=festival)
-    dates.cancel_activity_occasion(order=1, why="下雨", **on(stall))
+    festival = announce_on_dates(
+        world, "2027-03-10 09:00", kind="festival", words=ActivityDescription("睦邻节", hoped=40)
+    )
+    stall = announce_on_dates(world, "2027-03-10 09:00", kind="stall", parent=festival)
+    dates.cancel_activity_occasion(order=1, why="下雨", **build_action_arguments(stall))
     for occasion, helper_count in (
-        (record(stall, "2027-03-11 09:00", 90, came=7), 2),
-        (record(stall, "2027-03-12 09:00", 45, came=5), 1),
+        (record_past_occasion(stall, "2027-03-11 09:00", 90, came=7), 2),
+        (record_past_occasion(stall, "2027-03-12 09:00", 45, came=5), 1),
     ):
         Presence.objects.bulk_create(
             Presence(occasion=occasion, name="某", helped=index < helper_count) for index in range(3)
@@ -30,7 +38,7 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
 
     expense = money.MoneyLineInput("food", 35_50, day("2027-03-01"), incoming=False)
     for activity in (festival, stall):
-        planning.record_activity_money(sums=[expense], **on(activity))
+        planning.record_activity_money(sums=[expense], **build_action_arguments(activity))
 
     activity_file = activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 00:00"))
 
@@ -47,23 +55,23 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
 
 def test_the_newspaper_invites_to_what_begins_within_45_days(world: World) -> None:
     for starts in ("2027-03-02 12:00", "2027-03-02 12:01", "2027-04-16 11:59", "2027-04-16 12:00"):
-        announce(world, starts, kind="lecture", words=ActivityDescription(starts))
+        announce_on_dates(world, starts, kind="lecture", words=ActivityDescription(starts))
     stories = news.collect_stories(news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-02 12:00")))
     invitation_titles = sorted(story.title for story in stories if story.key.startswith("coming:"))
 
     assert invitation_titles == ["邀您参加：2027-03-02 12:01", "邀您参加：2027-04-16 11:59"]
 
 
-def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> None:
+def test_certificate_counts_only_occasions_attended_as_a_learner(world: World) -> None:
     lengths = {"2027-03-10 06:00": 90, "2027-03-17 06:00": 45, "2027-03-24 06:00": 60, "2027-03-31 06:00": 30}
-    course = announce(world, *(when(starts, minutes) for starts, minutes in lengths.items()))
+    course = announce_on_dates(world, *(build_occasion_plan(starts, minutes) for starts, minutes in lengths.items()))
     for order in (4, 3, 2, 1):
         attendance.record_attendance(
-            order=order, came=[] if order == 3 else [world.wang], **on(course, "2027-04-01 09:00")
+            order=order, came=[] if order == 3 else [world.wang], **build_action_arguments(course, "2027-04-01 09:00")
         )
 
     Presence.objects.filter(occasion__order=4).update(helped=True)
-    (certificate,) = attendance.issue_course_certificates(**on(course, "2027-04-01 09:00"))
+    (certificate,) = attendance.issue_course_certificates(**build_action_arguments(course, "2027-04-01 09:00"))
 
     assert (certificate.times, certificate.minutes, certificate.first_on, certificate.last_on) == (
         2,
@@ -75,27 +83,27 @@ def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> 
 
 
 def test_a_date_at_midnight_belongs_to_the_year_that_begins(world: World) -> None:
-    course = announce(world, "2027-03-10 09:00")
+    course = announce_on_dates(world, "2027-03-10 09:00")
     for starts, minutes in (("2027-01-01 00:00", 30), ("2028-01-01 00:00", 60)):
-        Presence.objects.create(occasion=record(course, starts, minutes), person=world.wang)
+        Presence.objects.create(occasion=record_past_occasion(course, starts, minutes), person=world.wang)
 
     assert list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 1, 30)]
 
 
-def test_a_roll_expects_who_had_signed_up_by_its_end(world: World) -> None:
-    course = announce(world, "2027-03-10 09:00")
+def test_attendance_list_expects_those_signed_up_by_the_end_of_the_occasion(world: World) -> None:
+    course = announce_on_dates(world, "2027-03-10 09:00")
     for name, signed_at in (("赵春兰", "2027-03-10 11:00"), ("钱春兰", "2027-03-10 11:01")):
         SignUp.objects.create(activity=course, name=name, code="1000", state="in", signed_at=moment(signed_at))
 
     assert [sign_up.name for sign_up in list_expected_sign_ups(course.occasions.get())] == ["赵春兰"]
 
 
-def test_figures_count_both_their_days_and_only_dates_to_which_somebody_came(world: World) -> None:
-    course, stall = (announce(world, "2027-03-15 09:00", kind=kind) for kind in ("course", "stall"))
+def test_figures_include_both_boundary_days_and_only_attended_occasions(world: World) -> None:
+    course, stall = (announce_on_dates(world, "2027-03-15 09:00", kind=kind) for kind in ("course", "stall"))
     for starts, came in (("2027-02-28 23:59", 1), ("2027-03-01 00:00", 2), ("2027-03-31 23:59", 4), ("2027-04-01", 8)):
-        record(course, starts, came=came)
-    record(stall, "2027-03-20 09:00", came=1)
-    record(announce(world, "2027-03-15 09:00", place=world.yx), "2027-03-20 09:00", came=16)
+        record_past_occasion(course, starts, came=came)
+    record_past_occasion(stall, "2027-03-20 09:00", came=1)
+    record_past_occasion(announce_on_dates(world, "2027-03-15 09:00", place=world.yx), "2027-03-20 09:00", came=16)
 
     def ask(path: str) -> list[int | None]:
         return [
@@ -106,8 +114,8 @@ def test_figures_count_both_their_days_and_only_dates_to_which_somebody_came(wor
     assert [ask("BG/GH/"), ask("BG/")] == [[3, 7, 6], [4, 23, 22]]
 
 
-def test_who_counts_as_having_got_a_place(world: World) -> None:
-    course = announce(world, "2027-03-10 09:00", seats=PlaceSettings(5))
+def test_seat_request_outcome_depends_on_the_sign_up_state(world: World) -> None:
+    course = announce_on_dates(world, "2027-03-10 09:00", seats=PlaceSettings(5))
     outcome_by_state = {}
     for state, lost in [*((state, False) for state in SignUp.State.values), ("gone", True)]:
         SignUp.objects.all().delete()
@@ -132,9 +140,9 @@ def test_who_counts_as_having_got_a_place(world: World) -> None:
     }
 
 
-def test_the_calendar_runs_from_its_first_moment_up_to_its_last(world: World) -> None:
+def test_calendar_includes_the_start_of_its_period_and_excludes_the_end(world: World) -> None:
     starts = ("2027-03-09 23:00", "2027-03-10 00:00", "2027-03-19 23:00", "2027-03-20 00:00")
-    announce(world, *(when(start, 60) for start in starts), kind="lecture")
+    announce_on_dates(world, *(build_occasion_plan(start, 60) for start in starts), kind="lecture")
     occasions = calendar.list_occasions_between(moment("2027-03-10"), moment("2027-03-20"), now=moment(NOW))
 
     assert [occasion.starts for occasion in occasions] == [moment("2027-03-10 00:00"), moment("2027-03-19 23:00")]
@@ -142,17 +150,18 @@ def test_the_calendar_runs_from_its_first_moment_up_to_its_last(world: World) ->
 
 def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: World) -> None:
     starts = ("2027-03-03 06:00", "2027-03-10 06:00", "2027-03-17 06:00", "2027-03-24 06:00", "2027-04-01 06:00")
-    dates.cancel_activity_occasion(order=4, why="停电", **on(announce(world, *starts, kind="practice")))
+    practice = announce_on_dates(world, *starts, kind="practice")
+    dates.cancel_activity_occasion(order=4, why="停电", **build_action_arguments(practice))
 
-    def shown(now: str) -> list[tuple[object, int]]:
+    def list_calendar(now: str) -> list[tuple[object, int]]:
         return [
             (occasion.starts, occasion.times)
             for occasion in calendar.list_occasions_between(moment(NOW), moment("2027-05-01"), now=moment(now))
         ]
 
-    assert shown("2027-03-03 07:59") == [(moment(starts[0]), 3), (moment(starts[4]), 1)]
-    assert shown("2027-03-03 08:00")[0] == (moment(starts[1]), 3)
-    assert shown("2027-03-30 08:00")[0] == (moment(starts[2]), 3)
+    assert list_calendar("2027-03-03 07:59") == [(moment(starts[0]), 3), (moment(starts[4]), 1)]
+    assert list_calendar("2027-03-03 08:00")[0] == (moment(starts[1]), 3)
+    assert list_calendar("2027-03-30 08:00")[0] == (moment(starts[2]), 3)
 
 
 def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
@@ -162,32 +171,35 @@ def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
         ("丙", ("2027-03-20 09:00",), {"seats": PlaceSettings(5)}),
         ("丁", ("2027-03-11 09:00",), {"kind": "practice"}),
     ):
-        announce(world, *starts, words=ActivityDescription(title), **options)
+        announce_on_dates(world, *starts, words=ActivityDescription(title), **options)
 
-    def soon(now: str, until: str, most: int = 9) -> str:
+    def join_upcoming_titles(now: str, until: str, most: int = 9) -> str:
         return "".join(
             occasion.title
             for occasion in calendar.list_next_occasions(moment(now), moment(until), within="BG/GH/", most=most)
         )
 
-    def listed(now: str, *, over: bool = False) -> str:
+    def join_activity_titles(now: str, *, over: bool = False) -> str:
         return "".join(
             activity.title for activity in activities.list_visible_activities(world.worker, moment(now), over=over)
         )
 
-    assert [soon("2027-03-10 10:59", "2027-03-20 09:01"), soon("2027-03-10 11:00", "2027-03-20 09:00")] == [
-        "乙甲丙",
-        "甲乙",
-    ]
-    assert soon(NOW, "2027-04-01", most=2) == "乙甲"
-    assert [listed("2027-03-10 10:59"), listed("2027-03-10 11:00")] == ["丙乙甲丁", "丙甲乙丁"]
-    assert [listed(now, over=True) for now in ("2027-03-14 10:59", "2027-03-14 11:00")] == ["甲丁", "乙甲丁"]
+    assert join_upcoming_titles("2027-03-10 10:59", "2027-03-20 09:01") == "乙甲丙"
+    assert join_upcoming_titles("2027-03-10 11:00", "2027-03-20 09:00") == "甲乙"
+    assert join_upcoming_titles(NOW, "2027-04-01", most=2) == "乙甲"
+
+    assert join_activity_titles("2027-03-10 10:59") == "丙乙甲丁"
+    assert join_activity_titles("2027-03-10 11:00") == "丙甲乙丁"
+    assert join_activity_titles("2027-03-14 10:59", over=True) == "甲丁"
+    assert join_activity_titles("2027-03-14 11:00", over=True) == "乙甲丁"
 
 
-def test_names_go_five_years_after_the_last_date_and_the_sums_stay(world: World) -> None:
-    course = announce(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li)
+def test_names_are_deleted_five_years_after_the_last_occasion_and_totals_stay(world: World) -> None:
+    course = announce_on_dates(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li)
     category = retention.find_retention_category("culture.names")
-    attendance.record_attendance(order=1, came=[world.wang, "路过的人"], **on(course, "2027-03-10 12:00"))
+    attendance.record_attendance(
+        order=1, came=[world.wang, "路过的人"], **build_action_arguments(course, "2027-03-10 12:00")
+    )
     times = ("2033-03-10 11:00", "2033-03-10 11:01", "2033-03-10 11:02")
 
     assert [retention.delete_expired_batch(category, now=moment(now)) for now in times] == [0, 1, 0]

@@ -25,7 +25,7 @@ from mulin.core.records import retention
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.checks import Finding
 from mulin.core.refusals import Refusal
-from tests.apps.culture.activity_setup import NAMES, Class, at, neighbours, room
+from tests.apps.culture.activity_setup import NAMES, Class, add_neighbours, at_day_hour, get_or_create_room
 from tests.browsers import signed_in
 
 WANG = {"name": "王桂芳", "door": "3幢201", "phone": "00000001001"}
@@ -37,20 +37,20 @@ def worker(world):
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def scan(course, days=0, hour=9, **overrides) -> cardless.SignUpReceipt:
+def sign_up_cardless(course, days=0, hour=9, **overrides) -> cardless.SignUpReceipt:
     return cardless.sign_up_without_card(**STRANGER | overrides, **course.how(days, hour, ANONYMOUS))
 
 
-def flood(course, many, **overrides) -> None:
-    for name in NAMES[:many]:
-        scan(course, name=name, **overrides)
+def sign_up_many_cardless(course, count, **overrides) -> None:
+    for name in NAMES[:count]:
+        sign_up_cardless(course, name=name, **overrides)
 
 
-def states(course) -> list[str]:
+def list_sign_up_states(course) -> list[str]:
     return list(course.row.sign_ups.order_by("pk").values_list("state", flat=True))
 
 
-def answer(course, world, *answers, days=0, hour=10) -> None:
+def review_sign_ups(course, world, *answers, days=0, hour=10) -> None:
     unchecked_sign_ups = course.row.sign_ups.filter(unchecked=True).order_by("pk")
     answers_by_uuid = {
         sign_up.uuid: decision for sign_up, decision in zip(unchecked_sign_ups, answers, strict=False) if decision
@@ -60,25 +60,25 @@ def answer(course, world, *answers, days=0, hour=10) -> None:
     )
 
 
-def tasks(world, now, *names) -> list[str]:
+def filter_open_task_kinds(world, now, *names) -> list[str]:
     return [name for name in names if list(records_tasks.list_open_tasks(world.worker, now=now, only=name))]
 
 
-def read_main(response) -> str:
-    return " ".join(lxml.html.fromstring(response.text).xpath("//main")[0].text_content().split())
+def read_main_text(response) -> str:
+    main = lxml.html.fromstring(response.text).xpath("//main")[0]
+    return " ".join(main.text_content().split())
 
 
 def read_form(response, action="") -> dict:
-    return dict(
-        lxml.html.fromstring(response.text).xpath(f"//main//form[contains(@action, '{action}')]")[0].form_values()
-    )
+    forms = lxml.html.fromstring(response.text).xpath(f"//main//form[contains(@action, '{action}')]")
+    return dict(forms[0].form_values())
 
 
 def find_faults() -> list[Finding]:
     return [outcome for outcome in checks._verify_activities() if isinstance(outcome, Finding)]
 
 
-def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
+def test_receipt_from_the_public_page_opens_on_another_phone(world):
     course = Class(world.gh, seats=20)
     phone = Client()
     other_phone = Client()
@@ -88,7 +88,7 @@ def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
 
     receipt = phone.post(f"/activities/{course.number}/join/", read_form(page, "join") | WANG, follow=True)
     sign_up = SignUp.objects.get()
-    secret = re.search(r"查询码 (\w{4}-\w{4})", read_main(receipt))[1]
+    secret = re.search(r"查询码 (\w{4}-\w{4})", read_main_text(receipt))[1]
     assert (sign_up.state, sign_up.person.guest, sign_up.door, sign_up.unchecked) == ("entered", True, "3幢201", True)
     assert (sign_up.code in receipt.text, "no-store" in receipt["Cache-Control"]) == (True, True)
 
@@ -111,44 +111,45 @@ def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(worl
     course.sign(world.wang)
 
     for form_values in (WANG, WANG, WANG | {"door": "9幢909"}, STRANGER):
-        text = read_main(Client().post(f"/activities/{course.number}/join/", form_values, follow=True))
+        response = Client().post(f"/activities/{course.number}/join/", form_values, follow=True)
+        text = read_main_text(response)
         distinct_pages.add(re.sub(r"报名号 \d{4}|\w{4}-\w{4}", "", text).replace(form_values["name"], ""))
 
     assert (len(distinct_pages), SignUp.objects.filter(person=world.wang).count(), SignUp.objects.count()) == (1, 1, 5)
 
 
-def test_a_typed_name_does_not_keep_the_resident_off_the_list_or_cost_her_the_place(world):
+def test_cardless_sign_up_in_a_residents_name_does_not_block_or_cancel_their_own(world):
     course = Class(world.gh, seats=20)
-    receipt = scan(course, **WANG)
+    receipt = sign_up_cardless(course, **WANG)
     (own_code,) = course.sign(world.wang)
-    answer(course, world, world.wang)
+    review_sign_ups(course, world, world.wang)
     cardless.cancel_sign_up_by_receipt(receipt=receipt, **course.how(by=ANONYMOUS))
 
-    assert (states(course), own_code != receipt.code) == (["double", "entered"], True)
+    assert (list_sign_up_states(course), own_code != receipt.code) == (["double", "entered"], True)
 
 
-def test_a_second_press_is_one_sign_up_and_the_same_form_with_another_name_is_two(world):
+def test_repeated_submission_is_one_sign_up_and_another_name_makes_two(world):
     course = Class(world.gh, seats=20)
-    first, repeated, husband = (scan(course, key="k", name=name) for name in ("马兰", "马兰", "马建国"))
+    first, repeated, husband = (sign_up_cardless(course, key="k", name=name) for name in ("马兰", "马兰", "马建国"))
 
     assert (first == repeated, first.secret == husband.secret, SignUp.objects.count()) == (True, False, 2)
 
 
 @pytest.mark.parametrize(
-    "wrong", [{"name": " "}, {"name": "名" * 41}, {"door": ""}, {"phone": "12"}, {"door": "3\x00"}]
+    "mistake", [{"name": " "}, {"name": "名" * 41}, {"door": ""}, {"phone": "12"}, {"door": "3\x00"}]
 )
-def test_a_mistake_keeps_what_was_typed(world, wrong):
-    page = Client().post(f"/activities/{Class(world.gh).number}/join/", STRANGER | wrong)
+def test_a_mistake_keeps_what_was_typed(world, mistake):
+    page = Client().post(f"/activities/{Class(world.gh).number}/join/", STRANGER | mistake)
     assert (page.status_code, Person.with_guests.filter(guest=True).count()) == (422, 0)
-    assert all(read_form(page)[name] == typed for name, typed in STRANGER.items() if name not in wrong)
+    assert all(read_form(page)[name] == typed for name, typed in STRANGER.items() if name not in mistake)
 
 
-def test_guessing_secrets_and_signing_up_in_masses_are_stopped(world, monkeypatch):
+def test_secret_guessing_and_mass_sign_ups_are_rate_limited(world, monkeypatch):
     monkeypatch.setattr("mulin.apps.culture.views.cardless.SIGN_UPS_AN_HOUR", 2)
     course = Class(world.gh)
     phone = Client()
     url = f"/activities/{course.number}/"
-    receipt = scan(course)
+    receipt = sign_up_cardless(course)
 
     assert [phone.post(f"{url}join/", STRANGER).status_code for _ in range(3)] == [302, 302, 422]
     for _ in range(10):
@@ -157,51 +158,54 @@ def test_guessing_secrets_and_signing_up_in_masses_are_stopped(world, monkeypatc
 
     monkeypatch.setattr(cardless, "MOST_UNCHECKED", 3)
     with pytest.raises(Refusal, match="报名较多"):
-        scan(course)
+        sign_up_cardless(course)
 
 
 def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     course = Class(world.gh, seats=9, kept=1)
-    flood(course, 12)
+    sign_up_many_cardless(course, 12)
     course.sign(world.wang, world.li)
     course.draw()
 
-    assert states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
+    assert list_sign_up_states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
     assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (4, [])
 
 
 def test_unchecked_sign_ups_cannot_fill_a_room(world):
-    course = Class(world.gh, room=room("小教室", 4))
+    course = Class(world.gh, room=get_or_create_room("小教室", 4))
     type(course.row).objects.update(places=None, stage="fits")  # as a room that got its seats later
-    flood(course, 6)
+    sign_up_many_cardless(course, 6)
     course.sign(world.wang, world.li)
 
-    assert states(course) == ["in"] + ["pending"] * 5 + ["in"] * 2
+    assert list_sign_up_states(course) == ["in"] + ["pending"] * 5 + ["in"] * 2
 
-    answer(course, world, None, "guest", "guest")
-    assert states(course)[:4] == ["in", "in", "full", "pending"]
+    review_sign_ups(course, world, None, "guest", "guest")
+    assert list_sign_up_states(course)[:4] == ["in", "in", "full", "pending"]
 
 
-def test_the_next_pending_one_counts_when_an_unchecked_one_leaves(world):
+def test_next_pending_sign_up_counts_when_an_unchecked_one_is_cancelled(world):
     course = Class(world.gh, seats=4)
-    first, second, _third = (scan(course, name=name) for name in NAMES[:3])
+    first, second, _third = (sign_up_cardless(course, name=name) for name in NAMES[:3])
     cardless.cancel_sign_up_by_receipt(receipt=second, **course.how(by=ANONYMOUS))
 
-    assert states(course) == ["entered", "gone", "pending"]
+    assert list_sign_up_states(course) == ["entered", "gone", "pending"]
 
     cardless.cancel_sign_up_by_receipt(receipt=first, **course.how(by=ANONYMOUS))
-    assert states(course) == ["gone", "gone", "entered"]
+    assert list_sign_up_states(course) == ["gone", "gone", "entered"]
 
 
-def test_who_is_confirmed_on_the_closing_day_joins_the_draw_and_a_latecomer_does_not(world):
+def test_sign_up_confirmed_on_the_closing_day_joins_the_draw_and_a_late_one_does_not(world):
     course = Class(world.gh, seats=2)
-    flood(course, 3)
+    sign_up_many_cardless(course, 3)
     course.close()
-    scan(course, days=1, hour=18)
-    answer(course, world, *["guest"] * 4, days=1, hour=20)
+    sign_up_cardless(course, days=1, hour=18)
+    review_sign_ups(course, world, *["guest"] * 4, days=1, hour=20)
     course.draw()
 
-    assert (sorted(states(course)[:3]), states(course)[3]) == (["in", "in", "waiting"], "waiting")
+    assert (sorted(list_sign_up_states(course)[:3]), list_sign_up_states(course)[3]) == (
+        ["in", "in", "waiting"],
+        "waiting",
+    )
     assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (3, [])
 
 
@@ -209,27 +213,27 @@ def test_the_receipt_accepts_an_offered_place(world):
     course = Class(world.gh, seats=2)
     phone = Client()
     codes = course.sign(world.wang, world.li)
-    receipt = scan(course.close(), days=1, hour=18)
+    receipt = sign_up_cardless(course.close(), days=1, hour=18)
     url = f"/activities/{course.number}/receipt/"
     sign_ups.cancel_sign_up(code=codes[0], **course.how(2))
 
-    with time_machine.travel(at(2, 10)):
+    with time_machine.travel(at_day_hour(2, 10)):
         assert "确认参加" in phone.post(url, receipt._asdict(), follow=True).text
         phone.post(url, {"do": "accept", "code": receipt.code})
 
-    assert states(course) == ["gone", "in", "in"]
+    assert list_sign_up_states(course) == ["gone", "in", "in"]
 
 
-def test_one_press_confirms_only_where_name_door_and_telephone_agree(world, worker):
+def test_bulk_review_confirms_only_where_name_door_and_phone_match(world, worker):
     course = Class(world.gh, seats=20)
-    (resident_without_phone,) = neighbours(world.door, 1)
-    scan(course, **WANG)
-    scan(course, name="李志强", door="3幢202")
-    scan(course, name="李志强", door="3幢201", phone=WANG["phone"])
-    scan(course, name=resident_without_phone.name, door="3幢201")
-    scan(course)
+    (resident_without_phone,) = add_neighbours(world.door, 1)
+    sign_up_cardless(course, **WANG)
+    sign_up_cardless(course, name="李志强", door="3幢202")
+    sign_up_cardless(course, name="李志强", door="3幢201", phone=WANG["phone"])
+    sign_up_cardless(course, name=resident_without_phone.name, door="3幢201")
+    sign_up_cardless(course)
 
-    assert tasks(world, at(0, 10), "culture.check", "people.guest") == ["culture.check"]
+    assert filter_open_task_kinds(world, at_day_hour(0, 10), "culture.check", "people.guest") == ["culture.check"]
 
     url = f"/desk/activities/{course.number}/sign-ups/check/"
     worker.post(url, read_form(worker.get(url)))
@@ -247,29 +251,30 @@ def test_one_press_confirms_only_where_name_door_and_telephone_agree(world, work
     assert [sign_up.unchecked for sign_up in course_sign_ups.all()] == [False, True, True, True, False]
 
     stale_form = read_form(worker.get(url))
-    scan(course, name="后来的")
+    sign_up_cardless(course, name="后来的")
     worker.post(url, stale_form | {f"who{course_sign_ups[1].code}": world.li.uuid, "rest": "decline"})
-    assert states(course) == ["entered", "entered", "declined", "declined", "entered", "entered"]
+    assert list_sign_up_states(course) == ["entered", "entered", "declined", "declined", "entered", "entered"]
     assert course_sign_ups[1].person == world.li
     assert signed_in("yx-worker", "worker", world.yx).get(url).status_code == 404
 
 
-def test_a_wrong_confirmation_can_be_taken_apart(world):
+def test_wrong_confirmation_can_be_undone_by_unmerging(world):
     course = Class(world.gh, seats=20)
-    scan(course)
-    answer(course, world, world.wang)
-    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(0, 11))
+    sign_up_cardless(course)
+    review_sign_ups(course, world, world.wang)
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(0, 11))
 
     assert (SignUp.objects.get().person.name, SignUp.objects.get().is_resident) == ("马兰", False)
 
 
 def test_a_guest_who_signs_up_twice_is_listed_once(world):
     course = Class(world.gh, seats=20)
-    scan(course), scan(course)
-    answer(course, world, "guest", "guest")
+    sign_up_cardless(course)
+    sign_up_cardless(course)
+    review_sign_ups(course, world, "guest", "guest")
 
-    assert (states(course), Person.with_guests.filter(guest=True).count()) == (["entered", "double"], 1)
-    assert tasks(world, at(0, 11), "culture.check") == []
+    assert (list_sign_up_states(course), Person.with_guests.filter(guest=True).count()) == (["entered", "double"], 1)
+    assert filter_open_task_kinds(world, at_day_hour(0, 11), "culture.check") == []
 
 
 def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
@@ -281,22 +286,22 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
         assert expected_text in phone.post(f"/activities/{festival.number}/help/", form | form_values, follow=True).text
 
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.how())
-    answer(stall, world, world.wang, "guest")
+    review_sign_ups(stall, world, world.wang, "guest")
 
-    assert states(stall) == ["in", "full", "in"]
+    assert list_sign_up_states(stall) == ["in", "full", "in"]
 
 
 def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
-    (leader,) = neighbours(world.door, 1)
+    (leader,) = add_neighbours(world.door, 1)
     course = Class(world.gh, kind="shift", helpers=4, leader=leader)
-    scan(course, order=1, **WANG)
+    sign_up_cardless(course, order=1, **WANG)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll(list(SignUp.objects.all()), signed=True)
 
-    assert tasks(world, at(3, 13), "culture.check", "culture.hours") == ["culture.check"]
+    assert filter_open_task_kinds(world, at_day_hour(3, 13), "culture.check", "culture.hours") == ["culture.check"]
 
-    answer(course, world, world.wang, days=3, hour=13)
-    assert tasks(world, at(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
+    review_sign_ups(course, world, world.wang, days=3, hour=13)
+    assert filter_open_task_kinds(world, at_day_hour(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
 
     attendance.confirm_helper_shifts(order=1, **course.how(3, 14, world.worker))
     assert Presence.objects.get(person=world.wang).confirmer
@@ -305,8 +310,8 @@ def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
 def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
     course = Class(world.gh, seats=20, helpers=2)
     course.sign(world.wang)
-    scan(course)
-    scan(course, order=1, name="帮手甲")
+    sign_up_cardless(course)
+    sign_up_cardless(course, order=1, name="帮手甲")
 
     def export(name) -> list[list[str]]:
         lines = worker.get(f"/desk/activities/{course.number}/{name}/", {"save": "csv"}).text.splitlines()
@@ -315,11 +320,9 @@ def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
     assert export("sign-ups")[0] == ["门牌", "电话", "核对情况"]
 
     wang_row, guest_row = export("sign-ups")[1:]
-    assert (wang_row[0].endswith("201"), wang_row[1:], guest_row) == (
-        True,
-        ["00000001001", ""],
-        ["河西村", "00000002002", "未核对"],
-    )
+    assert wang_row[0].endswith("201")
+    assert wang_row[1:] == ["00000001001", ""]
+    assert guest_row == ["河西村", "00000002002", "未核对"]
     assert export("helpers")[1:] == [guest_row]
     assert len(set(Look.objects.filter(field="contact").values_list("subject", flat=True))) == 3
 
@@ -329,7 +332,7 @@ def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
 
 def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
     course = Class(world.gh, seats=1)
-    receipt = scan(course)
+    receipt = sign_up_cardless(course)
     guest = SignUp.objects.get().person
     consent = Consent.objects.get()
 
@@ -338,15 +341,15 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
         "河西村" in str(line) for store in personal_data.list_personal_data_stores() for line in store.lines(guest)
     )
 
-    erase_person(person=guest, by=SYSTEM, now=at(0, 10))
+    erase_person(person=guest, by=SYSTEM, now=at_day_hour(0, 10))
     assert list(SignUp.objects.values_list("name", "door", "state")) == [("", "", "gone")]
     assert (cardless.find_sign_up_by_receipt(course.number, receipt), Consent.objects.count()) == (None, 0)
 
 
-def test_retention_takes_the_door_with_the_guest(world):
-    scan(Class(world.gh))
+def test_retention_deletes_the_door_together_with_the_guest(world):
+    sign_up_cardless(Class(world.gh))
     guest_category = next(category for category in retention.list_data_categories() if category.name == "people.guests")
-    later = at(740)
+    later = at_day_hour(740)
     guest_category.remove(list(guest_category.due(later, guest_category.days)), later)
 
     assert list(SignUp.objects.values_list("person", "name", "door", "secret_mac")) == [(None, "", "", "")]

@@ -15,8 +15,8 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks, retention, tasks
 from mulin.operations.tick import run_minute_tick
-from tests.apps.culture.activity_setup import Class, at, neighbours
-from tests.apps.sharing.station_setup import with_card
+from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour
+from tests.apps.sharing.station_setup import sign_in_with_card
 from tests.browsers import signed_in
 
 PHONE = "13800001234"
@@ -32,15 +32,15 @@ def course(world):
     return Class(world.gh)
 
 
-def come(client, course, **form_values):
+def post_sign_up(client, course, **form_values):
     return client.post(f"/activities/{course.number}/", {"do": "come", **form_values}, follow=True)
 
 
-def listed(course):
+def list_admitted(course):
     return [(sign_up.who, sign_up.person.guest, sign_up.person.phone) for sign_up in course.standing("in")]
 
 
-def asked(world):
+def list_guest_task_urls(world):
     return [task.url for task in tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")]
 
 
@@ -55,16 +55,16 @@ def asked(world):
     ],
 )
 def test_a_name_with_a_telephone_is_a_guest_who_is_known_the_next_time(world, desk, course, typed):
-    assert come(desk, course, **typed).status_code == 200
-    assert listed(course) == [("马兰", True, PHONE)]
+    assert post_sign_up(desk, course, **typed).status_code == 200
+    assert list_admitted(course) == [("马兰", True, PHONE)]
 
     second_course = Class(world.gh)
-    come(desk, second_course, who="马兰")
+    post_sign_up(desk, second_course, who="马兰")
     assert second_course.standing("in")[0].person == guests.list_guests().get()
-    assert "已在名单中" in come(desk, course, **typed).text
+    assert "已在名单中" in post_sign_up(desk, course, **typed).text
 
 
-def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
+def test_guest_is_notified_of_an_offered_place_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
     (first_code,) = course.sign(world.wang)
     course.close()
@@ -77,60 +77,67 @@ def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
 
 
 def test_a_teacher_from_outside_leads_a_course(world, desk):
-    plan = {"kind": "course", "title": "学剪纸", "place": "BG/GH/", "day": str(at(9, 12).date()), "spot": "东门"}
+    plan = {
+        "kind": "course",
+        "title": "学剪纸",
+        "place": "BG/GH/",
+        "day": str(at_day_hour(9, 12).date()),
+        "spot": "东门",
+    }
     desk.post("/desk/activities/new/", plan | {"starts": "09:00", "ends": "10:00", "leader": f"方老师 {PHONE}"})
     activity = Activity.objects.get()
 
     assert (activity.leader.name, activity.leader.guest) == ("方老师", True)
     assert PHONE in desk.post(f"/desk/people/{activity.leader.uuid}/call/").text
 
-    dates.cancel_activity_occasion(number=activity.number, order=1, why="下雨", by=world.worker, now=at(1))
+    dates.cancel_activity_occasion(number=activity.number, order=1, why="下雨", by=world.worker, now=at_day_hour(1))
     assert Notification.objects.get().person == activity.leader
 
 
-def test_whoever_a_neighbour_names_is_that_resident_and_hears_of_it(world, desk, course):
-    (neighbour,) = neighbours(world.gh, 1)
-    page = come(with_card(world.wang), course, others=f"{neighbour.name}\n马兰，{PHONE}").text
+def test_resident_named_by_a_neighbour_is_signed_up_and_notified(world, desk, course):
+    (neighbour,) = add_neighbours(world.gh, 1)
+    page = post_sign_up(sign_in_with_card(world.wang), course, others=f"{neighbour.name}\n马兰，{PHONE}").text
 
     assert [sign_up.person for sign_up in course.standing("in")] == [world.wang, neighbour, guests.list_guests().get()]
     assert [neighbour.name in page, "马兰" in page, "（无居民档案）" in page] == [True, True, False]
     assert "已为您报名" in Notification.objects.get(person=neighbour).text
-    assert "已在名单中" in come(desk, course, who=neighbour.name).text
+    assert "已在名单中" in post_sign_up(desk, course, who=neighbour.name).text
 
 
 def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, desk, course):
     namesake_at_door, _other_namesake = (
-        add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh)
+        add_person(name="陈秀英", place=home, by=SYSTEM, now=at_day_hour(-9)) for home in (world.door, world.gh)
     )
     # Otherwise she would be found as a member of Wang's household.
     Person.objects.filter(pk=namesake_at_door.pk).update(household=None)
     other_course = Class(world.gh)
-    phone = with_card(world.wang)
-    come(phone, other_course, others=f"陈秀英 {world.door.name}")
+    phone = sign_in_with_card(world.wang)
+    post_sign_up(phone, other_course, others=f"陈秀英 {world.door.name}")
 
     assert other_course.standing("in")[1].person == namesake_at_door
-    assert come(phone, course, others="陈秀英").status_code == 200
+    assert post_sign_up(phone, course, others="陈秀英").status_code == 200
 
     guest = guests.list_guests().get()
-    assert asked(world) == [f"/desk/people/{guest.uuid}/"]
-    assert f"/desk/people/{namesake_at_door.uuid}/same/?other={guest.uuid}" in desk.get(asked(world)[0]).text
-
+    assert list_guest_task_urls(world) == [f"/desk/people/{guest.uuid}/"]
     assert (
-        desk.post(f"/desk/people/{guest.uuid}/same/", {"other": namesake_at_door.uuid})["Location"]
-        == f"/desk/people/{namesake_at_door.uuid}/"
+        f"/desk/people/{namesake_at_door.uuid}/same/?other={guest.uuid}"
+        in desk.get(list_guest_task_urls(world)[0]).text
     )
-    assert (course.standing("in")[1].person, asked(world)) == (namesake_at_door, [])
+
+    response = desk.post(f"/desk/people/{guest.uuid}/same/", {"other": namesake_at_door.uuid})
+    assert response["Location"] == f"/desk/people/{namesake_at_door.uuid}/"
+    assert (course.standing("in")[1].person, list_guest_task_urls(world)) == (namesake_at_door, [])
 
 
 def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers(world, desk, course):
     namesake_at_door, _other_namesake = (
-        add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh)
+        add_person(name="陈秀英", place=home, by=SYSTEM, now=at_day_hour(-9)) for home in (world.door, world.gh)
     )
     course.sign([world.wang, "陈秀英"])
 
-    assert "是同一人" in come(desk, course, who=f"陈秀英 {world.door.name}").text
+    assert "是同一人" in post_sign_up(desk, course, who=f"陈秀英 {world.door.name}").text
 
-    come(desk, course, who=f"陈秀英 {world.door.name}", same="on")
+    post_sign_up(desk, course, who=f"陈秀英 {world.door.name}", same="on")
     assert ([sign_up.person for sign_up in course.standing("in")], guests.list_guests().count()) == (
         [world.wang, namesake_at_door],
         0,
@@ -139,11 +146,11 @@ def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers
 
 def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, desk, course):
     (code,) = course.sign(world.wang)
-    legacy_fields = {"activity": course.row, "code": code, "first": False, "state": "in", "signed_at": at(0)}
+    legacy_fields = {"activity": course.row, "code": code, "first": False, "state": "in", "signed_at": at_day_hour(0)}
     SignUp.objects.bulk_create(SignUp(name=name, **legacy_fields) for name in ("李志强", "马兰"))
-    come(desk, course, who="李志强")
+    post_sign_up(desk, course, who="李志强")
     for _twice in range(2):
-        run_minute_tick(at(0, 12))
+        run_minute_tick(at_day_hour(0, 12))
 
     assert [sign_up.person for sign_up in course.standing("in")] == [world.wang, world.li, guests.list_guests().get()]
 
@@ -153,8 +160,8 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     guest = guests.list_guests().get()
     course.roll(course.standing("in"))
     (certificate,) = attendance.issue_course_certificates(**course.how(4))
-    resident = add_person(name="马兰", place=world.door, by=world.worker, now=at(5))
-    merged_person = merge_people(keep=guest, other=resident, by=world.worker, now=at(5))
+    resident = add_person(name="马兰", place=world.door, by=world.worker, now=at_day_hour(5))
+    merged_person = merge_people(keep=guest, other=resident, by=world.worker, now=at_day_hour(5))
     certificate.refresh_from_db()
 
     assert (merged_person, merged_person.place, merged_person.phone, certificate.person) == (
@@ -165,7 +172,7 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     )
     assert not list(checks.run_integrity_checks())
 
-    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(6))
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(6))
     assert (guests.list_guests().get(), Presence.objects.get().person) == (guest, guest)
     assert not list(checks.run_integrity_checks())
 
@@ -174,7 +181,7 @@ def test_a_guest_is_forgotten_two_years_after_her_last_activity(world):
     Class(world.gh).sign(GuestDetails("马兰", PHONE))
     Class(world.gh, day=100).sign(GuestDetails("马兰", PHONE))
 
-    assert dict(retention.delete_all_expired(now=at(833)))["people.guests"] == 0
-    assert dict(retention.delete_all_expired(now=at(836)))["people.guests"] == 1
+    assert dict(retention.delete_all_expired(now=at_day_hour(833)))["people.guests"] == 0
+    assert dict(retention.delete_all_expired(now=at_day_hour(836)))["people.guests"] == 1
     assert not Person.records.filter(name="马兰").exists()
     assert list(SignUp.objects.values_list("person", "name")) == [(None, "")] * 2

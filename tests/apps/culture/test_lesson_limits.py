@@ -9,7 +9,7 @@ import pytest
 
 from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Upload
-from tests.apps.culture.fixed_dates import NOW, due_days
+from tests.apps.culture.fixed_dates import NOW, list_task_due_days
 from tests.boundary_values import moment, refusal_of
 from tests.world import World
 
@@ -23,7 +23,7 @@ def number(world: World) -> str:
     ).number
 
 
-def begin_upload(world: World, number: str, size: int) -> str:
+def try_begin_upload(world: World, number: str, size: int) -> str:
     chunk = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
     return refusal_of(recording_uploads.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **chunk)
 
@@ -34,16 +34,16 @@ def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
     disk = SimpleNamespace(free=13 * GB)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
 
-    assert begin_upload(world, number, 0) == "文件为空。"
-    assert begin_upload(world, number, 4 * GB + 1) == "文件不能超过 4 GB，请拆分为多个课时。"
-    assert begin_upload(world, number, 4 * GB) == "磁盘空间不足，请联系系统管理员。"
+    assert try_begin_upload(world, number, 0) == "文件为空。"
+    assert try_begin_upload(world, number, 4 * GB + 1) == "文件不能超过 4 GB，请拆分为多个课时。"
+    assert try_begin_upload(world, number, 4 * GB) == "磁盘空间不足，请联系系统管理员。"
 
     disk.free += 1
-    assert begin_upload(world, number, 4 * GB) == ""
+    assert try_begin_upload(world, number, 4 * GB) == ""
 
 
 def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) -> None:
-    begin_upload(world, number, 9999)
+    try_begin_upload(world, number, 9999)
     for now, expected_count in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
         recording_uploads.sweep_recordings(now=moment(now))
         assert Upload.objects.count() == expected_count
@@ -51,4 +51,4 @@ def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) 
 
 def test_a_lesson_is_reviewed_within_three_days(world: World, number: str) -> None:
     lessons.submit_lesson_for_review(number=number, by=world.worker, now=moment("2027-03-02 07:00"))
-    assert due_days(world, "culture.review", "2027-03-02 08:00") == ["2027-03-05"]
+    assert list_task_due_days(world, "culture.review", "2027-03-02 08:00") == ["2027-03-05"]

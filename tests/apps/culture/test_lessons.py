@@ -27,26 +27,32 @@ from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later, photo
+from tests.world import NOON, World, build_jpeg, build_world, later
 
 MP3 = b"ID3" + bytes(range(256)) * 400
-WHERE = b"+31.2304+121.4737"
+GPS_LOCATION = b"+31.2304+121.4737"
 
 
-def box(name: bytes, *contents: bytes) -> bytes:
+def build_box(name: bytes, *contents: bytes) -> bytes:
     return (8 + sum(map(len, contents))).to_bytes(4) + name + b"".join(contents)
 
 
-def mp4(codec: bytes) -> bytes:
+def build_mp4(codec: bytes) -> bytes:
     """Build a minimal MP4 file as a phone writes it, with the index (`moov`) last."""
-    table = box(b"minf", box(b"hdlr", bytes(8), b"alis"), box(b"stbl", box(b"stsd", bytes(12), codec)))
-    track = box(b"trak", box(b"mdia", box(b"hdlr", bytes(8), b"vide"), table))
-    return box(b"ftyp", b"qt  ") + box(b"mdat", bytes(5000)) + box(b"moov", track, box(b"udta", WHERE))
+    table = build_box(
+        b"minf", build_box(b"hdlr", bytes(8), b"alis"), build_box(b"stbl", build_box(b"stsd", bytes(12), codec))
+    )
+    track = build_box(b"trak", build_box(b"mdia", build_box(b"hdlr", bytes(8), b"vide"), table))
+    return (
+        build_box(b"ftyp", b"qt  ")
+        + build_box(b"mdat", bytes(5000))
+        + build_box(b"moov", track, build_box(b"udta", GPS_LOCATION))
+    )
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -60,7 +66,7 @@ def bare(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
 
 
-def work() -> int:
+def run_all_jobs() -> int:
     job_count = 0
     while job := run_next_job(timezone.now):
         assert job.state == "done", job.failure
@@ -68,21 +74,21 @@ def work() -> int:
     return job_count
 
 
-def uploaded(world: World, number: str, data: bytes) -> Lesson:
+def upload_recording(world: World, number: str, content: bytes) -> Lesson:
     recording_uploads.receive_upload_chunk(
-        number=number, size=len(data), mark="m", offset=0, data=[data], by=world.worker, now=NOON
+        number=number, size=len(content), mark="m", offset=0, data=[content], by=world.worker, now=NOON
     )
-    work()
+    run_all_jobs()
     return Lesson.objects.get()
 
 
-def publish(world: World, number: str) -> None:
+def publish_lesson(world: World, number: str) -> None:
     lessons.submit_lesson_for_review(number=number, shown=[world.wang], by=world.worker, now=NOON)
     lessons.publish_lesson(number=number, by=world.clerk, now=NOON)
 
 
 @pytest.mark.usefixtures("bare")
-def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None:
+def test_interrupted_upload_resumes_at_its_offset(world: World, number: str) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
 
     def send(offset: int, until: int, mark: str = "a") -> int:
@@ -97,39 +103,39 @@ def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None
         lessons.submit_lesson_for_review(number=number, by=world.worker, now=NOON)
 
     assert [send(1000, len(MP3)), send(1000, len(MP3))] == [len(MP3)] * 2
-    assert work() == 1
+    assert run_all_jobs() == 1
     assert (recording_storage.get_recordings_folder() / Lesson.objects.get().sound).read_bytes() == MP3
 
 
 @pytest.mark.usefixtures("bare")
 def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: str) -> None:
-    assert "兼容性最佳" in uploaded(world, number, mp4(b"hvc1")).get_problem_display()
+    assert "兼容性最佳" in upload_recording(world, number, build_mp4(b"hvc1")).get_problem_display()
     assert "culture.mend" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
-    assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
+    assert upload_recording(world, number, build_mp4(b"avc1")[:3000]).problem == "broken"
 
     with pytest.raises(Refusal, match="请选择录像或录音文件"):
-        uploaded(world, number, photo())
+        upload_recording(world, number, build_jpeg())
 
-    lesson = uploaded(world, number, mp4(b"avc1"))
+    lesson = upload_recording(world, number, build_mp4(b"avc1"))
     stored_film = (recording_storage.get_recordings_folder() / lesson.film).read_bytes()
-    assert (lesson.problem, len(stored_film), WHERE in stored_film) == ("", len(mp4(b"avc1")), False)
+    assert (lesson.problem, len(stored_film), GPS_LOCATION in stored_film) == ("", len(build_mp4(b"avc1")), False)
     assert recordings.read_mp4_codecs(io.BytesIO(stored_film)).film == {b"avc1"}
 
 
 @pytest.mark.usefixtures("bare")
-def test_without_a_proxy_there_is_text_and_sound_in_slices(
+def test_without_a_proxy_only_text_and_ranged_audio_are_served(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     gc.collect()  # an unread download from the all-URLs test may still hold the semaphore
     monkeypatch.setattr("mulin.apps.culture.views.lessons._downloads", threading.BoundedSemaphore(1))
-    uploaded(world, number, mp4(b"avc1"))
-    uploaded(world, number, MP3)
+    upload_recording(world, number, build_mp4(b"avc1"))
+    upload_recording(world, number, MP3)
     reader = Client()
     url = f"/lessons/{number}/"
 
     assert reader.get(f"{url}sound/").status_code == 404
 
-    publish(world, number)
+    publish_lesson(world, number)
     assert "<audio" in reader.get(url).text
     assert "<video" not in reader.get(url).text
     assert reader.get(f"{url}film/").status_code == 404
@@ -152,21 +158,22 @@ def test_without_a_proxy_there_is_text_and_sound_in_slices(
 def test_the_proxy_has_only_what_is_published(
     world: World, number: str, settings: Any, tmp_path: Path, django_capture_on_commit_callbacks: Any
 ) -> None:
-    (public_folder := tmp_path / "public").mkdir()
+    public_folder = tmp_path / "public"
+    public_folder.mkdir()
     settings.MULIN_FILMS = str(public_folder)
-    film = uploaded(world, number, mp4(b"avc1")).film
+    film = upload_recording(world, number, build_mp4(b"avc1")).film
     recording_uploads.sweep_recordings(now=NOON)
 
-    assert (work(), list(public_folder.iterdir())) == (0, [])
+    assert (run_all_jobs(), list(public_folder.iterdir())) == (0, [])
 
-    publish(world, number)
-    work()
+    publish_lesson(world, number)
+    run_all_jobs()
     assert (public_folder / film).stat().st_mode & 0o777 == 0o644
     assert f'src="/films/{film}"' in Client().get(f"/lessons/{number}/").text
 
     (public_folder / film).unlink()  # as after a restore
     recording_uploads.sweep_recordings(now=NOON)
-    work()
+    run_all_jobs()
     assert (public_folder / film).exists()
 
     with django_capture_on_commit_callbacks(execute=True):
@@ -180,7 +187,7 @@ def test_the_proxy_has_only_what_is_published(
     assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
 
-def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, number: str) -> None:
+def test_author_cannot_publish_own_lesson_and_unfinished_uploads_are_deleted(world: World, number: str) -> None:
     recording_uploads.receive_upload_chunk(
         number=number, size=9999, mark="m", offset=0, data=[b"ID3"], by=world.clerk, now=NOON
     )
@@ -192,7 +199,7 @@ def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, nu
     assert not list(recording_storage.get_recordings_folder().iterdir())
 
     with pytest.raises(Refusal, match="您参与过"):
-        publish(world, number)
+        publish_lesson(world, number)
 
 
 @pytest.mark.once
@@ -204,10 +211,11 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     monkeypatch.setattr(ffmpeg, "SEGMENT_SECONDS", 1)
     source = tmp_path / "phone.mov"
     source_options = (
-        f"-f lavfi -i color=s=540x960:r=5:d=1.6 -f lavfi -i sine=d=2 -c:v mpeg4 -metadata location={WHERE.decode()}"
+        "-f lavfi -i color=s=540x960:r=5:d=1.6 -f lavfi -i sine=d=2 -c:v mpeg4 "
+        f"-metadata location={GPS_LOCATION.decode()}"
     )
     subprocess.run(["ffmpeg", "-v", "error", *source_options.split(), source], check=True)
-    lesson = uploaded(world, number, source.read_bytes())
+    lesson = upload_recording(world, number, source.read_bytes())
     film = recording_storage.get_recordings_folder() / lesson.film
     probe_output = subprocess.check_output(["ffprobe", "-v", "error", "-show_streams", "-of", "json", film])
     picture, sound = json.loads(probe_output)["streams"]
@@ -217,14 +225,12 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
 
     film_bytes = film.read_bytes()
     assert film_bytes.index(b"moov") < film_bytes.index(b"mdat")
-    assert WHERE not in film_bytes
+    assert GPS_LOCATION not in film_bytes
 
-    assert (
-        recordings.detect_container_format((recording_storage.get_recordings_folder() / lesson.sound).read_bytes())
-        == recordings.MP3
-    )
+    sound_path = recording_storage.get_recordings_folder() / lesson.sound
+    assert recordings.detect_container_format(sound_path.read_bytes()) == recordings.MP3
 
-    assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
+    assert upload_recording(world, number, build_mp4(b"avc1")[:3000]).problem == "broken"
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])

@@ -16,42 +16,42 @@ from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.operations.tick import run_minute_tick
-from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
-from tests.pending_notifications import ring_everybody
-from tests.world import build
+from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour, build_card_viewer, get_or_create_room
+from tests.pending_notifications import deliver_all_notifications
+from tests.world import build_world
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
 @pytest.fixture
 def people(world):
-    return neighbours(world.door, 27)
+    return add_neighbours(world.door, 27)
 
 
-def found():
+def list_integrity_findings():
     return [finding.what for finding in checks.run_integrity_checks()]
 
 
 def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     course = Class(world.gh, by=world.worker, seats=20)
     course.sign(*people[:26])
-    sign_ups.sign_up_party(party=[people[26]], **course.how(by=card(people[26])))
-    run_minute_tick(at(1, 17))
+    sign_ups.sign_up_party(party=[people[26]], **course.how(by=build_card_viewer(people[26])))
+    run_minute_tick(at_day_hour(1, 17))
 
     assert (course.row.stage, len(course.standing("entered"))) == ("closed", 27)
 
     late_code = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
-    run_minute_tick(at(2, 0.1))
+    run_minute_tick(at_day_hour(2, 0.1))
     assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
     assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late_code)[0].head.state == "waiting"
     assert [Notification.objects.filter(text__contains=word).count() for word in ("已中签", "未中签")] == [20, 7]
     assert not [
         person for person in people if Entry.objects.filter(payload__regex=f"{person.name}|{person.uuid}").exists()
     ]
-    assert not found()
+    assert not list_integrity_findings()
 
 
 def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people):
@@ -62,10 +62,10 @@ def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people)
 
     assert [sign_up.person for sign_up in course.standing("in")] == people[:3]
     assert [(sign_up.person, sign_up.lost) for sign_up in course.standing("waiting")] == [(people[3], False)]
-    assert not found()
+    assert not list_integrity_findings()
 
 
-def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, people):
+def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, people):
     losses = dict.fromkeys(people[:3], 0)
     entrants = people[:3]
     for day in (0, 10, 20):
@@ -89,7 +89,7 @@ def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, 
     ]
 
 
-def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, people):
+def test_returned_place_is_offered_for_a_day_to_the_next_party_that_fits(world, people):
     course = Class(world.gh, seats=2, dates=4)
     cancelled_code, _remaining_code = course.sign(people[0], people[1])
     course.draw()
@@ -97,9 +97,9 @@ def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, peop
         sign_ups.sign_up_party(party=members, **course.how(2)) for members in (people[2:4], [people[4]], [people[5]])
     )
     with pytest.raises(Http404):
-        sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, by=card(people[5])))
+        sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, by=build_card_viewer(people[5])))
 
-    sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, 10, card(people[0])))
+    sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, 10, build_card_viewer(people[0])))
 
     assert [sign_up.code for sign_up in course.standing("offered")] == [slow_code]
 
@@ -107,25 +107,25 @@ def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, peop
         sign_ups.accept_offered_seat(code=party_code, **course.how(2, 11))
 
     Notification.objects.update(way="sms")  # for a written notice the deadline also runs at weekends
-    ring_everybody(at(2, 10))
-    lottery.advance_due_lotteries(now=at(3, 9.9))
+    deliver_all_notifications(at_day_hour(2, 10))
+    lottery.advance_due_lotteries(now=at_day_hour(3, 9.9))
     assert [sign_up.code for sign_up in course.standing("offered")] == [slow_code]
 
-    lottery.advance_due_lotteries(now=at(3, 10))
+    lottery.advance_due_lotteries(now=at_day_hour(3, 10))
     with pytest.raises(Refusal, match="已超过确认时间"):
         sign_ups.accept_offered_seat(code=slow_code, **course.how(3, 11))
 
-    sign_ups.accept_offered_seat(code=quick_code, **course.how(3, 11, card(people[5])))
+    sign_ups.accept_offered_seat(code=quick_code, **course.how(3, 11, build_card_viewer(people[5])))
     assert [sign_up.person for sign_up in course.standing("in")] == [people[1], people[5]]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
-    assert not found()
+    assert not list_integrity_findings()
 
 
-def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people):
+def test_reserved_places_are_not_drawn_and_open_places_can_only_increase(world, people):
     course = Class(world.gh, by=world.worker, seats=4, kept=2)
     course.sign(*people[:5])
     with pytest.raises(Http404):
-        sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=card(world.wang)))
+        sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=build_card_viewer(world.wang)))
 
     sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
 
@@ -140,11 +140,11 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
 
     with pytest.raises(Refusal, match="仅剩 0 个"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))
-    assert not found()
+    assert not list_integrity_findings()
 
 
 def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
-    course = Class(world.gh, by=world.worker, seats=3, room=room("小间", 3))
+    course = Class(world.gh, by=world.worker, seats=3, room=get_or_create_room("小间", 3))
     course.sign([world.wang, "小宝"])
     for party, message in (
         ([world.wang], "王桂芳已在名单中"),
@@ -159,7 +159,7 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
             course.sign(party)
 
     sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.how())
-    for stranger in (world.stranger, card(people[1])):
+    for stranger in (world.stranger, build_card_viewer(people[1])):
         with pytest.raises(Http404):
             sign_ups.sign_up_party(party=[people[0]], **course.how(by=stranger))
 
@@ -183,7 +183,7 @@ def test_verify_sees_what_was_changed_after_closing(world, people, change, findi
     course.sign(*people[:3])
     change(course.draw().row.sign_ups)
 
-    assert finding in " ".join(found())
+    assert finding in " ".join(list_integrity_findings())
 
 
 def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(world, people):
@@ -191,18 +191,18 @@ def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(wo
     course.sign(*people[:6])
     first, second, third = (sign_up.person for sign_up in course.draw().standing("in"))
     waiting_sign_ups = course.standing("waiting")
-    personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at(2, 9))
-    merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at(2, 10)))
-    lottery.advance_due_lotteries(now=at(2, 10))
+    personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at_day_hour(2, 9))
+    merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at_day_hour(2, 10)))
+    lottery.advance_due_lotteries(now=at_day_hour(2, 10))
 
     assert course.standing("offered") == waiting_sign_ups[:2]
     assert not SignUp.objects.filter(person__in=[first, third]).exists()
-    assert not found()
+    assert not list_integrity_findings()
 
 
-def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world):
+def test_teacher_cannot_take_a_reserved_place_and_removed_learners_are_notified(world):
     course = Class(world.gh, seats=4, kept=2, leader=world.li)
-    as_teacher = course.how(by=card(world.li))
+    as_teacher = course.how(by=build_card_viewer(world.li))
     (code,) = course.sign(world.wang)
     with pytest.raises(Refusal, match="不能将预留名额给本人"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **as_teacher)

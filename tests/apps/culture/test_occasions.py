@@ -21,64 +21,63 @@ from mulin.core.places import bookings
 from mulin.core.publications import news
 from mulin.core.records import checks, figures
 from mulin.core.refusals import Refusal
-from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
+from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour, build_card_viewer, get_or_create_room
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import build
+from tests.world import build_world
 
 
 @pytest.fixture
 def world(db):
-    yield build()
+    yield build_world()
     assert list(checks.run_integrity_checks()) == []
 
 
-def tasks(viewer, now):
+def list_task_kinds(viewer, now):
     return [task.kind.name for task in list_tasks_starting_with("culture.", viewer, now=now)]
 
 
-def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
-    teacher, pupil, stranger = neighbours(world.door, 3)
+def test_helper_on_the_attendance_list_is_credited_two_hours(world):
+    teacher, pupil, stranger = add_neighbours(world.door, 3)
     course = Class(world.gh, by=world.worker, helpers=1, leader=teacher)
 
-    assert tasks(world.worker, at(1)) == ["culture.helpers"]
+    assert list_task_kinds(world.worker, at_day_hour(1)) == ["culture.helpers"]
 
     course.sign(pupil)
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(by=card(world.li)))
-    assert tasks(world.worker, at(3, 12)) == ["culture.roll"]
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(by=build_card_viewer(world.li)))
+    assert list_task_kinds(world.worker, at_day_hour(3, 12)) == ["culture.roll"]
 
-    assert course.roll([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True).came == 6
+    occasion = course.roll([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True)
+    assert occasion.came == 6
 
-    assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at(4)).state == "credited"
+    assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at_day_hour(4)).state == "credited"
     assert list(Help.objects.values_list("helper", "served", "service", "minutes")) == [
         (world.li.pk, None, "activity", 120)
     ]
-    assert not tasks(world.colleague, at(4))
-    assert figures.find_quotable_figure("came").ask("BG/", to_local_date(at(0)), to_local_date(at(3))) == 6
-
-    (story,) = (
-        candidate
-        for candidate in news.collect_stories(news.NewsPeriod("BG/GH/", at(0), at(5)))
-        if candidate.number == course.number
+    assert not list_task_kinds(world.colleague, at_day_hour(4))
+    assert (
+        figures.find_quotable_figure("came").ask("BG/", to_local_date(at_day_hour(0)), to_local_date(at_day_hour(3)))
+        == 6
     )
+
+    stories = news.collect_stories(news.NewsPeriod("BG/GH/", at_day_hour(0), at_day_hour(5)))
+    (story,) = (candidate for candidate in stories if candidate.number == course.number)
     assert story.title == "手机课：到场6人"
 
     course.roll([pupil])  # corrected attendance: the helper was not there after all
     assert Help.objects.get().objected_at
 
 
-def test_nobody_vouches_for_her_own_hours_or_her_own_roll(world):
+def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=world.li)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll([world.li], signed=True)
-    for by in (world.worker, card(world.li)):
+    for by in (world.worker, build_card_viewer(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
             attendance.confirm_helper_shifts(order=1, **course.how(4, by=by))
 
-    assert (Help.objects.count(), tasks(world.worker, at(4)), tasks(world.colleague, at(4))) == (
-        0,
-        [],
-        ["culture.hours"],
-    )
+    assert Help.objects.count() == 0
+    assert list_task_kinds(world.worker, at_day_hour(4)) == []
+    assert list_task_kinds(world.colleague, at_day_hour(4)) == ["culture.hours"]
 
     for _press in range(2):
         attendance.confirm_helper_shifts(order=1, **course.how(4, by=world.colleague))
@@ -109,7 +108,10 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
 
     second_before = list(Occasion.objects.filter(activity=course.row, order=2).values())
     dates.reschedule_activity_occasion(
-        order=1, to=OccasionPlan(at(8, 10), at(8, 12), spot="三楼", helpers=1), why="老师有事", **course.how(1)
+        order=1,
+        to=OccasionPlan(at_day_hour(8, 10), at_day_hour(8, 12), spot="三楼", helpers=1),
+        why="老师有事",
+        **course.how(1),
     )
 
     assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second_before
@@ -121,8 +123,8 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
-    hall = room("礼堂", 50)
-    games_room = room("棋牌室", 60)
+    hall = get_or_create_room("礼堂", 50)
+    games_room = get_or_create_room("棋牌室", 60)
     Class(world.gh, room=hall, words=ActivityDescription("书法课"))
     with pytest.raises(Refusal, match=r"礼堂.*已有安排：书法课.*空闲的场地：棋牌室"):
         Class(world.gh, room=hall)
@@ -130,34 +132,41 @@ def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
     with pytest.raises(Refusal, match="只能容纳 50 人"):
         Class(world.gh, day=1, room=hall, seats=51)
 
-    number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, by=world.clerk, now=at(0)).thread.number
-    meetings.call_meeting(number=number, starts_at=at(5, 10), room="棋牌室", by=world.clerk, now=at(0))
+    number = meetings.create_meeting(
+        kind="talk", title="停车", place=world.gh, by=world.clerk, now=at_day_hour(0)
+    ).thread.number
+    meetings.call_meeting(
+        number=number, starts_at=at_day_hour(5, 10), room="棋牌室", by=world.clerk, now=at_day_hour(0)
+    )
     with pytest.raises(Refusal, match=r"已有安排：会议“停车”.*空闲的场地：礼堂"):
         Class(world.gh, day=2, room=games_room, seats=20)
 
     Class(world.gh, kind="shift", room=hall)
 
-    assert len(bookings.group_bookings_by_room([hall.pk], at(0), at(9))[hall.pk]) == 1
+    assert len(bookings.group_bookings_by_room([hall.pk], at_day_hour(0), at_day_hour(9))[hall.pk]) == 1
 
 
 def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
-    ground = room("小游园", None)
-    hall = room("礼堂", 50)
+    ground = get_or_create_room("小游园", None)
+    hall = get_or_create_room("礼堂", 50)
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
     with pytest.raises(Refusal, match="已有服务安排"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
 
-    dates.move_or_cancel_activity_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
-    dates.move_or_cancel_activity_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
+    dates.move_or_cancel_activity_day(day=to_local_date(at_day_hour(3)), room=hall, why="下雨", **festival.how(2))
+    dates.move_or_cancel_activity_day(day=to_local_date(at_day_hour(4)), why="还下雨", **festival.how(2))
 
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
     }
     assert "礼堂" in Notification.objects.get(person=world.li).text
-    assert [occasion.cancelled for occasion in calendar.list_occasions_between(at(0), at(9), now=at(0))] == [
+    assert [
+        occasion.cancelled
+        for occasion in calendar.list_occasions_between(at_day_hour(0), at_day_hour(9), now=at_day_hour(0))
+    ] == [
         False,
         True,
     ]
@@ -166,19 +175,19 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
     festival = Class(world.gh, kind="festival")
     dates.add_occasions_to_activity(
-        when=[OccasionPlan(at(day, 12), at(day, 17), spot="广场") for day in (3, 4)], **festival.how()
+        when=[OccasionPlan(at_day_hour(day, 12), at_day_hour(day, 17), spot="广场") for day in (3, 4)], **festival.how()
     )
     morning, film = (Class(world.gh, kind="show", parent=festival.row) for _ in range(2))
     dates.reschedule_activity_occasion(
-        order=1, to=OccasionPlan(at(3, 15), at(3, 16), spot="草坪"), why="等天黑", **film.how()
+        order=1, to=OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪"), why="等天黑", **film.how()
     )
     dates.move_or_cancel_activity_day(
-        day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5)
+        day=to_local_date(at_day_hour(3)), to=to_local_date(at_day_hour(4)), why="下雨", **festival.how(3, 11.5)
     )
 
     assert [activity.row.occasions.get(cancelled=False).starts_at for activity in (morning, film)] == [
-        at(3, 9),
-        at(4, 15),
+        at_day_hour(3, 9),
+        at_day_hour(4, 15),
     ]
 
     dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.how(4))
@@ -186,16 +195,21 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
 
 
 def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
-    office = {"title": "队长", "person": world.wang, "holder_name": "王桂芳", "starts_on": to_local_date(at(-9))}
+    office = {
+        "title": "队长",
+        "person": world.wang,
+        "holder_name": "王桂芳",
+        "starts_on": to_local_date(at_day_hour(-9)),
+    }
     Office.objects.create(group=world.property, **office)
-    practice = Class(world.gh, kind="practice", by=card(world.wang), group=world.property, dates=40)
+    practice = Class(world.gh, kind="practice", by=build_card_viewer(world.wang), group=world.property, dates=40)
     practice.roll([world.li])
     committee_course = Class(world.gh, group=world.committee)
     for attempt in (
-        lambda: Class(world.gh, by=card(world.wang), group=world.committee),
-        lambda: Class(world.yx, by=card(world.wang), group=world.property),
-        lambda: committee_course.roll([], by=card(world.wang)),
-        lambda: practice.roll([], by=card(world.li)),
+        lambda: Class(world.gh, by=build_card_viewer(world.wang), group=world.committee),
+        lambda: Class(world.yx, by=build_card_viewer(world.wang), group=world.property),
+        lambda: committee_course.roll([], by=build_card_viewer(world.wang)),
+        lambda: practice.roll([], by=build_card_viewer(world.li)),
         lambda: practice.roll([], by=world.stranger),
     ):
         with pytest.raises(Http404):
@@ -203,7 +217,7 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
 
     practice_occasions = [
         occasion
-        for occasion in calendar.list_occasions_between(at(0), at(60), now=at(0))
+        for occasion in calendar.list_occasions_between(at_day_hour(0), at_day_hour(60), now=at_day_hour(0))
         if occasion.number == practice.number
     ]
 
@@ -224,16 +238,16 @@ def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
         (2, 240),
         (1, 120),
     ]
-    assert attendance.issue_course_certificates(person=world.wang, **course.how(6, by=card(world.wang))) == [
-        wang_certificate
-    ]
+    assert attendance.issue_course_certificates(
+        person=world.wang, **course.how(6, by=build_card_viewer(world.wang))
+    ) == [wang_certificate]
 
     course.roll([world.li], order=2)
     assert certificates.recount_certificate_minutes(wang_certificate) == 120
 
 
-def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
-    world = build()
+def test_targets_are_frozen_after_attendance_and_verify_detects_changed_attendance(db):
+    world = build_world()
     course = Class(world.gh, words=ActivityDescription("手机课", hoped=30))
     course.roll([world.wang, world.li])
     with pytest.raises(Refusal, match="不能再修改活动目标"):
@@ -245,13 +259,13 @@ def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
 
 
 def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reach_the_leader(world):
-    ground = room("小游园", None)
+    ground = get_or_create_room("小游园", None)
     festival = Class(world.gh, kind="festival", room=ground, leader=world.li)
     stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
     Class(world.gh, day=1, room=ground)
     with pytest.raises(Refusal, match="已有安排"):
         dates.reschedule_activity_occasion(
-            order=1, to=OccasionPlan(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how()
+            order=1, to=OccasionPlan(at_day_hour(4, 9), at_day_hour(4, 10), ground), why="晚一天", **stall.how()
         )
 
     dates.cancel_activity_occasion(order=1, why="摊主病了", **stall.how())

@@ -10,7 +10,7 @@ from mulin.apps.culture.forms.planning import AddOccasionsForm
 from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.queries import activities
 from mulin.core.gate import SYSTEM
-from tests.apps.culture.fixed_dates import NOW, add_room, announce, on, when
+from tests.apps.culture.fixed_dates import NOW, add_room, announce_on_dates, build_action_arguments, build_occasion_plan
 from tests.boundary_values import day, moment, refusal_of
 from tests.world import World
 
@@ -23,43 +23,41 @@ def test_which_dates_can_be_announced(world: World) -> None:
     hall = add_room("礼堂", starts_on="2027-04-01", ends_on="2027-04-30")
 
     for plan in (
-        when("2027-03-01 00:00"),
-        when("2027-03-02 09:00", 1),
-        when("2027-03-02 22:00", 120),
-        when("2028-09-01 07:00"),
-        when("2027-03-02 09:00", helpers=200),
-        when("2027-04-01 00:00", room=hall),
-        when("2027-04-30 22:00", room=hall),
+        build_occasion_plan("2027-03-01 00:00"),
+        build_occasion_plan("2027-03-02 09:00", 1),
+        build_occasion_plan("2027-03-02 22:00", 120),
+        build_occasion_plan("2028-09-01 07:00"),
+        build_occasion_plan("2027-03-02 09:00", helpers=200),
+        build_occasion_plan("2027-04-01 00:00", room=hall),
+        build_occasion_plan("2027-04-30 22:00", room=hall),
     ):
-        assert refusal_of(announce, world, plan) == "", plan
+        assert refusal_of(announce_on_dates, world, plan) == "", plan
 
     for plan, refusal in (
-        (when("2027-02-28 22:00"), past_refusal),
-        (when("2027-03-02 09:00", 0), "结束时间不能早于开始时间。"),
-        (when("2027-03-02 22:00", 121), "每个场次须在当天结束，跨天的请分成多场。"),
-        (when("2028-09-01 07:01"), too_far_refusal),
-        (when("2027-03-02 09:00", helpers=201), helpers_refusal),
-        (when("2027-03-02 09:00", helpers=-1), helpers_refusal),
-        (when("2027-03-31 22:00", room=hall), closed_room_refusal),
-        (when("2027-05-01 00:00", room=hall), closed_room_refusal),
+        (build_occasion_plan("2027-02-28 22:00"), past_refusal),
+        (build_occasion_plan("2027-03-02 09:00", 0), "结束时间不能早于开始时间。"),
+        (build_occasion_plan("2027-03-02 22:00", 121), "每个场次须在当天结束，跨天的请分成多场。"),
+        (build_occasion_plan("2028-09-01 07:01"), too_far_refusal),
+        (build_occasion_plan("2027-03-02 09:00", helpers=201), helpers_refusal),
+        (build_occasion_plan("2027-03-02 09:00", helpers=-1), helpers_refusal),
+        (build_occasion_plan("2027-03-31 22:00", room=hall), closed_room_refusal),
+        (build_occasion_plan("2027-05-01 00:00", room=hall), closed_room_refusal),
     ):
-        assert refusal_of(announce, world, plan).endswith(refusal), plan
+        assert refusal_of(announce_on_dates, world, plan).endswith(refusal), plan
 
 
 def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: World) -> None:
-    first_plan = when("2027-03-02 09:00")
+    first_plan = build_occasion_plan("2027-03-02 09:00")
     plans = [
         OccasionPlan(first_plan.starts + timedelta(days=offset), first_plan.ends + timedelta(days=offset), spot="二楼")
         for offset in range(401)
     ]
-    practice = announce(world, *plans[398::-1], kind="practice")
+    practice = announce_on_dates(world, *plans[398::-1], kind="practice")
 
-    assert (
-        refusal_of(dates.add_occasions_to_activity, when=plans[399:], **on(practice))
-        == "每个活动最多安排 400 场，请另开一期。"
-    )
+    refusal = refusal_of(dates.add_occasions_to_activity, when=plans[399:], **build_action_arguments(practice))
+    assert refusal == "每个活动最多安排 400 场，请另开一期。"
 
-    dates.add_occasions_to_activity(when=plans[399:400], **on(practice))
+    dates.add_occasions_to_activity(when=plans[399:400], **build_action_arguments(practice))
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
 
 
@@ -77,20 +75,24 @@ def test_weekly_dates_are_seven_days_apart() -> None:
     form.cleaned_data = cleaned_data | {"weeks": 3}
 
     assert form.list_planned_occasions() == [
-        when("2027-03-02 09:00"),
-        when("2027-03-09 09:00"),
-        when("2027-03-16 09:00"),
+        build_occasion_plan("2027-03-02 09:00"),
+        build_occasion_plan("2027-03-09 09:00"),
+        build_occasion_plan("2027-03-16 09:00"),
     ]
 
     form.cleaned_data = cleaned_data | {"weeks": None}
-    assert form.list_planned_occasions() == [when("2027-03-02 09:00")]
+    assert form.list_planned_occasions() == [build_occasion_plan("2027-03-02 09:00")]
 
 
-def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
-    course = announce(world, "2027-03-10 09:00")
+def test_dates_at_one_spot_may_be_adjacent_but_not_overlap(world: World) -> None:
+    course = announce_on_dates(world, "2027-03-10 09:00")
     starts = ("07:01", "10:59", "07:00", "11:00")
     refusals = [
-        refusal_of(dates.add_occasions_to_activity, when=[when(f"2027-03-10 {start}")], **on(course))
+        refusal_of(
+            dates.add_occasions_to_activity,
+            when=[build_occasion_plan(f"2027-03-10 {start}")],
+            **build_action_arguments(course),
+        )
         for start in starts
     ]
 
@@ -99,43 +101,44 @@ def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
 
 def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World) -> None:
     hall = add_room("礼堂")
-    course = announce(world, when("2027-03-10 09:00", room=hall))
+    course = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", room=hall))
 
-    def count(first: str, last: str) -> int:
-        return len(
-            list(
-                activities.list_activity_room_bookings(
-                    [hall.pk], moment(f"2027-03-10 {first}"), moment(f"2027-03-10 {last}")
-                )
-            )
-        )
+    def count_bookings(start: str, end: str) -> int:
+        starts_at = moment(f"2027-03-10 {start}")
+        ends_at = moment(f"2027-03-10 {end}")
+        return len(list(activities.list_activity_room_bookings([hall.pk], starts_at, ends_at)))
 
-    assert [count("08:00", "09:00"), count("08:00", "09:01"), count("10:59", "12:00"), count("11:00", "12:00")] == [
-        0,
-        1,
-        1,
-        0,
-    ]
-    dates.cancel_activity_occasion(order=1, why="停电", **on(course))
-    assert count("08:00", "12:00") == 0
+    assert count_bookings("08:00", "09:00") == 0
+    assert count_bookings("08:00", "09:01") == 1
+    assert count_bookings("10:59", "12:00") == 1
+    assert count_bookings("11:00", "12:00") == 0
+
+    dates.cancel_activity_occasion(order=1, why="停电", **build_action_arguments(course))
+    assert count_bookings("08:00", "12:00") == 0
 
 
 def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_date(world: World) -> None:
     big_room = add_room("礼堂", 50)
     small_room = add_room("小间", 12)
-    course = announce(world, when("2027-03-17 09:00", room=small_room), when("2027-03-10 09:00", room=big_room))
+    course = announce_on_dates(
+        world,
+        build_occasion_plan("2027-03-17 09:00", room=small_room),
+        build_occasion_plan("2027-03-10 09:00", room=big_room),
+    )
 
     assert (course.places, course.kept, course.closes_at, course.stage) == (12, 0, moment("2027-03-07 17:00"), "open")
 
-    course_tomorrow = announce(world, when("2027-03-02 09:00", room=small_room), now="2027-03-01 11:01")
+    course_tomorrow = announce_on_dates(
+        world, build_occasion_plan("2027-03-02 09:00", room=small_room), now="2027-03-01 11:01"
+    )
     assert (course_tomorrow.places, course_tomorrow.closes_at, course_tomorrow.stage) == (None, None, "fits")
 
 
 def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
-    plan = when("2027-03-10 09:00", room=add_room("小间", 12))
+    plan = build_occasion_plan("2027-03-10 09:00", room=add_room("小间", 12))
 
     def refusal(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
-        text = refusal_of(announce, world, plan, seats=PlaceSettings(places, kept, moment(closes)))
+        text = refusal_of(announce_on_dates, world, plan, seats=PlaceSettings(places, kept, moment(closes)))
         Occasion.objects.update(cancelled=True)
         return text
 
@@ -148,25 +151,28 @@ def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
 
 def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: World) -> None:
     starts = ("2027-03-09 22:00", "2027-03-10 00:00", "2027-03-10 22:00", "2027-03-11 00:00")
-    fair = announce(world, *starts, kind="stall")
-    dates.move_or_cancel_activity_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
+    fair = announce_on_dates(world, *starts, kind="stall")
+    dates.move_or_cancel_activity_day(
+        day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **build_action_arguments(fair)
+    )
     expected_plans = [
-        when(start) for start in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")
+        build_occasion_plan(start)
+        for start in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")
     ]
 
     assert list(fair.occasions.order_by("order").values_list("starts_at", "ends_at")) == [
         (plan.starts, plan.ends) for plan in expected_plans
     ]
 
-    dates.move_or_cancel_activity_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
+    dates.move_or_cancel_activity_day(day=None, why="不办了", **build_action_arguments(fair, "2027-03-11 02:00"))
     assert list(fair.occasions.order_by("order").values_list("cancelled", flat=True)) == [False, True, True, False]
 
 
 def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> None:
-    course = announce(world, "2027-03-10 09:00", "2027-03-17 09:00")
-    dates.cancel_activity_occasion(order=2, why="停电", **on(course))
+    course = announce_on_dates(world, "2027-03-10 09:00", "2027-03-17 09:00")
+    dates.cancel_activity_occasion(order=2, why="停电", **build_action_arguments(course))
     early_refusal, timely_refusal = (
-        refusal_of(planning.report_activity_outcome, outcome="很好", **on(course, now))
+        refusal_of(planning.report_activity_outcome, outcome="很好", **build_action_arguments(course, now))
         for now in ("2027-03-10 10:59", "2027-03-10 11:00")
     )
 

@@ -35,24 +35,24 @@ NAMES = """
     """
 
 
-def make_announced(town, **fields):
+def make_announced_activity(town, **fields):
     return town.make(Activity, thread=town.make(Thread, public=True), **fields)
 
 
 def make_activities(town):
-    club_activity = make_announced(town, group=town.club)
-    neighbour_activity = make_announced(town, leader=town.people["neighbour"])
-    leaver_activity = make_announced(town, leader=town.people["moved_away"])
+    club_activity = make_announced_activity(town, group=town.club)
+    neighbour_activity = make_announced_activity(town, leader=town.people["neighbour"])
+    leaver_activity = make_announced_activity(town, leader=town.people["moved_away"])
     return {
-        "the community's": make_announced(town),
+        "the community's": make_announced_activity(town),
         "the club's": club_activity,
-        "part of the club's": make_announced(town, parent=club_activity),
-        "the unit's": make_announced(town, group=town.unit),
+        "part of the club's": make_announced_activity(town, parent=club_activity),
+        "the unit's": make_announced_activity(town, group=town.unit),
         "led by the neighbour": neighbour_activity,
-        "part of the neighbour's": make_announced(town, parent=neighbour_activity),
+        "part of the neighbour's": make_announced_activity(town, parent=neighbour_activity),
         "led by somebody who left": leaver_activity,
-        "part of the leaver's": make_announced(town, parent=leaver_activity),
-        "there, led by the worker": make_announced(town, place=town.there, leader=town.people["worker"]),
+        "part of the leaver's": make_announced_activity(town, parent=leaver_activity),
+        "there, led by the worker": make_announced_activity(town, place=town.there, leader=town.people["worker"]),
         "recorded afterwards": town.make(Activity, thread=town.make(Thread, public=False)),
     }
 

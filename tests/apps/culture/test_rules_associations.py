@@ -8,7 +8,7 @@ from mulin.apps.culture.rules import associations
 from tests.boundary_values import refusal_of
 
 TERMS = associations.FilingRequirements(date(2027, 1, 1), 10, 500_00, ("章程", "名单", "照片"), "区里的办法")
-WAYS = {
+STEPS_TO_STATE = {
     "nothing": "",
     "idea": "begun",
     "filed": "begun filed",
@@ -18,16 +18,16 @@ WAYS = {
 }
 
 
-def fold(steps: str) -> str:
+def compute_state(steps: str) -> str:
     return associations.compute_association_state(f"association_{step}" for step in steps.split())
 
 
 def test_which_step_may_follow_which_state() -> None:
     steps = ("begun", "applied", "returned", "filed", "registered", "asleep", "woke", "closed")
-    allowed = {
-        state: {step: fold(f"{way} {step}") for step in steps if not refusal_of(fold, f"{way} {step}")}
-        for state, way in WAYS.items()
-    }
+    allowed = {}
+    for state, history in STEPS_TO_STATE.items():
+        allowed_steps = [step for step in steps if not refusal_of(compute_state, f"{history} {step}")]
+        allowed[state] = {step: compute_state(f"{history} {step}") for step in allowed_steps}
 
     assert allowed == {
         "nothing": {"begun": "idea"},
@@ -43,21 +43,24 @@ def test_which_step_may_follow_which_state() -> None:
         "asleep": {"woke": "filed", "closed": "closed"},
         "closed": {},
     }
-    assert refusal_of(fold, "filed").startswith("社团状态已变化")
+    assert refusal_of(compute_state, "filed").startswith("社团状态已变化")
 
 
-def test_it_wakes_as_what_it_was_and_other_entries_change_nothing() -> None:
-    assert [fold(""), fold("begun account filed registered asleep account woke")] == ["", "registered"]
+def test_reactivation_restores_the_previous_state_and_other_entries_change_nothing() -> None:
+    assert [compute_state(""), compute_state("begun account filed registered asleep account woke")] == [
+        "",
+        "registered",
+    ]
 
 
-def test_the_usual_terms() -> None:
+def test_default_filing_requirements() -> None:
     defaults = {
         step: (terms.members, terms.fen, len(terms.papers)) for step, terms in associations.DEFAULT_REQUIREMENTS.items()
     }
     assert defaults == {"filed": (10, 0, 5), "registered": (50, 3_000_000, 6)}
 
 
-def test_terms_are_met_at_their_figures_and_all_that_lacks_is_named() -> None:
+def test_requirements_are_met_at_their_limits_and_every_shortfall_is_named() -> None:
     def lacks(members: int, fen: int, papers: tuple[str, ...] = TERMS.papers) -> str:
         return refusal_of(associations.require_filing_requirements_met, TERMS, members=members, fen=fen, papers=papers)
 
@@ -76,14 +79,14 @@ def test_committees_and_businesses_are_no_associations() -> None:
         assert "不属于社团" in refusal_of(associations.require_resident_founders, founders, "桂花合唱团")
 
 
-def test_the_check_sign_of_a_credit_code() -> None:
+def test_credit_code_check_character() -> None:
     check_characters = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
     assert {
         prefix: associations.compute_credit_check_character(prefix) for prefix in check_characters
     } == check_characters
 
 
-def test_a_credit_code_has_18_signs_a_right_check_sign_and_begins_with_five() -> None:
+def test_credit_code_has_18_characters_a_valid_check_character_and_begins_with_five() -> None:
     assert associations.parse_credit_code(" ５0000000-00000000 0t") == "50000000000000000T"
     for text in ("5000000000000000T", "500000000000000000T", "5O000000000000000T"):
         assert refusal_of(associations.parse_credit_code, text).startswith("统一社会信用代码应为 18 位")

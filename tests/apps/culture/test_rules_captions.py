@@ -6,7 +6,7 @@ from mulin.apps.culture.rules.captions import convert_to_webvtt
 from tests.boundary_values import refusal_of
 
 CUE = "00:01.000 --> 00:02.000\n大家好\n"
-READ = "WEBVTT\n\n00:00:01.000 --> 00:00:02.000\n大家好\n"
+CUE_AS_WEBVTT = "WEBVTT\n\n00:00:01.000 --> 00:00:02.000\n大家好\n"
 
 
 def test_times_are_written_in_full() -> None:
@@ -45,11 +45,11 @@ def test_the_usual_encodings_are_read() -> None:
     files = [CUE.encode(encoding) for encoding in ("utf-8", "utf-8-sig", "gb18030", "utf-16")]
     files += [b"\xfe\xff" + CUE.encode("utf-16-be"), CUE.replace("家", "\x00家").encode()]
 
-    assert {convert_to_webvtt(content) for content in files} == {READ}
+    assert {convert_to_webvtt(content) for content in files} == {CUE_AS_WEBVTT}
     for content in (b"", "只有字".encode(), b"\x80\xff"):
         assert refusal_of(convert_to_webvtt, content) == "文件中没有字幕，请选择 SRT 或 VTT 文件。"
 
 
 def test_a_file_has_at_most_one_megabyte() -> None:
-    assert convert_to_webvtt(CUE.encode().ljust(1_048_576)) == READ
+    assert convert_to_webvtt(CUE.encode().ljust(1_048_576)) == CUE_AS_WEBVTT
     assert refusal_of(convert_to_webvtt, CUE.encode().ljust(1_048_577)) == "字幕文件不能超过 1 MB。"

@@ -18,20 +18,22 @@ def test_times_are_those_of_shanghai(time_machine) -> None:
     assert formatting.format_day_and_hours(starts, ends) == "3月2日 星期二 07:05–13:30"
 
 
-def test_a_day_that_is_kept_has_its_year() -> None:
+def test_date_with_year_is_formatted_in_both_languages() -> None:
     assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2027年3月2日"
     with override("en"):
         assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2 March 2027"
 
 
-def test_minutes_are_said_as_hours_and_minutes() -> None:
+def test_durations_are_formatted_as_hours_and_minutes() -> None:
     expected = {0: "0 小时", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
     assert {minutes: formatting.format_duration(minutes) for minutes in expected} == expected
 
 
-def test_the_announced_rules_name_the_figures_that_hold() -> None:
-    first, slips, party, answer = formatting.describe_lottery_rules()
-    assert ("报名不分先后" in first, "增加一支" in slips, "第一位报名人" in party, "一天内答复" in answer) == (
-        True,
-    ) * 4
+def test_announced_lottery_rules_match_the_applied_ones() -> None:
+    order_rule, slips_rule, party_rule, answer_rule = formatting.describe_lottery_rules()
+
+    assert "报名不分先后" in order_rule
+    assert "增加一支" in slips_rule
+    assert "第一位报名人" in party_rule
+    assert "一天内答复" in answer_rule
     assert "SHA-256" in formatting.describe_lottery_algorithm()

@@ -16,24 +16,28 @@ from mulin.apps.culture.rules.recordings import (
 )
 
 NO_TRACKS = Mp4Codecs(frozenset(), frozenset())
-HUGE = (1).to_bytes(4) + b"moov" + (2**56 + 16).to_bytes(8)
+OVERSIZED_BOX = (1).to_bytes(4) + b"moov" + (2**56 + 16).to_bytes(8)
 
 
-def box(name: bytes, *contents: bytes) -> bytes:
+def build_box(name: bytes, *contents: bytes) -> bytes:
     return (8 + sum(map(len, contents))).to_bytes(4) + name + b"".join(contents)
 
 
-def wide_box(name: bytes, inner: bytes) -> bytes:
-    return (1).to_bytes(4) + name + (16 + len(inner)).to_bytes(8) + inner
+def build_wide_box(name: bytes, contents: bytes) -> bytes:
+    return (1).to_bytes(4) + name + (16 + len(contents)).to_bytes(8) + contents
 
 
-def track(kind: bytes, codec: bytes) -> bytes:
-    table = box(b"minf", box(b"hdlr", bytes(8), b"alis"), box(b"stbl", box(b"stsd", bytes(12), codec, b"more")))
-    return box(b"trak", box(b"mdia", box(b"hdlr", bytes(8), kind, b"more"), table))
+def build_track(kind: bytes, codec: bytes) -> bytes:
+    table = build_box(
+        b"minf",
+        build_box(b"hdlr", bytes(8), b"alis"),
+        build_box(b"stbl", build_box(b"stsd", bytes(12), codec, b"more")),
+    )
+    return build_box(b"trak", build_box(b"mdia", build_box(b"hdlr", bytes(8), kind, b"more"), table))
 
 
-def nested(depth: int) -> bytes:
-    return box(b"moov", nested(depth - 1)) if depth else b""
+def build_nested_boxes(depth: int) -> bytes:
+    return build_box(b"moov", build_nested_boxes(depth - 1)) if depth else b""
 
 
 def test_the_container_is_read_from_the_first_bytes() -> None:
@@ -47,47 +51,66 @@ def test_the_container_is_read_from_the_first_bytes() -> None:
         ],
     }
 
-    assert {
-        kind: [head for head in some if detect_container_format(head) == kind] for kind, some in heads.items()
-    } == heads
+    detected = {
+        kind: [head for head in samples if detect_container_format(head) == kind] for kind, samples in heads.items()
+    }
+    assert detected == heads
 
 
 def test_the_codecs_of_film_and_sound_are_told_apart() -> None:
-    index = box(b"moov", track(b"vide", b"avc1"), track(b"soun", b"mp4a"), track(b"text", b"tx3g"))
-    codecs = read_mp4_codecs(BytesIO(box(b"ftyp") + index + box(b"mdat", bytes(100))))
+    index = build_box(
+        b"moov", build_track(b"vide", b"avc1"), build_track(b"soun", b"mp4a"), build_track(b"text", b"tx3g")
+    )
+    codecs = read_mp4_codecs(BytesIO(build_box(b"ftyp") + index + build_box(b"mdat", bytes(100))))
     assert codecs == Mp4Codecs(frozenset({b"avc1"}), frozenset({b"mp4a"}))
 
 
 def test_a_box_may_have_a_wide_size_or_run_to_the_end() -> None:
-    contents = track(b"vide", b"hvc1")
-    for mp4_bytes in (wide_box(b"mdat", bytes(9)) + wide_box(b"moov", contents), bytes(4) + b"moov" + contents):
+    contents = build_track(b"vide", b"hvc1")
+    for mp4_bytes in (
+        build_wide_box(b"mdat", bytes(9)) + build_wide_box(b"moov", contents),
+        bytes(4) + b"moov" + contents,
+    ):
         assert read_mp4_codecs(BytesIO(mp4_bytes)).film == {b"hvc1"}
 
 
-def test_an_empty_index_spare_bytes_and_seven_levels_are_whole() -> None:
-    for mp4_bytes in (box(b"moov"), box(b"moov") + b"1234567", nested(7)):
+def test_empty_index_trailing_bytes_and_seven_levels_are_accepted() -> None:
+    for mp4_bytes in (build_box(b"moov"), build_box(b"moov") + b"1234567", build_nested_boxes(7)):
         assert read_mp4_codecs(BytesIO(mp4_bytes)) == NO_TRACKS
 
 
 @pytest.mark.parametrize(
-    "data",
-    [b"", box(b"mdat"), box(b"moov", bytes(8))[:-1], (7).to_bytes(4) + b"moov", nested(8), HUGE],
+    "mp4_bytes",
+    [
+        b"",
+        build_box(b"mdat"),
+        build_box(b"moov", bytes(8))[:-1],
+        (7).to_bytes(4) + b"moov",
+        build_nested_boxes(8),
+        OVERSIZED_BOX,
+    ],
     ids=["empty", "no index", "cut off", "smaller than its head", "eight levels", "beyond the end"],
 )
-def test_boxes_that_do_not_add_up_are_broken(data: bytes) -> None:
+def test_boxes_that_do_not_add_up_are_broken(mp4_bytes: bytes) -> None:
     with pytest.raises(Broken):
-        read_mp4_codecs(BytesIO(data))
+        read_mp4_codecs(BytesIO(mp4_bytes))
 
 
 def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
     long_size = 2 * 2**20 + 5
-    film = box(b"mdat", b"film")
+    film = build_box(b"mdat", b"film")
     file = BytesIO(
-        box(b"uuid", b"x" * long_size) + box(b"moov", box(b"udta", b"here")) + wide_box(b"meta", b"me") + film
+        build_box(b"uuid", b"x" * long_size)
+        + build_box(b"moov", build_box(b"udta", b"here"))
+        + build_wide_box(b"meta", b"me")
+        + film
     )
     blank_mp4_metadata(file)
     expected = (
-        box(b"free", bytes(long_size)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film
+        build_box(b"free", bytes(long_size))
+        + build_box(b"moov", build_box(b"free", bytes(4)))
+        + build_wide_box(b"free", bytes(2))
+        + film
     )
 
     assert (file.getvalue() == expected) is True  # a failure shall not print two megabytes

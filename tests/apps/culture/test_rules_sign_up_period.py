@@ -20,11 +20,12 @@ from tests.boundary_values import moment, refusal_of
     ],
 )
 def test_signing_up_ends_at_five_three_days_before_and_lasts_at_least_six_hours(now: str, end: str | None) -> None:
-    for first in ("2027-03-10 00:00", "2027-03-10 23:00"):
-        assert sign_up_period.compute_default_sign_up_deadline(moment(first), moment(now)) == (end and moment(end))
+    expected = moment(end) if end else None
+    for first_start in ("2027-03-10 00:00", "2027-03-10 23:00"):
+        assert sign_up_period.compute_default_sign_up_deadline(moment(first_start), moment(now)) == expected
 
 
-def test_the_sentence_keeps_only_letters_and_digits() -> None:
+def test_seed_phrase_keeps_only_letters_and_digits() -> None:
     expected = {
         "活到老， 学到老！２０２６": "活到老学到老2026",
         " ": "远亲不如近邻",

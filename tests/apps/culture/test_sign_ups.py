@@ -13,8 +13,15 @@ from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.timebank.models import Help
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.days import record_missing_daily_checksums
-from tests.apps.culture.activity_setup import NAMES, card
-from tests.apps.culture.fixed_dates import NOW, add_room, announce, due_days, on, when
+from tests.apps.culture.activity_setup import NAMES, build_card_viewer
+from tests.apps.culture.fixed_dates import (
+    NOW,
+    add_room,
+    announce_on_dates,
+    build_action_arguments,
+    build_occasion_plan,
+    list_task_due_days,
+)
 from tests.boundary_values import day, moment, refusal_of
 from tests.browsers import signed_in
 from tests.world import World
@@ -22,38 +29,49 @@ from tests.world import World
 CLOSES = "2027-03-02 07:30"
 
 
-def limited(world: World, seats: int, kept: int = 0, **occasion_options: object) -> Activity:
-    return announce(
-        world, when("2027-03-10 09:00", **occasion_options), seats=PlaceSettings(seats, kept, moment(CLOSES))
+def announce_with_seats(world: World, seats: int, kept: int = 0, **occasion_options: object) -> Activity:
+    return announce_on_dates(
+        world,
+        build_occasion_plan("2027-03-10 09:00", **occasion_options),
+        seats=PlaceSettings(seats, kept, moment(CLOSES)),
     )
 
 
-def sign(activity: Activity, size: int = 1, now: str = NOW, **options: bool) -> str:
+def sign_up_new_party(activity: Activity, size: int = 1, now: str = NOW, **options: bool) -> str:
     """Sign up a party of new names and return its state, or the refusal."""
     name_offset = activity.sign_ups.count()
     refusal = refusal_of(
-        sign_ups.sign_up_party, party=NAMES[name_offset : name_offset + size], **on(activity, now), **options
+        sign_ups.sign_up_party,
+        party=NAMES[name_offset : name_offset + size],
+        **build_action_arguments(activity, now),
+        **options,
     )
     return refusal or activity.sign_ups.latest("pk").state
 
 
-def advance(activity: Activity, now: str) -> Activity:
+def advance_lottery(activity: Activity, now: str) -> Activity:
     record_missing_daily_checksums(day(now[:10]), now=moment(now))
     lottery.advance_due_lotteries(now=moment(now))
     return Activity.objects.get(pk=activity.pk)
 
 
-def states(activity: Activity) -> list[str]:
+def list_sign_up_states(activity: Activity) -> list[str]:
     return list(activity.sign_ups.order_by("pk").values_list("state", flat=True))
 
 
 def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world: World) -> None:
-    large_course = limited(world, 20)
-    small_course = limited(world, 5, kept=2)
+    large_course = announce_with_seats(world, 20)
+    small_course = announce_with_seats(world, 5, kept=2)
 
-    assert [sign(large_course, 9), sign(large_course, 8)] == ["每次最多 8 人一起报名，请分开报名。", "entered"]
-    assert [sign(small_course, 4), sign(small_course, 3)] == ["本次报名共 4 人，但只有 3 个名额。", "entered"]
-    assert [sign(small_course, size, kept=True) for size in (3, 1, 2, 1)] == [
+    assert [sign_up_new_party(large_course, 9), sign_up_new_party(large_course, 8)] == [
+        "每次最多 8 人一起报名，请分开报名。",
+        "entered",
+    ]
+    assert [sign_up_new_party(small_course, 4), sign_up_new_party(small_course, 3)] == [
+        "本次报名共 4 人，但只有 3 个名额。",
+        "entered",
+    ]
+    assert [sign_up_new_party(small_course, size, kept=True) for size in (3, 1, 2, 1)] == [
         "预留名额仅剩 2 个。",
         "in",
         "预留名额仅剩 1 个。",
@@ -65,94 +83,100 @@ def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world
 
 
 def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
-    outing = announce(world, when("2027-03-01 14:00", room=add_room("小间", 4)))
+    outing = announce_on_dates(world, build_occasion_plan("2027-03-01 14:00", room=add_room("小间", 4)))
     full_refusal = "场地最多容纳 4 人，报名已满。"
 
-    assert [sign(outing, size) for size in (3, 2, 1, 1)] == ["in", full_refusal, "in", full_refusal]
+    assert [sign_up_new_party(outing, size) for size in (3, 2, 1, 1)] == ["in", full_refusal, "in", full_refusal]
 
-    sign_ups.cancel_sign_up(code=outing.sign_ups.latest("pk").code, **on(outing))
-    assert [sign(outing, now=now) for now in ("2027-03-01 16:00", "2027-03-01 15:59")] == [
+    sign_ups.cancel_sign_up(code=outing.sign_ups.latest("pk").code, **build_action_arguments(outing))
+    assert [sign_up_new_party(outing, now=now) for now in ("2027-03-01 16:00", "2027-03-01 15:59")] == [
         "该活动已结束或已取消。",
         "in",
     ]
 
 
 def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: World) -> None:
-    course = limited(world, 4, kept=1)
+    course = announce_with_seats(world, 4, kept=1)
 
-    assert [sign(course, 2), sign(course, now="2027-03-02 07:29")] == ["entered", "entered"]
-    assert advance(course, "2027-03-02 07:29").stage == "open"
+    assert [sign_up_new_party(course, 2), sign_up_new_party(course, now="2027-03-02 07:29")] == ["entered", "entered"]
+    assert advance_lottery(course, "2027-03-02 07:29").stage == "open"
 
-    closed_course = advance(course, CLOSES)
+    closed_course = advance_lottery(course, CLOSES)
     assert (closed_course.stage, closed_course.closed_on, closed_course.drawn_for) == ("fits", day("2027-03-02"), 3)
-    assert sign(course, now=CLOSES) == "waiting"
-    assert states(course) == ["in", "in", "in", "waiting"]
+    assert sign_up_new_party(course, now=CLOSES) == "waiting"
+    assert list_sign_up_states(course) == ["in", "in", "in", "waiting"]
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
         all=4, placed=3, waiting=1, kept=0
     )
 
 
 def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day(world: World) -> None:
-    course = limited(world, 4, kept=1)
+    course = announce_with_seats(world, 4, kept=1)
     for _person in range(4):
-        sign(course)
+        sign_up_new_party(course)
 
-    closed_course = advance(course, "2027-03-02 23:59")
+    closed_course = advance_lottery(course, "2027-03-02 23:59")
 
     assert (closed_course.stage, closed_course.look_at) == ("closed", moment("2027-03-03 00:00"))
-    assert sign(course, now="2027-03-02 23:59") == "waiting"
-    assert advance(course, "2027-03-03 00:00").stage == "drawn"
+    assert sign_up_new_party(course, now="2027-03-02 23:59") == "waiting"
+    assert advance_lottery(course, "2027-03-03 00:00").stage == "drawn"
     assert list(course.sign_ups.exclude(rank=None).order_by("rank").values_list("rank", "state", "slips", "lost")) == [
         (1, "in", 1, False),
         (2, "in", 1, False),
         (3, "in", 1, False),
         (4, "waiting", 1, True),
     ]
-    assert due_days(world, "culture.post", "2027-03-03 08:00") == ["2027-03-03"]
+    assert list_task_due_days(world, "culture.post", "2027-03-03 08:00") == ["2027-03-03"]
 
-    lottery.record_lottery_result_posted(**on(course, "2027-03-04 07:00"))
+    lottery.record_lottery_result_posted(**build_action_arguments(course, "2027-03-04 07:00"))
     assert Activity.objects.get().posted_on == day("2027-03-04")
-    assert due_days(world, "culture.post", "2027-03-04 08:00") == []
+    assert list_task_due_days(world, "culture.post", "2027-03-04 08:00") == []
 
-    lottery.change_activity_seat_counts(places=5, kept=1, **on(course, "2027-03-04 09:00"))
+    lottery.change_activity_seat_counts(places=5, kept=1, **build_action_arguments(course, "2027-03-04 09:00"))
     assert course.sign_ups.get(state="offered").rank == 4, "who lost the draw goes before the latecomer"
 
-    sign_ups.accept_offered_seat(code=course.sign_ups.get(rank=4).code, **on(course, "2027-03-04 09:00"))
+    sign_ups.accept_offered_seat(
+        code=course.sign_ups.get(rank=4).code, **build_action_arguments(course, "2027-03-04 09:00")
+    )
     assert not course.sign_ups.filter(lost=True).exists()
 
 
-def tell_offered(course: Activity, now: str) -> None:
+def notify_offered_parties(course: Activity, now: str) -> None:
     for code in set(course.sign_ups.filter(state="offered").values_list("code", flat=True)):
-        waiting_list_offers.record_seat_offer_notified(code=code, **on(course, now))
+        waiting_list_offers.record_seat_offer_notified(code=code, **build_action_arguments(course, now))
 
 
 def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(world: World) -> None:
-    course = limited(world, 3)
+    course = announce_with_seats(world, 3)
 
-    assert [sign(course, size, CLOSES) for size in (3, 2, 2, 1)] == ["in", "waiting", "waiting", "waiting"]
+    assert [sign_up_new_party(course, size, CLOSES) for size in (3, 2, 2, 1)] == ["in", "waiting", "waiting", "waiting"]
 
-    sign_ups.cancel_sign_up(code=course.sign_ups.earliest("pk").code, **on(course, "2027-03-04 10:00"))
-    tell_offered(course, "2027-03-04 10:00")
-    advance(course, "2027-03-05 16:59")
-    assert states(course)[3:] == ["offered", "offered", "waiting", "waiting", "offered"]
-    assert (sign_up_lists.count_free_seats(course), sign_up_lists.compute_sign_up_totals(course)) == (
-        0,
-        sign_up_lists.SignUpTotals(all=5, placed=3, waiting=2, kept=0),
+    sign_ups.cancel_sign_up(
+        code=course.sign_ups.earliest("pk").code, **build_action_arguments(course, "2027-03-04 10:00")
+    )
+    notify_offered_parties(course, "2027-03-04 10:00")
+    advance_lottery(course, "2027-03-05 16:59")
+    assert list_sign_up_states(course)[3:] == ["offered", "offered", "waiting", "waiting", "offered"]
+    assert sign_up_lists.count_free_seats(course) == 0
+    assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
+        all=5, placed=3, waiting=2, kept=0
     )
 
-    advance(course, "2027-03-05 17:00")
-    tell_offered(course, "2027-03-05 17:00")
-    assert advance(course, "2027-03-05 17:00").look_at == moment("2027-03-08 17:00")
-    assert states(course)[3:] == ["lapsed", "lapsed", "offered", "offered", "lapsed"]
-    assert [sign(course, size, "2027-03-05 18:00") for size in (2, 1)] == ["waiting", "in"]
+    advance_lottery(course, "2027-03-05 17:00")
+    notify_offered_parties(course, "2027-03-05 17:00")
+    assert advance_lottery(course, "2027-03-05 17:00").look_at == moment("2027-03-08 17:00")
+    assert list_sign_up_states(course)[3:] == ["lapsed", "lapsed", "offered", "offered", "lapsed"]
+    assert [sign_up_new_party(course, size, "2027-03-05 18:00") for size in (2, 1)] == ["waiting", "in"]
 
 
 def test_which_numbers_of_places_can_be_set(world: World) -> None:
-    course = limited(world, 6, kept=3, room=add_room("小间", 8))
-    sign(course, 2, kept=True)
+    course = announce_with_seats(world, 6, kept=3, room=add_room("小间", 8))
+    sign_up_new_party(course, 2, kept=True)
 
     def change(total: int, kept: int, now: str = NOW) -> str:
-        return refusal_of(lottery.change_activity_seat_counts, places=total, kept=kept, **on(course, now))
+        return refusal_of(
+            lottery.change_activity_seat_counts, places=total, kept=kept, **build_action_arguments(course, now)
+        )
 
     assert [change(9, 3), change(8, 3)] == ["场地最多容纳 8 人。", ""]
     assert [change(3, 3), change(4, 3)] == ["预留名额须少于总名额。", ""]
@@ -160,45 +184,55 @@ def test_which_numbers_of_places_can_be_set(world: World) -> None:
     assert [change(6, 3, CLOSES), change(7, 3, CLOSES)] == ["报名已截止，已公布的 4 个名额只能增加，不能减少。", ""]
 
 
-def test_staying_away_ends_only_the_losses_up_to_the_last_day_she_missed(world: World) -> None:
-    def list_her(activity: Activity, **columns: object) -> None:
+def test_absence_resets_only_the_losses_up_to_the_last_missed_day(world: World) -> None:
+    def sign_up_wang(activity: Activity, **columns: object) -> None:
         SignUp.objects.create(activity=activity, person=world.wang, code="1000", signed_at=moment(NOW), **columns)
 
-    for closed in ("2027-03-16", "2027-03-17", "2027-03-18", "2027-03-18"):
-        other = announce(world, "2027-04-01 09:00")
-        Activity.objects.filter(pk=other.pk).update(closed_on=day(closed))
-        list_her(other, state="waiting", lost=True)
-    missed = announce(world, "2027-03-10 06:00", "2027-03-17 05:00")
-    list_her(missed, state="in")
-    losses = [sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk]]
+    def count_losses() -> int:
+        return sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk]
+
+    for closed_on in ("2027-03-16", "2027-03-17", "2027-03-18", "2027-03-18"):
+        lost_course = announce_on_dates(world, "2027-04-01 09:00")
+        Activity.objects.filter(pk=lost_course.pk).update(closed_on=day(closed_on))
+        sign_up_wang(lost_course, state="waiting", lost=True)
+    missed_course = announce_on_dates(world, "2027-03-10 06:00", "2027-03-17 05:00")
+    sign_up_wang(missed_course, state="in")
+
+    loss_counts = [count_losses()]
     for order in (1, 2):
-        attendance.record_attendance(order=order, came=[world.li], **on(missed, "2027-03-19 09:00"))
-        losses.append(sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk])
-    attendance.record_attendance(order=1, came=[world.wang], **on(missed, "2027-03-19 09:00"))
-    assert [*losses, sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk]] == [4, 4, 2, 4]
+        attendance.record_attendance(
+            order=order, came=[world.li], **build_action_arguments(missed_course, "2027-03-19 09:00")
+        )
+        loss_counts.append(count_losses())
+    attendance.record_attendance(
+        order=1, came=[world.wang], **build_action_arguments(missed_course, "2027-03-19 09:00")
+    )
+    loss_counts.append(count_losses())
+
+    assert loss_counts == [4, 4, 2, 4]
 
 
-def help_at(activity: Activity, *people: object, now: str = NOW) -> str:
-    return refusal_of(sign_ups.sign_up_helpers, order=1, people=people, **on(activity, now))
+def try_sign_up_helpers(activity: Activity, *people: object, now: str = NOW) -> str:
+    return refusal_of(sign_ups.sign_up_helpers, order=1, people=people, **build_action_arguments(activity, now))
 
 
 def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World) -> None:
-    stall = announce(world, when("2027-03-10 09:00", helpers=3), kind="stall")
+    stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=3), kind="stall")
 
-    assert help_at(stall, "赵春兰") == ""
-    assert "志愿者已招满" in help_at(stall, "钱春兰", "孙春兰", "周春兰")
+    assert try_sign_up_helpers(stall, "赵春兰") == ""
+    assert "志愿者已招满" in try_sign_up_helpers(stall, "钱春兰", "孙春兰", "周春兰")
     assert activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW)).slots[0].gap == 2
-    assert "该场次已结束" in help_at(stall, "钱春兰", now="2027-03-10 11:00")
-    assert help_at(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
+    assert "该场次已结束" in try_sign_up_helpers(stall, "钱春兰", now="2027-03-10 11:00")
+    assert try_sign_up_helpers(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()
 
     refusals = [
         refusal_of(
             dates.reschedule_activity_occasion,
             order=1,
-            to=when("2027-03-10 09:00", helpers=helper_count),
+            to=build_occasion_plan("2027-03-10 09:00", helpers=helper_count),
             why="",
-            **on(stall),
+            **build_action_arguments(stall),
         )
         for helper_count in (2, 3)
     ]
@@ -206,46 +240,60 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
 
 
 def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
-    stall = announce(world, when("2027-03-10 09:00", helpers=1), kind="stall")
-    help_at(stall, world.wang)
+    stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=1), kind="stall")
+    try_sign_up_helpers(stall, world.wang)
     code = stall.sign_ups.get().code
     times = ("2027-03-10 11:00", "2027-03-10 10:59")
 
-    assert [sign_up_lists.list_own_upcoming_sign_ups(card(world.wang), moment(now)).count() for now in times] == [0, 1]
-    assert [refusal_of(sign_ups.cancel_sign_up, code=code, **on(stall, now)) for now in times] == [
+    assert [
+        sign_up_lists.list_own_upcoming_sign_ups(build_card_viewer(world.wang), moment(now)).count() for now in times
+    ] == [0, 1]
+    assert [refusal_of(sign_ups.cancel_sign_up, code=code, **build_action_arguments(stall, now)) for now in times] == [
         "活动已结束，无需取消报名。",
         "",
     ]
-    assert states(stall) == ["gone"]
+    assert list_sign_up_states(stall) == ["gone"]
 
 
 def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> None:
     first, second, third = (
-        announce(world, when(f"2027-03-10 {start}", helpers=1), kind="stall") for start in ("09:00", "10:59", "11:00")
+        announce_on_dates(world, build_occasion_plan(f"2027-03-10 {start}", helpers=1), kind="stall")
+        for start in ("09:00", "10:59", "11:00")
     )
 
-    assert [bool(help_at(stall, world.wang)) for stall in (first, second, third)] == [False, True, False]
+    assert [bool(try_sign_up_helpers(stall, world.wang)) for stall in (first, second, third)] == [False, True, False]
 
     for starts, state in (("2027-03-10 07:00", "in"), ("2027-03-10 07:01", "gone")):
-        dates.reschedule_activity_occasion(order=1, to=when(starts, helpers=1), why="提早", **on(third))
-        assert states(third) == [state]
+        dates.reschedule_activity_occasion(
+            order=1, to=build_occasion_plan(starts, helpers=1), why="提早", **build_action_arguments(third)
+        )
+        assert list_sign_up_states(third) == [state]
 
 
 def test_missing_helpers_are_a_task_from_three_days_before_until_the_end(world: World) -> None:
-    announce(world, when("2027-03-10 09:00", helpers=1), kind="stall")
+    announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=1), kind="stall")
     times = ("2027-03-07 09:00", "2027-03-07 09:01", "2027-03-10 10:59", "2027-03-10 11:00")
-    assert [due_days(world, "culture.helpers", now) for now in times] == [[], ["2027-03-10"], ["2027-03-10"], []]
+    assert [list_task_due_days(world, "culture.helpers", now) for now in times] == [
+        [],
+        ["2027-03-10"],
+        ["2027-03-10"],
+        [],
+    ]
 
 
 def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(world: World) -> None:
-    course = announce(world, "2027-03-10 05:00")
+    course = announce_on_dates(world, "2027-03-10 05:00")
 
     def take(now: str, guests: int = 0) -> str:
         return refusal_of(
-            attendance.record_attendance, order=1, came=[world.wang, "路过的人"], guests=guests, **on(course, now)
+            attendance.record_attendance,
+            order=1,
+            came=[world.wang, "路过的人"],
+            guests=guests,
+            **build_action_arguments(course, now),
         )
 
-    assert [due_days(world, "culture.roll", now) for now in ("2027-03-10 06:59", "2027-03-10 07:00")] == [
+    assert [list_task_due_days(world, "culture.roll", now) for now in ("2027-03-10 06:59", "2027-03-10 07:00")] == [
         [],
         ["2027-03-13"],
     ]
@@ -256,31 +304,38 @@ def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(worl
     assert Occasion.objects.values_list("came", "guests").get() == (50_002, 50_000)
 
     Presence.objects.filter(person=world.wang).update(person=None)  # as erasure leaves it
-    assert attendance.record_attendance(order=1, came=[world.li], guests=3, **on(course, "2027-03-11 07:00")).came == 5
+    assert (
+        attendance.record_attendance(
+            order=1, came=[world.li], guests=3, **build_action_arguments(course, "2027-03-11 07:00")
+        ).came
+        == 5
+    )
 
 
 def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_up(world: World) -> None:
-    stall = announce(world, when("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
-    help_at(stall, world.wang, now="2027-03-10 09:30")
-    attendance.record_attendance(order=1, came=[world.wang], signed=True, **on(stall, "2027-03-10 10:59"))
+    stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
+    try_sign_up_helpers(stall, world.wang, now="2027-03-10 09:30")
+    attendance.record_attendance(
+        order=1, came=[world.wang], signed=True, **build_action_arguments(stall, "2027-03-10 10:59")
+    )
     early = "2027-03-10 10:59"
     ended = "2027-03-10 11:00"
 
-    assert [due_days(world, "culture.hours", now) for now in (early, ended)] == [[], ["2027-03-17"]]
+    assert [list_task_due_days(world, "culture.hours", now) for now in (early, ended)] == [[], ["2027-03-17"]]
 
     refusals = [
-        refusal_of(attendance.confirm_helper_shifts, order=1, **on(stall, now) | {"by": world.worker})
+        refusal_of(
+            attendance.confirm_helper_shifts, order=1, **build_action_arguments(stall, now) | {"by": world.worker}
+        )
         for now in (early, ended)
     ]
     assert refusals == ["服务尚未结束，请在结束后登记。", ""]
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:30"), moment(ended))
 
 
-def test_a_shift_that_was_signed_for_on_paper_is_typed_after_it_ended_and_counts_whole(
-    world: World, time_machine
-) -> None:
-    stall = announce(world, when("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
-    afterwards = on(stall, "2027-03-12 09:00") | {"by": world.worker}
+def test_paper_sign_up_entered_after_the_shift_counts_the_whole_shift(world: World, time_machine) -> None:
+    stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
+    afterwards = build_action_arguments(stall, "2027-03-12 09:00") | {"by": world.worker}
 
     def type_paper(day: str, **overrides: object) -> str:
         signed_on = moment(f"{day} 09:00").date()

@@ -11,17 +11,17 @@ from django.utils import timezone
 from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.models import Association, SignUp
 from mulin.core.access.models import Look
-from tests.apps.culture.activity_setup import Class, at, neighbours
-from tests.apps.culture.test_activity_pages import with_card
+from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour
+from tests.apps.culture.test_activity_pages import sign_in_by_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows
-from tests.world import build
+from tests.world import build_world
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -43,10 +43,8 @@ def test_sign_ups_are_typed_one_after_another_and_one_of_a_party_cancels(world, 
     assert (f"slip.pdf?code={child.code}" in page, 'name="who"' in page) == (True, True)
 
     assert worker.post(f"{sign_ups_url}?code={child.code}", {"do": "give_back", "only": child.uuid}).status_code == 302
-    assert [row[:3:2] for row in read_rows(worker.get(sign_ups_url).text)] == [
-        ["王桂芳", "已录取"],
-        ["小宝 同行 来宾", "已退出"],
-    ]
+    table_rows = read_rows(worker.get(sign_ups_url).text)
+    assert [(cells[0], cells[2]) for cells in table_rows] == [("王桂芳", "已录取"), ("小宝 同行 来宾", "已退出")]
     assert worker.get(sign_ups_url, {"code": "no such"}).status_code == 404
 
 
@@ -66,7 +64,7 @@ def test_the_page_that_withdraws_a_sign_up_names_the_person_and_the_activity(wor
 
 def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
     course = Class(world.gh, day=-2, seats=1)
-    course.sign(*neighbours(world.door, 2))
+    course.sign(*add_neighbours(world.door, 2))
     course.draw()
     winner, waiting_sign_up = (SignUp.objects.get(state=state) for state in ("in", "waiting"))
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
@@ -79,7 +77,7 @@ def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
     assert [row[0] for row in read_rows(worker.get(sign_ups_url, {"state": "in"}).text)] == [waiting_sign_up.who]
 
 
-def test_staff_export_the_sign_ups_logged_and_a_resident_leader_does_not(world, worker):
+def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worker):
     course = Class(world.gh, day=-3, leader=world.li)
     course.sign(world.wang)
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
@@ -87,7 +85,7 @@ def test_staff_export_the_sign_ups_logged_and_a_resident_leader_does_not(world, 
     assert worker.get(sign_ups_url, {"save": "csv"}).text.splitlines()[1].startswith("王桂芳,")
     assert list(Look.objects.values_list("subject", flat=True)) == [world.wang.uuid]
 
-    leader = with_card(world.li)
+    leader = sign_in_by_card(world.li)
     for path in (f"{sign_ups_url}?save=csv", f"{sign_ups_url}?do=come", "/desk/activities/"):
         response = leader.get(path)
         assert "base.html" in [template.name for template in response.templates]
@@ -97,7 +95,7 @@ def test_staff_export_the_sign_ups_logged_and_a_resident_leader_does_not(world, 
 def test_a_session_that_is_over_leads_straight_to_its_roll(world):
     course = Class(world.gh)
     course.sign(world.wang)
-    with time_machine.travel(at(30)):
+    with time_machine.travel(at_day_hour(30)):
         lottery.advance_due_lotteries(now=timezone.now())
         worker = signed_in("gh-worker", "worker", world.gh)
         assert read_rows(worker.get("/desk/activities/").text) == []
@@ -108,7 +106,7 @@ def test_a_session_that_is_over_leads_straight_to_its_roll(world):
 
 def test_no_page_of_an_activity_sends_a_query_per_row(world, worker):
     course = Class(world.gh, day=-3, dates=5, helpers=2)
-    course.sign(*neighbours(world.door, 6))
+    course.sign(*add_neighbours(world.door, 6))
     for path_suffix in ("", f"{course.number}/", f"{course.number}/1/", f"{course.number}/sign-ups/"):
         with no_query_per_row():
             assert worker.get(f"/desk/activities/{path_suffix}").status_code == 200
@@ -125,7 +123,9 @@ def test_an_association_names_its_next_step_for_each_role(world, worker):
 
     assert (read_filled_button(page)[0], "再增加 9 名成员" in page) == ("新增成员", True)
 
-    worker.post(manage_url, {"do": "admit", "names": "、".join(person.name for person in neighbours(world.door, 9))})
+    worker.post(
+        manage_url, {"do": "admit", "names": "、".join(person.name for person in add_neighbours(world.door, 9))}
+    )
     assert read_filled_button(worker.get(manage_url).text)[0] == "申请备案"
 
     worker.post(manage_url, {"do": "apply"})

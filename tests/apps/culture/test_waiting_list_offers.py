@@ -12,9 +12,9 @@ from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from mulin.operations.tick import run_minute_tick
-from tests.apps.culture.activity_setup import neighbours
+from tests.apps.culture.activity_setup import add_neighbours
 from tests.boundary_values import moment
-from tests.pending_notifications import ring, waiting_for
+from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 
 
 class Outing:
@@ -22,7 +22,7 @@ class Outing:
 
     def __init__(self, world, *days: str, kept: int = 0) -> None:
         self.world = world
-        self.people = neighbours(world.door, 4)
+        self.people = add_neighbours(world.door, 4)
         self.number = planning.announce_activity(
             kind="outing",
             words=ActivityDescription("看梅花"),
@@ -56,14 +56,14 @@ class Outing:
         return [task.text for task in tasks.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
 
 
-def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
+def test_time_to_answer_starts_with_the_phone_call_and_skips_the_weekend(world):
     outing = Outing(world, "2027-03-25").free("2027-03-05 17:30")
     first_in_line, second_in_line = outing.people[1:3]
 
     assert outing.states("2027-03-12 08:00") == ["offered", "waiting"]
     assert outing.tasks("2027-03-12 08:00") == ["看梅花"]
     assert Notification.objects.filter(person=first_in_line).count() == 1
-    assert ring(first_in_line, moment("2027-03-12 09:20")) == [
+    assert deliver_pending_notifications(first_in_line, moment("2027-03-12 09:20")) == [
         "“看梅花”：有名额空出，已轮到您。如参加，请在3月15日（星期一）下午5点前致电社区或到窗口确认。"
     ]
     assert outing.tasks("2027-03-12 09:30") == []
@@ -72,14 +72,14 @@ def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
     with pytest.raises(Refusal, match="已超过确认时间"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
     assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
-    assert "3月16日（星期二）下午5点" in waiting_for(second_in_line, moment("2027-03-15 17:00"))[0]
+    assert "3月16日（星期二）下午5点" in list_pending_texts(second_in_line, moment("2027-03-15 17:00"))[0]
 
 
-def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(world):
+def test_offer_ends_when_the_outing_starts_and_does_not_lapse_if_never_delivered(world):
     outing = Outing(world, "2027-03-10").free("2027-03-09 18:00")
 
-    assert "3月10日（星期三）上午8点前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
-    assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
+    assert "3月10日（星期三）上午8点前" in list_pending_texts(outing.people[1], moment("2027-03-09 18:05"))[0]
+    assert list_pending_texts(outing.people[1], moment("2027-03-10 08:00")) == []
 
     with pytest.raises(Refusal, match="已开始、结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
@@ -88,13 +88,13 @@ def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(worl
 
 def test_a_place_in_a_course_is_offered_beyond_its_next_lesson(world):
     outing = Outing(world, "2027-03-10", "2027-03-17").free("2027-03-09 18:00")
-    ring(outing.people[1], moment("2027-03-09 18:00"))
+    deliver_pending_notifications(outing.people[1], moment("2027-03-09 18:00"))
     assert outing.states("2027-03-10 17:59") == ["offered", "waiting"]
 
 
-def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_again(world):
+def test_offer_cannot_be_accepted_while_cancelled_and_returns_after_rescheduling(world):
     outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
-    ring(outing.people[1], moment("2027-03-08 09:00"))
+    deliver_pending_notifications(outing.people[1], moment("2027-03-08 09:00"))
     dates.cancel_activity_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
     with pytest.raises(Refusal, match="结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
@@ -106,23 +106,26 @@ def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_agai
     assert outing.states("2027-03-15 10:01") == ["offered", "waiting"]
 
 
-def test_she_hears_of_a_shorter_time_when_the_outing_is_brought_forward(world):
+def test_shorter_deadline_is_notified_when_the_outing_is_brought_forward(world):
     outing = Outing(world, "2027-03-25").free("2027-03-05 09:00")
-    ring(outing.people[1], moment("2027-03-05 09:00"))
+    deliver_pending_notifications(outing.people[1], moment("2027-03-05 09:00"))
     dates.reschedule_activity_occasion(
         order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00")
     )
     outing.states("2027-03-05 10:01")
 
-    assert "3月6日（星期六）上午8点前致电社区或到窗口确认" in ring(outing.people[1], moment("2027-03-05 11:00"))[-1]
+    assert (
+        "3月6日（星期六）上午8点前致电社区或到窗口确认"
+        in deliver_pending_notifications(outing.people[1], moment("2027-03-05 11:00"))[-1]
+    )
 
 
-def test_an_offer_whose_message_was_lost_is_put_down_again(world):
+def test_lost_offer_notification_is_created_again(world):
     outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
     Notification.objects.all().delete()
 
     assert outing.states("2027-03-09 00:00") == ["offered", "waiting"]
-    assert "已轮到您" in waiting_for(outing.people[1], moment("2027-03-09 09:00"))[0]
+    assert "已轮到您" in list_pending_texts(outing.people[1], moment("2027-03-09 09:00"))[0]
 
 
 def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
@@ -136,7 +139,7 @@ def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
+def test_place_reserved_at_the_last_moment_is_held_for_two_hours(world):
     outing = Outing(world, "2027-03-15")
     lottery.change_activity_seat_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
 
@@ -146,6 +149,7 @@ def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
 
 @pytest.fixture
 def course(world):
+    """The keyword arguments of an action on a course for which Wang has signed up."""
     activity = planning.announce_activity(
         kind="course",
         words=ActivityDescription("剪纸"),
@@ -180,7 +184,7 @@ def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, 
 
     sign_up_deadline.change_sign_up_deadline(closes_at=moment("2027-03-10 12:00"), **course)
 
-    assert waiting_for(world.wang, course["now"]) == [
+    assert list_pending_texts(world.wang, course["now"]) == [
         "“剪纸”：报名改到3月10日（星期三）下午12点截止，次日早上公布结果。"
     ]
 

@@ -24,13 +24,13 @@ def story(django_db_setup: object, django_db_blocker: DjangoDbBlocker) -> Iterat
         patch.setattr(connection, "close", lambda: None)  # Django's test case would close it after each test
         cache.clear()
 
-        town = world.build()
+        town = world.build_world()
         start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
-        parking = telling.begin(place=town.gh, committee=town.committee, unit=town.property, start=start)
-        telling.talk(parking, town.wang)
-        telling.council(parking)
-        telling.debate(parking)
-        telling.owe(parking, (start + timedelta(days=17)).date())
+        parking = telling.begin_story(place=town.gh, committee=town.committee, unit=town.property, start=start)
+        telling.hold_talk(parking, town.wang)
+        telling.open_council(parking)
+        telling.hold_debate(parking)
+        telling.assign_duties(parking, (start + timedelta(days=17)).date())
 
         yield parking
         transaction.set_rollback(True)

@@ -15,19 +15,20 @@ from mulin.core.records.checks import Finding
 from tests.open_tasks import list_tasks_starting_with
 
 
-def told(who: Person | Group, word: str = "") -> list[str]:
-    hers = (
-        {"person": who}
-        if isinstance(who, Person)
-        else {"number": direct_recipients.build_unit_addressee(who, "").number}
-    )
-    return list(Notification.objects.filter(text__contains=word, **hers).order_by("pk").values_list("text", flat=True))
+def list_notification_texts(who: Person | Group, word: str = "") -> list[str]:
+    if isinstance(who, Person):
+        recipient_filter = {"person": who}
+    else:
+        recipient_filter = {"number": direct_recipients.build_unit_addressee(who, "").number}
+
+    notifications = Notification.objects.filter(text__contains=word, **recipient_filter)
+    return list(notifications.order_by("pk").values_list("text", flat=True))
 
 
-def tasks(viewer: Viewer) -> dict[str, records_tasks.Task]:
+def get_open_tasks_by_kind(viewer: Viewer) -> dict[str, records_tasks.Task]:
     open_tasks = list_tasks_starting_with(("meetings.", "resol"), viewer, now=timezone.now())
     return {task.kind.name: task for task in open_tasks}
 
 
-def findings() -> list[Finding]:
+def list_integrity_findings() -> list[Finding]:
     return list(checks.run_integrity_checks())

@@ -61,9 +61,9 @@ class Evening:
         return Attendance.objects.get(meeting__thread__number=self.number, name=name).uuid
 
 
-def begin(procedure: str = "council", *, items: int = 2, members: int = 6) -> Evening:
+def create_evening(procedure: str = "council", *, items: int = 2, members: int = 6) -> Evening:
     """Create a meeting, called eight days ago for an hour ago, with everything its procedure requires."""
-    town = street.build()
+    town = street.build_world()
     now = timezone.now()
     called_at = now - timedelta(days=8)
     start = now - timedelta(hours=1)

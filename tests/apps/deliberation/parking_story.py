@@ -41,7 +41,7 @@ class Story:
     seats: list[UUID] = field(default_factory=list)
 
 
-def begin(*, place: Place, committee: Group, unit: Group, start: datetime) -> Story:
+def begin_story(*, place: Place, committee: Group, unit: Group, start: datetime) -> Story:
     """Start a story whose council begins at `start`."""
     return Story(
         Viewer(ref="login:keeper", name="书记", grants=(Grant("meeting.call", place.path),)),
@@ -52,7 +52,7 @@ def begin(*, place: Place, committee: Group, unit: Group, start: datetime) -> St
     )
 
 
-def _call(story: Story, kind: str, title: str, start: datetime, **options: object) -> str:
+def _call_meeting(story: Story, kind: str, title: str, start: datetime, **options: object) -> str:
     by = story.keeper
     called_at = start - timedelta(days=9)
     number = meetings.create_meeting(
@@ -70,11 +70,11 @@ def _call(story: Story, kind: str, title: str, start: datetime, **options: objec
     return number
 
 
-def talk(story: Story, speaker: Person) -> str:
+def hold_talk(story: Story, speaker: Person) -> str:
     """Hold a talk at which `speaker` raises the problem, and open a matter for it."""
     by = story.keeper
     start = story.start - timedelta(days=20)
-    story.talk = number = _call(story, "talk", "停车恳谈会", start)
+    story.talk = number = _call_meeting(story, "talk", "停车恳谈会", start)
     meetings.add_agenda_item(number=number, title="车怎么停", by=by, now=start - timedelta(days=8))
     meetings.record_notice_posted(
         number=number, posted_at=start - timedelta(days=8), where="公开栏", by=by, now=start - timedelta(days=8)
@@ -106,12 +106,12 @@ def talk(story: Story, speaker: Person) -> str:
     return number
 
 
-def council(story: Story) -> str:
+def open_council(story: Story) -> str:
     """Call and open the council: twelve members, of whom ten attend, with the head in the chair."""
     by = story.keeper
     start = story.start
     prepared_at = start - timedelta(days=8)
-    story.council = number = _call(story, "council", "桂花新村的车怎么停", start)
+    story.council = number = _call_meeting(story, "council", "桂花新村的车怎么停", start)
     head = appoint_to_office(
         group=story.committee,
         title="主任",
@@ -154,7 +154,7 @@ def council(story: Story) -> str:
     return number
 
 
-def debate(story: Story) -> None:
+def hold_debate(story: Story) -> None:
     """Let both sides speak, pass two resolutions and close the council."""
     by = story.keeper
     number = story.council
@@ -168,15 +168,15 @@ def debate(story: Story) -> None:
             number=number, item=1, seat=seats[index], side=side, gist=gist, seconds=90, by=by, now=at(2 + index)
         )
 
-    story.resolution = _vote(story, 1, MOTION, at(10), "照动议办。")
-    story.waiting = _vote(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
+    story.resolution = _pass_resolution(story, 1, MOTION, at(10), "照动议办。")
+    story.waiting = _pass_resolution(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
     meetings.record_agenda_item_result(
         number=number, order=2, text="没有议完，下次接着议。", postponed=True, by=by, now=at(50)
     )
     meetings.close_meeting(number=number, summary="", by=by, now=at(60))
 
 
-def _vote(story: Story, item: int, text: str, at: datetime, result_text: str) -> str:
+def _pass_resolution(story: Story, item: int, text: str, at: datetime, result_text: str) -> str:
     """Move, second and pass a motion by show of hands, and return the number of its resolution."""
     by = story.keeper
     number = story.council
@@ -195,7 +195,7 @@ def _vote(story: Story, item: int, text: str, at: datetime, result_text: str) ->
     ).thread.number
 
 
-def owe(story: Story, due: date) -> None:
+def assign_duties(story: Story, due: date) -> None:
     """Give the resolution two duties (one for the matter), post it, and put it in force fifteen days later."""
     by = story.keeper
     number = story.resolution
@@ -207,7 +207,7 @@ def owe(story: Story, due: date) -> None:
     actions.put_resolution_in_force(number=number, by=by, now=day + timedelta(days=15))
 
 
-def hang(story: Story, now: datetime) -> None:
+def post_second_resolution(story: Story, now: datetime) -> None:
     """The second resolution gets a duty without a matter, and is posted."""
     due = to_local_date(now) + timedelta(days=40)
     actions.add_resolution_duty(

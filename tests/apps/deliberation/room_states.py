@@ -30,11 +30,11 @@ COUNCIL = Procedure(
 )
 
 
-def seat(n: int) -> str:
-    return str(UUID(int=n))
+def make_seat_id(number: int) -> str:
+    return str(UUID(int=number))
 
 
-def hand(yes: int, no: int = 0, abstain: int = 0) -> ChannelCount:
+def count_hands(yes: int, no: int = 0, abstain: int = 0) -> ChannelCount:
     return ChannelCount("hand", yes, no, abstain)
 
 
@@ -45,7 +45,7 @@ class Rules:
         self, members: int = 6, entitled: int = 6, procedure: Procedure | None = COUNCIL, **meeting_fields: Any
     ) -> None:
         seats = {
-            seat(seat_number): Seat("member", "", OPENED - timedelta(minutes=5))
+            make_seat_id(seat_number): Seat("member", "", OPENED - timedelta(minutes=5))
             for seat_number in range(1, members + 1)
         }
         self.meeting = MeetingState(
@@ -75,36 +75,36 @@ class Rules:
 
     def seats(self, n: int, **changes: Any) -> None:
         seats = dict(self.meeting.seats)
-        seats[seat(n)] = replace(seats[seat(n)], **changes)
+        seats[make_seat_id(n)] = replace(seats[make_seat_id(n)], **changes)
         self.meeting = replace(self.meeting, seats=seats)
 
-    def leaves(self, n: int, at: float) -> None:
-        self.seats(n, left_at=OPENED + timedelta(minutes=at))
+    def leaves(self, seat_number: int, at: float) -> None:
+        self.seats(seat_number, left_at=OPENED + timedelta(minutes=at))
 
     def ask(self, n: int, side: str, at: float, item: int = 1) -> str:
-        return self.say("speech_asked", at, item=item, seat=seat(n), side=side)
+        return self.say("speech_asked", at, item=item, seat=make_seat_id(n), side=side)
 
     def speak(self, n: int, side: str, at: float, speech: str = "", seconds: int = 60) -> str:
-        return self.say("spoken", at, item=1, seat=seat(n), side=side, seconds=seconds, speech=speech, gist=None)
+        return self.say(
+            "spoken", at, item=1, seat=make_seat_id(n), side=side, seconds=seconds, speech=speech, gist=None
+        )
 
     def move(self, n: int, text: str, at: float, amends: str = "", item: int = 1) -> str:
-        return self.say("motion_moved", at, item=item, text=text, mover=seat(n) if n else "", amends=amends)
+        return self.say("motion_moved", at, item=item, text=text, mover=make_seat_id(n) if n else "", amends=amends)
 
     def ready(self, at: float = 1, amends: str = "") -> str:
         """Move and second a motion and close its debate, so that only the count is missing."""
         motion = self.move(1, "北门装刷卡道闸", at, amends=amends)
-        self.say("motion_seconded", at, motion=motion, seat=seat(2))
+        self.say("motion_seconded", at, motion=motion, seat=make_seat_id(2))
         self.say("debate_closed", at, motion=motion)
         return motion
 
     def count(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
-        fact = (
-            vote_counts.serialize_vote_figures(
-                vote_counts.compute_motion_vote_result(self.meeting, item, moment, counts)
-            )
-            | overrides
-        )
-        self.say("counted", at, motion=motion, counts=[vote_counts.serialize_vote_count(one) for one in counts], **fact)
+        vote_result = vote_counts.compute_motion_vote_result(self.meeting, item, moment, counts)
+        figures = vote_counts.serialize_vote_figures(vote_result) | overrides
+        serialized_counts = [vote_counts.serialize_vote_count(count) for count in counts]
+
+        self.say("counted", at, motion=motion, counts=serialized_counts, **figures)
         return self.room.motions[motion]

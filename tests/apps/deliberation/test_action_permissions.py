@@ -81,7 +81,8 @@ def test_in_the_room(s: Scene) -> None:
     number, seats = open_session(s, "council", about)
     do = partial(s.do, number=number, by=s.secretary)
 
-    do(actions.withdraw_floor_request, speech=do(actions.request_floor, item=1, seat=seats[0], side="for").uuid)
+    floor_request = do(actions.request_floor, item=1, seat=seats[0], side="for")
+    do(actions.withdraw_floor_request, speech=floor_request.uuid)
     do(actions.record_speech, item=1, seat=seats[0], side="for", seconds=60)
     do(actions.record_meeting_remark, words="路灯也坏了", item=1, seat=seats[1])
     opinion = do(actions.record_opinion, item=1, seat=seats[1], side="against", text="太贵")
@@ -90,7 +91,8 @@ def test_in_the_room(s: Scene) -> None:
     do(actions.record_option_ballots, item=1, text="1")
     do(actions.correct_option_ballot, item=1, slip=1, text="2")
 
-    do(actions.withdraw_motion, motion=do(actions.propose_motion, item=1, text="不装", mover=seats[0]).uuid)
+    withdrawn_motion = do(actions.propose_motion, item=1, text="不装", mover=seats[0])
+    do(actions.withdraw_motion, motion=withdrawn_motion.uuid)
     motion = actions.propose_motion(number=number, item=1, text="装道闸", mover=seats[0], **s.system).uuid
     do(actions.reword_motion, motion=motion, text=f"装刷卡道闸，推举{s.colleague.name}管")
     do(actions.second_motion, motion=motion, seat=seats[1])
@@ -151,9 +153,8 @@ def test_a_resolution(s: Scene) -> None:
     do(actions.delete_resolution_duty, duty=Duty.objects.get().uuid)
     actions.add_resolution_duty(number=resolutions[0], **duty, **s.system)
     do(actions.post_resolution, where="公开栏")
-    do(
-        actions.object_to_resolution, text="太贵", channel="counter", person=s.world.wang, by=s.worker
-    )  # the web is open to all
+    # Through the counter, because anybody may object on the web.
+    do(actions.object_to_resolution, text="太贵", channel="counter", person=s.world.wang, by=s.worker)
     do(actions.answer_objections, orders=[1], upheld=False, reason="比过价了")
     s.wait(days=20)
     do(actions.put_resolution_in_force)

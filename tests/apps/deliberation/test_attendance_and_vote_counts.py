@@ -21,7 +21,11 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.moves import record_departure
 from tests.apps.deliberation import meeting_setup
-from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
+from tests.apps.deliberation.meeting_outcomes import (
+    get_open_tasks_by_kind,
+    list_integrity_findings,
+    list_notification_texts,
+)
 from tests.apps.deliberation.meeting_setup import Evening
 from tests.browsers import signed_in
 from tests.browsing import Page
@@ -32,10 +36,10 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def evening() -> Evening:
-    return meeting_setup.begin(items=1)
+    return meeting_setup.create_evening(items=1)
 
 
-def to_the_vote(evening: Evening, text: str = "装道闸") -> Motion:
+def bring_motion_to_vote(evening: Evening, text: str = "装道闸") -> Motion:
     for name in meeting_setup.NAMES:
         evening.sends("come", who=name, at=evening.began.isoformat())
     evening.sends("open")
@@ -47,12 +51,12 @@ def to_the_vote(evening: Evening, text: str = "装道闸") -> Motion:
     return Motion.objects.get()
 
 
-def three_had_gone(evening: Evening) -> None:
+def record_three_departures(evening: Evening) -> None:
     for seat_number in "456":
         assert "said" in evening.sends("went", who=seat_number, at=(evening.began + timedelta(minutes=1)).isoformat())
 
 
-def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
+def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> None:
     def paste(names: str) -> Any:
         return evening.keeper.post(f"/desk/meetings/{evening.number}/roll/", {"names": names, "capacity": "member"})
 
@@ -61,10 +65,8 @@ def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
     for ambiguous_line in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
         assert "请核对门牌" in paste(ambiguous_line).content.decode()
 
-    assert (
-        paste("序号\t姓名\t门牌\n1\t王桂芳\t3-202\t13800001234\n王桂芳，3幢202\n陆春梅\n外来客\n外来客").status_code
-        == 302
-    )
+    response = paste("序号\t姓名\t门牌\n1\t王桂芳\t3-202\t13800001234\n王桂芳，3幢202\n陆春梅\n外来客\n外来客")
+    assert response.status_code == 302
     assert list(Listed.objects.order_by("pk").values_list("name", "person")[6:]) == [
         ("王桂芳", namesake.pk),
         ("外来客", None),
@@ -75,7 +77,7 @@ def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
     assert list(Attendance.objects.values_list("person", "capacity")) == [(namesake.pk, "member")]
 
 
-def test_one_person_is_one_seat_however_she_came(evening: Evening) -> None:
+def test_one_person_has_one_seat_however_they_sign_in(evening: Evening) -> None:
     seat = evening.sends("come", who="陆春梅")["seat"]
 
     assert evening.sends("come", who="陆春梅", pick="name")["seat"] == seat
@@ -86,8 +88,8 @@ def test_one_person_is_one_seat_however_she_came(evening: Evening) -> None:
     assert evening.sends("unit", pick=choice["key"], **form_values)["seat"] != seat
 
 
-def test_missing_hands_are_asked_about(evening: Evening) -> None:
-    to_the_vote(evening)
+def test_count_with_missing_votes_needs_confirmation(evening: Evening) -> None:
+    bring_motion_to_vote(evening)
     question = evening.sends("count", item=1, hand_yes=4)
 
     assert "相差 2 票" in question["error"]
@@ -96,11 +98,11 @@ def test_missing_hands_are_asked_about(evening: Evening) -> None:
 
     evening.sends("count", item=1, hand_yes=4, pick=question["choices"][0]["key"])
     assert "另有 2 人在场未表决" in evening.page()
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening) -> None:
-    motion = to_the_vote(evening)
+    motion = bring_motion_to_vote(evening)
     second_keeper = signed_in("gh-worker", "secretary", evening.town.gh)
     evening.sends("count", item=1, hand_yes=1, hand_no=5)
 
@@ -116,16 +118,16 @@ def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening
 
     page = Client().get(f"/meetings/{evening.number}/").content.decode()
     assert all(words in page for words in ("赞成 5 票，反对 1 票", "原登记为赞成 1 票、反对 5 票", "填反了"))
-    assert told(evening.people[0], "票数更正后，动议通过")
-    assert "meetings.resolve" in tasks(evening.town.clerk)
+    assert list_notification_texts(evening.people[0], "票数更正后，动议通过")
+    assert "meetings.resolve" in get_open_tasks_by_kind(evening.town.clerk)
 
     actions.create_resolution(number=evening.number, motion=motion.uuid, by=SYSTEM, now=timezone.now())
     assert "先撤销决议" in second_keeper.post(url, {"reason": "又错了", "hand_no": 6}).content.decode()
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Evening) -> None:
-    motion = to_the_vote(evening)
+    motion = bring_motion_to_vote(evening)
     evening.sends("count", item=1, hand_yes=1, hand_no=5)
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
     abstention = Page(evening.keeper, url)
@@ -142,8 +144,8 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
     assert list(motion.counts.values_list("yes", "no", "abstain")) == [(3, 2, 1)]
 
 
-def test_who_moved_or_stands_aside_does_not_count(evening: Evening) -> None:
-    to_the_vote(evening)
+def test_mover_and_recused_member_cannot_record_the_count(evening: Evening) -> None:
+    bring_motion_to_vote(evening)
     evening.sends("aside", item=1, who="3")
     for person, refused in ((0, True), (2, True), (4, False)):
         Login.objects.filter(username="gh-colleague").update(person=evening.people[person])
@@ -152,8 +154,8 @@ def test_who_moved_or_stands_aside_does_not_count(evening: Evening) -> None:
     assert Motion.objects.get().state == "passed"
 
 
-def test_a_candidate_does_not_count(evening: Evening) -> None:
-    motion = to_the_vote(evening, "推选何小兰当楼长").uuid
+def test_candidate_cannot_record_the_count(evening: Evening) -> None:
+    motion = bring_motion_to_vote(evening, "推选何小兰当楼长").uuid
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")
 
     assert "您是本次表决的人选" in evening.sends("count", item=1, hand_yes=6)["error"]
@@ -167,12 +169,12 @@ def test_a_candidate_does_not_count(evening: Evening) -> None:
 
 @pytest.mark.parametrize("counted", [False, True])
 def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *, counted: bool) -> None:
-    motion = to_the_vote(evening).uuid
+    motion = bring_motion_to_vote(evening).uuid
     if counted:
         evening.sends("count", item=1, hand_yes=6)
 
     evening.sends("say", item=1, who="3+")
-    three_had_gone(evening)
+    record_three_departures(evening)
     evening.sends("break")
 
     assert (Motion.objects.get().state, Speech.objects.get().state) == ("moved", "waived")
@@ -188,11 +190,11 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
     assert (
         actions.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **arguments).state == "failed"
     )
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Evening) -> None:
-    motion = to_the_vote(evening).uuid
+    motion = bring_motion_to_vote(evening).uuid
     evening.sends("count", item=1, hand_yes=6)
     evening.sends("result", item=1, text="装")
     evening.sends("end")
@@ -201,16 +203,16 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
 
     assert "本次表决有效" in evening.keeper.post(url, {"reopen": 1}).content.decode()
 
-    three_had_gone(evening)
+    record_three_departures(evening)
     assert "本次表决须重新进行" in evening.keeper.get(f"/meetings/{evening.number}/").text
     assert evening.keeper.post(url, {"reopen": 1}).status_code == 302
     assert (Motion.objects.get().state, Resolution.objects.get().state) == ("void", "revoked")
     assert AgendaItem.objects.get(meeting__state="wanted").title == "第1件事"
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -> None:
-    def buttons() -> list[str]:
+    def read_button_notes() -> list[str]:
         page = evening.keeper.get(f"/desk/meetings/{evening.number}/room/").text
         return re.findall(r"王桂芳 ?<small>(.*?)</small></button>", compact_markup(page))
 
@@ -220,8 +222,8 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
     meetings.add_to_meeting_roll(number=evening.number, lines=lines, by=SYSTEM, now=timezone.now())
     doors = [town.wang.place.title, town.li.place.title]
 
-    assert buttons() == doors
+    assert read_button_notes() == doors
     assert [choice["note"].partition(" ")[2] for choice in evening.sends("come", who="王桂芳")["choices"]] == doors
 
     record_departure(person=namesake, by=SYSTEM, now=timezone.now())
-    assert buttons() == [doors[0], "居民档案显示已不在此居住"]
+    assert read_button_notes() == [doors[0], "居民档案显示已不在此居住"]

@@ -17,7 +17,7 @@ from mulin.apps.voice.models import Commitment
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.meeting_outcomes import findings, told
+from tests.apps.deliberation.meeting_outcomes import list_integrity_findings, list_notification_texts
 from tests.apps.deliberation.parking_story import Story
 from tests.browsers import signed_in
 
@@ -25,51 +25,53 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def how(story: Story) -> dict[str, Any]:
+def action_args(story: Story) -> dict[str, Any]:
     return {"number": story.waiting, "by": story.keeper, "now": timezone.now()}
 
 
-def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, Any]) -> None:
+def test_no_duty_falls_due_before_the_posting_ends(story: Story, action_args: dict[str, Any]) -> None:
     passed_on = to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at)
-    today = to_local_date(how["now"])
+    today = to_local_date(action_args["now"])
     with pytest.raises(Refusal, match="公示最早于"):
-        actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed_on + timedelta(days=1), **how)
+        actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed_on + timedelta(days=1), **action_args)
 
-    actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
+    actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **action_args)
     keeper = signed_in("gh-worker", "secretary", story.place)
     mistaken_duty = Duty.objects.get(what="立牌子")
 
     assert keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": mistaken_duty.uuid}).status_code == 302
 
-    actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **how)
-    posted_until = actions.post_resolution(where="北门", **how).posted_until
+    actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **action_args)
+    posted_until = actions.post_resolution(where="北门", **action_args).posted_until
     assert Duty.objects.get(what="立牌子").due_on == posted_until
 
     with pytest.raises(Refusal, match="决议张贴后"):
-        actions.delete_resolution_duty(duty=Duty.objects.get(what="立牌子").uuid, **how)
-    assert not findings()
+        actions.delete_resolution_duty(duty=Duty.objects.get(what="立牌子").uuid, **action_args)
+    assert not list_integrity_findings()
 
 
-def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: Story, how: dict[str, Any]) -> None:
-    today = to_local_date(how["now"])
+def test_due_date_that_passed_before_entry_into_force_is_publicly_postponed(
+    story: Story, action_args: dict[str, Any]
+) -> None:
+    today = to_local_date(action_args["now"])
     for duty_text, days in (("补漆", 20), ("立牌子", 90)):
         actions.add_resolution_duty(
-            owner=story.unit, what=duty_text, matter=story.matter, due=today + timedelta(days=days), **how
+            owner=story.unit, what=duty_text, matter=story.matter, due=today + timedelta(days=days), **action_args
         )
 
-    posted_until = actions.post_resolution(where="北门", **how).posted_until
+    posted_until = actions.post_resolution(where="北门", **action_args).posted_until
 
     assert posted_until is not None
 
-    actions.put_resolution_in_force(**how | {"now": how["now"] + timedelta(days=30)})
-    days = dict(Commitment.objects.values_list("what", "due_on"))
-    assert days["补漆"] - (today + timedelta(days=30)) == today + timedelta(days=20) - posted_until
-    assert days["立牌子"] == today + timedelta(days=90)
+    actions.put_resolution_in_force(**action_args | {"now": action_args["now"] + timedelta(days=30)})
+    due_dates = dict(Commitment.objects.values_list("what", "due_on"))
+    assert due_dates["补漆"] - (today + timedelta(days=30)) == today + timedelta(days=20) - posted_until
+    assert due_dates["立牌子"] == today + timedelta(days=90)
     assert Client().get(f"/resolutions/{story.waiting}/").text.count("顺延至") == 1
-    assert not findings()
+    assert not list_integrity_findings()
 
 
-def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
+def test_duty_of_an_unsolvable_matter_is_not_marked_done(story: Story) -> None:
     now = timezone.now()
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     unit_actions.explain_why_matter_unsolvable(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
@@ -77,8 +79,8 @@ def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
 
     assert Duty.objects.get(number=story.matter).done_at is None
     assert "无法办理，已说明原因" in Client().get(f"/resolutions/{story.resolution}/").text
-    assert told(story.unit, "无法办理")
+    assert list_notification_texts(story.unit, "无法办理")
 
     notifying.send_due_duty_reminders(now=now + timedelta(days=400))
     assert Duty.objects.get(number=story.matter).reminded_at is None
-    assert not findings()
+    assert not list_integrity_findings()

@@ -11,7 +11,7 @@ from mulin.core.publications.news import NewsPeriod
 from tests.apps.deliberation.parking_story import Story
 
 
-def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
+def test_news_story_reports_a_meeting_with_its_outcome(story: Story) -> None:
     now = timezone.now()
     news_stories = [
         news_story
@@ -29,11 +29,8 @@ def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
     assert not any(name in "".join(news_story.text) for news_story in news_stories for name in ("王桂芳", "李建国"))
 
 
-def test_only_what_lies_in_the_span_is_told(story: Story) -> None:
+def test_only_meetings_within_the_period_are_reported(story: Story) -> None:
     now = timezone.now()
 
-    assert not [
-        piece
-        for piece in news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=1), now))
-        if piece.key != "coming"
-    ]
+    news_stories = news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=1), now))
+    assert not [news_story for news_story in news_stories if news_story.key != "coming"]

@@ -27,102 +27,117 @@ from mulin.core.people.models import Person
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.day_corrections import correct_record_dates
 from tests import world
-from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
-from tests.apps.deliberation.parking_story import Story, hang
+from tests.apps.deliberation.meeting_outcomes import (
+    get_open_tasks_by_kind,
+    list_integrity_findings,
+    list_notification_texts,
+)
+from tests.apps.deliberation.parking_story import Story, post_second_resolution
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.django_db
 
 
-def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
+def test_speaker_and_invited_unit_are_notified_of_each_step_once(story: Story) -> None:
     wang = Person.objects.get(name="王桂芳")
 
     for word in ("开会通知", "公示至", "已生效"):
-        assert (len(told(wang, word)), len(told(story.unit, word))) == (1, 1), word
-    assert len(told(wang, "照动议办")) == 1
-    assert told(story.unit, "留待下次")
-    assert not told(Person.objects.get(name="李志强"))
+        assert (len(list_notification_texts(wang, word)), len(list_notification_texts(story.unit, word))) == (1, 1), (
+            word
+        )
+    assert len(list_notification_texts(wang, "照动议办")) == 1
+    assert list_notification_texts(story.unit, "留待下次")
+    assert not list_notification_texts(Person.objects.get(name="李志强"))
 
 
-def test_the_due_day_is_told_once(story: Story) -> None:
+def test_due_date_reminder_is_sent_once(story: Story) -> None:
     for days, expected_count in ((16, 0), (17, 1), (18, 1)):
         notifying.send_due_duty_reminders(now=story.start + timedelta(days=days))
-        assert len(told(story.unit, "已到办理时限")) == expected_count
+        assert len(list_notification_texts(story.unit, "已到办理时限")) == expected_count
 
 
 def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: Story) -> None:
     unit = signed_in("unit-gh-property", None, story.place)
-    url = tasks(story.keeper)["resolutions.duty"].url
+    url = get_open_tasks_by_kind(story.keeper)["resolutions.duty"].url
 
     assert url in unit.get("/unit/").content.decode()
     assert signed_in("unit-water", None, story.place).post(url, {"text": "数了"}).status_code == 404
     assert unit.post(url, {"text": "数了，十二辆"}).status_code == 302
     assert url not in unit.get("/unit/").content.decode()
-    assert told(Person.objects.get(name="王桂芳"), "十二辆")
+    assert list_notification_texts(Person.objects.get(name="王桂芳"), "十二辆")
 
-    hang(story, timezone.now())
+    post_second_resolution(story, timezone.now())
     assert "立牌子" in unit.get("/unit/").content.decode()
 
 
-def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: Story) -> None:
+def test_postponed_item_returns_and_rescheduling_asks_invitees_again(story: Story) -> None:
     now = timezone.now()
     unit = signed_in("unit-gh-property", None, story.place)
-    arguments: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": story.keeper, "now": now}
+    arguments: dict[str, Any] = {
+        "number": get_open_tasks_by_kind(story.keeper)["meetings.call"].key,
+        "by": story.keeper,
+        "now": now,
+    }
 
     assert AgendaItem.objects.get(meeting__thread__number=arguments["number"]).title == "晚上外来的车"
 
     meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **arguments)
     meetings.invite_to_meeting(unit=story.unit, **arguments)
-    url = tasks(story.keeper)["meetings.invitation"].url
+    url = get_open_tasks_by_kind(story.keeper)["meetings.invitation"].url
     assert unit.post(url, {"answer": "comes"}).status_code == 302
     assert "参加会议" in unit.get("/unit/").content.decode()
-    assert "meetings.invitation" not in tasks(story.keeper)
+    assert "meetings.invitation" not in get_open_tasks_by_kind(story.keeper)
 
     meetings.call_meeting(starts_at=now + timedelta(days=10), room="三楼", **arguments)
     assert "答复会议邀请" in unit.get("/unit/").content.decode()
     assert "重新回复是否参加" in Notification.objects.get(about=arguments["number"], done_at=None).text
-    assert tasks(story.keeper)["meetings.hold"].due == to_local_date(now) + timedelta(days=10)
+    assert get_open_tasks_by_kind(story.keeper)["meetings.hold"].due == to_local_date(now) + timedelta(days=10)
 
     meetings.cancel_meeting(reason="台风", **arguments)
     assert "台风" in Notification.objects.get(about=arguments["number"], done_at=None).text
     assert AgendaItem.objects.get(meeting__state="wanted").title == "晚上外来的车"
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
-    def waiting(number: str) -> list[tuple[str, object]]:
-        return [
-            (one.kind.name, one.due)
-            for one in records_tasks.list_open_tasks(story.keeper, now=now)
-            if one.key == number
-        ]
+    def list_tasks_for(number: str) -> list[tuple[str, object]]:
+        open_tasks = records_tasks.list_open_tasks(story.keeper, now=now)
+        return [(task.kind.name, task.due) for task in open_tasks if task.key == number]
 
     now = timezone.now()
     meeting = Meeting.objects.get(thread__number=story.council)
-    assert waiting(story.council) == [("meetings.minutes", load_meeting_state(meeting).minutes_by)]
+    assert list_tasks_for(story.council) == [("meetings.minutes", load_meeting_state(meeting).minutes_by)]
+
     meetings.post_minutes(number=story.council, text="纪要", by=story.keeper, now=now)
-    assert waiting(story.council) == [("meetings.confirm", to_local_date(now) + timedelta(days=7))]
+    assert list_tasks_for(story.council) == [("meetings.confirm", to_local_date(now) + timedelta(days=7))]
+
     meetings.confirm_minutes(number=story.council, version=1, signed=story.seats[:2], by=story.keeper, now=now)
-    assert not waiting(story.council)
-    assert waiting(story.waiting)[0][0] == "resolutions.post"
-    hang(story, now)
-    assert waiting(story.waiting)[0] == ("resolutions.force", Resolution.objects.get(state="posted").posted_until)
-    assert not {name for name in tasks(Viewer(grants=(Grant("meeting.call", "BG/YX/"),))) if name.startswith("resol")}
+    assert not list_tasks_for(story.council)
+    assert list_tasks_for(story.waiting)[0][0] == "resolutions.post"
+
+    post_second_resolution(story, now)
+    assert list_tasks_for(story.waiting)[0] == (
+        "resolutions.force",
+        Resolution.objects.get(state="posted").posted_until,
+    )
+
+    other_keeper = Viewer(grants=(Grant("meeting.call", "BG/YX/"),))
+    assert not {name for name in get_open_tasks_by_kind(other_keeper) if name.startswith("resol")}
 
 
-def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
+def test_opinion_is_a_task_until_answered_and_its_author_is_notified(story: Story) -> None:
     li = Person.objects.get(name="李志强")
     arguments: dict[str, Any] = {"number": story.council, "by": story.keeper, "now": timezone.now()}
     seat = meetings.sign_in_attendee(person=li, at=story.start, **arguments).uuid
     opinion = actions.record_opinion(item=3, seat=seat, side="against", text="字太小", at=story.start, **arguments)
 
-    assert "meetings.opinions" in tasks(story.keeper)
+    assert "meetings.opinions" in get_open_tasks_by_kind(story.keeper)
 
     actions.answer_opinion(opinion=opinion.uuid, answer="adopted", reason="字放大一倍", **arguments)
-    hang(story, arguments["now"])
-    assert "meetings.opinions" not in tasks(story.keeper)
-    assert told(li, "采纳：字放大一倍")
-    assert told(li, "公示至")
+    post_second_resolution(story, arguments["now"])
+    assert "meetings.opinions" not in get_open_tasks_by_kind(story.keeper)
+    assert list_notification_texts(li, "采纳：字放大一倍")
+    assert list_notification_texts(li, "公示至")
 
 
 def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
@@ -130,7 +145,7 @@ def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
     assert Commitment.objects.get().dropped_at
     assert Matter.objects.filter(phase="accepted", due_at__gt=timezone.now()).exists()
     assert "该项不再办理" in Client().get(reverse("voice:thread", args=[story.matter])).content.decode()
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
@@ -140,23 +155,23 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
     actions.add_resolution_duty(
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
     )
-    hang(story, now)
+    post_second_resolution(story, now)
     unit_actions.deliver_commitment(
         number=story.matter,
         commitment=Commitment.objects.get().uuid,
         text="划了",
-        photos=[Photo(world.photo())],
+        photos=[Photo(world.build_jpeg())],
         by=unit,
         now=now,
     )
     actions.put_resolution_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
 
     assert any("补漆" in task.text for task in records_tasks.list_open_tasks(unit, now=now))
-    assert not findings()
+    assert not list_integrity_findings()
 
 
-def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -> None:
-    def shown() -> list[str]:
+def test_residents_slip_shows_the_meeting_call_and_the_posting(story: Story, client: Client) -> None:
+    def read_slip_hints() -> list[str]:
         page = client.get(f"/slip/{story.matter}/").content.decode()
         return [words for words in ("三楼东厅", "正在公示") if words in page]
 
@@ -165,27 +180,27 @@ def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -
     session.save()
 
     arguments: dict[str, Any] = {
-        "number": tasks(story.keeper)["meetings.call"].key,
+        "number": get_open_tasks_by_kind(story.keeper)["meetings.call"].key,
         "by": SYSTEM,
         "now": timezone.now(),
     }
     meetings.call_meeting(starts_at=arguments["now"] + timedelta(days=9), room="三楼东厅", **arguments)
-    assert shown() == []
+    assert read_slip_hints() == []
 
     meetings.add_agenda_item(title="车位", about=story.matter, **arguments)
-    assert shown() == ["三楼东厅"]
+    assert read_slip_hints() == ["三楼东厅"]
 
     meetings.call_meeting(starts_at=arguments["now"] - timedelta(days=1), room="三楼东厅", **arguments)
-    assert shown() == []
+    assert read_slip_hints() == []
 
     meetings.cancel_meeting(reason="台风", **arguments)
-    hang(story, arguments["now"])
-    assert shown() == ["正在公示"]
+    post_second_resolution(story, arguments["now"])
+    assert read_slip_hints() == ["正在公示"]
 
 
 def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -> None:
     def days_before() -> int | None:
-        task = tasks(story.keeper).get("meetings.prepare")
+        task = get_open_tasks_by_kind(story.keeper).get("meetings.prepare")
         return (to_local_date(start) - task.due).days if task else None
 
     arguments: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
@@ -206,27 +221,27 @@ def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -
     start += timedelta(days=7)
     meetings.call_meeting(starts_at=start, room="三楼", **arguments)
     assert days_before() == 3
-    assert not findings()
+    assert not list_integrity_findings()
 
 
-def list_waiting(word: str) -> list[str]:
+def list_pending_notices(word: str) -> list[str]:
     notifications = Notification.objects.filter(person__name="王桂芳", done_at=None, text__contains=word)
     return list(notifications.values_list("text", flat=True))
 
 
 def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
-    assert not list_waiting("如有异议")
+    assert not list_pending_notices("如有异议")
 
     notifying.send_due_duty_reminders(now=story.start + timedelta(days=17))
-    assert len(list_waiting("已到办理时限")) == 1
+    assert len(list_pending_notices("已到办理时限")) == 1
 
     actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
-    assert not list_waiting("已到办理时限")
+    assert not list_pending_notices("已到办理时限")
 
 
 def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given(story: Story) -> None:
     now = timezone.now()
-    hang(story, now)
+    post_second_resolution(story, now)
     resolution = Resolution.objects.get(state="posted")
     notices_before = set(
         Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at")

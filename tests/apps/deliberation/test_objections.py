@@ -24,8 +24,12 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
-from tests.apps.deliberation.parking_story import Story, hang
+from tests.apps.deliberation.meeting_outcomes import (
+    get_open_tasks_by_kind,
+    list_integrity_findings,
+    list_notification_texts,
+)
+from tests.apps.deliberation.parking_story import Story, post_second_resolution
 from tests.apps.governance.meeting_setup import Sitting
 from tests.browsers import signed_in
 
@@ -33,12 +37,14 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def how(story: Story) -> dict[str, Any]:
-    hang(story, timezone.now())
+def action_args(story: Story) -> dict[str, Any]:
+    post_second_resolution(story, timezone.now())
     return {"number": story.waiting, "by": story.keeper, "now": timezone.now() + timedelta(days=20)}
 
 
-def test_it_is_not_in_force_until_each_is_answered(story: Story, how: dict[str, Any]) -> None:
+def test_resolution_is_not_in_force_until_every_objection_is_answered(
+    story: Story, action_args: dict[str, Any]
+) -> None:
     url = f"/resolutions/{story.waiting}/"
     worker = signed_in("gh-worker", "worker", story.place)
 
@@ -49,79 +55,87 @@ def test_it_is_not_in_force_until_each_is_answered(story: Story, how: dict[str, 
         assert Client().post(f"{url}object/", objection).status_code == 302
     for channel in ("paper", "counter"):
         assert worker.post(f"{url}object/", {"text": "太贵", "who": "李志强", "channel": channel}).status_code == 302
-    assert tasks(story.keeper)["resolutions.objections"].due == ResolutionObjection.objects.get(order=1).due_on
+    assert (
+        get_open_tasks_by_kind(story.keeper)["resolutions.objections"].due
+        == ResolutionObjection.objects.get(order=1).due_on
+    )
 
-    actions.answer_objections(orders=[1, 2], upheld=False, reason="立在墙边", **how)
+    actions.answer_objections(orders=[1, 2], upheld=False, reason="立在墙边", **action_args)
     with pytest.raises(Refusal, match="还有 1 条异议"):
-        actions.put_resolution_in_force(**how)
+        actions.put_resolution_in_force(**action_args)
 
-    actions.answer_objections(orders=[3], upheld=False, reason="比过三家", **how)
-    actions.put_resolution_in_force(**how)
+    actions.answer_objections(orders=[3], upheld=False, reason="比过三家", **action_args)
+    actions.put_resolution_in_force(**action_args)
     public_page = Client().get(url).content.decode()
     assert [word for word in ("立在墙边", "挡我家窗", "老周", "李志强") if word in public_page] == ["立在墙边"]
-    assert told(Person.objects.get(name="李志强"), "比过三家")
+    assert list_notification_texts(Person.objects.get(name="李志强"), "比过三家")
     assert "老周" in worker.get("/desk/told/").content.decode()
 
     late_response = Client().post(f"{url}object/", {"text": "来晚了"})
     assert (late_response.status_code, "来晚了" in late_response.content.decode()) == (422, True)
-    assert not findings()
+    assert not list_integrity_findings()
 
 
-def test_one_that_is_upheld_sends_the_item_back(story: Story, how: dict[str, Any]) -> None:
+def test_upheld_objection_sends_the_item_back_to_a_meeting(story: Story, action_args: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
-    actions.object_to_resolution(text="没问过我们", channel="paper", person=li, **how)
-    actions.answer_objections(orders=[1], upheld=True, reason="漏了一幢", **how)
+    actions.object_to_resolution(text="没问过我们", channel="paper", person=li, **action_args)
+    actions.answer_objections(orders=[1], upheld=True, reason="漏了一幢", **action_args)
 
     assert Resolution.objects.get(thread__number=story.waiting).state == "revoked"
 
     new_meeting_number = Meeting.objects.get(state="wanted", agenda__title="指路的牌子").thread.number
     meetings.call_meeting(
-        starts_at=how["now"] + timedelta(days=9), room="三楼", **(how | {"number": new_meeting_number})
+        starts_at=action_args["now"] + timedelta(days=9), room="三楼", **(action_args | {"number": new_meeting_number})
     )
-    assert told(li, "三楼")
-    assert not findings()
+    assert list_notification_texts(li, "三楼")
+    assert not list_integrity_findings()
 
 
-def test_revoked_while_it_hangs(story: Story, how: dict[str, Any]) -> None:
+def test_revoking_during_posting_ends_objections_and_notifies_everybody(
+    story: Story, action_args: dict[str, Any]
+) -> None:
     li = Person.objects.get(name="李志强")
-    actions.object_to_resolution(text="太贵", channel="counter", person=li, **how)
-    actions.revoke_resolution(reason="街道统一做", **how)
+    actions.object_to_resolution(text="太贵", channel="counter", person=li, **action_args)
+    actions.revoke_resolution(reason="街道统一做", **action_args)
 
     assert ResolutionObjection.objects.get().answer == "moot"
-    assert all(told(recipient, "街道统一做") for recipient in (li, story.unit, Person.objects.get(name="王桂芳")))
-    assert not {"resolutions.force", "resolutions.objections"} & tasks(story.keeper).keys()
+    assert all(
+        list_notification_texts(recipient, "街道统一做")
+        for recipient in (li, story.unit, Person.objects.get(name="王桂芳"))
+    )
+    assert not {"resolutions.force", "resolutions.objections"} & get_open_tasks_by_kind(story.keeper).keys()
 
     with pytest.raises(Refusal, match="已撤销"):
-        actions.put_resolution_in_force(**how)
+        actions.put_resolution_in_force(**action_args)
 
     with pytest.raises(Refusal, match="已撤销"):
-        actions.object_to_resolution(text="还有", channel="web", **how)
+        actions.object_to_resolution(text="还有", channel="web", **action_args)
     assert "街道统一做" in Client().get(f"/meetings/{story.council}/paper/result/").content.decode()
-    assert not findings()
+    assert not list_integrity_findings()
 
 
-def test_nobody_answers_her_own_objection(story: Story, how: dict[str, Any]) -> None:
+def test_nobody_answers_her_own_objection(story: Story, action_args: dict[str, Any]) -> None:
     li_uuid = str(Person.objects.get(name="李志强").uuid)
     actions.object_to_resolution(
-        text="不同意", channel="web", **(how | {"by": Viewer(ref="login:card", person=li_uuid)})
+        text="不同意", channel="web", **(action_args | {"by": Viewer(ref="login:card", person=li_uuid)})
     )
     with pytest.raises(Refusal, match="本人提出的"):
         actions.answer_objections(
-            orders=[1], upheld=True, reason="对", **(how | {"by": replace(story.keeper, person=li_uuid)})
+            orders=[1], upheld=True, reason="对", **(action_args | {"by": replace(story.keeper, person=li_uuid)})
         )
 
     with pytest.raises(Http404):
-        actions.object_to_resolution(text="替人提", channel="counter", **(how | {"by": ANONYMOUS}))
+        actions.object_to_resolution(text="替人提", channel="counter", **(action_args | {"by": ANONYMOUS}))
 
 
-def test_erasure_takes_her_words_and_leaves_the_answer(how: dict[str, Any]) -> None:
+def test_erasure_takes_her_words_and_leaves_the_answer(action_args: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
-    actions.object_to_resolution(text="挡我家窗", channel="counter", person=li, **how)
-    actions.answer_objections(orders=[1], upheld=False, reason="立在墙边", **how)
-    personal_data.find_personal_data_store("deliberation").erase(li, SYSTEM, how["now"])
+    actions.object_to_resolution(text="挡我家窗", channel="counter", person=li, **action_args)
+    actions.answer_objections(orders=[1], upheld=False, reason="立在墙边", **action_args)
+    personal_data.find_personal_data_store("deliberation").erase(li, SYSTEM, action_args["now"])
 
     assert list(ResolutionObjection.objects.values_list("person", "text__text", "reason")) == [(None, "", "立在墙边")]
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_assembly(story: Story) -> None:
@@ -138,9 +152,9 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
     actions.answer_objections(orders=[1], upheld=True, reason="没有比价", **arguments)
 
     assert "没有比价" in Client().get(f"/t/{story.matter}/").text
-    assert told(Person.objects.get(name="王桂芳"), "没有比价")
+    assert list_notification_texts(Person.objects.get(name="王桂芳"), "没有比价")
     assert Meeting.objects.filter(state="wanted", kind="assembly", agenda__about=story.matter).count() == 1
-    assert not findings()
+    assert not list_integrity_findings()
 
 
 def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> None:

@@ -15,17 +15,17 @@ from mulin.apps.deliberation.models import Remark, Speech
 from mulin.apps.voice.models import Voice
 from mulin.core.meetings.models import Attendance
 from mulin.core.records import checks
-from tests.apps.deliberation.meeting_setup import NAMES, Evening, begin
+from tests.apps.deliberation.meeting_setup import NAMES, create_evening
 from tests.browsers import signed_in
 
 
 @pytest.mark.django_db
-def test_whoever_both_signed_in_sits_there_once_and_every_note_finds_her():
-    evening = begin()
+def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
+    evening = create_evening()
     other_device = signed_in("gh-worker", "secretary", evening.town.gh)
 
-    def minute(n: int) -> str:
-        return (evening.began + timedelta(minutes=n)).isoformat()
+    def minute(minutes: int) -> str:
+        return (evening.began + timedelta(minutes=minutes)).isoformat()
 
     evening.sends("open", at=minute(0))
     seat_id = uuid4()
@@ -61,36 +61,41 @@ def test_whoever_both_signed_in_sits_there_once_and_every_note_finds_her():
 
 @pytest.mark.django_db(transaction=True)
 def test_two_devices_send_all_they_hold_at_the_same_moment():
-    evening = begin()
+    evening = create_evening()
     clients = [evening.keeper, signed_in("gh-worker", "secretary", evening.town.gh)]
     evening.sends("open")
-    start = threading.Barrier(4)
-    acts = [[uuid4() for _ in range(12)] for _ in clients]
+    barrier = threading.Barrier(4)
+    act_ids = [[uuid4() for _ in range(12)] for _ in clients]
 
-    def device(which: int) -> None:
-        """Six people, then six notes of one of them; each device sends from two tabs at once."""
-        start.wait()
-        seats = [told(evening, which, "come", acts[which][n], who=name)["seat"] for n, name in enumerate(NAMES)]
-        for n, act in enumerate(acts[which][6:]):
-            told(evening, which, "say", act, item=1, seat=seats[n], words=f"{which} 说 {n}", how="remark")
-        connections.close_all()
-
-    def told(evening: Evening, which: int, what: str, act: object, **sent: object) -> dict[str, str]:
+    def send_with_retry(device: int, action: str, act: object, **form_values: object) -> dict[str, str]:
         while True:
             with suppress(OperationalError):
-                answer = evening.sends(what, client=clients[which], act=act, **sent)
-                assert "error" not in answer, answer
-                return answer
+                response = evening.sends(action, client=clients[device], act=act, **form_values)
+                assert "error" not in response, response
+                return response
 
-    devices = [threading.Thread(target=device, args=(n % 2,)) for n in range(4)]
-    for one in devices:
-        one.start()
-    for one in devices:
-        one.join()
+    def send_all_acts(device: int) -> None:
+        """Sign in six people, then record a remark for each."""
+        barrier.wait()
+        seats = [
+            send_with_retry(device, "come", act_ids[device][index], who=name)["seat"]
+            for index, name in enumerate(NAMES)
+        ]
+        for index, act in enumerate(act_ids[device][6:]):
+            send_with_retry(device, "say", act, item=1, seat=seats[index], words=f"{device} 说 {index}", how="remark")
+        connections.close_all()
+
+    # Each of the two devices sends from two tabs at once.
+    threads = [threading.Thread(target=send_all_acts, args=(tab % 2,)) for tab in range(4)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
     assert sorted(Attendance.objects.values_list("name", flat=True)) == sorted(NAMES)
     assert Remark.objects.count() == Voice.objects.count() == 12
-    assert {row.text.text for row in Remark.objects.select_related("text")} == {
-        f"{w} 说 {n}" for w in (0, 1) for n in range(6)
+    assert {remark.text.text for remark in Remark.objects.select_related("text")} == {
+        f"{device} 说 {index}" for device in (0, 1) for index in range(6)
     }
     assert not Speech.objects.exists()
     assert list(checks.run_integrity_checks()) == []

@@ -16,15 +16,15 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.publications import priorities
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.meeting_setup import NAMES, Evening, begin
+from tests.apps.deliberation.meeting_setup import NAMES, Evening, create_evening
 from tests.browsing import Page
 
-LIST = {"item": 1, "money": "八千元", "text": "长凳 5000\n路灯 4000\n坡道 2000", "most": 2}
+OPTIONS_FORM = {"item": 1, "money": "八千元", "text": "长凳 5000\n路灯 4000\n坡道 2000", "most": 2}
 
 
 @pytest.fixture
 def evening(db: None) -> Evening:
-    opened_evening = begin(items=1)
+    opened_evening = create_evening(items=1)
     for name in NAMES[:5]:
         opened_evening.does("come", who=name)
     opened_evening.does("open")
@@ -38,20 +38,20 @@ def evening(db: None) -> Evening:
         ("十二 3", 20, (3, 12)), ("0", 3, ()), ("X", 3, "void"),
     ],
 )  # fmt: skip
-def test_a_slip_is_read(typed: str, top: int, slip: object) -> None:
+def test_typed_ballot_is_parsed(typed: str, top: int, slip: object) -> None:
     assert parse_option_ballot(typed, top) == slip
 
 
 @pytest.mark.parametrize("typed", ["1-3", "4", "10", "十二", "长凳", "。"])
-def test_a_slip_is_not_guessed(typed: str) -> None:
+def test_ambiguous_ballot_is_refused(typed: str) -> None:
     with pytest.raises(Refusal, match="无法识别"):
         parse_option_ballot(typed, 3)
 
 
-def test_from_the_list_to_the_wall(evening: Evening) -> None:
+def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening) -> None:
     assert "暂无选项" in evening.does("slips", item=1, text="1")
 
-    evening.does("options", **LIST)
+    evening.does("options", **OPTIONS_FORM)
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
 
     evening.does("slips", item=1, text="12\n1 2\n1、3\nx")
@@ -74,11 +74,8 @@ def test_from_the_list_to_the_wall(evening: Evening) -> None:
             part in page for part in ("还差 3,000 元", "再多 2 票", "收回勾选票 4 张", "作废 1 张", "结余 1,000 元")
         )
 
-    assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
-        "长凳",
-        "坡道",
-        "路灯",
-    ]
+    budget_result = priorities.list_budget_results(evening.number, ANONYMOUS)[0]
+    assert [option.name for option in budget_result.rows] == ["长凳", "坡道", "路灯"]
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -88,7 +85,7 @@ def read_listed_options() -> tuple[int, list[str], int]:
 
 
 def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> None:
-    evening.does("options", **LIST)
+    evening.does("options", **OPTIONS_FORM)
     more_money = Page(evening.keeper, evening.address)
     other_list = Page(evening.keeper, evening.address)
     Page(evening.keeper, evening.address).submit("options/", text="长凳 5000\n花坛 3000")
@@ -104,10 +101,10 @@ def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> No
     assert read_listed_options() == (9000_00, ["长凳", "凉亭"], 2)
 
 
-def test_mistakes_at_the_table(evening: Evening) -> None:
-    assert "路灯 800-900</textarea>" in evening.does("options", **LIST | {"text": "长凳 5000\n路灯 800-900"})
+def test_mistakes_in_options_and_ballots_are_refused_or_corrected(evening: Evening) -> None:
+    assert "路灯 800-900</textarea>" in evening.does("options", **OPTIONS_FORM | {"text": "长凳 5000\n路灯 800-900"})
 
-    evening.does("options", **LIST)
+    evening.does("options", **OPTIONS_FORM)
     assert "超过 2 项" in evening.does("slips", item=1, text="1\n123")
     assert "重复的序号" in evening.does("slips", item=1, text="11")
 
@@ -120,9 +117,9 @@ def test_mistakes_at_the_table(evening: Evening) -> None:
     evening.does("slip", item=1, slip=3, text="删")
     assert "“长凳”、“路灯”票数相同" in evening.page()
     assert evening.sends("slips", item=1, text="2")["said"] == "第 6 张：2"
-    assert "重新勾" in evening.sends("options", **LIST)["error"]
+    assert "重新勾" in evening.sends("options", **OPTIONS_FORM)["error"]
 
     before_reset = timezone.now()
-    evening.does("options", **LIST, anew="1")
+    evening.does("options", **OPTIONS_FORM, anew="1")
     assert "收回" not in evening.page()
     assert "已重新设置" in evening.sends("slips", item=1, text="1", at=before_reset.isoformat())["error"]

@@ -20,12 +20,12 @@ from mulin.core.meetings.models import AgendaItem, Meeting, Minutes
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from tests.apps.deliberation.parking_story import FOR, MOTION, PEOPLE, Story
-from tests.apps.deliberation.test_public_pages import body
+from tests.apps.deliberation.test_public_pages import get_page_text
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_rows
-from tests.world import photo
+from tests.world import build_jpeg
 
 pytestmark = pytest.mark.django_db
 
@@ -35,7 +35,7 @@ def keeper(story: Story) -> Client:
     return signed_in("gh-colleague", "secretary", story.place)
 
 
-def test_minutes_write_themselves_in_the_form_people_expect(story: Story) -> None:
+def test_drafted_minutes_have_the_customary_form(story: Story) -> None:
     text = draft_minutes(load_meeting_record(Meeting.objects.get(thread__number=story.council)), now=timezone.now())
     parsed_minutes = minutes.parse_minutes(text)
     facts = dict(parsed_minutes.facts)
@@ -98,7 +98,7 @@ def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, ke
     refusal_page = keeper.post(f"{address}minutes/", form_values | {"based_on": 1}).content.decode()
     assert ("纪要已确认" in refusal_page, "那天晚上" in refusal_page) == (True, True)
 
-    public_page = body(f"/meetings/{story.council}/minutes/")
+    public_page = get_page_text(f"/meetings/{story.council}/minutes/")
     for word in ("桂花新村会议纪要", "那天晚上", "还说到了自行车", "自行车另外议"):
         assert word in public_page
     assert "邻居01" not in public_page
@@ -106,7 +106,7 @@ def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, ke
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(story: Story, keeper: Client) -> None:
+def test_resolution_is_posted_only_when_every_opinion_of_the_hearing_is_answered(story: Story, keeper: Client) -> None:
     now = timezone.now()
     by = story.keeper
     number = meetings.create_meeting(
@@ -122,33 +122,33 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
     duty = {"what": "立牌子", "owner": story.unit.uuid, "due": (now + timedelta(days=9)).date(), "budget": "120.50"}
 
     assert keeper.post(f"{resolution_url}duty/", duty | {"matter": story.matter}).status_code == 302
-    assert "¥120.50" in body(resolution_url, keeper)
+    assert "¥120.50" in get_page_text(resolution_url, keeper)
 
     early_response = keeper.post(f"{resolution_url}post/", {"where": "公开栏"})
     assert "还有 2 条意见未答复" in early_response.content.decode()
 
     address = f"/desk/meetings/{number}/opinions/"
     for index in range(2):
-        page = body(address, keeper)
+        page = get_page_text(address, keeper)
         opinion = re.search(r'name="opinion" value="([0-9a-f-]{36})"', page)[1]  # type: ignore[index]
         empty_response = keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": ""})
         assert (empty_response.status_code, "老周" in empty_response.content.decode()) == (422, True)
         assert (
             keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": f"理由{index}"}).status_code == 302
         )
-    assert "待答复" not in body(f"/meetings/{number}/")
-    assert "理由0" in body(f"/meetings/{number}/")
-    assert "老周" not in body(f"/meetings/{number}/")
+    assert "待答复" not in get_page_text(f"/meetings/{number}/")
+    assert "理由0" in get_page_text(f"/meetings/{number}/")
+    assert "老周" not in get_page_text(f"/meetings/{number}/")
 
-    wall_photo = SimpleUploadedFile("wall.jpg", photo(), "image/jpeg")
+    wall_photo = SimpleUploadedFile("wall.jpg", build_jpeg(), "image/jpeg")
     assert keeper.post(f"{resolution_url}post/", {"where": "公开栏", "photo": wall_photo}).status_code == 302
-    assert "已张贴的决议照片" in body(f"/resolutions/{story.waiting}/")
-    assert "?do=force" not in body(resolution_url, keeper), "its days are not over"
+    assert "已张贴的决议照片" in get_page_text(f"/resolutions/{story.waiting}/")
+    assert "?do=force" not in get_page_text(resolution_url, keeper), "its days are not over"
     assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(
-    ("what", "typed", "said"),
+    ("action", "form_values", "expected_text"),
     [
         ("duty", {"what": "立牌子", "due": "2001-01-01"}, "不能早于决议通过日期"),
         ("duty", {"what": "", "due": "x"}, "办理内容"),
@@ -156,15 +156,15 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
         ("revoke", {"reason": ""}, "撤销"),
     ],
 )
-def test_what_is_wrong_with_a_resolution_is_said(
-    story: Story, keeper: Client, what: str, typed: dict[str, str], said: str
+def test_invalid_resolution_input_is_explained(
+    story: Story, keeper: Client, action: str, form_values: dict[str, str], expected_text: str
 ) -> None:
-    post_data = typed if what == "revoke" else {"owner": story.unit.uuid, "matter": ""} | typed
-    page = keeper.post(f"/desk/resolutions/{story.waiting}/{what}/", post_data)
+    post_data = form_values if action == "revoke" else {"owner": story.unit.uuid, "matter": ""} | form_values
+    page = keeper.post(f"/desk/resolutions/{story.waiting}/{action}/", post_data)
 
     assert page.status_code == 422
-    assert said in page.content.decode()
-    assert typed.get("what", "") in page.content.decode()
+    assert expected_text in page.content.decode()
+    assert form_values.get("what", "") in page.content.decode()
 
 
 def test_the_next_meeting_takes_up_what_is_left(story: Story, keeper: Client) -> None:
@@ -178,16 +178,16 @@ def test_the_next_meeting_takes_up_what_is_left(story: Story, keeper: Client) ->
     assert AgendaItem.objects.get(meeting=follow_up, about=story.matter).title == "消防通道上停满了车"
 
     for number in (story.talk, story.council, follow_up.thread.number):
-        text = body(f"/meetings/{number}/")
+        text = get_page_text(f"/meetings/{number}/")
         assert [name for name in ("停车恳谈会", "桂花新村的车怎么停", "停车办得怎么样") if name not in text] == []
-    assert "相关会议" in body(f"/t/{story.matter}/")
+    assert "相关会议" in get_page_text(f"/t/{story.matter}/")
 
 
 def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) -> None:
     year = timezone.localtime(story.start).year
     keeper.get("/office/meetings/")
     with no_query_per_row():
-        page = body(f"/office/meetings/?year={year}", keeper)
+        page = get_page_text(f"/office/meetings/?year={year}", keeper)
 
     links = re.findall(r'href="(/office/meetings/(\w+)/\?year=\d+&amp;place=[^"]+)">(\d+)<', page)
     figures = {name: int(count) for _link, name, count in links}
@@ -196,13 +196,14 @@ def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) 
     assert (figures["decided"], figures["solved"]) == (1, 0)
 
     for link, name, count in links:
-        detail_page = body(link.replace("&amp;", "&"), keeper)
-        people = name in {"residents", "power", "others"}
-        assert sum(int(row[-1]) if people else 1 for row in read_rows(detail_page)) == int(count), name
+        detail_page = get_page_text(link.replace("&amp;", "&"), keeper)
+        counts_people = name in {"residents", "power", "others"}
+        total = sum(int(row[-1]) if counts_people else 1 for row in read_rows(detail_page))
+        assert total == int(count), name
     assert keeper.get("/office/meetings/nothing/").status_code == 404
 
 
-def test_who_is_let_in(story: Story) -> None:
+def test_secretary_of_another_community_is_refused(story: Story) -> None:
     stranger = signed_in("yx-worker", "secretary", Place.objects.get(path="BG/YX/"))
 
     for address in (

@@ -26,14 +26,14 @@ from tests.queries import no_query_per_row
 pytestmark = pytest.mark.django_db
 
 
-def body(address: str, browser: Client | None = None) -> str:
+def get_page_text(address: str, browser: Client | None = None) -> str:
     response = (browser or Client()).get(address)
     assert response.status_code == 200, address
     return response.content.decode()
 
 
-def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
-    text = body(f"/meetings/{story.council}/")
+def test_meeting_page_shows_speeches_votes_and_duties_without_names(story: Story) -> None:
+    text = get_page_text(f"/meetings/{story.council}/")
     figures = f"应到 {PEOPLE} 人。在场有表决权的 10 人：赞成 7 票，反对 2 票，弃权 1 票；通过需 6 票赞成，通过。"
     expected_texts = (
         FOR,
@@ -54,26 +54,26 @@ def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
     assert "/desk/" not in text
 
 
-@pytest.mark.parametrize("which", ["talk", "council"])
-def test_a_page_asks_few_questions_also_of_who_keeps_it(story: Story, which: str) -> None:
+@pytest.mark.parametrize("meeting_name", ["talk", "council"])
+def test_meeting_page_sends_no_query_per_row_for_its_keeper(story: Story, meeting_name: str) -> None:
     keeper = signed_in("gh-colleague", "secretary", story.place)
-    number = getattr(story, which)
+    number = getattr(story, meeting_name)
     address = f"/meetings/{number}/"
     manage_url = reverse("meetings:keep", args=[number])
     keeper.get(address)
     with no_query_per_row():
-        assert f'href="{manage_url}"' in body(address, keeper)
+        assert f'href="{manage_url}"' in get_page_text(address, keeper)
 
 
 def test_a_resolution_and_the_list_of_them(story: Story) -> None:
     address = f"/resolutions/{story.resolution}/"
     with no_query_per_row():
-        text = body(address)
+        text = get_page_text(address)
     for word in (MOTION, "应到 12 人，在场有表决权 10 人", "桂花新村物业", "消防通道上停满了车", "决议已张贴公示"):
         assert word in text
-    assert address in body("/resolutions/?state=late")
-    assert address not in body("/resolutions/?state=passed")
-    assert address not in body("/resolutions/?place=BG/YX/")
+    assert address in get_page_text("/resolutions/?state=late")
+    assert address not in get_page_text("/resolutions/?state=passed")
+    assert address not in get_page_text("/resolutions/?place=BG/YX/")
 
 
 @pytest.mark.parametrize(
@@ -89,31 +89,31 @@ def test_a_resolution_and_the_list_of_them(story: Story) -> None:
         "/meetings/{council}/minutes/",  # not posted yet
     ],
 )
-def test_what_is_not_there_and_what_is_hidden_answer_alike(story: Story, address: str) -> None:
+def test_missing_and_hidden_pages_both_answer_404(story: Story, address: str) -> None:
     assert Client().get(address.format(council=story.council)).status_code == 404
 
 
-def test_the_list_asks_the_same_few_questions(story: Story) -> None:
+def test_meeting_list_query_count_does_not_grow(story: Story) -> None:
     query_counts = []
     for first, last in ((0, 5), (5, 25)):
         for index in range(first, last):
             create_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
-        body("/meetings/")  # fills the caches that all pages share
+        get_page_text("/meetings/")  # fills the caches that all pages share
         with no_query_per_row() as queries:
-            text = body("/meetings/")
+            text = get_page_text("/meetings/")
         query_counts.append(len(queries))
 
     assert query_counts[0] == query_counts[1]
     assert "共 28 场会议" in text  # one of them for the item that was left over
-    assert "恳谈00" in body("/meetings/?page=2")
-    assert "恳谈00" in body("/meetings/?page=99&state=wanted&place=BG/GH/")
-    assert "暂无符合条件的会议" in body("/meetings/?state=cancelled")
+    assert "恳谈00" in get_page_text("/meetings/?page=2")
+    assert "恳谈00" in get_page_text("/meetings/?page=99&state=wanted&place=BG/GH/")
+    assert "暂无符合条件的会议" in get_page_text("/meetings/?state=cancelled")
 
 
 @pytest.mark.parametrize("name", ["notice", "agenda", "result", "promises"])
 def test_a_paper_is_a_page_and_a_pdf(story: Story, name: str) -> None:
     address = f"/meetings/{story.council}/paper/{name}"
-    assert "桂花新村" in body(f"{address}/")
+    assert "桂花新村" in get_page_text(f"{address}/")
 
     sheet = Client().get(f"{address}.pdf")
     assert (sheet.status_code, sheet.content[:5]) == (200, b"%PDF-")
@@ -123,13 +123,13 @@ def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
     keeper = signed_in("gh-colleague", "secretary", story.place)
     address = f"/meetings/{story.council}/paper/"
 
-    assert "邻居07" in body(f"{address}sign-in/", keeper)
-    assert body(f"{address}slips/?n=3", keeper).count("发言条") == 4  # and the title
-    assert body(f"{address}slips/?n=99999999999", keeper).count("按叫号顺序发言") == 12
-    assert body(f"{address}ballots/", keeper).count("北门立一块牌子") == 10, "as many as are there with a vote"
+    assert "邻居07" in get_page_text(f"{address}sign-in/", keeper)
+    assert get_page_text(f"{address}slips/?n=3", keeper).count("发言条") == 4  # and the title
+    assert get_page_text(f"{address}slips/?n=99999999999", keeper).count("按叫号顺序发言") == 12
+    assert get_page_text(f"{address}ballots/", keeper).count("北门立一块牌子") == 10, "as many as are there with a vote"
 
     motion = Motion.objects.get(text=MOTION).uuid
-    assert MOTION in body(f"{address}tally/?motion={motion}", keeper)
+    assert MOTION in get_page_text(f"{address}tally/?motion={motion}", keeper)
 
     stranger = signed_in("yx-worker", "secretary", Place.objects.get(path="BG/YX/"))
     assert stranger.get(f"{address}sign-in/").status_code == 404
@@ -164,4 +164,4 @@ def test_paper_in_english_is_no_longer_than_it_may_be(story: Story) -> None:
     keeper.cookies["language"] = "en"
 
     for name in ("notice", "agenda", "sign-in", "slips", "ballots", "tally", "result", "promises"):
-        assert "Duty phone" in body(f"/meetings/{story.council}/paper/{name}/?n=1", keeper), name
+        assert "Duty phone" in get_page_text(f"/meetings/{story.council}/paper/{name}/?n=1", keeper), name

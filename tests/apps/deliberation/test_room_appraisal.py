@@ -17,7 +17,7 @@ from tests.browsers import signed_in
 pytestmark = pytest.mark.django_db
 
 
-def test_whoever_spoke_judges_what_was_done(story: Story) -> None:
+def test_attendee_appraises_a_delivered_duty_in_the_room(story: Story) -> None:
     now = timezone.now()
     as_keeper = {"by": story.keeper}
     five_days_ago = now - timedelta(days=5)

@@ -15,14 +15,14 @@ from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records import checks
-from tests.apps.deliberation.meeting_setup import NAMES, begin
+from tests.apps.deliberation.meeting_setup import NAMES, create_evening
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.django_db
 
 
-def test_an_evening_with_plain_forms():
-    evening = begin()
+def test_whole_meeting_is_recorded_with_plain_forms():
+    evening = create_evening()
 
     assert "宣布开会" in evening.page()
     for name_query in ("lcm", "沈国", "gx", "范建平", "汤玉兰"):
@@ -34,7 +34,7 @@ def test_an_evening_with_plain_forms():
     assert evening.does("say", item=1, who="2+").endswith("?item=1&on=say#say")
 
     evening.does("say", item=1, who="3-")
-    assert "还有 2 人等待发言" in moved(evening)
+    assert "还有 2 人等待发言" in move_second_and_call_vote(evening)
 
     for seat_number in ("2", "3"):
         evening.does("say", item=1, who=seat_number, words="说完了", usual="speech", seconds=95)
@@ -60,7 +60,7 @@ def test_an_evening_with_plain_forms():
     assert list(checks.run_integrity_checks()) == []
 
 
-def moved(evening) -> str:
+def move_second_and_call_vote(evening) -> str:
     """Move and second a motion, try to close the debate, and return the response."""
     assert "请选择动议人" in evening.does("move", item=1, text="北门装道闸")
 
@@ -71,8 +71,8 @@ def moved(evening) -> str:
     return evening.does("vote", item=1)
 
 
-def test_what_is_refused_stands_beside_what_was_typed():
-    evening = begin()
+def test_refusal_is_shown_beside_the_typed_input():
+    evening = create_evening()
     evening.does("come", who="陆春梅")
     evening.does("open")
     page = evening.does("say", item=2, who="9", words="车位不够", usual="speech")
@@ -89,8 +89,8 @@ def test_what_is_refused_stands_beside_what_was_typed():
     assert stranger.get(evening.address).status_code == 404
 
 
-def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
-    evening = begin()
+def test_ambiguous_input_offers_choices_and_an_unregistered_person_signs_in_by_name():
+    evening = create_evening()
     page = evening.does("come", who="3幢20")
 
     assert "相符，请选择" in page
@@ -108,8 +108,8 @@ def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
     assert "请重新选择" in evening.does("come", who="王", pick="person:x")
 
 
-def test_a_card_that_is_read_or_typed_signs_her_in():
-    evening = begin("talk", items=1)
+def test_scanned_or_typed_card_signs_its_holder_in():
+    evening = create_evening("talk", items=1)
     now = timezone.now()
     issued_card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     evening.does("come", who=f"https://mulin.example/in/card/?t={issued_card.token}")
@@ -122,7 +122,7 @@ def test_a_card_that_is_read_or_typed_signs_her_in():
 
 
 def test_the_paper_sheet_is_typed_back_in_one_go():
-    evening = begin()
+    evening = create_evening()
     came_at = timezone.localtime(evening.began + timedelta(minutes=2))
     left_at = came_at + timedelta(minutes=20)
     sheet = f"1. 陆春梅 {came_at:%H:%M}\n沈国强，\n\n3、顾秀英 {came_at:%H:%M} {left_at:%H:%M}\n王 3-201\n外地小赵"
@@ -165,24 +165,25 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
     starts_at = timezone.localtime().replace(hour=19, minute=0)
 
     assert (parsed_line.who, parsed_line.door) == ("王桂芳", "3-201")
-    assert [
+    resolved_times = [
         clock_time and resolve_clock_time_near_meeting(starts_at, clock_time).time()
         for clock_time in (parsed_line.came, parsed_line.went)
-    ] == [came, went]
+    ]
+    assert resolved_times == [came, went]
     assert not went or resolve_clock_time_near_meeting(starts_at, parsed_line.went) > starts_at
 
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
     unclear_lines = "陆春梅、沈国强\n顾秀英 请假\n姓名 门牌 时间"
-    page = begin().does("sheet", sheet=f"{unclear_lines}\n阿依古丽·买买提\nLi Ming")
+    page = create_evening().does("sheet", sheet=f"{unclear_lines}\n阿依古丽·买买提\nLi Ming")
 
     assert [attendance.name for attendance in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
     assert f">{unclear_lines}</textarea>" in page
     assert "每行只填一人" in page
 
 
-def test_the_room_says_since_when_too_few_are_there_and_breaks_off():
-    evening = begin()
+def test_room_shows_when_the_quorum_was_lost_and_the_meeting_breaks_off():
+    evening = create_evening()
     for name in NAMES[:4]:
         evening.does("come", who=name)
 
@@ -200,8 +201,8 @@ def test_the_room_says_since_when_too_few_are_there_and_breaks_off():
     assert Meeting.objects.get().state == "inquorate"
 
 
-def test_a_talk_keeps_voices_and_a_hearing_opinions():
-    evening = begin("talk", items=1)
+def test_talk_records_remarks():
+    evening = create_evening("talk", items=1)
     evening.does("come", who="王桂芳")
     evening.does("open")
 
@@ -213,8 +214,8 @@ def test_a_talk_keeps_voices_and_a_hearing_opinions():
     assert "门口没有灯" in evening.page()
 
 
-def test_a_hearing_keeps_opinions_for_and_against():
-    evening = begin("mediation", items=1)
+def test_mediation_records_opinions_with_their_side():
+    evening = create_evening("mediation", items=1)
     evening.does("come", who="王桂芳")
     evening.does("open")
     evening.does("say", item=1, who="1-", words="我不同意", usual="opinion")
@@ -223,8 +224,8 @@ def test_a_hearing_keeps_opinions_for_and_against():
     assert "我不同意" in evening.page()
 
 
-def test_the_page_asks_little_however_long_the_evening():
-    evening = begin(items=3)
+def test_room_page_query_count_does_not_grow_with_the_meeting():
+    evening = create_evening(items=3)
     for name in NAMES:
         evening.does("come", who=name)
 

@@ -15,13 +15,13 @@ from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Listed, Meeting
 from mulin.core.records import checks
-from tests.apps.deliberation.meeting_setup import NAMES, Evening, begin
-from tests.world import photo
+from tests.apps.deliberation.meeting_setup import NAMES, Evening, create_evening
+from tests.world import build_jpeg
 
 pytestmark = pytest.mark.django_db
 
 
-def photographed(text: str) -> BytesIO:
+def photograph_qr_code(text: str) -> BytesIO:
     """A QR code as it lies on a table, held a little askew."""
     qr_png = BytesIO()
     jpeg = BytesIO()
@@ -36,26 +36,26 @@ def photographed(text: str) -> BytesIO:
     return jpeg
 
 
-def opened() -> Evening:
-    evening = begin()
+def create_open_evening() -> Evening:
+    evening = create_evening()
     for name in NAMES:
         evening.does("come", who=name)
     evening.does("open")
     return evening
 
 
-def test_a_member_who_shows_her_card_to_the_camera_is_counted_as_one():
-    evening = begin()
+def test_member_signed_in_by_card_photo_counts_as_a_member():
+    evening = create_evening()
     card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=timezone.now())
-    evening.does("card", photo=photographed(f"https://mulin.example/in/card/?t={card.token}"))
+    evening.does("card", photo=photograph_qr_code(f"https://mulin.example/in/card/?t={card.token}"))
     seat = Attendance.objects.get()
 
     assert (seat.person, seat.capacity) == (evening.people[0], "member")
-    assert "无法识别照片中的二维码" in evening.does("card", photo=BytesIO(photo()))
+    assert "无法识别照片中的二维码" in evening.does("card", photo=BytesIO(build_jpeg()))
 
 
-def test_names_of_the_list_are_pressed_until_everybody_is_there():
-    evening = begin()
+def test_listed_members_are_signed_in_by_their_buttons():
+    evening = create_evening()
     page = evening.page()
     picks = [f"listed:{uuid}" for uuid in Listed.objects.order_by("pk").values_list("uuid", flat=True)]
 
@@ -70,7 +70,7 @@ def test_names_of_the_list_are_pressed_until_everybody_is_there():
 
 
 def test_whoever_comes_for_a_unit_has_no_vote():
-    evening = opened()
+    evening = create_open_evening()
     evening.does("unit", who="郑师傅", unit=evening.town.property.uuid)
     seat = Attendance.objects.get(name="郑师傅")
 
@@ -80,7 +80,7 @@ def test_whoever_comes_for_a_unit_has_no_vote():
 
 
 def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
-    evening = opened()
+    evening = create_open_evening()
     evening.does("aside", item=1, who="6")
     assert "有表决权 5 人" in evening.page()
 
@@ -110,7 +110,7 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
 
 
 def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
-    evening = begin("")
+    evening = create_evening("")
     evening.does("come", who=NAMES[0])
     evening.does("come", who="过路的𠮷田", pick="name")
     evening.does("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")

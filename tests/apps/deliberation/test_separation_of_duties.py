@@ -31,24 +31,24 @@ pytestmark = pytest.mark.django_db
 SOLVED: dict[str, Any] = {"heard": True, "solved": True, "satisfied": 5}
 
 
-def staff(name: str) -> Viewer:
+def build_staff_viewer(name: str) -> Viewer:
     grants = tuple(Grant(verb, "BG/") for verb in ROLES["secretary"].verbs)
     return Viewer(ref=f"login:{Login.objects.get(username=name).uuid}", grants=grants)
 
 
-def deliver(story: Story, by: Viewer) -> None:
+def deliver_commitment(story: Story, by: Viewer) -> None:
     commitment_uuid = Commitment.objects.get(delivered_at=None, dropped_at=None).uuid
     unit_actions.deliver_commitment(
         number=story.matter,
         commitment=commitment_uuid,
         text="划了",
-        photos=[Photo(world.photo())],
+        photos=[Photo(world.build_jpeg())],
         by=by,
         now=timezone.now(),
     )
 
 
-def appraisal(story: Story) -> dict[str, Any]:
+def prepare_appraisal(story: Story) -> dict[str, Any]:
     arguments: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
     arguments["number"] = meetings.create_meeting(
         kind="appraisal", title="评议", place=story.place, **arguments
@@ -59,63 +59,67 @@ def appraisal(story: Story) -> dict[str, Any]:
     return {"number": arguments["number"], "now": arguments["now"], "item": 1, "seat": seat, **SOLVED}
 
 
-def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
-    deliver(story, staff("gh-worker"))
+def test_staff_who_entered_the_delivery_cannot_enter_the_evaluation(story: Story) -> None:
+    deliver_commitment(story, build_staff_viewer("gh-worker"))
     with pytest.raises(Refusal, match="您曾代单位录入"):
         evaluations.record_evaluation(
-            voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED
+            voice=story.matter, how="phone", by=build_staff_viewer("gh-worker"), now=timezone.now(), **SOLVED
         )
 
     evaluations.record_evaluation(
-        voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED
+        voice=story.matter, how="phone", by=build_staff_viewer("gh-colleague"), now=timezone.now(), **SOLVED
     )
 
     assert Matter.objects.get().outcome == "solved"
 
 
-def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
+def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Story) -> None:
     now = timezone.now()
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
-    deliver(story, unit)
+    deliver_commitment(story, unit)
     evaluations.record_evaluation(
-        voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False})
+        voice=story.matter, how="phone", by=build_staff_viewer("callback"), now=now, **(SOLVED | {"solved": False})
     )
 
     assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
 
-    unit_actions.accept_matter(number=story.matter, by=staff("gh-worker"), now=now)
+    unit_actions.accept_matter(number=story.matter, by=build_staff_viewer("gh-worker"), now=now)
     unit_actions.make_commitment(
-        number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now
+        number=story.matter, what="重划", due=to_local_date(now), by=build_staff_viewer("gh-colleague"), now=now
     )
-    deliver(story, staff("gh-colleague"))
+    deliver_commitment(story, build_staff_viewer("gh-colleague"))
     with pytest.raises(Refusal, match="您曾代单位录入"):
-        evaluations.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
+        evaluations.record_evaluation(
+            voice=story.matter, how="phone", by=build_staff_viewer("gh-worker"), now=now, **SOLVED
+        )
 
 
-def test_nor_at_a_meeting(story: Story) -> None:
-    deliver(story, staff("gh-worker"))
-    appraisal_args = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
+def test_staff_who_entered_the_delivery_cannot_enter_the_appraisal_at_a_meeting(story: Story) -> None:
+    deliver_commitment(story, build_staff_viewer("gh-worker"))
+    appraisal_args = prepare_appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
     with pytest.raises(Refusal, match="您曾代单位录入"):
-        actions.record_duty_appraisal(by=staff("gh-worker"), **appraisal_args)
+        actions.record_duty_appraisal(by=build_staff_viewer("gh-worker"), **appraisal_args)
     assert not Appraisal.objects.exists()
 
-    actions.record_duty_appraisal(by=staff("gh-colleague"), **appraisal_args)
+    actions.record_duty_appraisal(by=build_staff_viewer("gh-colleague"), **appraisal_args)
     assert Evaluation.objects.get().how == "meeting"
 
 
-def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
+def test_staff_who_entered_the_delivery_cannot_evaluate_it_as_a_resident(story: Story) -> None:
     wang = Person.objects.get(name="王桂芳")
     Login.objects.filter(username="yx-worker").update(person=wang)
-    deliver(story, staff("yx-worker"))
+    deliver_commitment(story, build_staff_viewer("yx-worker"))
     card = Viewer(ref="login:card", person=str(wang.uuid))
     slip = Viewer(slips=frozenset({story.matter}))
-    for channel, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
+    for channel, by in (("card", card), ("slip", slip), ("phone", build_staff_viewer("callback"))):
         with pytest.raises(Refusal, match="不参加评价"):
             evaluations.record_evaluation(voice=story.matter, how=channel, by=by, now=timezone.now(), **SOLVED)
 
     with pytest.raises(Refusal, match="不能参加评议"):
         actions.record_duty_appraisal(
-            by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)
+            by=build_staff_viewer("gh-colleague"),
+            duty=Duty.objects.get(number=story.matter).uuid,
+            **prepare_appraisal(story),
         )
 
 
@@ -123,13 +127,13 @@ def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> 
     duty = Duty.objects.get(number="").uuid
     actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
     with pytest.raises(Refusal, match="不能代他人登记评价"):
-        actions.record_duty_appraisal(by=story.keeper, duty=duty, **appraisal(story))
+        actions.record_duty_appraisal(by=story.keeper, duty=duty, **prepare_appraisal(story))
 
 
-def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
+def test_deliverer_signed_in_by_name_and_the_units_delegate_cannot_appraise(story: Story) -> None:
     Login.objects.filter(username="gh-worker").update(display_name="白小雨")
-    deliver(story, staff("gh-worker"))
-    judgement = appraisal(story)
+    deliver_commitment(story, build_staff_viewer("gh-worker"))
+    judgement = prepare_appraisal(story)
     duty = Duty.objects.filter(number=story.matter).earliest("pk")
     arguments = {"number": judgement["number"], "by": story.keeper, "now": judgement["now"]}
     for seat in (
@@ -142,7 +146,7 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
 
 def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
     Login.objects.filter(username="gh-worker").update(display_name="沈主任")
-    arguments: dict[str, Any] = {"number": story.council, "by": staff("gh-worker"), "now": timezone.now()}
+    arguments: dict[str, Any] = {"number": story.council, "by": build_staff_viewer("gh-worker"), "now": timezone.now()}
     meetings.post_minutes(text="纪要", **arguments)
     with pytest.raises(Refusal, match="无人签字不能确认"):
         meetings.confirm_minutes(version=1, refused=story.seats[:1], **arguments)
@@ -152,7 +156,6 @@ def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
 
     meetings.confirm_minutes(version=1, signed=story.seats[1:4], refused=story.seats[:1], **arguments)
 
-    for page in ("minutes", "paper/minutes"):
-        assert (
-            "到会 11 人，3 人签字，1 人拒绝签字" in Client().get(f"/meetings/{story.council}/{page}/").content.decode()
-        )
+    for path in ("minutes", "paper/minutes"):
+        page = Client().get(f"/meetings/{story.council}/{path}/").content.decode()
+        assert "到会 11 人，3 人签字，1 人拒绝签字" in page

@@ -25,14 +25,15 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
         ("19:05 离开20:15", "19:05", "20:15"),
     ],
 )
-def test_the_times_of_a_line(written: str, came: str, went: str) -> None:
+def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: str) -> None:
     [line] = parse_sign_in_sheet(f"李 志 强 5-702 {written}")
 
     assert (line.who, line.door) == ("李志强", "5-702")
-    assert [f"{resolve_clock_time_near_meeting(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [
-        came,
-        went,
+    resolved_times = [
+        f"{resolve_clock_time_near_meeting(BEGINS, clock_time):%H:%M}" if clock_time else ""
+        for clock_time in (line.came, line.went)
     ]
+    assert resolved_times == [came, went]
 
 
 @pytest.mark.parametrize(

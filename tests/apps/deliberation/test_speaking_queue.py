@@ -6,10 +6,10 @@ from hypothesis import strategies as st
 
 from mulin.apps.deliberation.rules.speaking_queue import order_speaking_queue
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.room_states import COUNCIL, Rules, seat
+from tests.apps.deliberation.room_states import COUNCIL, Rules, make_seat_id
 
 
-def turns(rules: Rules) -> list[str]:
+def list_queued_seats(rules: Rules) -> list[str]:
     return [rules.room.speeches[speech_id].seat for speech_id in order_speaking_queue(rules.room, 1, COUNCIL)]
 
 
@@ -18,16 +18,16 @@ def test_for_and_against_take_turns() -> None:
     for seat_number, side in ((1, "for"), (2, "for"), (3, "against"), (4, "against")):
         rules.ask(seat_number, side, at=seat_number)
 
-    assert turns(rules) == [seat(1), seat(3), seat(2), seat(4)]
+    assert list_queued_seats(rules) == [make_seat_id(1), make_seat_id(3), make_seat_id(2), make_seat_id(4)]
 
 
-def test_who_has_not_spoken_goes_first() -> None:
+def test_attendee_who_has_not_spoken_goes_first() -> None:
     rules = Rules()
     rules.speak(1, "for", at=1)
     rules.ask(1, "against", at=2)
     rules.ask(2, "for", at=3)
 
-    assert turns(rules) == [seat(2), seat(1)]
+    assert list_queued_seats(rules) == [make_seat_id(2), make_seat_id(1)]
 
 
 def test_a_question_does_not_break_the_turns() -> None:
@@ -37,10 +37,10 @@ def test_a_question_does_not_break_the_turns() -> None:
     rules.ask(3, "for", at=3)
     rules.ask(4, "against", at=4)
 
-    assert turns(rules) == [seat(4), seat(3)]
+    assert list_queued_seats(rules) == [make_seat_id(4), make_seat_id(3)]
 
 
-def test_twice_is_enough_but_a_new_motion_begins_anew() -> None:
+def test_speaking_is_limited_to_twice_until_a_new_motion() -> None:
     rules = Rules()
     rules.speak(1, "for", at=1)
     rules.speak(1, "for", at=2)
@@ -53,17 +53,17 @@ def test_twice_is_enough_but_a_new_motion_begins_anew() -> None:
     rules.move(2, "装道闸", at=4)
     rules.ask(1, "for", at=5)
 
-    assert turns(rules) == [seat(1)]
+    assert list_queued_seats(rules) == [make_seat_id(1)]
 
 
-def test_one_hand_is_raised_once() -> None:
+def test_attendee_cannot_join_the_queue_twice() -> None:
     rules = Rules()
     rules.ask(1, "for", at=1)
     with pytest.raises(Refusal, match="已在发言队列中"):
         rules.ask(1, "against", at=2)
 
 
-def test_only_who_is_there_speaks_and_a_neutral_chair_does_not() -> None:
+def test_absent_attendee_and_neutral_chair_cannot_ask_to_speak() -> None:
     rules = Rules()
     rules.leaves(1, at=5)
     with pytest.raises(Refusal, match="不在会场"):
@@ -72,12 +72,12 @@ def test_only_who_is_there_speaks_and_a_neutral_chair_does_not() -> None:
     with pytest.raises(Refusal, match="签到"):
         rules.ask(99, "for", at=1)
 
-    rules.meeting = replace(rules.meeting, chair=seat(2), procedure=replace(COUNCIL, neutral_chair=True))
+    rules.meeting = replace(rules.meeting, chair=make_seat_id(2), procedure=replace(COUNCIL, neutral_chair=True))
     with pytest.raises(Refusal, match="主持人"):
         rules.ask(2, "for", at=1)
 
 
-def test_the_floor_goes_to_who_was_asked() -> None:
+def test_speech_must_match_its_floor_request() -> None:
     rules = Rules()
     first_request = rules.ask(1, "for", at=1)
     with pytest.raises(Refusal, match="与排队记录不符"):
@@ -93,14 +93,14 @@ def test_the_floor_goes_to_who_was_asked() -> None:
 
     second_request = rules.ask(2, "for", at=4)
     rules.say("speech_waived", 5, speech=second_request)
-    assert turns(rules) == []
+    assert list_queued_seats(rules) == []
 
 
-def test_the_same_act_is_said_once() -> None:
+def test_repeated_act_is_refused() -> None:
     rules = Rules()
-    rules.say("speech_asked", 1, act="one", item=1, seat=seat(1), side="for")
+    rules.say("speech_asked", 1, act="one", item=1, seat=make_seat_id(1), side="for")
     with pytest.raises(Refusal, match="该操作已登记"):
-        rules.say("speech_asked", 1, act="one", item=2, seat=seat(1), side="for")
+        rules.say("speech_asked", 1, act="one", item=2, seat=make_seat_id(1), side="for")
 
 
 @given(st.lists(st.tuples(st.integers(1, 6), st.sampled_from(["for", "against", "ask"])), max_size=12))
@@ -114,7 +114,7 @@ def test_everybody_who_asked_gets_one_turn_and_nobody_twice_before_another(asks:
 
     requesting_seats = [rules.room.speeches[speech_id].seat for speech_id in rules.room.list_floor_requests(1)]
 
-    assert sorted(turns(rules)) == sorted(requesting_seats)
+    assert sorted(list_queued_seats(rules)) == sorted(requesting_seats)
 
     queue = order_speaking_queue(rules.room, 1, COUNCIL)
     for minute, speech_id in enumerate(queue, 100):  # after each speech, the next in the queue is first

@@ -11,10 +11,10 @@ from mulin.apps.deliberation.rules import option_ballots, vote_counts
 from mulin.apps.deliberation.rules.state import Motion, Vote
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, hand
+from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, count_hands
 
 
-def with_one_aside(**options):
+def build_room_with_one_recusal(**options):
     """Eight of nine are there, and one of them stands aside on item 1."""
     rules = Rules(8, 9, **options)
     rules.seats(8, conflicts=frozenset({1}))
@@ -32,45 +32,44 @@ def with_one_aside(**options):
     ],
 )
 def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base, item, yes, expected):
-    meeting = with_one_aside(procedure=replace(COUNCIL, base=base)).meeting
-    vote = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (hand(yes),))
-    conflicted, *verdict = expected
+    meeting = build_room_with_one_recusal(procedure=replace(COUNCIL, base=base)).meeting
+    vote = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (count_hands(yes),))
+    conflicted, passed, needed, base_count = expected
 
-    assert vote == Vote(OPENED, (hand(yes),), 9, 8, conflicted, "council@2000-01-01", *verdict)
+    assert vote == Vote(OPENED, (count_hands(yes),), 9, 8, conflicted, "council@2000-01-01", passed, needed, base_count)
 
-    base_text = f"在场有表决权的 {verdict[2]} 人" if base == "present" else f"按应到 {verdict[2]} 人计"
+    base_text = f"在场有表决权的 {base_count} 人" if base == "present" else f"按应到 {base_count} 人计"
     assert f"{base_text}：赞成 {yes} 票，" in vote_counts.describe_vote_verdict(meeting, vote)
 
 
 def test_two_thirds_are_counted_without_those_who_stand_aside():
-    rules = with_one_aside()
+    rules = build_room_with_one_recusal()
     rules.leaves(1, 5)
     rules.leaves(2, 10)
 
-    assert (
-        vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (hand(6),)).counted == 6
-    )
+    vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (count_hands(6),))
+    assert vote.counted == 6
 
     with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9 人，在场 6 人，其中回避 1 人，至少需 6 人"):
-        vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=10), (hand(5),))
+        vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=10), (count_hands(5),))
 
 
 def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
-    meeting = with_one_aside().meeting
+    meeting = build_room_with_one_recusal().meeting
     paper = ChannelCount("paper", 1, 1, 0, issued=4)
-    vote = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(3), paper))
+    vote = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count_hands(3), paper))
 
     assert (vote.passed, vote_counts.count_non_voters(vote)) == (True, 2)
 
     with pytest.raises(Refusal, match="共 8 人，多于有表决权的 7 人"):
-        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(4), paper))
+        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count_hands(4), paper))
 
 
-def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
-    meeting = with_one_aside().meeting
+def test_motion_result_mentions_non_voters_and_every_replaced_count():
+    meeting = build_room_with_one_recusal().meeting
     first, second, last = (
         vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count,))
-        for count in (hand(1, 2, 3), hand(2, 5), hand(4, 2))
+        for count in (count_hands(1, 2, 3), count_hands(2, 5), count_hands(4, 2))
     )
     motion = Motion(1, "装道闸", "", OPENED, vote=last, earlier=((first, ""), (second, "抄错了。")))
 
@@ -84,26 +83,28 @@ def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
 def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
     rules = Rules(8, 9)
     narrow_motion, clear_motion = (
-        Motion(1, "", "", OPENED, vote=vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED, (hand(yes),)))
+        Motion(
+            1,
+            "",
+            "",
+            OPENED,
+            vote=vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED, (count_hands(yes),)),
+        )
         for yes in (4, 5)
     )
     rules.leaves(8, 0)
 
-    assert [
-        bool(vote_counts.find_reason_vote_is_invalid(rules.meeting, motion)) for motion in (narrow_motion, clear_motion)
-    ] == [
-        True,
-        False,
-    ]
+    assert vote_counts.find_reason_vote_is_invalid(rules.meeting, narrow_motion)
+    assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, clear_motion)
 
 
 def test_a_count_keeps_its_areas_in_its_entry():
-    counts = (ChannelCount("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), hand(1))
+    counts = (ChannelCount("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), count_hands(1))
     assert vote_counts.parse_vote_counts(map(vote_counts.serialize_vote_count, counts)) == counts
 
 
-def listed(most=2):
-    rules = with_one_aside()
+def build_room_with_options(most=2):
+    rules = build_room_with_one_recusal()
     rules.say(
         "options_listed",
         5,
@@ -116,14 +117,14 @@ def listed(most=2):
     return rules
 
 
-def slips(rules, *ticks, at=5):
+def type_slips(rules, *ticks, at=5):
     rules.say("slips_typed", at, item=1, slips=list(ticks))
     return rules.room.tickings[1]
 
 
 def test_a_slip_ticks_listed_options_up_to_the_most():
-    assert slips(listed(), [1, 3]).slips == ((1, 3),)
-    assert [slips(listed(most), [1, 2, 3]).returned for most in (0, 3)] == [1, 1]
+    assert type_slips(build_room_with_options(), [1, 3]).slips == ((1, 3),)
+    assert [type_slips(build_room_with_options(most), [1, 2, 3]).returned for most in (0, 3)] == [1, 1]
 
     for ticks, message in (
         ([0], "不存在的选项序号"),
@@ -132,28 +133,28 @@ def test_a_slip_ticks_listed_options_up_to_the_most():
         ([1, 2, 3], "超过 2 项"),
     ):
         with pytest.raises(Refusal, match=message):
-            slips(listed(), ticks)
+            type_slips(build_room_with_options(), ticks)
 
     for most in (-1, 4):
         with pytest.raises(Refusal, match="不能超过选项总数"):
-            listed(most)
+            build_room_with_options(most)
 
 
 def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
-    rules = listed()
+    rules = build_room_with_options()
     rules.leaves(1, 6)
 
-    assert slips(rules, *[[1]] * 6, "void", at=7).returned == 7
+    assert type_slips(rules, *[[1]] * 6, "void", at=7).returned == 7
 
     with pytest.raises(Refusal, match="8 张，多于有表决权的 7 人"):
-        slips(rules, [2], at=7)
+        type_slips(rules, [2], at=7)
     with pytest.raises(Refusal, match="已重新设置"):
-        slips(listed(), [1], at=4.9)
+        type_slips(build_room_with_options(), [1], at=4.9)
 
 
 def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
-    rules = listed()
-    slips(rules, [1], [2], [3])
+    rules = build_room_with_options()
+    type_slips(rules, [1], [2], [3])
     for number in (0, 4):
         with pytest.raises(Refusal, match=f"第 {number} 张不存在"):
             rules.say("slip_corrected", 6, item=1, slip=number, ticks=[1])

@@ -37,9 +37,8 @@ def test_a_diary(s: Scene) -> None:
 
     s.party("author", s.worker)
     s.party("successor", s.colleague)
-    s.do(
-        entries.save_diary_entry, note=note, allowed="author and voice.record", by=s.worker
-    )  # her device sends it again
+    # The author's device sends the same note again.
+    s.do(entries.save_diary_entry, note=note, allowed="author and voice.record", by=s.worker)
     s.do(handover.hand_over_diary, successor=UUID(s.colleague.ref.removeprefix("login:")), by=s.worker)
 
     do = partial(s.do, uuid=note.uuid, by=s.worker)

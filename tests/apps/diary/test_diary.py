@@ -28,22 +28,22 @@ from mulin.core.records import checks, retention
 from mulin.core.records.models import Entry, Findable
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 DAY = timedelta(days=1)
 
 
-def note(world: World, text: str = "楼道灯不亮", **overrides: object) -> DiaryInput:
+def build_note(world: World, text: str = "楼道灯不亮", **overrides: object) -> DiaryInput:
     fields = {"heard_at": NOON, "written_at": NOON, "door": "3-201", "community": world.gh} | overrides
     return DiaryInput(text=text, **fields)  # type: ignore[arg-type]
 
 
-def texts(rows: object) -> list[str]:
+def list_texts(rows: object) -> list[str]:
     return [entry.text for entry in rows]  # type: ignore[attr-defined]
 
 
 def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
-    diary_note = note(world, settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)))
+    diary_note = build_note(world, settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)))
     for _ in range(3):
         entries.save_diary_entry(note=diary_note, by=world.worker, now=NOON)
 
@@ -54,13 +54,13 @@ def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
 def test_entries_stand_in_the_order_in_which_things_were_heard(world: World) -> None:
     for minute in (3, 1, 2):
         entries.save_diary_entry(
-            note=note(world, str(minute), heard_at=later(minutes=-minute)), by=world.worker, now=NOON
+            note=build_note(world, str(minute), heard_at=later(minutes=-minute)), by=world.worker, now=NOON
         )
-    assert texts(queries.select_diary_entries(world.worker)) == ["1", "2", "3"]
+    assert list_texts(queries.select_diary_entries(world.worker)) == ["1", "2", "3"]
 
 
-def test_later_words_of_one_phone_replace_its_earlier_ones_and_these_do_not_come_back(world: World) -> None:
-    first_version = note(world, "先写的")
+def test_later_version_from_a_phone_replaces_the_earlier_one_for_good(world: World) -> None:
+    first_version = build_note(world, "先写的")
     entries.save_diary_entry(note=first_version, by=world.worker, now=NOON)
     second_version = replace(
         first_version,
@@ -73,30 +73,29 @@ def test_later_words_of_one_phone_replace_its_earlier_ones_and_these_do_not_come
     for version in (second_version, first_version, second_version):
         entry = entries.save_diary_entry(note=version, by=world.worker, now=later(minutes=3))
 
-    assert texts(DiaryEntry.objects.all()) == ["改过的"]
+    assert list_texts(DiaryEntry.objects.all()) == ["改过的"]
     assert (entry.door, entry.additions.count(), entry.things.count()) == ("3-202", 0, 1)
 
-    late_version = note(
+    late_version = build_note(
         world, "两天后才连上", written_at=later(minutes=9), uuid=first_version.uuid, replaces=(NOON, later(minutes=2))
     )
     for _ in range(2):
         entries.save_diary_entry(note=late_version, by=world.worker, now=later(days=2))
-    assert texts(DiaryEntry.objects.all()) == ["改过的"]
-    assert texts(DiaryAddition.objects.all()) == ["两天后才连上"]
+    assert list_texts(DiaryEntry.objects.all()) == ["改过的"]
+    assert list_texts(DiaryAddition.objects.all()) == ["两天后才连上"]
 
 
 @pytest.mark.parametrize("minutes", [-5, 5])
-def test_words_that_were_not_before_her_are_never_overwritten(world: World, minutes: int) -> None:
+def test_edit_that_a_device_has_not_seen_is_never_overwritten(world: World, minutes: int) -> None:
     """A phone with a wrong clock, or one that was offline, must not overwrite an edit made on the tablet."""
-    first_version = note(world, "灯不亮")
+    first_version = build_note(world, "灯不亮")
     entry = entries.save_diary_entry(note=first_version, by=world.worker, now=NOON)
     unchanged_fields = {"community": world.gh, "door": "3-201", "heard_at": NOON}
     entries.update_diary_entry(
         uuid=entry.uuid, text="灯不亮，平板上改的", by=world.worker, now=later(minutes=1), **unchanged_fields
     )
-    entries.save_diary_entry(
-        note=first_version, by=world.worker, now=later(minutes=2)
-    )  # the phone never heard that it had arrived
+    # The phone missed the confirmation and sends the first version again.
+    entries.save_diary_entry(note=first_version, by=world.worker, now=later(minutes=2))
     phone_version = replace(
         first_version, text="灯不亮，手机上改的", written_at=later(minutes=minutes), replaces=(NOON,)
     )
@@ -105,11 +104,11 @@ def test_words_that_were_not_before_her_are_never_overwritten(world: World, minu
 
     entry.refresh_from_db()
 
-    assert (entry.text, texts(entry.additions.all())) == ("灯不亮，平板上改的", ["灯不亮，手机上改的"])
+    assert (entry.text, list_texts(entry.additions.all())) == ("灯不亮，平板上改的", ["灯不亮，手机上改的"])
 
 
-def test_a_form_opened_before_another_change_is_told_so_and_keeps_its_words(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=timezone.now())
+def test_stale_form_is_refused_and_keeps_its_text(world: World) -> None:
+    entry = entries.save_diary_entry(note=build_note(world), by=world.worker, now=timezone.now())
     client = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/diary/{entry.uuid}/"
     digests = re.findall(r'name="seen" value="([0-9a-f]{64})"', client.get(f"{url}?do=change").content.decode())
@@ -127,7 +126,7 @@ def test_a_form_opened_before_another_change_is_told_so_and_keeps_its_words(worl
 
 
 def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=build_note(world), by=world.worker, now=NOON)
     change = {"uuid": entry.uuid, "community": world.gh, "door": "3-202", "heard_at": NOON, "by": world.worker}
     entries.update_diary_entry(text="三楼的灯不亮", now=NOON + DAY, **change)
     with pytest.raises(Refusal):
@@ -137,7 +136,7 @@ def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: Worl
     entries.append_to_diary_entry(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
     entry.refresh_from_db()
 
-    assert (entry.text, entry.place.name, texts(entry.additions.all())) == ("三楼的灯不亮", "3 幢 202", ["修好了"])
+    assert (entry.text, entry.place.name, list_texts(entry.additions.all())) == ("三楼的灯不亮", "3 幢 202", ["修好了"])
 
 
 @pytest.mark.parametrize(
@@ -152,34 +151,37 @@ def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: Worl
         ("好", None, later(days=-365 * 61)),
     ],
 )
-def test_what_cannot_be_is_refused_with_a_sentence(
+def test_invalid_note_is_refused_with_a_message(
     world: World, text: str, settled: Resolution | None, heard: datetime
 ) -> None:
     with pytest.raises(Refusal, match="。"):
-        entries.save_diary_entry(note=note(world, text, settled=settled, heard_at=heard), by=world.worker, now=NOON)
+        entries.save_diary_entry(
+            note=build_note(world, text, settled=settled, heard_at=heard), by=world.worker, now=NOON
+        )
     assert not DiaryEntry.objects.exists()
 
 
 def test_a_door_nobody_knows_is_kept_as_it_was_typed_and_makes_no_place(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world, door="9-909"), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=build_note(world, door="9-909"), by=world.worker, now=NOON)
     assert (entry.door, entry.place) == ("9-909", world.gh)
 
 
 def test_a_line_of_keywords_finds_its_door_and_who_is_meant_there(world: World) -> None:
     text = "3幢201王奶奶 水管漏 已联系物业"
-    entry = entries.save_diary_entry(note=note(world, text, door=""), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=build_note(world, text, door=""), by=world.worker, now=NOON)
 
     assert (entry.text, entry.door, entry.place) == (text, "3幢201", world.door)
-    assert queries.guess_mentioned_person(queries.list_residents_at_diary_address(entry, world.worker)[1], text) == [
-        world.wang
-    ]
+    _households, residents = queries.list_residents_at_diary_address(entry, world.worker)
+    assert queries.guess_mentioned_person(residents, text) == [world.wang]
 
-    unknown_door_entry = entries.save_diary_entry(note=note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON)
+    unknown_door_entry = entries.save_diary_entry(
+        note=build_note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON
+    )
     assert (unknown_door_entry.door, unknown_door_entry.place) == ("", world.gh)
 
 
 def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
-    diary_note = note(world, "仅自己可见", settled=Resolution("watched", due_on=date(2026, 3, 5)))
+    diary_note = build_note(world, "仅自己可见", settled=Resolution("watched", due_on=date(2026, 3, 5)))
     entry = entries.save_diary_entry(note=diary_note, by=world.worker, now=NOON)
     thing_uuid = entry.things.get().uuid
     for other_viewer in (world.colleague, world.stranger, world.callback, world.clerk, world.unit, SYSTEM):
@@ -199,16 +201,16 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
         with pytest.raises(Http404):
             act(world.colleague)
 
-    assert (texts(DiaryEntry.objects.all()), Voice.objects.count()) == (["仅自己可见"], 0)
+    assert (list_texts(DiaryEntry.objects.all()), Voice.objects.count()) == (["仅自己可见"], 0)
 
 
-def test_what_is_late_stands_on_top_until_it_is_done(world: World) -> None:
+def test_overdue_items_come_first_until_they_are_done(world: World) -> None:
     for text, day in (("后", 9), ("先", 3)):
         settled = Resolution("watched", whom="物业", due_on=date(2026, 3, day))
-        entries.save_diary_entry(note=note(world, text, settled=settled), by=world.worker, now=NOON)
+        entries.save_diary_entry(note=build_note(world, text, settled=settled), by=world.worker, now=NOON)
 
     follow_up_entry = entries.save_diary_entry(
-        note=note(world, "回头", follow_on=date(2026, 3, 5)), by=world.worker, now=NOON
+        note=build_note(world, "回头", follow_on=date(2026, 3, 5)), by=world.worker, now=NOON
     )
     due_items = queries.load_due_diary_items(queries.select_open_diary_items(world.worker), today=date(2026, 3, 6))
 
@@ -220,17 +222,15 @@ def test_what_is_late_stands_on_top_until_it_is_done(world: World) -> None:
 
     entries.mark_diary_item_done(uuid=due_items[0].entry.uuid, thing=due_items[0].thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
     entries.mark_diary_item_done(uuid=follow_up_entry.uuid, thing=None, by=world.worker, now=NOON)
-    assert [
-        due_item.entry.text
-        for due_item in queries.load_due_diary_items(
-            queries.select_open_diary_items(world.worker), today=date(2026, 3, 6)
-        )
-    ] == ["后"]
+    remaining_items = queries.load_due_diary_items(
+        queries.select_open_diary_items(world.worker), today=date(2026, 3, 6)
+    )
+    assert [due_item.entry.text for due_item in remaining_items] == ["后"]
 
 
 def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> None:
     entry = entries.save_diary_entry(
-        note=note(world, "王桂芳说灯不亮；她儿子欠着债", heard_at=later(hours=-5)), by=world.worker, now=NOON
+        note=build_note(world, "王桂芳说灯不亮；她儿子欠着债", heard_at=later(hours=-5)), by=world.worker, now=NOON
     )
     slips = [
         entries.create_voice_from_diary_entry(
@@ -252,11 +252,12 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
     payloads = " ".join(Entry.objects.values_list("payload", flat=True))
     assert str(entry.uuid) not in payloads
     assert "债" not in payloads
-    assert not [one for check in checks.list_integrity_checks() for one in check.run() if not isinstance(one, int)]
+    outcomes = [outcome for check in checks.list_integrity_checks() for outcome in check.run()]
+    assert not [outcome for outcome in outcomes if not isinstance(outcome, int)]
 
 
 def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=build_note(world), by=world.worker, now=NOON)
     entries.create_voice_from_diary_entry(
         uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
     )
@@ -270,21 +271,21 @@ def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
 
 def test_words_are_found_in_ones_own_diary_alone(world: World) -> None:
     for by in (world.worker, world.colleague):
-        entry = entries.save_diary_entry(note=note(world, f"灯不亮 {by.name}"), by=by, now=NOON)
+        entry = entries.save_diary_entry(note=build_note(world, f"灯不亮 {by.name}"), by=by, now=NOON)
         entries.append_to_diary_entry(uuid=entry.uuid, text="后来装了感应灯", by=by, now=NOON)
 
     for words in ("不亮", "感应", "灯", "3-201"):
-        assert texts(queries.search_diary_entries(world.worker, words)) == [f"灯不亮 {world.worker.name}"]
+        assert list_texts(queries.search_diary_entries(world.worker, words)) == [f"灯不亮 {world.worker.name}"]
     assert not queries.search_diary_entries(world.clerk, "灯")
 
 
-def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
-    tagged_entry = entries.save_diary_entry(note=note(world, "3-201 王桂芳摔了一跤"), by=world.worker, now=NOON)
+def test_erased_person_is_redacted_from_the_diary(world: World) -> None:
+    tagged_entry = entries.save_diary_entry(note=build_note(world, "3-201 王桂芳摔了一跤"), by=world.worker, now=NOON)
     entries.tag_diary_entry(
         uuid=tagged_entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON
     )
     naming_entry = entries.save_diary_entry(
-        note=note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON
+        note=build_note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON
     )
     entries.append_to_diary_entry(uuid=naming_entry.uuid, text="王桂芳出院了", by=world.worker, now=NOON)
     store = personal_data.find_personal_data_store("diary")
@@ -295,8 +296,8 @@ def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
     assert len(lines) == 2
     assert not [line for line in lines if "摔" in line.text or "病" in line.text]
     assert store.erase(world.wang, SYSTEM, NOON).gone == 2
-    assert texts(DiaryEntry.objects.order_by("pk")) == ["某人摔了一跤", "听李志强说某人病了"]
-    assert texts(DiaryAddition.objects.all()) == ["某人出院了"]
+    assert list_texts(DiaryEntry.objects.order_by("pk")) == ["某人摔了一跤", "听李志强说某人病了"]
+    assert list_texts(DiaryAddition.objects.all()) == ["某人出院了"]
 
     tagged_entry.refresh_from_db()
     assert (tagged_entry.door, tagged_entry.place, tagged_entry.people.count()) == ("", world.gh, 0)
@@ -304,12 +305,14 @@ def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
     assert not queries.search_diary_entries(world.worker, "王桂芳")
 
 
-def test_a_diary_goes_after_ten_years(world: World) -> None:
-    old_entry = entries.save_diary_entry(note=note(world, "十年前"), by=world.worker, now=NOON)
+def test_entries_are_deleted_after_ten_years(world: World) -> None:
+    old_entry = entries.save_diary_entry(note=build_note(world, "十年前"), by=world.worker, now=NOON)
     entries.create_voice_from_diary_entry(
         uuid=old_entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
     )
-    entries.save_diary_entry(note=note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653))
+    entries.save_diary_entry(
+        note=build_note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653)
+    )
     findable_count = Findable.objects.count()
     deleted_counts = {
         name: count
@@ -318,13 +321,13 @@ def test_a_diary_goes_after_ten_years(world: World) -> None:
     }
 
     assert deleted_counts == {"voice.diary": 1}
-    assert texts(DiaryEntry.objects.all()) == ["昨天"]
+    assert list_texts(DiaryEntry.objects.all()) == ["昨天"]
     assert not DiaryVoice.objects.exists()
     assert Findable.objects.count() < findable_count
 
 
-def test_people_of_elsewhere_are_not_tagged(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
+def test_unknown_people_cannot_be_tagged(world: World) -> None:
+    entry = entries.save_diary_entry(note=build_note(world), by=world.worker, now=NOON)
     for unknown in (uuid4(), UUID(int=0)):
         with pytest.raises(Http404):
             entries.tag_diary_entry(uuid=entry.uuid, people=[str(unknown)], household="", by=world.worker, now=NOON)
@@ -333,13 +336,13 @@ def test_people_of_elsewhere_are_not_tagged(world: World) -> None:
     assert (len(households), people) == (1, [world.wang])
 
 
-def test_only_a_handing_over_lets_a_colleague_read_and_only_what_was_there(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world, "交接前"), by=world.worker, now=NOON)
+def test_handover_lets_a_colleague_read_only_the_earlier_entries(world: World) -> None:
+    entry = entries.save_diary_entry(note=build_note(world, "交接前"), by=world.worker, now=NOON)
     entries.tag_diary_entry(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
-    entries.save_diary_entry(note=note(world, "交接后"), by=world.worker, now=later(minutes=2))
+    entries.save_diary_entry(note=build_note(world, "交接后"), by=world.worker, now=later(minutes=2))
 
-    assert texts(queries.select_diary_entries(world.colleague, author=world.worker.ref)) == ["交接前"]
+    assert list_texts(queries.select_diary_entries(world.colleague, author=world.worker.ref)) == ["交接前"]
     assert not gate.filter_visible(DiaryEntry.objects.all(), world.colleague, "search")
     assert not queries.select_diary_entries(world.clerk, author=world.worker.ref)
 
@@ -357,7 +360,7 @@ def test_only_a_handing_over_lets_a_colleague_read_and_only_what_was_there(world
 
 
 def test_open_follow_ups_go_with_a_handing_over_and_the_successor_can_finish_them(world: World) -> None:
-    entry = entries.save_diary_entry(note=note(world, "答应去看漏水"), by=world.worker, now=NOON)
+    entry = entries.save_diary_entry(note=build_note(world, "答应去看漏水"), by=world.worker, now=NOON)
     today = to_local_date(NOON)
     entries.set_follow_up_date(uuid=entry.uuid, on=today, by=world.worker, now=NOON)
     watch = partial(entries.record_diary_issue_resolution, uuid=entry.uuid, by=world.worker)
@@ -380,8 +383,8 @@ CANARY = "日记里的金丝雀甲子"
     ("name", "role", "place"),
     [("gh-colleague", "secretary", "gh"), ("office-1", "office", "street"), ("callback", "steward", "street")],
 )
-def test_no_page_of_anybody_else_holds_a_word_of_it(world: World, name: str, role: str, place: str) -> None:
-    entry = entries.save_diary_entry(note=note(world, CANARY, heard_at=later(days=-1)), by=world.worker, now=NOON)
+def test_diary_text_appears_on_nobody_elses_pages(world: World, name: str, role: str, place: str) -> None:
+    entry = entries.save_diary_entry(note=build_note(world, CANARY, heard_at=later(days=-1)), by=world.worker, now=NOON)
     author_client = signed_in("gh-worker", "worker", world.gh)
 
     assert CANARY in author_client.get("/desk/diary/").content.decode()
@@ -397,17 +400,17 @@ def test_no_page_of_anybody_else_holds_a_word_of_it(world: World, name: str, rol
 
 
 def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world: World) -> None:
-    def found() -> list[str]:
+    def list_findings() -> list[str]:
         check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
         return [finding.what for finding in check.run() if not isinstance(finding, int)]
 
     entry = entries.save_diary_entry(
-        note=note(world, "", door="", photos=(photo(), photo("red"))), by=world.worker, now=NOON
+        note=build_note(world, "", door="", photos=(build_jpeg(), build_jpeg("red"))), by=world.worker, now=NOON
     )
-    assert found() == []
+    assert list_findings() == []
 
     redact_person_from_entry(entry, world.wang)
-    assert (entry.photos.count(), found()) == (0, [])
+    assert (entry.photos.count(), list_findings()) == (0, [])
 
     DiaryEntry.objects.update(text="")
-    assert found() == ["日记是空的，或者太长"]
+    assert list_findings() == ["日记是空的，或者太长"]

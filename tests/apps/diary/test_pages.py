@@ -15,10 +15,10 @@ from mulin.core.dates import to_local_date
 from tests.browsers import signed_in
 from tests.world import World
 
-MOST = 12
+MAX_QUERIES = 12
 
 
-def fill(world: World, count: int) -> None:
+def fill_diary(world: World, count: int) -> None:
     now = timezone.now()
     for index in range(count):
         resolution = Resolution("watched", whom="物业", due_on=to_local_date(now) + timedelta(days=index % 7 - 3))
@@ -41,21 +41,24 @@ def fill(world: World, count: int) -> None:
 
 def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
-    query_limits = dict.fromkeys(["", "?q=灯不亮", "?page=2", "?year=2026", "due/"], MOST)
-    query_limits[f"about/{world.wang.uuid}/"] = MOST + 5  # a namesake is looked for, and the look is written down
+    query_limits = dict.fromkeys(["", "?q=灯不亮", "?page=2", "?year=2026", "due/"], MAX_QUERIES)
+    query_limits[f"about/{world.wang.uuid}/"] = (
+        MAX_QUERIES + 5
+    )  # a namesake is looked for, and the look is written down
     first_counts: dict[str, int] = {}
 
     for entry_count in (5, 55):
-        fill(world, entry_count)
+        fill_diary(world, entry_count)
         for path, limit in query_limits.items():
             client.get(f"/desk/diary/{path}")
             with CaptureQueriesContext(connection) as captured_queries:
                 assert client.get(f"/desk/diary/{path}").status_code == 200
-            assert first_counts.setdefault(path, len(captured_queries)) == len(captured_queries) <= limit, path
+            first_counts.setdefault(path, len(captured_queries))
+            assert first_counts[path] == len(captured_queries) <= limit, path
 
 
 def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
-    fill(world, 30)
+    fill_diary(world, 30)
     today = date(2000, 1, 1)
     worker = signed_in("gh-worker", "worker", world.gh)
     key_pages = [list(worker.get(f"/desk/diary/due/?page={page_number}").context["page"]) for page_number in (1, 2, 3)]

@@ -19,43 +19,43 @@ from mulin.apps.diary.queries import volumes as diary_volumes
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.world import NOON, World, later
 
 
-def wrote(by: Viewer, text: str, now: datetime = NOON, **overrides: object) -> DiaryEntry:
+def write_entry(by: Viewer, text: str, now: datetime = NOON, **overrides: object) -> DiaryEntry:
     fields = {"heard_at": now, "written_at": now, "door": "3-201"} | overrides
     return entries.save_diary_entry(note=DiaryInput(text=text, **fields), by=by, now=now)  # type: ignore[arg-type]
 
 
-def own(world: World) -> Client:
+def sign_in_author(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def words(response: HttpResponse) -> str:
+def read_pdf_text(response: HttpResponse) -> str:
     assert (response.status_code, response["Content-Type"]) == (200, "application/pdf")
-    return re.sub(r"\s", "", text_of(response.content))
+    return re.sub(r"\s", "", extract_pdf_text(response.content))
 
 
 @pytest.fixture
-def written(world: World) -> DiaryEntry:
+def recent_entry(world: World) -> DiaryEntry:
     """Write an entry in each of two years and return the later one."""
-    wrote(world.worker, "去年的事", later(days=-300), community=world.gh)
+    write_entry(world.worker, "去年的事", later(days=-300), community=world.gh)
     resolution = Resolution("watched", whom="物业", due_on=date(2026, 3, 5))
-    entry = wrote(world.worker, "李志强说王桂芳家灯不亮", community=world.gh, settled=resolution)
+    entry = write_entry(world.worker, "李志强说王桂芳家灯不亮", community=world.gh, settled=resolution)
     people = [str(world.wang.uuid), str(world.li.uuid)]
     entries.tag_diary_entry(uuid=entry.uuid, people=people, household="", by=world.worker, now=NOON)
     return entry
 
 
-def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry) -> None:
-    entries.append_to_diary_entry(uuid=written.uuid, text="换了灯泡", by=world.worker, now=later(days=3))
-    wrote(world.colleague, "同事自己的", community=world.gh)
-    client = own(world)
+def test_a_year_is_bound_for_its_writer_alone(world: World, recent_entry: DiaryEntry) -> None:
+    entries.append_to_diary_entry(uuid=recent_entry.uuid, text="换了灯泡", by=world.worker, now=later(days=3))
+    write_entry(world.colleague, "同事自己的", community=world.gh)
+    client = sign_in_author(world)
 
     assert "/desk/diary/volume/2025/" in client.get("/desk/diary/").content.decode()
 
-    text = words(client.get("/desk/diary/volume/2026/"))
+    text = read_pdf_text(client.get("/desk/diary/volume/2026/"))
     for part in (
         "gh-worker",
         "桂花新村社区",
@@ -85,30 +85,30 @@ def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry)
     ],
 )
 def test_nobody_else_gets_the_volume_or_the_copy(
-    world: World, written: DiaryEntry, name: str, role: str, place: str
+    world: World, recent_entry: DiaryEntry, name: str, role: str, place: str
 ) -> None:
     other_client = signed_in(name, role, getattr(world, place))
-    author = written.author.removeprefix("login:")
+    author = recent_entry.author.removeprefix("login:")
 
     for path in ("volume/2026/", f"of/{author}/volume/2026/", f"about/{world.wang.uuid}/", f"about/{uuid4()}/"):
         assert other_client.get(f"/desk/diary/{path}").status_code == 404, path
 
-    response = other_client.post(f"/desk/diary/about/{world.wang.uuid}/", {"entry": [str(written.uuid)]})
+    response = other_client.post(f"/desk/diary/about/{world.wang.uuid}/", {"entry": [str(recent_entry.uuid)]})
     assert (response.status_code, Look.objects.count()) == (404, 0)
 
 
-def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World, written: DiaryEntry) -> None:
+def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World, recent_entry: DiaryEntry) -> None:
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
-    entries.append_to_diary_entry(uuid=written.uuid, text="后来补的", by=world.worker, now=later(minutes=2))
+    entries.append_to_diary_entry(uuid=recent_entry.uuid, text="后来补的", by=world.worker, now=later(minutes=2))
     later_resolution = Resolution("together", whom="后来的人")
     entries.record_diary_issue_resolution(
-        uuid=written.uuid, settled=later_resolution, by=world.worker, now=later(minutes=2)
+        uuid=recent_entry.uuid, settled=later_resolution, by=world.worker, now=later(minutes=2)
     )
-    wrote(world.worker, "后来写的", later(minutes=2), community=world.gh)
+    write_entry(world.worker, "后来写的", later(minutes=2), community=world.gh)
     successor = signed_in("gh-colleague", "worker", world.gh)
-    diary_url = f"/desk/diary/of/{written.author.removeprefix('login:')}/"
+    diary_url = f"/desk/diary/of/{recent_entry.author.removeprefix('login:')}/"
     look_count = Look.objects.count()
-    text = words(successor.get(f"{diary_url}volume/2026/"))
+    text = read_pdf_text(successor.get(f"{diary_url}volume/2026/"))
 
     assert "灯不亮" in text
     assert "物业" in text
@@ -116,7 +116,7 @@ def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World,
     for page in (
         text,
         successor.get(diary_url).content.decode(),
-        successor.get(f"/desk/diary/{written.uuid}/").content.decode(),
+        successor.get(f"/desk/diary/{recent_entry.uuid}/").content.decode(),
     ):
         assert "后来" not in page
     assert f"{diary_url}volume/2026/" in successor.get(diary_url).content.decode()
@@ -129,7 +129,7 @@ def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World,
 def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(diary_volumes, "ENTRIES_PER_VOLUME", 2)
     for index in range(5):
-        wrote(world.worker, f"第{index}件", later(minutes=index), community=world.gh)
+        write_entry(world.worker, f"第{index}件", later(minutes=index), community=world.gh)
 
     assert [(volume.year, volume.part) for volume in diary_volumes.list_diary_volumes(world.worker)] == [
         (2026, 1),
@@ -137,18 +137,18 @@ def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyP
         (2026, 3),
     ]
 
-    client = own(world)
-    volume_texts = [words(client.get(f"/desk/diary/volume/2026/{part}/")) for part in (1, 2, 3)]
+    client = sign_in_author(world)
+    volume_texts = [read_pdf_text(client.get(f"/desk/diary/volume/2026/{part}/")) for part in (1, 2, 3)]
     assert [[index for index in range(5) if f"第{index}件" in text] for text in volume_texts] == [[0, 1], [2, 3], [4]]
 
 
-def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: World, written: DiaryEntry) -> None:
-    entries.append_to_diary_entry(uuid=written.uuid, text="李志强来问过", by=world.worker, now=later(days=3))
-    withheld_entry = wrote(world.worker, "王桂芳的家事", later(minutes=1), community=world.gh)
-    client = own(world)
+def test_copy_for_one_person_names_nobody_else_and_is_logged(world: World, recent_entry: DiaryEntry) -> None:
+    entries.append_to_diary_entry(uuid=recent_entry.uuid, text="李志强来问过", by=world.worker, now=later(days=3))
+    withheld_entry = write_entry(world.worker, "王桂芳的家事", later(minutes=1), community=world.gh)
+    client = sign_in_author(world)
     copy_url = f"/desk/diary/about/{world.wang.uuid}/"
 
-    assert copy_url in client.get(f"/desk/diary/{written.uuid}/").content.decode()
+    assert copy_url in client.get(f"/desk/diary/{recent_entry.uuid}/").content.decode()
 
     selection_page = client.get(copy_url).content.decode()
     assert str(withheld_entry.uuid) in selection_page
@@ -157,7 +157,7 @@ def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: Wo
     boxes = lxml.html.fromstring(selection_page).xpath("//input[@name='entry']")
     assert [box.checked for box in boxes] == [False, False]  # a matching name alone hands nothing out
 
-    text = words(client.post(copy_url, {"entry": [str(written.uuid)]}))
+    text = read_pdf_text(client.post(copy_url, {"entry": [str(recent_entry.uuid)]}))
     assert "某人说王桂芳家灯不亮" in text
     assert "某人来问过" in text
     assert "李志强" not in text
@@ -170,16 +170,18 @@ def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: Wo
     assert "请先勾选" in response.content.decode()
 
 
-def test_a_colleagues_entries_are_not_in_ones_copy(world: World, written: DiaryEntry) -> None:
-    colleague_entry = wrote(world.colleague, "王桂芳摔了一跤", community=world.gh)
-    client = own(world)
+def test_a_colleagues_entries_are_not_in_ones_copy(world: World, recent_entry: DiaryEntry) -> None:
+    colleague_entry = write_entry(world.colleague, "王桂芳摔了一跤", community=world.gh)
+    client = sign_in_author(world)
     copy_url = f"/desk/diary/about/{world.wang.uuid}/"
 
     assert "摔了一跤" not in client.get(copy_url).content.decode()
-    assert "摔了一跤" not in words(client.post(copy_url, {"entry": [str(colleague_entry.uuid), str(written.uuid)]}))
+    assert "摔了一跤" not in read_pdf_text(
+        client.post(copy_url, {"entry": [str(colleague_entry.uuid), str(recent_entry.uuid)]})
+    )
 
 
 def test_long_and_unprintable_notes_are_bound_too(world: World) -> None:
-    wrote(world.worker, "\u200b", community=world.gh, door="\u200b")
-    wrote(world.worker, "😀" + "字" * 19_000, later(minutes=1), community=world.gh, door="9-909")
-    assert words(own(world).get("/desk/diary/volume/2026/")).count("字") == 19_000
+    write_entry(world.worker, "\u200b", community=world.gh, door="\u200b")
+    write_entry(world.worker, "😀" + "字" * 19_000, later(minutes=1), community=world.gh, door="9-909")
+    assert read_pdf_text(sign_in_author(world).get("/desk/diary/volume/2026/")).count("字") == 19_000

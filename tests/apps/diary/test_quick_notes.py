@@ -13,7 +13,7 @@ from mulin.apps.diary.models import DiaryEntry, DiaryPhoto
 from mulin.apps.diary.personal_data import redact_person_from_entry
 from mulin.apps.voice.models import Voice
 from tests.browsers import signed_in
-from tests.world import World, photo
+from tests.world import World, build_jpeg
 
 NOTE = "/desk/diary/note/"
 SEND = "/desk/diary/note/send/"
@@ -24,14 +24,14 @@ def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def note(world: World, picture: bytes | None = None, **overrides: str) -> dict[str, Any]:
+def build_note_form(world: World, picture: bytes | None = None, **overrides: str) -> dict[str, Any]:
     fields = {"uuid": str(uuid4()), "text": "车棚的灯不亮", "door": "北门车棚", "keep_as": "diary"}
     author_fields = {"community": world.gh.path, "owner": world.worker.ref.removeprefix("login:")}
-    return fields | author_fields | {"photos": SimpleUploadedFile("a.jpg", picture or photo())} | overrides
+    return fields | author_fields | {"photos": SimpleUploadedFile("a.jpg", picture or build_jpeg())} | overrides
 
 
 def test_a_photo_alone_is_a_note_that_only_its_author_sees(world: World, worker: Client) -> None:
-    page = worker.post(NOTE, note(world, text=""), follow=True)
+    page = worker.post(NOTE, build_note_form(world, text=""), follow=True)
     url = f"/desk/diary/photo/{DiaryPhoto.objects.get().uuid}/"
 
     assert url in page.text
@@ -43,7 +43,7 @@ def test_a_photo_alone_is_a_note_that_only_its_author_sees(world: World, worker:
 
 def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World, worker: Client) -> None:
     report_fields = {"uuid": str(uuid4()), "keep_as": "report", "heard_at": "2026-03-02T02:00:00Z"}
-    responses = [worker.post(SEND, note(world, **report_fields)).json() for _ in range(2)]
+    responses = [worker.post(SEND, build_note_form(world, **report_fields)).json() for _ in range(2)]
     voice = Voice.objects.get()
 
     assert (voice.words.text, voice.where, voice.state) == ("车棚的灯不亮", "北门车棚", "waiting")
@@ -53,7 +53,7 @@ def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World,
 
 
 @pytest.mark.parametrize(
-    ("picture", "more", "said"),
+    ("picture", "overrides", "message"),
     [
         (None, {"text": "", "keep_as": "report"}, "请填写情况说明"),
         (b"no picture", {}, "文件不是照片"),
@@ -61,22 +61,22 @@ def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World,
     ],
 )
 def test_a_refused_note_says_why_and_stores_nothing(
-    world: World, worker: Client, picture: bytes | None, more: dict[str, str], said: str
+    world: World, worker: Client, picture: bytes | None, overrides: dict[str, str], message: str
 ) -> None:
-    assert said in worker.post(SEND, note(world, picture, **more)).json()["error"]
+    assert message in worker.post(SEND, build_note_form(world, picture, **overrides)).json()["error"]
 
-    page = worker.post(NOTE, note(world, picture, **more))
-    assert (page.status_code, said in page.text, "北门车棚" in page.text) == (422, True, True)
+    page = worker.post(NOTE, build_note_form(world, picture, **overrides))
+    assert (page.status_code, message in page.text, "北门车棚" in page.text) == (422, True, True)
     assert not DiaryEntry.objects.exists()
 
 
-def test_a_colleagues_note_is_not_taken_and_a_fast_clock_refuses_none(world: World, worker: Client) -> None:
-    assert worker.post(SEND, note(world, owner=str(uuid4()))).status_code == 409
-    assert worker.post(SEND, note(world, heard_at="2099-01-01T00:00:00Z")).status_code == 200
+def test_colleagues_note_is_refused_and_a_fast_clock_is_tolerated(world: World, worker: Client) -> None:
+    assert worker.post(SEND, build_note_form(world, owner=str(uuid4()))).status_code == 409
+    assert worker.post(SEND, build_note_form(world, heard_at="2099-01-01T00:00:00Z")).status_code == 200
 
 
 def test_a_note_becomes_a_voice_later_with_its_photo(world: World, worker: Client) -> None:
-    url = worker.post(NOTE, note(world))["Location"]
+    url = worker.post(NOTE, build_note_form(world))["Location"]
     form = worker.get(f"{url}?do=draw").context["form"]
     worker.post(url, {"do": "draw"} | {field.name: field.value() or "" for field in form})
     voice = Voice.objects.get()
@@ -85,7 +85,7 @@ def test_a_note_becomes_a_voice_later_with_its_photo(world: World, worker: Clien
 
 
 def test_forgetting_a_resident_removes_the_photos_of_entries_about_her(world: World, worker: Client) -> None:
-    worker.post(NOTE, note(world, text="王桂芳家漏水"))
+    worker.post(NOTE, build_note_form(world, text="王桂芳家漏水"))
     redact_person_from_entry(DiaryEntry.objects.get(), world.wang)
     assert not DiaryPhoto.objects.exists()
 

@@ -12,21 +12,21 @@ from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.apps.diary.personal_data import redact_person_from_entry
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
-from tests.apps.diary.test_quick_notes import NOTE, SEND, note
+from tests.apps.diary.test_quick_notes import NOTE, SEND, build_note_form
 from tests.apps.voice.test_recordings import list_sources, run_jobs
 from tests.browsers import signed_in
-from tests.sounds import upload, wav
+from tests.sounds import build_recording_upload, build_wav
 from tests.world import World
 
 
-def aloud(world: World, data: bytes, **overrides: str) -> dict[str, Any]:
-    return note(world, text="", **overrides) | {"photos": [], "recording": upload(data)}
+def build_recording_form(world: World, audio: bytes, **overrides: str) -> dict[str, Any]:
+    return build_note_form(world, text="", **overrides) | {"photos": [], "recording": build_recording_upload(audio)}
 
 
 @pytest.mark.parametrize("kept_as", ["audio/wav", pytest.param("audio/mp4", marks=pytest.mark.full)])
 def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    (url,) = list_sources(worker.post(NOTE, aloud(world, wav()), follow=True).text)
+    (url,) = list_sources(worker.post(NOTE, build_recording_form(world, build_wav()), follow=True).text)
     run_jobs()
     response = worker.get(url, headers={"Range": "bytes=0-1"})
 
@@ -42,7 +42,10 @@ def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -
     note_uuid = str(uuid4())
 
     for _time in range(2):
-        assert worker.post(SEND, aloud(world, wav(), keep_as="report", uuid=note_uuid)).status_code == 200
+        assert (
+            worker.post(SEND, build_recording_form(world, build_wav(), keep_as="report", uuid=note_uuid)).status_code
+            == 200
+        )
 
     voice = Voice.objects.get()
     assert (voice.only_aloud, voice.thread.attachments.count(), DiaryRecording.objects.count()) == (True, 1, 1)
@@ -51,16 +54,18 @@ def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -
     assert not DiaryRecording.objects.exists()
 
 
-@pytest.mark.parametrize(("ticked", "files"), [({"with_recording": "on"}, 1), ({}, 0)])
-def test_drawing_a_voice_later_asks_about_the_recording(world: World, ticked: dict[str, str], files: int) -> None:
+@pytest.mark.parametrize(("ticked", "attachment_count"), [({"with_recording": "on"}, 1), ({}, 0)])
+def test_drawing_a_voice_later_asks_about_the_recording(
+    world: World, ticked: dict[str, str], attachment_count: int
+) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    entry_url = worker.post(NOTE, aloud(world, wav()))["Location"]
+    entry_url = worker.post(NOTE, build_recording_form(world, build_wav()))["Location"]
     worker.post(f"{entry_url}draw/", {"words": "车棚的灯不亮", "kind": "complaint", "key": "d", **ticked})
 
-    assert Voice.objects.get().thread.attachments.count() == files
+    assert Voice.objects.get().thread.attachments.count() == attachment_count
 
 
 def test_a_silent_note_is_sent_back(world: World) -> None:
-    response = signed_in("gh-worker", "worker", world.gh).post(SEND, aloud(world, wav(loud=0)))
+    response = signed_in("gh-worker", "worker", world.gh).post(SEND, build_recording_form(world, build_wav(loud=0)))
     assert response.status_code == 422
     assert "录音没有声音" in response.json()["error"]

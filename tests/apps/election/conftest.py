@@ -4,12 +4,12 @@ import pytest
 
 from tests.apps.election.election_setup import Poll
 from tests.prebuilt import prebuilt
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture

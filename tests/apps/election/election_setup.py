@@ -38,8 +38,10 @@ def make_photo():
     return photo.getvalue()
 
 
-def reading(text):
-    return text if isinstance(text, Reading) else Reading(void=True) if text == "void" else Reading(text)
+def to_reading(text):
+    if isinstance(text, Reading):
+        return text
+    return Reading(void=True) if text == "void" else Reading(text)
 
 
 class Poll:
@@ -134,7 +136,7 @@ class Poll:
         return self
 
     def type(self, role, papers, first=1):
-        readings = dict(enumerate(map(reading, papers), first))
+        readings = dict(enumerate(map(to_reading, papers), first))
         counting.record_typed_ballots(seat=self.seats[role], readings=readings, now=self.now)
         return self
 

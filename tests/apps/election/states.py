@@ -25,15 +25,15 @@ def moment(day: str) -> datetime:
     return datetime.fromisoformat(f"{day}T00:30").replace(tzinfo=ZoneInfo("Asia/Shanghai")).astimezone(UTC)
 
 
-def refused(why: str):
+def expect_refusal(why: str):
     return pytest.raises(Refusal, match=why)
 
 
-def step(state: ElectionState, verb: str, today: str = DAY, **facts) -> ElectionState:
+def apply_entry(state: ElectionState, verb: str, today: str = DAY, **facts) -> ElectionState:
     return fold.apply_election_entry(state, EntryData(verb, "system", "", moment(today), facts))
 
 
-def opened(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
+def build_opened_state(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
     rules = replace(SHIPPED[code], **figures)
     seats = {"head": 1, "deputy": deputies, "member": members}
     return preparation.build_initial_election_state(
@@ -41,90 +41,95 @@ def opened(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
     )
 
 
-def hang(state: ElectionState, kind: str, on: str = DAY, today: str = DAY, **overrides) -> ElectionState:
+def post_notice(state: ElectionState, kind: str, on: str = DAY, today: str = DAY, **overrides) -> ElectionState:
     list_facts = {"listed": LISTED} if kind == "list" else {}
-    return step(state, "notice_hung", today, kind=kind, on=on, where="公告栏", photo="", **list_facts | overrides)
+    return apply_entry(
+        state, "notice_hung", today, kind=kind, on=on, where="公告栏", photo="", **list_facts | overrides
+    )
 
 
-def nominate(state: ElectionState, keys, posts="member", *, checked=True, **overrides) -> ElectionState:
+def nominate_candidates(state: ElectionState, keys, posts="member", *, checked=True, **overrides) -> ElectionState:
     """One candidate for each key; the women are W and X."""
     for key in keys:
         facts = {"woman": key in "WX", "kin": [], "proposer": "party", "proposers": 0, "digest": key} | overrides
-        state = step(state, "candidate_nominated", key=key, posts=posts.split(), **facts)
+        state = apply_entry(state, "candidate_nominated", key=key, posts=posts.split(), **facts)
         if checked and not state.recommending:
-            state = step(state, "candidate_checked", key=key)
+            state = apply_entry(state, "candidate_checked", key=key)
     return state
 
 
-def withdraw(state: ElectionState, keys) -> ElectionState:
+def withdraw_candidates(state: ElectionState, keys) -> ElectionState:
     for key in keys:
-        state = step(state, "candidate_withdrew", key=key, reason="本人退出")
+        state = apply_entry(state, "candidate_withdrew", key=key, reason="本人退出")
     return state
 
 
-def ready(code="villagers", heads="AB", others="WCD", **overrides) -> ElectionState:
+def build_ready_state(code="villagers", heads="AB", others="WCD", **overrides) -> ElectionState:
     """The list is posted and there is one station. A and B stand for head, and W, C and D for two members."""
-    state = step(hang(opened(code, **overrides), "list", "2026-11-30"), "box_added", box=1, mobile=False)
-    return nominate(nominate(state, heads, "head"), others)
+    state = post_notice(build_opened_state(code, **overrides), "list", "2026-11-30")
+    state = apply_entry(state, "box_added", box=1, mobile=False)
+    state = nominate_candidates(state, heads, "head")
+    return nominate_candidates(state, others)
 
 
-def printed(state: ElectionState, many: int = 25) -> ElectionState:
+def print_ballots(state: ElectionState, many: int = 25) -> ElectionState:
     names = {post.key: list(post.names) for post in ballots.build_next_ballot(state).posts}
-    return step(state, "ballots_printed", names=names, printed=many, listed=LISTED)
+    return apply_entry(state, "ballots_printed", names=names, printed=many, listed=LISTED)
 
 
-def seal(state: ElectionState, box: int = 1, keepers: int = 3, number: str = "") -> ElectionState:
-    return step(state, "box_handed", box=box, seal=number or f"S{box}", keepers=keepers, digest=f"D{box}")
+def seal_box(state: ElectionState, box: int = 1, keepers: int = 3, number: str = "") -> ElectionState:
+    return apply_entry(state, "box_handed", box=box, seal=number or f"S{box}", keepers=keepers, digest=f"D{box}")
 
 
 def open_box(state: ElectionState, papers, box: int = 1, today: str = DAY, **overrides) -> ElectionState:
     """`papers` are those issued, spoiled, left and returned."""
     facts = {"seal": f"S{box}", "due": LISTED, "present": None} | overrides
-    return step(state, "box_opened", today, box=box, papers=list(papers), **facts)
+    return apply_entry(state, "box_opened", today, box=box, papers=list(papers), **facts)
 
 
-def counting(
+def begin_count(
     state: ElectionState, issued: int, returned: int | None = None, present: int | None = None
 ) -> ElectionState:
     """From printing the ballots to the beginning of the count, or to a void vote."""
     papers = (issued, 0, 40 - issued, issued if returned is None else returned)
-    return step(open_box(seal(printed(state, 40)), papers), "count_begun", due=LISTED, present=present)
+    state = seal_box(print_ballots(state, 40))
+    state = open_box(state, papers)
+    return apply_entry(state, "count_begun", due=LISTED, present=present)
 
 
-def tables(state: ElectionState, *sizes: int | None) -> ElectionState:
+def add_tables(state: ElectionState, *sizes: int | None) -> ElectionState:
     """One more table for each size; None leaves it open."""
     for order, papers in enumerate(sizes, len(state.running.tables) + 1):
-        state = step(state, "table_seated", table=order)
+        state = apply_entry(state, "table_seated", table=order)
         if papers is not None:
-            state = step(state, "table_closed", table=order, papers=papers, digest="")
+            state = apply_entry(state, "table_closed", table=order, papers=papers, digest="")
     return state
 
 
-def pile(state: ElectionState, papers, numbers=(1,)) -> dict:
+def build_pile(state: ElectionState, papers, numbers=(1,)) -> dict:
     readings = [tally.Reading(paper) if isinstance(paper, str) else paper for paper in papers]
-    return voting.serialize_table_group_totals(
-        TableGroupTotals(numbers, tally.count(state.running.ballot, state.rules.counting, readings))
-    )
+    totals = tally.count(state.running.ballot, state.rules.counting, readings)
+    return voting.serialize_table_group_totals(TableGroupTotals(numbers, totals))
 
 
-def announce(state: ElectionState, papers, written=()) -> ElectionState:
-    state = tables(state, len(papers))
-    return step(state, "result_announced", piles=[pile(state, papers)], written=list(written))
+def announce_result(state: ElectionState, papers, written=()) -> ElectionState:
+    state = add_tables(state, len(papers))
+    return apply_entry(state, "result_announced", piles=[build_pile(state, papers)], written=list(written))
 
 
-def voted(state: ElectionState, papers, written=()) -> ElectionState:
-    return announce(counting(state, len(papers)), papers, written)
+def hold_vote(state: ElectionState, papers, written=()) -> ElectionState:
+    return announce_result(begin_count(state, len(papers)), papers, written)
 
 
-def elected(**overrides) -> ElectionState:
+def build_elected_state(**overrides) -> ElectionState:
     """A, W and C have all three seats."""
-    return voted(ready(**overrides), ["o-oo-"] * 12)
+    return hold_vote(build_ready_state(**overrides), ["o-oo-"] * 12)
 
 
-def one_seat_open(**overrides) -> ElectionState:
+def build_state_with_open_seat(**overrides) -> ElectionState:
     """A and W are elected; C has 6 of 12 votes and D has 5."""
-    return voted(ready(**overrides), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
+    return hold_vote(build_ready_state(**overrides), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
 
 
-def in_office(state: ElectionState, today: str = DAY, *, vacant: bool = False) -> ElectionState:
-    return step(hang(state, "result"), "offices_begun", today, vacant=vacant)
+def begin_offices(state: ElectionState, today: str = DAY, *, vacant: bool = False) -> ElectionState:
+    return apply_entry(post_notice(state, "result"), "offices_begun", today, vacant=vacant)

@@ -19,7 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks, tasks
 from mulin.core.records.day_corrections import correct_record_dates, list_date_corrections
 from tests.apps.election.election_setup import Poll
-from tests.apps.election.states import DAY, iso, moment, refused
+from tests.apps.election.states import DAY, expect_refusal, iso, moment
 
 ALL_WIN = "o-oooo-"
 
@@ -29,18 +29,18 @@ def _election_day(time_machine):
     time_machine.move_to(moment(DAY), tick=False)
 
 
-def at(poll):
+def as_system(poll):
     return {"by": SYSTEM, "now": poll.now}
 
 
 @pytest.fixture
-def three(world):
+def small_poll(world):
     """Three representatives have signed in, and seven stand for five seats."""
     return Poll(world.committee).representatives(3, 3).seven()
 
 
 @pytest.mark.parametrize(
-    ("born", "asked", "left_on", "why"),
+    ("birth_year", "of_age", "left_on", "expected_text"),
     [
         (2007, False, None, ""),
         (2008, False, None, "今年满 18 周岁"),
@@ -52,16 +52,16 @@ def three(world):
         (1960, False, "2026-12-21", ""),
     ],
 )
-def test_a_voter_is_eighteen_and_lives_here_on_election_day(born, asked, left_on, why):
-    person = Person(name="某人", birth_year=born, left_on=left_on and iso(left_on))
-    reason = voters.describe_voter_ineligibility(person, iso(DAY), of_age=asked)
+def test_a_voter_is_eighteen_and_lives_here_on_election_day(birth_year, of_age, left_on, expected_text):
+    person = Person(name="某人", birth_year=birth_year, left_on=left_on and iso(left_on))
+    reason = voters.describe_voter_ineligibility(person, iso(DAY), of_age=of_age)
 
-    assert why in reason
-    assert bool(reason) == bool(why)
+    assert expected_text in reason
+    assert bool(reason) == bool(expected_text)
 
 
 @pytest.mark.parametrize(
-    ("first", "years", "last"),
+    ("first_day", "years", "last_day"),
     [
         ("2026-12-20", 5, "2031-12-19"),
         ("2027-01-01", 5, "2031-12-31"),
@@ -70,14 +70,15 @@ def test_a_voter_is_eighteen_and_lives_here_on_election_day(born, asked, left_on
         ("2026-12-31", 3, "2029-12-30"),
     ],
 )
-def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
-    assert results.compute_last_day_in_office(iso(first), years) == iso(last)
+def test_a_term_ends_on_the_day_before_its_anniversary(first_day, years, last_day):
+    assert results.compute_last_day_in_office(iso(first_day), years) == iso(last_day)
 
 
 def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     poll = Poll(world.committee, "residents", days=30)  # in 2027
     people_by_year = {
-        year: add_person(name=f"生于{year}", place=world.gh, birth_year=year, **at(poll)) for year in (2008, 2009, 2010)
+        year: add_person(name=f"生于{year}", place=world.gh, birth_year=year, **as_system(poll))
+        for year in (2008, 2009, 2010)
     }
     for name, day in (("王桂芳", "2027-01-19"), ("李志强", "2027-01-20")):
         Person.objects.filter(name=name).update(left_on=iso(day))
@@ -90,7 +91,7 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     assert voters.register_voters(people=[people_by_year[2008]], ground="hukou", **poll.how) == []
 
     for year, of_age, message in ((2009, False, "今年满 18 周岁"), (2010, True, "未满 18 周岁")):
-        with refused(message):
+        with expect_refusal(message):
             poll.nominate(people_by_year[year], of_age=of_age)
     assert len(poll.nominate(people_by_year[2008]).nominate(people_by_year[2009], of_age=True).state.runners) == 2
 
@@ -98,18 +99,18 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
 def test_election_day_lies_within_a_year_of_today(world):
     poll = Poll(world.committee, "residents")
     for accepted_day, refused_day in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
-        with refused("前后一年以内"):
+        with expect_refusal("前后一年以内"):
             scheduling.reschedule_election(starts_at=moment(refused_day), room="礼堂", **poll.how)
         scheduling.reschedule_election(starts_at=moment(accepted_day), room="礼堂", **poll.how)
         assert poll.state.day == iso(accepted_day)
 
 
-@pytest.mark.parametrize(("here", "same_round", "next_round"), [(-100, 266, 267), (100, -266, -267)])
-def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same_round, next_round):
-    first_poll = Poll(world.committee, "residents", days=here).register(1, hung=None)
+@pytest.mark.parametrize(("first_poll_days", "same_round", "next_round"), [(-100, 266, 267), (100, -266, -267)])
+def test_a_voter_of_another_community_is_refused_within_a_year(world, first_poll_days, same_round, next_round):
+    first_poll = Poll(world.committee, "residents", days=first_poll_days).register(1, hung=None)
     other_poll = Poll(Group.objects.get(key="YX:committee"), "residents")
     scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=same_round), room="礼堂", **other_poll.how)
-    with refused("不得重复登记"):
+    with expect_refusal("不得重复登记"):
         voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how)
     scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=next_round), room="礼堂", **other_poll.how)
 
@@ -119,10 +120,11 @@ def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same
 def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
     Poll(world.committee, "residents", days=40)  # the list is due on 9 January
 
-    def due(day):
+    def list_due_dates(day):
         return [str(task.due) for task in tasks.list_open_tasks(world.clerk, now=moment(day), only="election.next")]
 
-    assert (due("2026-12-25"), due("2026-12-26")) == ([], ["2027-01-09"])
+    assert list_due_dates("2026-12-25") == []
+    assert list_due_dates("2026-12-26") == ["2027-01-09"]
 
 
 def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world):
@@ -150,7 +152,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
         )
 
     for day in (DAY, "2031-12-25"):
-        with refused("任期之内"):
+        with expect_refusal("任期之内"):
             promise("2027-06-01", day)
 
     promise("2026-12-21", *["2031-12-24"] * 5)
@@ -159,14 +161,14 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
 
 def test_a_ballot_is_printed_for_every_voter(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    with refused("至少需印制 12 张"):
+    with expect_refusal("至少需印制 12 张"):
         town.seven().print(11)
     assert town.print(12).state.running.printed == 12
 
 
 def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
     poll = Poll(world.committee).representatives(9, 7).seven()
-    with refused("至少需印制 7 张"):
+    with expect_refusal("至少需印制 7 张"):
         poll.print(6)
     assert poll.print(7).state.running.printed == 7
 
@@ -181,7 +183,8 @@ def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world)
 
     assert poll.file.headcount == (9, 6)
 
-    ballot_boxes.begin_ballot_count(mixed=False, **poll.seven().print().open(6).how)
+    poll.seven().print().open(6)
+    ballot_boxes.begin_ballot_count(mixed=False, **poll.how)
     assert poll.state.votes[0].faults == ("too_few",)
 
     meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **meeting_args)
@@ -196,8 +199,8 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
             box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how
         )
 
-    def correct(nth, hours):
-        days = {f"box_handed_{nth}": town.now - timedelta(hours=hours)}
+    def correct(index, hours):
+        days = {f"box_handed_{index}": town.now - timedelta(hours=hours)}
         correct_record_dates(row=town.row, days=days, by=town.how["by"], now=town.now)
 
     for index, hours, message in (
@@ -205,7 +208,7 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
         (1, 6, "不能早于上一次交接时间"),
         (1, -1, "不能晚于"),
     ):
-        with refused(message):
+        with expect_refusal(message):
             correct(index, hours)
 
     for index, hours in ((1, 1), (0, 3), (1, 3)):
@@ -230,14 +233,14 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
         )
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
-        with refused("至少两名"):
+        with expect_refusal("至少两名"):
             hand(keepers)
 
-    with refused("不能晚于当前时间"):
+    with expect_refusal("不能晚于当前时间"):
         hand(minutes=5, seconds=1)
 
     hand(seconds=30)
-    with refused("不能早于上一次交接时间"):
+    with expect_refusal("不能早于上一次交接时间"):
         hand(seconds=-1)
 
     hand(seconds=0)  # a form knows only the minute
@@ -245,30 +248,30 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
     assert Custody.objects.count() == 3
 
 
-def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
-    three.print().open(3).table()
+def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
+    small_poll.print().open(3).table()
     for first, why in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
-        with refused(why):
-            three.type("first", [ALL_WIN], first)
+        with expect_refusal(why):
+            small_poll.type("first", [ALL_WIN], first)
 
-    three.type("first", [ALL_WIN] * 3).type("second", [ALL_WIN, "-------"])
-    with refused("共收回 3 张选票，没有第 4 张"):
-        three.type("first", [ALL_WIN], 4)
+    small_poll.type("first", [ALL_WIN] * 3).type("second", [ALL_WIN, "-------"])
+    with expect_refusal("共收回 3 张选票，没有第 4 张"):
+        small_poll.type("first", [ALL_WIN], 4)
 
-    file = three.file
+    file = small_poll.file
 
     assert count.list_counting_table_progress(file, file.state.running) == [
         count.TableProgress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
     ]
     assert count.compute_vote_totals(file, file.state.running).papers == 1
 
-    with refused("第 2 张不是最后一张"):
-        counting.delete_last_typed_ballot(seat=three.seats["scrutineer"], number=2, now=three.now)
+    with expect_refusal("第 2 张不是最后一张"):
+        counting.delete_last_typed_ballot(seat=small_poll.seats["scrutineer"], number=2, now=small_poll.now)
 
 
-def test_the_result_lists_the_elected_first_and_then_by_votes(three):
-    three.vote(["-oo--oo", "-oo-o-o", "o----oo"])
-    head, members = count.list_vote_reports(three.file)[0].posts
+def test_the_result_lists_the_elected_first_and_then_by_votes(small_poll):
+    small_poll.vote(["-oo--oo", "-oo-o-o", "o----oo"])
+    head, members = count.list_vote_reports(small_poll.file)[0].posts
 
     assert [(row.name, row.line.yes, row.elected) for row in head.rows] == [("王二", 2, True), ("丁一", 1, False)]
     assert [(row.name, row.line.yes) for row in members.rows] == [
@@ -280,15 +283,16 @@ def test_the_result_lists_the_elected_first_and_then_by_votes(three):
     ]
 
 
-def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
-    ballot_boxes.declare_running_vote_void(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
-    three.print().open(3).count([ALL_WIN] * 3)
-    results.announce_vote_result(**three.how)
+def test_a_void_votes_sheets_are_not_counted_in_the_next(small_poll):
+    small_poll.print().open(3).count(["-oooo-o"] * 3)
+    ballot_boxes.declare_running_vote_void(reason="唱错了", **small_poll.how)
+    small_poll.print().open(3).count([ALL_WIN] * 3)
+    results.announce_vote_result(**small_poll.how)
 
-    assert [line.yes for line in three.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]
+    assert [line.yes for line in small_poll.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]
 
 
-def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_the_day_before(three, world):
+def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_the_day_before(small_poll, world):
     old_offices = [
         appoint_to_office(
             group=world.committee,
@@ -296,20 +300,21 @@ def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_t
             holder_name=name,
             starts_on=iso("2021-01-01"),
             ends_on=last_day,
-            **at(three),
+            **as_system(small_poll),
         )
         for name, last_day in (("没有期限", None), ("当天到期", iso("2026-12-23")), ("早已到期", iso("2026-12-01")))
     ]
-    candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **three.how)
-    three.vote([ALL_WIN] * 3).how["now"] = moment("2026-12-23")
-    three.conclude()
+    candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **small_poll.how)
+    small_poll.vote([ALL_WIN] * 3)
+    small_poll.how["now"] = moment("2026-12-23")
+    small_poll.conclude()
     for office in old_offices:
         office.refresh_from_db()
 
     assert [str(office.ends_on) for office in old_offices] == ["2026-12-22", "2026-12-22", "2026-12-01"]
 
-    days = {"2026-12-22": 0, "2026-12-23": 5, "2031-12-22": 5, "2031-12-23": 0}
-    assert {day: len(public.list_elected_officers(world.gh.path, iso(day))) for day in days} == days
+    officer_counts = {"2026-12-22": 0, "2026-12-23": 5, "2031-12-22": 5, "2031-12-23": 0}
+    assert {day: len(public.list_elected_officers(world.gh.path, iso(day))) for day in officer_counts} == officer_counts
     assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise must not start out overdue
 
 

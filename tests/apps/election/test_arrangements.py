@@ -12,44 +12,46 @@ from mulin.core.gate import SYSTEM
 from mulin.core.notifications import arrangement_checks
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
-from tests.apps.culture.activity_setup import room
+from tests.apps.culture.activity_setup import get_or_create_room
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
-from tests.pending_notifications import read_call_list, ring, ring_everybody
-from tests.world import build
+from tests.pending_notifications import deliver_all_notifications, deliver_pending_notifications, read_call_list
+from tests.world import build_world
 
 
 def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_another(db: None) -> None:
-    world = build()
-    hall = room("议事厅", None)
+    world = build_world()
+    hall = get_or_create_room("议事厅", None)
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
-    ring(world.li, poll.now)
+    deliver_pending_notifications(world.li, poll.now)
 
-    def tasks() -> list[str]:
+    def list_setback_tasks() -> list[str]:
         arrangement_checks.check_arrangements(now=poll.now)
         return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=poll.now, only="election.setback")]
 
-    assert tasks() == []
+    assert list_setback_tasks() == []
 
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     close_url = f"/desk/nearby/facilities/{hall.uuid}/close/"
     assert "桂花新村居委会换届选举" in secretary.get(close_url).text
     assert secretary.post(close_url).status_code == 302
-    assert tasks() == ["桂花新村居委会换届选举 · 场地已停用"]
-    assert ring(world.li, poll.now) == ["桂花新村居委会换届选举：议事厅已停用，请暂勿前往，新地点确定后另行通知。"]
+    assert list_setback_tasks() == ["桂花新村居委会换届选举 · 场地已停用"]
+    assert deliver_pending_notifications(world.li, poll.now) == [
+        "桂花新村居委会换届选举：议事厅已停用，请暂勿前往，新地点确定后另行通知。"
+    ]
 
     new_start = poll.now + timedelta(days=37)
     with pytest.raises(Refusal, match="议事厅当天不可用"):
         scheduling.reschedule_election(starts_at=new_start, room="议事厅", **poll.how)
 
     scheduling.reschedule_election(starts_at=new_start, room="食堂", **poll.how)
-    assert tasks() == []
-    assert [text[-5:] for text in ring(world.li, poll.now)] == ["食堂投票。"]
+    assert list_setback_tasks() == []
+    assert [text[-5:] for text in deliver_pending_notifications(world.li, poll.now)] == ["食堂投票。"]
 
 
 def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> None:
-    world = build()
-    hall = room("议事厅", None)
+    world = build_world()
+    hall = get_or_create_room("议事厅", None)
     poll = Poll(world.committee, "residents", days=30)
     for note in ("", "1970 年生"):
         candidates.nominate_candidate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
@@ -58,7 +60,7 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
         endings = [(name, words[-8:]) for name, words in read_call_list(world.worker, poll.now)]
         assert len(records_tasks.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
 
-        ring_everybody(poll.now)
+        deliver_all_notifications(poll.now)
         return endings
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)

@@ -30,16 +30,16 @@ from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 
 
-def on_ballot(poll):
+def list_next_ballot_names(poll):
     file = poll.file
     return [file.get_candidate_name(key) for _post, key in ballots.build_next_ballot(file.state).lines]
 
 
-def said(poll):
+def get_verdicts_by_name(poll):
     return {row.name: row.said for post in count.list_vote_reports(poll.file)[-1].posts for row in post.rows}
 
 
-def local(world, code="representatives", **figures):
+def create_local_rules(world, code="representatives", **figures):
     timing = {"starts_on": timezone.localdate(), "now": timezone.now()}
     create_procedure_version(code=code, figures=figures, source="省选举办法", by=world.clerk, **timing)
 
@@ -57,8 +57,8 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
 
     hall.vote(FOUR_WIN)
     assert hall.elected == ["丁一", "冯三", "刘四", "李五"]
-    assert said(hall)["陈六"] == "未当选：还差 1 票"
-    assert on_ballot(hall) == ["陈六", "黄七"]
+    assert get_verdicts_by_name(hall)["陈六"] == "未当选：还差 1 票"
+    assert list_next_ballot_names(hall) == ["陈六", "黄七"]
 
     with pytest.raises(Refusal, match="先另行选举"):
         hall.conclude(vacant=True)
@@ -87,11 +87,8 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     results.record_committee_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
 
-    (story,) = (
-        one
-        for one in news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
-        if one.key.startswith("election")
-    )
+    stories = news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
+    (story,) = (candidate for candidate in stories if candidate.key.startswith("election"))
     assert "主任丁一（30票）" in "".join(story.text)
     assert list(checks.run_integrity_checks()) == []
     assert not any(
@@ -130,10 +127,9 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     file = hall.file
     (sheet,) = count.list_disputed_ballots()
 
-    assert (sheet.number, count.list_typist_differences_on_ballot(file, file.state.running, sheet)[0]) == (
-        17,
-        ("主任 丁一", "赞成", "未画"),
-    )
+    assert sheet.number == 17
+    differences = count.list_typist_differences_on_ballot(file, file.state.running, sheet)
+    assert differences[0] == ("主任 丁一", "赞成", "未画")
 
     with pytest.raises(Refusal, match="请联系监票人"):
         hall.type("second", FOUR_WIN[16:17], 17)
@@ -180,11 +176,14 @@ def test_a_device_that_sends_again_counts_nothing_twice(hall):
 
 def test_after_a_tie_only_the_tied_stand_again(hall):
     hall.seven().nominate("魏八").vote(["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10)
-    assert [name for name, verdict in said(hall).items() if verdict == "票数相同，须再次投票"] == ["陈六", "黄七"]
-    assert on_ballot(hall) == ["陈六", "黄七"]
+    assert [name for name, verdict in get_verdicts_by_name(hall).items() if verdict == "票数相同，须再次投票"] == [
+        "陈六",
+        "黄七",
+    ]
+    assert list_next_ballot_names(hall) == ["陈六", "黄七"]
 
 
-def test_who_withdraws_after_printing_is_struck_until_too_few_are_left(hall):
+def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(hall):
     hall.seven().print()
     candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
 
@@ -194,15 +193,14 @@ def test_who_withdraws_after_printing_is_struck_until_too_few_are_left(hall):
     assert (hall.state.votes[0].phase, schedule.build_election_plan(hall.file).step) == ("void", "candidates")
 
     hall.nominate("魏八").print().open(41)
-    candidates.withdraw_candidate(
-        order=3, reason="本人退出", **hall.how
-    )  # once the box is open, nobody undoes the vote
+    # Once the box is open, a withdrawal no longer voids the vote.
+    candidates.withdraw_candidate(order=3, reason="本人退出", **hall.how)
     hall.count(["o-oooo"] * 41)
     results.announce_vote_result(**hall.how)
-    assert (hall.elected, said(hall)["冯三"]) == (["丁一", "陈六", "黄七", "魏八"], "已退出")
+    assert (hall.elected, get_verdicts_by_name(hall)["冯三"]) == (["丁一", "陈六", "黄七", "魏八"], "已退出")
 
 
-def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
+def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(hall, world):
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
     hall.seven().nominate(world.wang).print()
     for crew, message in (
@@ -224,7 +222,7 @@ def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
         counting.replace_counting_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
 
 
-def test_whoever_stands_or_lives_with_a_candidate_runs_nothing(hall, world):
+def test_candidates_and_their_households_cannot_run_the_election(hall, world):
     hall.nominate(world.wang)
     add_person(name="王小军", place=world.door, by=SYSTEM, now=hall.now)
     for viewer in (replace(world.clerk, name="王桂芳"), replace(world.clerk, name="王小军"), world.worker):
@@ -247,12 +245,13 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
     hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
 
     assert hall.elected == ["赵𠮷", "冯三", "刘四", "陈六"]
-    assert said(hall)["李五（无法确认是哪一位）"] == "不能当选"
+    assert get_verdicts_by_name(hall)["李五（无法确认是哪一位）"] == "不能当选"
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
-    candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
+    hall.nominate("冯三", "head")
+    candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.how)
     hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
     assert hall.elected[0] == "冯三"
 
@@ -271,8 +270,8 @@ def test_relatives_and_the_womans_seat(hall):
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)
     hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
 
-    assert said(hall)["刘四"] == "未当选：近亲属丁一排序在前"
-    assert on_ballot(hall) == ["冯三", "黄七"]
+    assert get_verdicts_by_name(hall)["刘四"] == "未当选：近亲属丁一排序在前"
+    assert list_next_ballot_names(hall) == ["冯三", "黄七"]
 
 
 @pytest.mark.parametrize(
@@ -284,14 +283,14 @@ def test_relatives_and_the_womans_seat(hall):
         ({"two_posts": "void"}, "-ooo----", [0, 0, 0, 41]),
     ],
 )
-def test_a_province_says_what_is_void(world, figures, paper, votes):
-    local(world, **figures)
+def test_local_rules_decide_which_ballots_are_void(world, figures, paper, votes):
+    create_local_rules(world, **figures)
     poll = Poll(world.committee).representatives()
     poll.nominate("丁一", "head").nominate("王二", "head member")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         poll.nominate(name)
 
-    local(world, margin="each")  # a later version does not reach an election that has begun
+    create_local_rules(world, margin="each")  # a later version does not reach an election that has begun
     poll.vote([paper] * 41)
 
     assert [line.yes for line in poll.state.votes[0].sums.lines[:4]] == votes
@@ -338,19 +337,22 @@ def test_verify_finds_one_changed_figure(hall):
     assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
 
 
-def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall, monkeypatch):
+def test_old_result_that_treated_a_corrected_nomination_as_a_namesake_still_verifies(hall, monkeypatch):
     """Earlier releases counted the written-in name for neither of the two nominations."""
-    candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
+    hall.nominate("冯三", "head")
+    candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.how)
     with monkeypatch.context() as patch:
         patch.setattr(
-            ElectionFile, "build_write_in_resolver", lambda file, _vote: lambda name: _key_written_in(file, name)
+            ElectionFile,
+            "build_write_in_resolver",
+            lambda file, _vote: lambda name: _resolve_write_in_as_before(file, name),
         )
         hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
     assert list(checks.run_integrity_checks()) == []
 
 
-def _key_written_in(file, name):
+def _resolve_write_in_as_before(file, name):
     return next(
         (key for key, candidate in file.candidates.items() if candidate.proposer == "ballot"), WRITE_IN_PREFIX + name
     )

@@ -7,105 +7,119 @@ import pytest
 from mulin.apps.election.rules import ballots
 from mulin.engines.tally import Reading
 from tests.apps.election.states import (
-    elected,
-    hang,
-    nominate,
-    one_seat_open,
-    opened,
-    printed,
-    ready,
-    step,
-    voted,
-    withdraw,
+    apply_entry,
+    build_elected_state,
+    build_opened_state,
+    build_ready_state,
+    build_state_with_open_seat,
+    hold_vote,
+    nominate_candidates,
+    post_notice,
+    print_ballots,
+    withdraw_candidates,
 )
 
 
-def next_ballot(state):
+def summarize_next_ballot(state):
     return {post.key: (post.seats, "".join(post.names)) for post in ballots.build_next_ballot(state).posts}
 
 
-def too_few(state):
+def list_shortages(state):
     return list(ballots.describe_candidate_shortages(state, ballots.build_next_ballot(state)))
 
 
-def ranked(state=None, **overrides):
+def hold_ranked_vote(state=None, **overrides):
     """A and W are elected. For the open seat C has 5 votes, D 3, E 2 and F 1; B lost the head's post with 4."""
     marks = ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["-oo--o-"] * 2 + ["-oo---o", "-oo----"]
-    return voted(state or ready(others="WCDEF", **overrides), marks)
+    return hold_vote(state or build_ready_state(others="WCDEF", **overrides), marks)
 
 
 def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
-    state = withdraw(nominate(nominate(ready(), "E", checked=False), "F", "head member"), "C")
+    state = nominate_candidates(build_ready_state(), "E", checked=False)
+    state = nominate_candidates(state, "F", "head member")
+    state = withdraw_candidates(state, "C")
 
-    assert next_ballot(state) == {"head": (1, "ABF"), "member": (2, "WDF")}
-    assert next_ballot(withdraw(ready("party"), "C")) == {"head": (1, "AB"), "member": (2, "WD")}
+    assert summarize_next_ballot(state) == {"head": (1, "ABF"), "member": (2, "WDF")}
+    assert summarize_next_ballot(withdraw_candidates(build_ready_state("party"), "C")) == {
+        "head": (1, "AB"),
+        "member": (2, "WD"),
+    }
 
 
 @pytest.mark.parametrize(
-    ("gone", "names"), [("", "CD"), ("E", "CD"), ("C", "DE"), ("CD", "EF"), ("CDE", "FB"), ("CDEB", "F")]
+    ("withdrawn_keys", "names"), [("", "CD"), ("E", "CD"), ("C", "DE"), ("CD", "EF"), ("CDE", "FB"), ("CDEB", "F")]
 )
-def test_a_further_vote_has_one_more_than_seats_and_fills_up_with_the_next_best(gone, names):
-    state = withdraw(ranked(), gone)
-    assert next_ballot(state) == {"head": (0, ""), "member": (1, names)}
+def test_a_further_vote_has_one_more_than_seats_and_fills_up_with_the_next_best(withdrawn_keys, names):
+    state = withdraw_candidates(hold_ranked_vote(), withdrawn_keys)
+    assert summarize_next_ballot(state) == {"head": (0, ""), "member": (1, names)}
     assert ballots.build_next_ballot(state).vote == 2
 
 
 def test_those_who_fill_up_with_equal_votes_all_stand():
-    state = voted(ready(others="WCDEF"), ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["o-o--o-", "o-o---o"] * 2)
-    assert next_ballot(withdraw(state, "C"))["member"] == (1, "DEF")
+    state = hold_vote(build_ready_state(others="WCDEF"), ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["o-o--o-", "o-o---o"] * 2)
+    assert summarize_next_ballot(withdraw_candidates(state, "C"))["member"] == (1, "DEF")
 
 
 def test_those_who_fill_up_are_ranked_by_their_votes_for_this_post():
-    state = nominate(ready(others="WCDE"), "F", "head member")
+    state = nominate_candidates(build_ready_state(others="WCDE"), "F", "head member")
     marks = ["o--oo---"] * 5 + ["o--o-o--"] * 3 + ["--oo--o-"] * 2 + ["--oo----"] * 2  # F: 4 as head, 0 as member
-    assert next_ballot(withdraw(voted(state, marks), "C"))["member"] == (1, "DE")
+    state = withdraw_candidates(hold_vote(state, marks), "C")
+    assert summarize_next_ballot(state)["member"] == (1, "DE")
 
 
 @pytest.mark.parametrize(
     ("relatives", "kin", "names"), [("post", "A", "DF"), ("post", "B", "DE"), ("agree", "A", "DE")]
 )
 def test_a_relative_of_somebody_elected_does_not_fill_up(relatives, kin, names):
-    state = nominate(nominate(ready(relatives=relatives), "E", kin=[kin]), "F")
-    assert next_ballot(withdraw(ranked(state), "C"))["member"] == (1, names)
+    state = nominate_candidates(build_ready_state(relatives=relatives), "E", kin=[kin])
+    state = nominate_candidates(state, "F")
+    state = withdraw_candidates(hold_ranked_vote(state), "C")
+
+    assert summarize_next_ballot(state)["member"] == (1, names)
 
 
 def test_somebody_nominated_after_a_vote_joins_the_next_once_checked():
-    assert next_ballot(nominate(nominate(ranked(), "G"), "H", checked=False))["member"] == (1, "CDG")
+    state = nominate_candidates(hold_ranked_vote(), "G")
+    state = nominate_candidates(state, "H", checked=False)
+    assert summarize_next_ballot(state)["member"] == (1, "CDG")
 
 
 def test_only_women_stand_again_for_the_seat_that_is_kept_for_one():
-    state = voted(ready(others="WCDEX"), ["o--oo--"] * 8 + ["o-oo---"] * 3 + ["o--o--o"])
-    assert next_ballot(state)["member"] == (1, "WX")
-    assert next_ballot(withdraw(state, "X"))["member"] == (1, "W")
+    state = hold_vote(build_ready_state(others="WCDEX"), ["o--oo--"] * 8 + ["o-oo---"] * 3 + ["o--o--o"])
+    assert summarize_next_ballot(state)["member"] == (1, "WX")
+    assert summarize_next_ballot(withdraw_candidates(state, "X"))["member"] == (1, "W")
 
 
 def test_men_fill_up_for_a_higher_post_while_a_members_seat_is_kept_for_a_woman():
-    state = voted(ready(heads="ABG"), ["o---oo"] * 6 + ["-o--oo"] * 5 + ["--o-o-"])
-    assert next_ballot(withdraw(state, "B")) == {"head": (1, "AG"), "member": (1, "W")}
+    state = hold_vote(build_ready_state(heads="ABG"), ["o---oo"] * 6 + ["-o--oo"] * 5 + ["--o-o-"])
+    assert summarize_next_ballot(withdraw_candidates(state, "B")) == {"head": (1, "AG"), "member": (1, "W")}
 
 
 def test_the_kept_seat_is_one_of_the_lowest_post_also_where_a_deputy_is_elected():
-    state = nominate(ready(deputies=1, others="WCDE"), "G", "deputy")
-    assert next_ballot(voted(state, ["o-o-o--"] * 12))["member"] == (1, "W")
+    state = nominate_candidates(build_ready_state(deputies=1, others="WCDE"), "G", "deputy")
+    assert summarize_next_ballot(hold_vote(state, ["o-o-o--"] * 12))["member"] == (1, "W")
 
 
 def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
-    state = voted(ready(others="WCDE"), ["o--o--"] * 5 + ["o---o-"] * 4 + ["o----o"] * 3)
-    assert next_ballot(withdraw(state, "C"))["member"] == (2, "WDE")
+    state = hold_vote(build_ready_state(others="WCDE"), ["o--o--"] * 5 + ["o---o-"] * 4 + ["o----o"] * 3)
+    assert summarize_next_ballot(withdraw_candidates(state, "C"))["member"] == (2, "WDE")
 
 
 def test_a_seat_that_is_declined_is_voted_on_again():
-    assert next_ballot(withdraw(elected(), "C")) == {"head": (0, ""), "member": (1, "DB")}
+    assert summarize_next_ballot(withdraw_candidates(build_elected_state(), "C")) == {
+        "head": (0, ""),
+        "member": (1, "DB"),
+    }
 
 
 def test_the_third_ballot_follows_from_the_second():
-    state = voted(nominate(ranked(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
-    assert (next_ballot(state)["member"], ballots.build_next_ballot(state).vote) == ((1, "DG"), 3)
+    state = hold_vote(nominate_candidates(hold_ranked_vote(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
+    assert (summarize_next_ballot(state)["member"], ballots.build_next_ballot(state).vote) == ((1, "DG"), 3)
 
 
 def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
-    state = voted(nominate(ranked(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
-    assert next_ballot(withdraw(state, "D"))["member"] == (1, "GC")
+    state = hold_vote(nominate_candidates(hold_ranked_vote(), "G"), ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
+    assert summarize_next_ballot(withdraw_candidates(state, "D"))["member"] == (1, "GC")
 
 
 @pytest.mark.parametrize(
@@ -125,97 +139,115 @@ def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
         ("party", {"members": 5, "others": "CDEFG"}, ["应选 6 名，候选人至少需 8 名，现有 7 名。"]),
     ],
 )
-def test_how_many_must_stand(code, facts, expected):
-    assert too_few(ready(code, **facts)) == expected
+def test_minimum_number_of_candidates(code, facts, expected):
+    assert list_shortages(build_ready_state(code, **facts)) == expected
 
 
 def test_somebody_who_stands_for_two_posts_counts_once():
-    state = nominate(ready(heads="", others="WC"), "A", "head member")
-    assert too_few(state) == ["应选 3 名，候选人至少需 4 名，现有 3 名。"]
+    state = nominate_candidates(build_ready_state(heads="", others="WC"), "A", "head member")
+    assert list_shortages(state) == ["应选 3 名，候选人至少需 4 名，现有 3 名。"]
 
 
 def test_a_further_vote_needs_one_more_than_seats_and_no_rival_for_a_filled_post():
-    assert too_few(one_seat_open(margin="each")) == []
-    assert too_few(withdraw(one_seat_open(), "BD")) == ["应选 1 名，候选人至少需 2 名，现有 1 名。"]
+    assert list_shortages(build_state_with_open_seat(margin="each")) == []
+    assert list_shortages(withdraw_candidates(build_state_with_open_seat(), "BD")) == [
+        "应选 1 名，候选人至少需 2 名，现有 1 名。"
+    ]
 
 
-def test_the_fifth_more_is_asked_of_a_branchs_first_vote_only():
-    state = voted(ready("party", members=5, others="CDEFGH"), ["--------"])
+def test_surplus_of_a_fifth_applies_only_to_a_branchs_first_vote():
+    state = hold_vote(build_ready_state("party", members=5, others="CDEFGH"), ["--------"])
     for key in "ABCDEFGH":
-        state = step(state, "candidate_checked", key=key)
+        state = apply_entry(state, "candidate_checked", key=key)
 
-    assert too_few(withdraw(state, "H")) == ["应选 6 名，候选人至少需 8 名，现有 7 名。"]
-    assert too_few(withdraw(voted(state, ["--------"] * 16), "H")) == []
+    assert list_shortages(withdraw_candidates(state, "H")) == ["应选 6 名，候选人至少需 8 名，现有 7 名。"]
+    assert list_shortages(withdraw_candidates(hold_vote(state, ["--------"] * 16), "H")) == []
 
 
-def against(state):
+def join_blocking_problems(state):
     return "".join(ballots.list_candidate_problems_blocking_vote(state))
 
 
 def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
-    state = nominate(ready(), "EF", checked=False)
+    state = nominate_candidates(build_ready_state(), "EF", checked=False)
 
-    assert [against(withdraw(state, withdrawn_keys)) for withdrawn_keys in ("", "E", "EF")] == [
+    assert [
+        join_blocking_problems(withdraw_candidates(state, withdrawn_keys)) for withdrawn_keys in ("", "E", "EF")
+    ] == [
         "还有 2 名候选人未审查资格。",
         "还有 1 名候选人未审查资格。",
         "",
     ]
 
-    lapsed_state = step(state, "candidate_check_lapsed", key="C")
-    assert against(lapsed_state).startswith("1 名候选人须更换审查人重新审查")
-    assert against(withdraw(lapsed_state, "CEF")) == ""
+    lapsed_state = apply_entry(state, "candidate_check_lapsed", key="C")
+    assert join_blocking_problems(lapsed_state).startswith("1 名候选人须更换审查人重新审查")
+    assert join_blocking_problems(withdraw_candidates(lapsed_state, "CEF")) == ""
 
 
 def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
     papers = ["o-oo-"] * 6 + ["o-o-o"] * 5 + [Reading("o-o--", (("member", "Z"),))]
-    state = voted(ready(), papers, [{"key": "Z", "digest": "", "woman": False, "barred": ""}])
-    assert (against(state), next_ballot(withdraw(state, "C"))["member"]) == ("", (1, "DB"))
+    state = hold_vote(build_ready_state(), papers, [{"key": "Z", "digest": "", "woman": False, "barred": ""}])
+    assert (join_blocking_problems(state), summarize_next_ballot(withdraw_candidates(state, "C"))["member"]) == (
+        "",
+        (1, "DB"),
+    )
 
 
 def test_those_recommended_stand_only_once_enough_are_confirmed():
-    assert against(ready("party", heads="A", others="WC")) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
+    assert (
+        join_blocking_problems(build_ready_state("party", heads="A", others="WC"))
+        == "应选 3 名，候选人至少需 4 名，现有 3 名。"
+    )
 
-    state = voted(ready("party"), ["o-oo-"])
+    state = hold_vote(build_ready_state("party"), ["o-oo-"])
     for key in "AWC":
-        state = step(state, "candidate_checked", key=key)
-    assert against(state).startswith("被推荐人尚不是正式候选人")
-    assert against(withdraw(state, "BD")) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
-    assert against(step(state, "candidate_checked", key="B")) == ""
+        state = apply_entry(state, "candidate_checked", key=key)
+    assert join_blocking_problems(state).startswith("被推荐人尚不是正式候选人")
+    assert join_blocking_problems(withdraw_candidates(state, "BD")) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
+    assert join_blocking_problems(apply_entry(state, "candidate_checked", key="B")) == ""
 
 
 def test_nobody_is_recommended_by_a_void_recommendation():
-    state = withdraw(printed(ready("party")), "BD")
-    assert against(state) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
+    state = withdraw_candidates(print_ballots(build_ready_state("party")), "BD")
+    assert join_blocking_problems(state) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
 
 
-def objections(many, ruled=0):
-    state = ready()
-    for _objection in range(many):
-        state = step(state, "list_objected", on="2026-12-01")
+def build_state_with_objections(count, ruled=0):
+    state = build_ready_state()
+    for _objection in range(count):
+        state = apply_entry(state, "list_objected", on="2026-12-01")
     for order in range(1, ruled + 1):
-        state = step(state, "list_ruled", order=order, upheld=False)
+        state = apply_entry(state, "list_ruled", order=order, upheld=False)
     return state
 
 
 @pytest.mark.parametrize(
-    ("make", "listed", "why"),
+    ("build_state", "listed", "expected_text"),
     [
-        (ready, 20, None),
-        (ready, 19, "名单公布后有改动"),
-        (ready, 21, "名单公布后有改动"),
-        (lambda: step(ready(), "voters_changed", by=1), 21, "名单公布后有改动"),
-        (ready, 0, "暂无选民"),
-        (lambda: opened("representatives", members=4), 0, "暂无居民代表"),
-        (opened, 20, "名单尚未公布"),
-        (lambda: opened("party"), 1, None),
-        (lambda: hang(opened(), "list", "2026-12-01"), 20, "最早可于 12月21日 选举"),
-        (lambda: hang(ready(), "list", "2026-12-19"), 20, None),  # hanging it again does not restart the days
-        (lambda: objections(3, ruled=1), 20, "还有 2 件申诉未处理"),
-        (lambda: objections(1, ruled=1), 20, "处理结果尚未张贴"),
-        (lambda: hang(objections(1, ruled=1), "rulings"), 20, None),
-        (lambda: step(ready(), "proxy_changed", by=1, on="2026-12-01"), 20, "委托投票名单"),
+        (build_ready_state, 20, None),
+        (build_ready_state, 19, "名单公布后有改动"),
+        (build_ready_state, 21, "名单公布后有改动"),
+        (lambda: apply_entry(build_ready_state(), "voters_changed", by=1), 21, "名单公布后有改动"),
+        (build_ready_state, 0, "暂无选民"),
+        (lambda: build_opened_state("representatives", members=4), 0, "暂无居民代表"),
+        (build_opened_state, 20, "名单尚未公布"),
+        (lambda: build_opened_state("party"), 1, None),
+        (lambda: post_notice(build_opened_state(), "list", "2026-12-01"), 20, "最早可于 12月21日 选举"),
+        (
+            lambda: post_notice(build_ready_state(), "list", "2026-12-19"),
+            20,
+            None,
+        ),  # hanging it again does not restart the days
+        (lambda: build_state_with_objections(3, ruled=1), 20, "还有 2 件申诉未处理"),
+        (lambda: build_state_with_objections(1, ruled=1), 20, "处理结果尚未张贴"),
+        (lambda: post_notice(build_state_with_objections(1, ruled=1), "rulings"), 20, None),
+        (lambda: apply_entry(build_ready_state(), "proxy_changed", by=1, on="2026-12-01"), 20, "委托投票名单"),
     ],
 )
-def test_what_speaks_against_the_list(make, listed, why):
-    found = list(ballots.list_voter_list_obstacles(make(), listed))
-    assert [why in one for one in found] == [True] if why else not found
+def test_voter_list_obstacles_are_reported(build_state, listed, expected_text):
+    obstacles = list(ballots.list_voter_list_obstacles(build_state(), listed))
+
+    if expected_text:
+        assert [expected_text in obstacle for obstacle in obstacles] == [True]
+    else:
+        assert not obstacles

@@ -59,20 +59,14 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     rules = replace(SHIPPED[code], starts_on=date(2027, 3, 1), sources={"proxies": "省选举办法"})
     facts = json.loads(json.dumps(rules.facts()))
 
-    assert parse_election_rules(facts) == rules
-    assert (
-        parse_election_rules(facts).get_legal_source("proxies"),
-        parse_election_rules(facts).get_legal_source("void"),
-    ) == (
-        "省选举办法",
-        "local",
-    )
+    parsed_rules = parse_election_rules(facts)
+    assert parsed_rules == rules
+    assert parsed_rules.get_legal_source("proxies") == "省选举办法"
+    assert parsed_rules.get_legal_source("void") == "local"
 
     del facts["sources"]
-    assert (parse_election_rules(facts).sources, parse_election_rules(facts, {"void": "县里"}).sources) == (
-        {},
-        {"void": "县里"},
-    )
+    assert parse_election_rules(facts).sources == {}
+    assert parse_election_rules(facts, {"void": "县里"}).sources == {"void": "县里"}
 
 
 @pytest.mark.parametrize(
@@ -101,11 +95,12 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     ],
 )
 def test_each_figure_in_words(code, name, words):
-    assert {one.name: one.words for one in rules_text.list_election_rule_descriptions(SHIPPED[code])}.get(name) == words
+    descriptions = rules_text.list_election_rule_descriptions(SHIPPED[code])
+    assert {description.name: description.words for description in descriptions}.get(name) == words
 
 
 @pytest.mark.parametrize(
-    ("code", "name", "local", "expected"),
+    ("code", "name", "local_sources", "expected"),
     [
         ("residents", "proxies", {}, (ARTICLE_19, True, date(2026, 1, 1))),
         ("residents", "proxies", {"proxies": "省办法"}, (f"省办法 · {ARTICLE_19}", True, date(2026, 1, 1))),
@@ -113,9 +108,9 @@ def test_each_figure_in_words(code, name, words):
         ("party", "turnout", {}, ("", False, None)),
     ],
 )
-def test_each_figure_names_its_source(code, name, local, expected):
+def test_each_figure_names_its_source(code, name, local_sources, expected):
     figure = rules_text.get_election_rule_description(
-        replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name
+        replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local_sources}), name
     )
     assert (figure.source, figure.checked, figure.since) == expected
 

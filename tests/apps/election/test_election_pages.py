@@ -21,47 +21,43 @@ from mulin.core.records import fragment_cache
 from mulin.engines import typeset
 from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.markup import compact_markup
 from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_rows
 
 
-def seated(poll, role, client=None):
+def open_seat(poll, role, client=None):
     client = client or Client()
     client.post("/count/", {"code": counting.compute_counting_seat_access_code(poll.seats[role]).lower()})
     return client, reverse("election:seat", args=[poll.seats[role].uuid])
 
 
-def marked(number, marks, **write_ins):
+def build_ballot_form(number, marks, **write_ins):
     return {"number": number, **{f"m{index}": mark for index, mark in enumerate(marks)}, **write_ins}
 
 
 def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     hall.seven().print().open(41).table()
-    first_typist, seat_url = seated(hall, "first")
+    first_typist, seat_url = open_seat(hall, "first")
 
-    assert Client().post(seat_url, marked(1, "o------")).status_code == 404
+    assert Client().post(seat_url, build_ballot_form(1, "o------")).status_code == 404
 
-    _same_client, second_seat_url = seated(hall, "second", first_typist)
+    _same_client, second_seat_url = open_seat(hall, "second", first_typist)
     assert first_typist.get(second_seat_url)["Location"] == "/count/"
     assert first_typist.post(seat_url, {"do": "close"}).status_code == 404
-    assert "未选择任何符号" in first_typist.post(seat_url, marked(1, "-------")).content.decode()
+    assert "未选择任何符号" in first_typist.post(seat_url, build_ballot_form(1, "-------")).content.decode()
 
-    first_typist.post(seat_url, marked(1, "o------", member="赵 六"))
-    second_typist, second_seat_url = seated(hall, "second")
-    second_typist.post(second_seat_url, marked(1, "o------", member="赵六。"))
+    first_typist.post(seat_url, build_ballot_form(1, "o------", member="赵 六"))
+    second_typist, second_seat_url = open_seat(hall, "second")
+    second_typist.post(second_seat_url, build_ballot_form(1, "o------", member="赵六。"))
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
 
     ballot_boxes.declare_running_vote_void(reason="停电", **hall.how)
-    assert first_typist.post(seat_url, marked(2, "o------")).status_code == 404
-    assert (
-        "已结束"
-        in Client()
-        .post("/count/", {"code": counting.compute_counting_seat_access_code(hall.seats["first"])})
-        .content.decode()
-    )
+    assert first_typist.post(seat_url, build_ballot_form(2, "o------")).status_code == 404
+    code = counting.compute_counting_seat_access_code(hall.seats["first"])
+    assert "已结束" in Client().post("/count/", {"code": code}).content.decode()
 
 
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
@@ -72,22 +68,22 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
 
     assert code in keeper.get(tables_url).text
 
-    _keeper, seat_url = seated(hall, "first", keeper)
+    _keeper, seat_url = open_seat(hall, "first", keeper)
     assert code not in keeper.get(tables_url).text
-    assert code not in repr(
-        voting.build_counting_access_code_printouts(
-            ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, "")
-        )
-    )
+    letterhead = ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, "")
+    assert code not in repr(voting.build_counting_access_code_printouts(letterhead))
 
     typist = Client()
     assert "已在其他设备上使用" in typist.post("/count/", {"code": code}).text
     assert keeper.post(seat_url, {"do": "free", "role": "first"}).status_code == 404
 
-    scrutineer, scrutineer_url = seated(hall, "scrutineer")
+    scrutineer, scrutineer_url = open_seat(hall, "scrutineer")
     scrutineer.post(scrutineer_url, {"do": "free", "role": "first"})
-    seated(hall, "first", typist)
-    assert [client.post(seat_url, marked(1, "o------")).status_code for client in (keeper, typist)] == [404, 302]
+    open_seat(hall, "first", typist)
+    assert [client.post(seat_url, build_ballot_form(1, "o------")).status_code for client in (keeper, typist)] == [
+        404,
+        302,
+    ]
 
 
 @pytest.mark.once
@@ -99,9 +95,8 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
             order=order, woman=order in {3, 7}, speech="件件有回音。", pledges=pledges, **hall.how
         )
 
-    letterhead = ElectionLetterhead(
-        hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, ""
-    )
+    hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude()
+    letterhead = ElectionLetterhead(hall.file, "https://example.org/", "", hall.today, "")
 
     assert {typeset.sheet(kind, make(letterhead)).pages for kind, make in PUBLIC_PRINTOUTS.values()} == {1}
 
@@ -143,14 +138,14 @@ def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
 
     assert "字体缺少“𪚥”" in office.get(address, follow=True).text
 
-    printed_text = "".join(text_of(office.get(address + "?anyway=1").content).split())
+    printed_text = "".join(extract_pdf_text(office.get(address + "?anyway=1").content).split())
     assert sorted(rare_names, key=printed_text.index) == rare_names
 
 
-def test_running_sums_stay_in_the_hall(hall, world):
+def test_running_sums_are_shown_only_to_those_in_the_hall(hall, world):
     hall.seven().print().open(41).table().type("first", FOUR_WIN[:7]).type("second", FOUR_WIN[:7])
     wall_url = reverse("election:wall", args=[hall.number])
-    insiders = (signed_in("office-1", "office", world.street), seated(hall, "scrutineer")[0])
+    insiders = (signed_in("office-1", "office", world.street), open_seat(hall, "scrutineer")[0])
     outsiders = (Client(), signed_in("gh-worker", "worker", world.gh))
     sees_sums = ['wall__votes">7<' in client.get(wall_url).content.decode() for client in (*insiders, *outsiders)]
 
@@ -164,8 +159,10 @@ def test_the_published_sums_give_the_result_again(hall):
     published = Client().get(reverse("election:sums", args=[hall.number])).json()
     (vote,) = published["votes"]
     votes = Counter()
-    for line in (line for pile in vote["piles"] for line in pile["lines"]):
-        votes[published["candidates"][line["name"]]["name"]] += line["yes"]
+    for pile in vote["piles"]:
+        for line in pile["lines"]:
+            candidate_name = published["candidates"][line["name"]]["name"]
+            votes[candidate_name] += line["yes"]
 
     assert len(vote["piles"]) == 2
     assert [name for name, yes in votes.items() if 2 * yes > vote["returned"]] == hall.elected
@@ -203,7 +200,7 @@ def test_no_page_sends_a_query_per_row(counting_town, world):
     office = signed_in("office-1", "office", world.street)
     names = ("election", "wall", "mine", "keep", "register", "candidates", "day", "tables")
     pages = [(office, reverse(f"election:{name}", args=[poll.number])) for name in names]
-    for client, path in (*pages, seated(poll, "first"), seated(poll, "scrutineer")):
+    for client, path in (*pages, open_seat(poll, "first"), open_seat(poll, "scrutineer")):
         client.get(path)
         with no_query_per_row():
             assert client.get(path).status_code == 200
@@ -244,9 +241,9 @@ def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, worl
 
 @pytest.mark.once
 def test_ballots_differ_only_in_their_stubs(counting_town):
-    first, *_others, last = ballots = voting.build_election_ballots(
-        ElectionLetterhead(counting_town.file, "", "", counting_town.today, ""), 1
-    )
+    letterhead = ElectionLetterhead(counting_town.file, "", "", counting_town.today, "")
+    ballots = voting.build_election_ballots(letterhead, 1)
+    first, *_others, last = ballots
 
     assert [name for name, value in vars(first).items() if value != vars(last)[name]] == ["stub"]
     assert [name for name, _note in first.contests[1].names] == ["冯三", "𠮷安", "刘四", "李五", "陈六", "黄七"]
@@ -278,7 +275,7 @@ def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatc
 
     assert [manage_url in client.get(public_url).text for client in clients] == [True, False]
 
-    typist, seat_url = seated(hall, "first")
+    typist, seat_url = open_seat(hall, "first")
     assert "已退出" not in typist.get(seat_url).text
 
     candidates.withdraw_candidate(order=8, reason="搬走了", **hall.how)

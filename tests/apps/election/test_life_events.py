@@ -8,11 +8,11 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure
 from mulin.core.people.models import Vacancy
 from tests.apps.election.election_setup import Poll
-from tests.world import build
+from tests.world import build_world
 
 
-def test_the_committee_has_a_task_until_it_has_withdrawn_her(db: None) -> None:
-    world = build()
+def test_dead_candidate_is_a_vacancy_until_withdrawn(db: None) -> None:
+    world = build_world()
     poll = Poll(world.committee, days=30).nominate(world.li)
     record_departure(person=world.li, died=True, by=world.worker, now=poll.now)
 
@@ -22,8 +22,8 @@ def test_the_committee_has_a_task_until_it_has_withdrawn_her(db: None) -> None:
     assert not Vacancy.objects.exists()
 
 
-def test_whoever_entrusted_her_vote_hears_that_she_must_come_herself(db: None) -> None:
-    world = build()
+def test_proxy_giver_is_notified_when_the_holder_leaves(db: None) -> None:
+    world = build_world()
     poll = Poll(world.committee, "residents", days=30).register(2, hung=None)
     giver, holder = poll.people
     Voter.objects.filter(person=giver).update(holder=Voter.objects.get(person=holder))

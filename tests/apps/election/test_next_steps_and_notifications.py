@@ -29,7 +29,7 @@ from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 
 
-def heard(person):
+def list_notices(person):
     return [
         notification.text.partition("：")[2]
         for notification in Notification.objects.filter(person=person).order_by("pk")
@@ -64,23 +64,23 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     electing_meeting = poll.row.meeting.thread.number
     other_meeting = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
 
-    def keys(viewer, only=""):
-        return {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)} & {
-            poll.number,
-            electing_meeting,
-            other_meeting,
-        }
+    def get_task_keys(viewer, only=""):
+        open_keys = {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)}
+        return open_keys & {poll.number, electing_meeting, other_meeting}
 
     for kind, key in ((hold_kind, electing_meeting), (hold_kind, other_meeting), ("election.next", poll.number)):
         claim_or_release_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
     poll.nominate("丁一").nominate(clerk.name)
-    assert keys(clerk) == keys(clerk, hold_kind) == {other_meeting}
-    assert keys(colleague) == {poll.number, electing_meeting, other_meeting}
+
+    assert get_task_keys(clerk) == get_task_keys(clerk, hold_kind) == {other_meeting}
+    assert get_task_keys(colleague) == {poll.number, electing_meeting, other_meeting}
+
     tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
     assignees = task_assignment.find_task_assignees(tasks, colleague, poll.today, poll.now)
     assert [task.key for task in tasks if assignees[task_assignment.compute_task_hash(task)].taken] == [other_meeting]
+
     candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
-    assert keys(clerk) == keys(colleague)
+    assert get_task_keys(clerk) == get_task_keys(colleague)
 
 
 def test_the_room_and_the_election_lead_to_each_other(hall, world):
@@ -148,15 +148,15 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
     voters.assign_mobile_ballot_box(voter=town.lines[2], box=1, **town.how)
     ballot_boxes.remove_ballot_box(box=1, **town.how)
 
-    assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托已撤回，改由本人投票。"
-    assert "选民00委托您" in heard(holder)[0]
-    assert heard(housebound) == [voters.MOBILE_BOX_NOTICE, voters.MOBILE_BOX_CANCELLED_NOTICE]
+    assert list_notices(giver)[-1] == list_notices(holder)[-1] == "选民00的委托已撤回，改由本人投票。"
+    assert "选民00委托您" in list_notices(holder)[0]
+    assert list_notices(housebound) == [voters.MOBILE_BOX_NOTICE, voters.MOBILE_BOX_CANCELLED_NOTICE]
 
 
 def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
     voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
     voters.remove_voter(voter=town.lines[0], **town.how)
-    assert heard(town.people[1])[-1] == "选民00已不在选民名单中，您无需再代为投票。"
+    assert list_notices(town.people[1])[-1] == "选民00已不在选民名单中，您无需再代为投票。"
 
 
 def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
@@ -164,7 +164,7 @@ def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, wor
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
     ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print().how)
 
-    assert heard(world.wang)[1:] == [
+    assert list_notices(world.wang)[1:] == [
         "经选举委员会审查，您已成为正式候选人。",
         "本次投票作废，将重新投票，您仍是候选人。",
     ]
@@ -177,7 +177,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late_nominee)
 
-    assert "由他人重新审查" in heard(rival)[-1]
+    assert "由他人重新审查" in list_notices(rival)[-1]
     assert [
         candidate_row.row.name for candidate_row in schedule.list_candidate_rows(hall.file) if candidate_row.lapsed
     ] == ["钱八"]
@@ -198,13 +198,12 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     voters.register_voters(people=[write_in], ground="hukou", **poll.how)
 
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    ballot_boxes.record_ballot_box_custody(
-        box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how
-    )
+    poll.hang("list", 20).seven().print()
+    ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
 
-    assert "仍是下一次投票的候选人" in heard(write_in)[-1]
+    assert "仍是下一次投票的候选人" in list_notices(write_in)[-1]
 
     with pytest.raises(Refusal, match=f"{name} 是另选人"):
         poll.print()
@@ -226,7 +225,7 @@ def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
     scheduling.cancel_election(reason="台风", **town.how)
 
-    assert [words[-10:] for words in heard(world.wang)[1:]] == [":00 在食堂投票。", "已取消。台风。"]
+    assert [words[-10:] for words in list_notices(world.wang)[1:]] == [":00 在食堂投票。", "已取消。台风。"]
 
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
@@ -240,10 +239,10 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
 
     hall.vote(FOUR_WIN)
 
-    assert "仍是下一次投票的候选人" in heard(sixth)[-1]
+    assert "仍是下一次投票的候选人" in list_notices(sixth)[-1]
 
     results.install_elected_officers(where="墙上", **hall.vote(["o-"] * 41).how)
-    assert "您的主任任期至" in heard(world.li)[-1]
+    assert "您的主任任期至" in list_notices(world.li)[-1]
 
 
 @pytest.mark.parametrize("registered", [True, False])

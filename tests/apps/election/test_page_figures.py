@@ -17,7 +17,7 @@ from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.core.gate import SYSTEM
 from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import Poll
-from tests.apps.election.states import DAY, iso, moment, opened
+from tests.apps.election.states import DAY, build_opened_state, iso, moment
 
 
 @pytest.fixture(autouse=True)
@@ -25,41 +25,38 @@ def _election_day(time_machine):
     time_machine.move_to(moment(DAY), tick=False)
 
 
-def frame(poll):
+def build_letterhead(poll):
     return ElectionLetterhead(poll.file, "http://testserver/", "", iso(DAY), "")
 
 
 @pytest.mark.parametrize(("listed", "printed"), [(19, 21), (20, 23), (200, 212)])
 def test_two_spare_ballots_are_suggested_and_one_more_for_every_twenty_voters(listed, printed):
-    file = SimpleNamespace(headcount=(listed, None), state=opened())
+    file = SimpleNamespace(headcount=(listed, None), state=build_opened_state())
     assert PrintBallotsForm(file=file, viewer=SYSTEM).initial["printed"] == printed
 
 
 def test_the_form_of_a_proxy_names_its_last_day():
-    form = ProxyForm(file=SimpleNamespace(state=opened(proxy_days=3)), viewer=SYSTEM)
+    form = ProxyForm(file=SimpleNamespace(state=build_opened_state(proxy_days=3)), viewer=SYSTEM)
     assert form.fields["on"].help_text == "最迟 12月17日"
 
 
 def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    letterhead = frame(town.seven().print(201))
+    letterhead = build_letterhead(town.seven().print(201))
 
-    assert [
+    stubs = [
         [ballot.stub for ballot in voting.build_election_ballots(letterhead, first_number)]
         for first_number in (0, 201, 202)
-    ] == [
-        [],
-        ["存根 第 0201 号"],
-        [],
     ]
+    assert stubs == [[], ["存根 第 0201 号"], []]
     assert len(voting.build_election_ballots(letterhead, 1)) == 200
 
 
 def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world):
     poll = Poll(world.committee, "residents", days=30).register(3, hung=None)
-    assert "共 3 人" in repr(notices.build_posted_voter_list(frame(poll)))
-    assert "2026年12月25日前" in repr(notices.build_posted_voter_list(frame(poll)))
-    assert "2026年12月23日前" in repr(notices.build_posted_voter_list(frame(poll.hang("list", 2))))
+    assert "共 3 人" in repr(notices.build_posted_voter_list(build_letterhead(poll)))
+    assert "2026年12月25日前" in repr(notices.build_posted_voter_list(build_letterhead(poll)))
+    assert "2026年12月23日前" in repr(notices.build_posted_voter_list(build_letterhead(poll.hang("list", 2))))
 
 
 def test_the_published_figures_of_a_vote(world):
@@ -80,7 +77,7 @@ def test_the_published_figures_of_a_vote(world):
 
     assert {name: vote[name] for name in figures} == figures
 
-    sheet = repr(notices.build_election_result_notice(frame(poll)))
+    sheet = repr(notices.build_election_result_notice(build_letterhead(poll)))
     for words in (
         "有选举权的 9 人；印制 12 张，发出 8 张，写错换回 1 张，剩余 3 张；收回 7 张。",
         "整张无效 1 张",
@@ -89,8 +86,8 @@ def test_the_published_figures_of_a_vote(world):
         assert words in sheet
 
 
-@pytest.mark.parametrize(("returned", "asked"), [(10, True), (11, False)])
-def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, returned, asked):
+@pytest.mark.parametrize(("returned", "is_asked"), [(10, True), (11, False)])
+def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, returned, is_asked):
     papers = ["o-ooo--"] * (returned - 1) + [Reading("o-ooo--", (("member", "赵九"),))]
     poll = Poll(world.committee).representatives(11, 11).seven().print().open(returned).count(papers)
-    assert ("women" in AnnounceResultForm(file=poll.file, viewer=SYSTEM).fields) is asked
+    assert ("women" in AnnounceResultForm(file=poll.file, viewer=SYSTEM).fields) is is_asked

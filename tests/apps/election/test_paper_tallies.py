@@ -120,7 +120,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 
 
 @pytest.mark.parametrize(
-    ("change", "why"),
+    ("change", "message"),
     [
         ({"papers": 42}, "只剩 41 张"),
         ({"void": 42}, "无效票多于本桌选票总数"),
@@ -130,9 +130,9 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         ({"written": {"member": {"丁一": 11}}}, "丁一的票数多于有效票"),
     ],
 )
-def test_sums_that_no_ballots_can_give_are_refused(hall, change, why):
+def test_sums_that_no_ballots_can_give_are_refused(hall, change, message):
     hall.seven().print().open(41).table(on_paper=True)
-    with pytest.raises(Refusal, match=why):
+    with pytest.raises(Refusal, match=message):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
 
 
@@ -158,7 +158,7 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
     assert ["第 1 桌录的票被改动过" in finding.what for finding in checks.run_integrity_checks()] == [True]
 
 
-def test_a_reopened_table_takes_both_entries_anew(hall):
+def test_reopened_table_needs_both_entries_again(hall):
     hall.seven().print().open(41).add_up(SUMS)
     with pytest.raises(Refusal, match="已完成计票"):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
@@ -192,13 +192,8 @@ def test_the_wall_draws_every_vote_on_one_scale(hall):
             replace(line, yes=yes_count, blank=paper_count - yes_count)
             for line, yes_count in zip(sums.lines, (50, 51, paper_count, 0, 1, 49, 99), strict=True)
         ]
-        rows = [
-            row
-            for post in count.build_vote_results_per_office(
-                hall.file, vote, replace(sums, papers=paper_count, lines=lines)
-            )
-            for row in post.rows
-        ]
+        posts = count.build_vote_results_per_office(hall.file, vote, replace(sums, papers=paper_count, lines=lines))
+        rows = [row for post in posts for row in post.rows]
 
         assert [row.strokes.count("M") for row in rows] == [50, 51, paper_count, 0, 1, 49, 99]
         assert {row.view_box for row in rows} == {view_box}

@@ -7,7 +7,7 @@ from tests.access.tables import access_table
 from tests.access.town import TODAY, YESTERDAY
 
 
-def stand(town, phase="preparing", **candidate_fields):
+def make_election_with_candidate(town, phase="preparing", **candidate_fields):
     """An election with one candidate."""
     return town.make(Candidate, election=town.make(Election, phase=phase), **candidate_fields).election
 
@@ -41,28 +41,34 @@ def stand(town, phase="preparing", **candidate_fields):
         election.pk in policies.list_candidacies_forcing_recusal(viewer).values_list("election", flat=True)
     ),
 )
-def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
+def test_candidates_and_their_households_cannot_run_the_election(town):
     secretary = town.people["secretary"]
     neighbour = town.people["neighbour"]
     departed_namesake = town.add_person("office", left_on=YESTERDAY)
     return {
-        "the neighbour stands": stand(town, person=neighbour, name="neighbour"),
-        "the secretary stands": stand(town, person=secretary, name="secretary"),
-        "her housemate stands": stand(town, person=town.add_person(lives_with=secretary), name="somebody"),
-        "her name stands, without a record": stand(town, name="secretary"),
-        "her registered namesake stands": stand(town, person=town.add_person("secretary"), name="secretary"),
-        "she withdrew": stand(town, person=secretary, name="secretary", withdrawn=True),
-        "she was written in": stand(town, person=secretary, name="secretary", proposer="ballot"),
-        "she was written in and checked": stand(
+        "the neighbour stands": make_election_with_candidate(town, person=neighbour, name="neighbour"),
+        "the secretary stands": make_election_with_candidate(town, person=secretary, name="secretary"),
+        "her housemate stands": make_election_with_candidate(
+            town, person=town.add_person(lives_with=secretary), name="somebody"
+        ),
+        "her name stands, without a record": make_election_with_candidate(town, name="secretary"),
+        "her registered namesake stands": make_election_with_candidate(
+            town, person=town.add_person("secretary"), name="secretary"
+        ),
+        "she withdrew": make_election_with_candidate(town, person=secretary, name="secretary", withdrawn=True),
+        "she was written in": make_election_with_candidate(town, person=secretary, name="secretary", proposer="ballot"),
+        "she was written in and checked": make_election_with_candidate(
             town, person=secretary, name="secretary", proposer="ballot", checker="x"
         ),
-        "she stood, and it is done": stand(town, "done", person=secretary, name="secretary"),
-        "she stood, and it was cancelled": stand(town, "cancelled", person=secretary, name="secretary"),
-        "the office's name stands": stand(town, name="office"),
-        "the office's namesake's housemate stands": stand(
+        "she stood, and it is done": make_election_with_candidate(town, "done", person=secretary, name="secretary"),
+        "she stood, and it was cancelled": make_election_with_candidate(
+            town, "cancelled", person=secretary, name="secretary"
+        ),
+        "the office's name stands": make_election_with_candidate(town, name="office"),
+        "the office's namesake's housemate stands": make_election_with_candidate(
             town, person=town.add_person(lives_with=town.add_person("office")), name="somebody"
         ),
-        "that namesake has moved out": stand(
+        "that namesake has moved out": make_election_with_candidate(
             town, person=town.add_person(lives_with=departed_namesake), name="somebody"
         ),
     }
@@ -81,7 +87,7 @@ def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
     """,
 )
 def test_election_and_candidate(town):
-    secretary_election = stand(town, person=town.people["secretary"], name="secretary")
+    secretary_election = make_election_with_candidate(town, person=town.people["secretary"], name="secretary")
     return {
         "election": town.make(Election),
         "the secretary stands": secretary_election,
@@ -103,8 +109,10 @@ def test_people_without_a_door_do_not_live_together(town):
     secretary.place = town.building
     secretary.save()
     return {
-        "she stands": stand(town, person=secretary, name="her name at home"),
-        "somebody of her building does": stand(town, person=town.make(Person, place=town.building), name="somebody"),
+        "she stands": make_election_with_candidate(town, person=secretary, name="her name at home"),
+        "somebody of her building does": make_election_with_candidate(
+            town, person=town.make(Person, place=town.building), name="somebody"
+        ),
     }
 
 
@@ -160,7 +168,7 @@ def test_objection(town):
     """,
 )
 def test_custody_of_a_box_and_seat_at_a_table(town):
-    secretary_election = stand(town, person=town.people["secretary"], name="secretary")
+    secretary_election = make_election_with_candidate(town, person=town.people["secretary"], name="secretary")
     return {
         "custody": town.make(Custody),
         "the resident's seat": town.make(Seat, person=town.resident),

@@ -28,8 +28,8 @@ from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
 
-STREET = "/desk/procedures/residents/"
-OWN = "/desk/procedures/residents/GH/"
+STREET_RULES_URL = "/desk/procedures/residents/"
+COMMUNITY_RULES_URL = "/desk/procedures/residents/GH/"
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def office(world):
     return signed_in("office-1", "office", world.street)
 
 
-def change(client, address, source="省选举办法", **figures):
+def post_rule_change(client, address, source="省选举办法", **figures):
     form = client.get(address).context["form"]
     return client.post(address, {field.name: field.value() for field in form} | {"source": source} | figures)
 
@@ -46,8 +46,8 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     running_poll = Poll(world.committee, "residents")
     secretary = signed_in("gh-worker", "secretary", world.gh)
 
-    assert change(office, STREET, proxies=2, void="whole").status_code == 302
-    assert change(secretary, OWN, "居民会议", list_days=25, margin="each").status_code == 302
+    assert post_rule_change(office, STREET_RULES_URL, proxies=2, void="whole").status_code == 302
+    assert post_rule_change(secretary, COMMUNITY_RULES_URL, "居民会议", list_days=25, margin="each").status_code == 302
     assert running_poll.state.rules == SHIPPED["residents"]
     assert "省选举办法" not in Client().get(f"/elections/{running_poll.number}/").text
 
@@ -63,21 +63,21 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
 
 def test_what_the_office_has_set_binds_a_community(world, office):
     secretary = signed_in("gh-worker", "secretary", world.gh)
-    change(secretary, OWN, two_posts="down")
-    change(office, STREET, proxies=2, two_posts="void")
+    post_rule_change(secretary, COMMUNITY_RULES_URL, two_posts="down")
+    post_rule_change(office, STREET_RULES_URL, proxies=2, two_posts="void")
 
     assert get_rules_in_force("residents", timezone.localdate(), world.gh.path).two_posts == "void"
     for figures in ({"proxies": 3}, {"two_posts": "higher"}, {"objection_days": 4}):
-        assert "不得放宽" in change(secretary, OWN, **figures).text
+        assert "不得放宽" in post_rule_change(secretary, COMMUNITY_RULES_URL, **figures).text
 
-    forbidden_urls = (STREET, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
+    forbidden_urls = (STREET_RULES_URL, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
     assert {secretary.get(address).status_code for address in forbidden_urls} == {404}
 
 
 def test_no_meeting_follows_the_rules_of_an_election(office):
     today = timezone.localdate()
     procedures_before = list_procedures_in_force(today)
-    change(office, STREET, proxies=2)
+    post_rule_change(office, STREET_RULES_URL, proxies=2)
     procedure_upgrade.install_shipped_procedures(using="default")
 
     assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (procedures_before, 2)
@@ -89,7 +89,7 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
     assert "?way=" not in office.get("/procedures/residents/").text
 
 
-def test_the_former_addresses_lead_on(office):
+def test_former_addresses_redirect(office):
     redirects = [
         office.get(f"{prefix}/elections/rules/party/?version=2026-01-01")["Location"] for prefix in ("", "/desk")
     ]
@@ -146,7 +146,7 @@ def test_stored_versions_move_to_the_procedures_and_back():
 
 @pytest.mark.parametrize(("margin", "enough"), [("total", True), ("each", False)])
 def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin, enough):
-    change(office, "/desk/procedures/representatives/", margin=margin)
+    post_rule_change(office, "/desk/procedures/representatives/", margin=margin)
     poll = Poll(world.committee).nominate("丁一", "head")
     for name in ("王二", "冯三", "刘四", "李五", "陈六"):
         poll.nominate(name)
@@ -155,7 +155,7 @@ def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin,
 
 
 def test_where_relatives_have_to_agree_the_offices_wait(world, office):
-    change(office, "/desk/procedures/representatives/", relatives="agree")
+    post_rule_change(office, "/desk/procedures/representatives/", relatives="agree")
     poll = Poll(world.committee).representatives(3, 3).seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)
 

@@ -17,14 +17,23 @@ from tests.apps.election.election_setup import SEVEN, Poll, make_photo
 STEPS = ("recount", "annul", "object", "void", "too few", "offices", "offices")
 
 
-def fill(votes, seats, least):
+def fill_seats(votes, seats, min_votes):
     """Most votes win; a tie across the last seat elects none of the tied."""
     ranked_counts = sorted(votes.values(), reverse=True)
     first_loser = ranked_counts[seats] if len(ranked_counts) > seats else -1
-    return {key for key, vote_count in votes.items() if vote_count >= least and vote_count > first_loser}
+    return {key for key, vote_count in votes.items() if vote_count >= min_votes and vote_count > first_loser}
 
 
-def work_out(entries):
+def sum_yes_votes(piles, post):
+    yes_votes = Counter()
+    for pile in piles:
+        for line_post, key, yes, *_other_figures in pile["lines"]:
+            if line_post == post:
+                yes_votes[key] += yes
+    return yes_votes
+
+
+def recompute_elected(entries):
     """Return who is elected and whether they are in office, without using any of Mulin's code."""
     votes = []
     in_office = False
@@ -43,28 +52,25 @@ def work_out(entries):
         in_office = verb == "offices_begun" or (in_office and verb not in {"recount_ordered", "election_annulled"})
 
     elected = {"head": set(), "member": set()}
-    for further, piles in enumerate(filter(None, votes)):
+    for vote_index, piles in enumerate(filter(None, votes)):
         returned = sum(pile["papers"] for pile in piles)
-        for post, held in elected.items():
-            yes = Counter()
-            for line in (line for pile in piles for line in pile["lines"] if line[0] == post):
-                yes[line[1]] += line[2]
-            held.update(fill(yes, seats[post] - len(held), -(-returned // 3) if further else returned // 2 + 1))
+        # Over half in the first vote; a third, rounded up, in a further one.
+        min_votes = -(-returned // 3) if vote_index else returned // 2 + 1
+        for post, winners in elected.items():
+            winners.update(fill_seats(sum_yes_votes(piles, post), seats[post] - len(winners), min_votes))
 
     return elected, in_office
 
 
-def count_at_random(poll, chance):
+def count_at_random(poll, rng):
     vote = poll.state.running
     papers = []
     for _ in range(vote.papers.returned):
-        marked_keys = {
-            key for post in vote.posts for key in chance.sample(post.names, post.seats) if chance.random() < 0.8
-        }
+        marked_keys = {key for post in vote.posts for key in rng.sample(post.names, post.seats) if rng.random() < 0.8}
         papers.append("".join("o" if key in marked_keys else "-" for _post, key in vote.ballot.lines))
 
     yes_counts = [column.count("o") for column in zip(*papers, strict=True)]
-    if chance.random() < 0.5:
+    if rng.random() < 0.5:
         poll.add_up(PaperSums(len(papers), 0, {}, yes_counts, [0] * len(yes_counts), {}))
     else:
         poll.count(papers)
@@ -74,11 +80,11 @@ def count_at_random(poll, chance):
     assert [line.yes for line in poll.state.votes[-1].sums.lines] == yes_counts
 
 
-def take(poll, step, chance):
+def perform_step(poll, step, rng):
     state = poll.state
     if step == "recount" and state.counted:
-        result_objections.order_recount(vote=chance.choice(state.counted).number, reason="念错", **poll.how)
-        count_at_random(poll, chance)
+        result_objections.order_recount(vote=rng.choice(state.counted).number, reason="念错", **poll.how)
+        count_at_random(poll, rng)
     elif step == "annul" and state.decided:
         result_objections.annul_election(reason="贿选", **poll.how)
     elif step == "object" and state.counted:
@@ -100,7 +106,7 @@ def take(poll, step, chance):
         elif step == "too few":
             ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3).how)
         else:
-            count_at_random(poll.open(chance.randint(9, 12)), chance)
+            count_at_random(poll.open(rng.randint(9, 12)), rng)
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -113,9 +119,9 @@ def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
         )
 
     for step in [step_name for random_step in rng.sample(STEPS, len(STEPS)) for step_name in ("vote", random_step)]:
-        take(poll, step, rng)
+        perform_step(poll, step, rng)
         entries = poll.row.thread.entries.order_by("seq").values_list("verb", "payload")
-        elected, in_office = work_out((verb, json.loads(payload)) for verb, payload in entries)
+        elected, in_office = recompute_elected((verb, json.loads(payload)) for verb, payload in entries)
         file = poll.file
         assert {post: set(keys) for post, keys in file.state.seated.items()} == elected
         names = {file.get_candidate_name(key) for keys in elected.values() for key in keys if in_office}

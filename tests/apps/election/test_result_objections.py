@@ -27,7 +27,7 @@ DING_WINS = ["o-oooo-"] * 21 + ["-ooooo-"] * 20
 WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
 
 
-def holders(world, day):
+def list_holder_titles(world, day):
     return [str(office) for office in list_office_holders(world.committee, day)]
 
 
@@ -58,7 +58,7 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     secretary.post(answer_url, upholding_form)
     hall.conclude()
 
-    assert holders(world, hall.today)[0] == "主任 王二"
+    assert list_holder_titles(world, hall.today)[0] == "主任 王二"
 
     page = Client().get(f"/elections/{hall.number}/").text
     sheet = repr(
@@ -84,7 +84,7 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
 
 
 @pytest.mark.parametrize(("days", "listed"), [(0, True), (1, True), (40, True), (40, False)])
-def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkeypatch, days, listed):
+def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkeypatch, days, listed):
     term = {"starts_on": date(2020, 1, 1), "ends_on": hall.today + timedelta(days=10)}
     old_office = appoint_to_office(
         group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term
@@ -93,12 +93,13 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
 
     with monkeypatch.context() as patch:
         if not listed:  # as earlier releases wrote the entry
-            build = RegisterWriter.build_entry
-            patch.setattr(
-                RegisterWriter,
-                "build_entry",
-                lambda w, verb, fact, **how: build(w, verb, {k: v for k, v in fact.items() if k != "ended"}, **how),
-            )
+            build_entry = RegisterWriter.build_entry
+
+            def build_entry_without_ended(writer, verb, fact, **options):
+                old_fact = {name: value for name, value in fact.items() if name != "ended"}
+                return build_entry(writer, verb, old_fact, **options)
+
+            patch.setattr(RegisterWriter, "build_entry", build_entry_without_ended)
         hall.conclude()
 
     secretary = signed_in("gh-colleague", "secretary", world.gh)
@@ -114,22 +115,22 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
 
     day = hall.today + timedelta(days=days)
     old_office.refresh_from_db()
-    assert holders(world, day) == [str(old_office)]
+    assert list_holder_titles(world, day) == [str(old_office)]
     assert old_office.ends_on == (term["ends_on"] if days < 10 else None)
     assert ["请您继续担任主任" in text for text in sent_texts] == [True]
     assert (hall.state.phase, list(checks.run_integrity_checks())) == ("preparing", [])
 
     hall.vote(WANG_WINS).conclude()
-    assert holders(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
+    assert list_holder_titles(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_result_that_a_later_election_followed_stays(hall, world):
+def test_result_cannot_be_annulled_after_a_later_election(hall, world):
     hall.seven().vote(DING_WINS).conclude()
     Poll(world.committee, "residents")
     with pytest.raises(Refusal, match="此后已另行选举"):
         result_objections.annul_election(reason="查实贿选", **hall.how)
-    assert len(holders(world, hall.today)) == 5
+    assert len(list_holder_titles(world, hall.today)) == 5
 
 
 def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vacant(hall, world):
@@ -142,10 +143,10 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
     label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
     office.post(href, {"where": "公告栏", "vacant": "on"})
 
-    assert (label, len(holders(world, hall.today)), hall.state.open_seats) == ("确认新班子上任", 4, 1)
+    assert (label, len(list_holder_titles(world, hall.today)), hall.state.open_seats) == ("确认新班子上任", 4, 1)
 
 
-def test_her_copy_calls_an_objection_to_the_result_by_its_name(hall, world):
+def test_personal_data_export_labels_an_objection_to_the_result(hall, world):
     hall.seven().vote(DING_WINS)
     result_objections.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
     lines = personal_data.find_personal_data_store("election").lines(world.wang)

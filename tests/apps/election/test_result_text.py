@@ -7,25 +7,25 @@ import pytest
 from mulin.apps.election.rules import result_text, voting
 from mulin.engines.tally import Outcome, Reason
 from tests.apps.election.states import (
-    counting,
-    one_seat_open,
+    apply_entry,
+    begin_count,
+    build_opened_state,
+    build_ready_state,
+    build_state_with_open_seat,
+    hold_vote,
     open_box,
-    opened,
-    printed,
-    ready,
-    seal,
-    step,
-    voted,
-    withdraw,
+    print_ballots,
+    seal_box,
+    withdraw_candidates,
 )
 
 
 def test_votes_are_numbered_without_the_recommendation():
-    state = voted(ready("party"), ["o-oo-"])
+    state = hold_vote(build_ready_state("party"), ["o-oo-"])
     for key in "ABWCD":
-        state = step(state, "candidate_checked", key=key)
+        state = apply_entry(state, "candidate_checked", key=key)
 
-    state = printed(counting(state, 15))
+    state = print_ballots(begin_count(state, 15))
 
     assert [result_text.format_vote_title(state, vote) for vote in state.votes] == [
         "民主推荐",
@@ -36,30 +36,35 @@ def test_votes_are_numbered_without_the_recommendation():
 
 
 @pytest.mark.parametrize(
-    ("make", "why"),
+    ("build_state", "expected_start"),
     [
-        (lambda: counting(ready(), 14, 10), "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。"),
-        (lambda: counting(ready(base="entitled"), 10, 7), "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。"),
-        (lambda: counting(ready(), 12, 13), "收回 13 张，多于发出的 12 张，本次投票无效。"),
-        (lambda: step(printed(ready()), "ballots_voided", reason="印错了"), "宣布作废：印错了"),
-        (lambda: withdraw(printed(ready()), "BD"), "有候选人退出，候选人数不足"),
+        (lambda: begin_count(build_ready_state(), 14, 10), "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。"),
+        (
+            lambda: begin_count(build_ready_state(base="entitled"), 10, 7),
+            "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。",
+        ),
+        (lambda: begin_count(build_ready_state(), 12, 13), "收回 13 张，多于发出的 12 张，本次投票无效。"),
+        (
+            lambda: apply_entry(print_ballots(build_ready_state()), "ballots_voided", reason="印错了"),
+            "宣布作废：印错了",
+        ),
+        (lambda: withdraw_candidates(print_ballots(build_ready_state()), "BD"), "有候选人退出，候选人数不足"),
     ],
 )
-def test_why_a_vote_is_void(make, why):
-    state = make()
-    assert result_text.describe_void_vote(state, state.votes[0]).startswith(why)
+def test_why_a_vote_is_void(build_state, expected_start):
+    state = build_state()
+    assert result_text.describe_void_vote(state, state.votes[0]).startswith(expected_start)
 
 
 def test_more_issued_than_voters_is_said_before_the_count_begins():
-    state = open_box(seal(printed(ready())), (21, 0, 4, 21))
-    description = result_text.describe_void_vote(
-        state, voting.compute_turnout_and_faults(state, state.running, 20, None)
-    )
+    state = open_box(seal_box(print_ballots(build_ready_state())), (21, 0, 4, 21))
+    vote = voting.compute_turnout_and_faults(state, state.running, 20, None)
+    description = result_text.describe_void_vote(state, vote)
     assert description == "发出 21 张，多于有选举权的 20 人，本次投票无效。"
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
-    state = voted(one_seat_open(), ["o-"] * 13)
+    state = hold_vote(build_state_with_open_seat(), ["o-"] * 13)
     (turnout, first_majority), (_turnout, second_majority) = (
         result_text.describe_valid_vote(state, vote) for vote in state.votes
     )
@@ -70,7 +75,7 @@ def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
 
 
 @pytest.mark.parametrize(
-    ("reason", "facts", "said"),
+    ("reason", "facts", "expected"),
     [
         (Reason.ELECTED, {}, "当选"),
         (Reason.ELECTED, {"carried": 4}, "当选（计入较高职务的 4 票，共 9 票）"),
@@ -79,7 +84,6 @@ def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
         (Reason.HOLDS_POST, {"because": "head"}, "已当选主任"),
     ],
 )
-def test_what_became_of_a_name(reason, facts, said):
-    assert (
-        result_text.describe_candidate_outcome(opened(), Outcome("member", "C", 9, reason, **facts), str.upper) == said
-    )
+def test_candidate_outcome_is_described(reason, facts, expected):
+    outcome = Outcome("member", "C", 9, reason, **facts)
+    assert result_text.describe_candidate_outcome(build_opened_state(), outcome, str.upper) == expected

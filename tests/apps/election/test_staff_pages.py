@@ -19,15 +19,15 @@ def office(world):
     return signed_in("office-1", "office", world.street)
 
 
-def address(poll, name):
+def get_election_url(poll, name):
     return reverse(f"election:{name}", args=[poll.number])
 
 
 def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(world, office):
     poll = Poll(world.committee, "residents")
 
-    def next_step():
-        page = office.get(address(poll, "keep")).text
+    def read_next_step():
+        page = office.get(get_election_url(poll, "keep")).text
         label, href = read_filled_button(page)
 
         assert ("下一步：" in page, office.get(href).status_code) == (True, 200)
@@ -50,16 +50,16 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
         ("确认新班子上任", poll.conclude),
         ("登记工作移交", lambda: results.record_committee_handover(on=poll.today, **poll.how)),
     ):
-        assert next_step() == label
+        assert read_next_step() == label
         advance()
 
-    page = office.get(address(poll, "keep")).text
+    page = office.get(get_election_url(poll, "keep")).text
     assert (read_filled_button(page), "无待办步骤" in page) == (None, True)
 
 
 def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
     scheduling.cancel_election(reason="台风", **town.how)
-    page = office.get(address(town, "keep")).text
+    page = office.get(get_election_url(town, "keep")).text
 
     assert ("台风" in page, "?do=" in page) == (True, False)
     assert read_rows(office.get(reverse("election:desk"), {"phase": "preparing"}).text) == []
@@ -70,7 +70,7 @@ def test_an_objection_is_read_beside_its_ruling(town, world, office):
     voters.object_to_voter_list(
         person=world.wang, text="漏了我家", on=town.state.find_first_posting_date("list"), **town.how
     )
-    label, href = read_filled_button(office.get(address(town, "keep")).text)
+    label, href = read_filled_button(office.get(get_election_url(town, "keep")).text)
 
     assert (label, "漏了我家" in office.get(href).text) == ("处理申诉", True)
 
@@ -82,25 +82,28 @@ def test_an_objection_is_read_beside_its_ruling(town, world, office):
 def test_voters_are_registered_one_after_another_or_by_building(world, office):
     poll = Poll(world.committee, "residents", days=30)
     form_values = {"do": "voter", "key": uuid4().hex, "who": "外来客 不在册", "ground": "resident"}
-    assert office.post(address(poll, "register"), form_values).url == address(poll, "register") + "?do=voter"
+    assert (
+        office.post(get_election_url(poll, "register"), form_values).url
+        == get_election_url(poll, "register") + "?do=voter"
+    )
 
     building = world.door.parent
 
-    def waiting():
-        rows = office.get(address(poll, "many")).context["listing"].rows
+    def count_unregistered():
+        rows = office.get(get_election_url(poll, "many")).context["listing"].rows
         return next(part.unregistered for part in rows if part.path == building.path)
 
-    unregistered_before = waiting()
+    unregistered_before = count_unregistered()
     form_values = {"do": "voters", "key": uuid4().hex, "ground": "hukou", "chosen": [world.wang.uuid]}
-    assert office.post(f"{address(poll, 'many')}?place={building.path}", form_values).status_code == 302
-    assert (unregistered_before - waiting(), poll.file.headcount[0]) == (1, 2)
+    assert office.post(f"{get_election_url(poll, 'many')}?place={building.path}", form_values).status_code == 302
+    assert (unregistered_before - count_unregistered(), poll.file.headcount[0]) == (1, 2)
 
 
 def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, office):
     voters.record_proxy(
         voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
     )
-    lines = office.get(address(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()
+    lines = office.get(get_election_url(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()
 
     assert [line.split(",")[::3] for line in lines[1:]] == [["选民00", "由选民01代投"]]
     assert set(Look.objects.values_list("subject", flat=True)) == {person.uuid for person in town.people[:2]}

@@ -29,11 +29,11 @@ from tests.world import NOON
 ACTING = {"by": SYSTEM, "now": NOON}
 
 
-def written(marks, **names):
+def build_write_in_ballot(marks, **names):
     return Reading(marks, tuple((post, name) for post, post_names in names.items() for name in post_names.split()))
 
 
-def stand(hall, head):
+def nominate_slate(hall, head):
     hall.nominate(head, "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         hall.nominate(name)
@@ -42,7 +42,7 @@ def stand(hall, head):
 
 def test_a_wife_who_is_written_in_gives_way_to_her_husband(hall, world):
     add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
-    stand(hall, world.li).vote([written("oooo--", member="赵秀英")] * 41)
+    nominate_slate(hall, world.li).vote([build_write_in_ballot("oooo--", member="赵秀英")] * 41)
 
     assert hall.elected == [world.li.name, "冯三", "刘四", "李五"]
     assert str(hall.state.votes[0].result.outcomes[4].reason) == "relative"
@@ -50,11 +50,14 @@ def test_a_wife_who_is_written_in_gives_way_to_her_husband(hall, world):
 
 def test_a_child_who_is_written_in_is_not_elected(hall, world):
     add_person(name="赵小宝", place=world.gh, birth_year=hall.today.year - 17, **ACTING)
-    assert "赵小宝" not in stand(hall, "丁一").vote([written("oooo--", member="赵小宝")] * 41).elected
+    assert (
+        "赵小宝"
+        not in nominate_slate(hall, "丁一").vote([build_write_in_ballot("oooo--", member="赵小宝")] * 41).elected
+    )
 
 
 def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_office(hall, world):
-    stand(hall, "丁一").vote([written("oooo--", member="赵九")] * 41)
+    nominate_slate(hall, "丁一").vote([build_write_in_ballot("oooo--", member="赵九")] * 41)
     with pytest.raises(Refusal, match="赵九 是另选人，任职前须审查资格"):
         hall.conclude()
 
@@ -69,7 +72,7 @@ def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_o
 
 
 def test_somebody_who_died_after_the_vote_takes_no_office(hall, world):
-    stand(hall, world.li).vote(["ooooo-"] * 41)
+    nominate_slate(hall, world.li).vote(["ooooo-"] * 41)
     Person.objects.filter(pk=world.li.pk).update(left_on=hall.today)
     with pytest.raises(Refusal, match="已迁出或去世"):
         hall.conclude()
@@ -114,7 +117,9 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
 
     office.post(follow("登记推荐票张数"), {"issued": 10, "spoiled": 0, "left": 2, "returned": 10})
     poll.count(
-        [written("", head="丁一", member="冯三 刘四")] * 6 + [written("", head="王二", member="李五")] * 3 + [""]
+        [build_write_in_ballot("", head="丁一", member="冯三 刘四")] * 6
+        + [build_write_in_ballot("", head="王二", member="李五")] * 3
+        + [""]
     )
     office.post(follow("公布推荐结果"))
 
@@ -137,9 +142,9 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
 
 def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
     poll = Poll(branch, "party", members=2)
-    poll.vote([written("", head="丁一", member="冯三 刘四"), written("", head="王二")])
+    poll.vote([build_write_in_ballot("", head="丁一", member="冯三 刘四"), build_write_in_ballot("", head="王二")])
     candidates.confirm_several_candidates(orders=[1, 2, 3, 4], checker="街道党工委", **poll.how)
-    poll.vote([written("--oo", head=world.wang.name)] * 5)
+    poll.vote([build_write_in_ballot("--oo", head=world.wang.name)] * 5)
     candidates.confirm_candidate_eligible(order=5, checker="街道党工委", **poll.how)
     with pytest.raises(Refusal, match="不在本支部的党员名单上"):
         poll.conclude(approved_by="街道党工委")
@@ -161,7 +166,7 @@ def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating)
 
     assert poll.state.votes[0].phase == "void"
 
-    poll.vote([written("", head="丁一")] * 25 + [written("", head="王二")] * 16)
+    poll.vote([build_write_in_ballot("", head="丁一")] * 25 + [build_write_in_ballot("", head="王二")] * 16)
     with pytest.raises(Refusal, match="得票更多的人选未审查"):
         candidates.confirm_candidate_eligible(order=2, checker="选举委员会", **poll.how)
 
@@ -173,7 +178,9 @@ def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
     poll = nominating("self")
     with pytest.raises(Refusal, match="请选择提名方式"):
         poll.nominate("丁一", "head")
-    poll.nominate("丁一", "head", proposer="self").print().open(41).count([written("o", member="冯三")] * 41)
+    poll.nominate("丁一", "head", proposer="self").print().open(41).count(
+        [build_write_in_ballot("o", member="冯三")] * 41
+    )
     results.announce_vote_result(women=["冯三"], **poll.how)
 
     assert poll.elected == ["丁一", "冯三"]

@@ -20,16 +20,16 @@ from mulin.core.people.actions import add_person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
-from tests.world import photo
+from tests.world import build_jpeg
 
-THREE = "甲一、乙二、丙三"
+THREE_KEEPERS = "甲一、乙二、丙三"
 
 
-def herself(person):
+def as_resident(person):
     return Viewer(ref=f"login:{person.uuid}", person=str(person.uuid))
 
 
-def proxy(poll, giver, holder):
+def record_proxy(poll, giver, holder):
     voters.record_proxy(
         voter=poll.lines[giver], holder=poll.lines[holder], on=poll.today - timedelta(days=2), **poll.how
     )
@@ -72,13 +72,13 @@ def test_a_household_has_one_voter(world):
     ]
 
 
-def test_proxies(town):
+def test_proxy_limits_are_enforced(town):
     town.nominate(town.people[11])
     with pytest.raises(Refusal, match=r"是候选人，不能接受委托.*第 19 条"):
-        proxy(town, 1, 11)
+        record_proxy(town, 1, 11)
 
     for giver in (1, 2, 3):
-        proxy(town, giver, 0)
+        record_proxy(town, giver, 0)
 
     for giver, holder, message in (
         (4, 0, "已接受 3 人委托.*第 19 条"),
@@ -87,7 +87,7 @@ def test_proxies(town):
         (1, 4, "已委托他人。如需更换受托人"),
     ):
         with pytest.raises(Refusal, match=message):
-            proxy(town, giver, holder)
+            record_proxy(town, giver, holder)
 
     with pytest.raises(Refusal, match="候选人不得接受委托"):
         town.nominate(town.people[0])
@@ -101,7 +101,7 @@ def test_proxies(town):
 def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     poll = Poll(world.committee, "residents", days=20).register(hung=0).seven()
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    voters.object_to_voter_list(person=world.wang, text="漏了我", **poll.how | {"by": herself(world.wang)})
+    voters.object_to_voter_list(person=world.wang, text="漏了我", **poll.how | {"by": as_resident(world.wang)})
 
     assert poll.file.row.due_on == poll.today + timedelta(days=3)
 
@@ -113,24 +113,24 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     with pytest.raises(Refusal, match=r"请重新张贴.*处理结果尚未张贴"):
         poll.print()
 
-    poll.hang("rulings").hang("list", photo=photo()).print()
+    poll.hang("rulings").hang("list", photo=build_jpeg()).print()
     assert not gate.filter_visible(poll.row.thread.attachments.all(), ANONYMOUS, "read").exists()
 
     with pytest.raises(Refusal, match="尚未到选举日"):
         poll.open(10)
 
 
-def test_names_open_to_voters_only(world):
+def test_voter_names_are_visible_only_to_voters_and_election_staff(world):
     poll = Poll(world.committee, "residents").register(hung=None)
 
-    def reads(viewer):
+    def count_visible_voters(viewer):
         return gate.filter_visible(Voter.objects.all(), viewer, "list").count()
 
-    assert reads(herself(poll.people[0])) == 1
+    assert count_visible_voters(as_resident(poll.people[0])) == 1
 
     poll.hang("list", 20)
-    viewers = (herself(poll.people[0]), herself(world.li), ANONYMOUS, world.worker, world.clerk)
-    assert list(map(reads, viewers)) == [12, 0, 0, 0, 12]
+    viewers = (as_resident(poll.people[0]), as_resident(world.li), ANONYMOUS, world.worker, world.clerk)
+    assert list(map(count_visible_voters, viewers)) == [12, 0, 0, 0, 12]
 
 
 def test_stations_and_a_mobile_box(town, world):
@@ -140,14 +140,14 @@ def test_stations_and_a_mobile_box(town, world):
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_ballot_box(voter=town.lines[5], box=3, **town.how)
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
-    proxy(town, 0, 12)
+    record_proxy(town, 0, 12)
     town.hang("list").hang("proxies").seven().print(15)
     sheets = voting.build_voter_signature_sheets(ElectionLetterhead(town.file, "", "", town.today, ""))
 
     assert [[row[0] for row in sheet.rows] for sheet in sheets[1:]] == [["王桂芳", "选民00"], ["选民05"]]
 
     with pytest.raises(Refusal, match="不能再修改名单和委托"):
-        proxy(town, 1, 2)
+        record_proxy(town, 1, 2)
 
     for facts, message in (
         ({"keepers": "甲一、乙二"}, "仅填写了 2 人"),
@@ -163,7 +163,7 @@ def test_stations_and_a_mobile_box(town, world):
         )
         with pytest.raises(Refusal, match="没有封箱记录"):
             ballot_boxes.record_ballot_box_opened(seal="", **opening_args)
-        ballot_boxes.record_ballot_box_custody(box=box, seal=f"A{box}", keepers=THREE, **town.how)
+        ballot_boxes.record_ballot_box_custody(box=box, seal=f"A{box}", keepers=THREE_KEEPERS, **town.how)
         with pytest.raises(Refusal, match="与封箱时登记的不一致"):
             ballot_boxes.record_ballot_box_opened(seal="B7", **opening_args)
         ballot_boxes.record_ballot_box_opened(seal=f"ａ{box}", **opening_args)

@@ -15,25 +15,25 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.core.street_setup import NOW, group
+from tests.core.street_setup import NOW, make_group
 
 ACTING = {"by": SYSTEM, "now": NOW}
 
 
-def person(name: str, place: Place, **fields: Any) -> Person:
+def add_resident(name: str, place: Place, **fields: Any) -> Person:
     return add_person(name=name, place=place, **ACTING, **fields)
 
 
-def herself(one: Person) -> Viewer:
-    return Viewer(ref=f"login:{one.uuid}", person=str(one.uuid))
+def as_resident(resident: Person) -> Viewer:
+    return Viewer(ref=f"login:{resident.uuid}", person=str(resident.uuid))
 
 
-def serve(body: Group, name: str = "", **fields: Any) -> Office:
+def appoint_member(body: Group, name: str = "", **fields: Any) -> Office:
     return appoint_to_office(group=body, title="委员", holder_name=name, starts_on=date(2024, 1, 1), **ACTING, **fields)
 
 
-def supervisor(place: Place) -> Office:
-    return serve(group(place, f"{place.code}:supervisors", "supervisors", "居务监督委员会"), "严监督")
+def appoint_supervisor(place: Place) -> Office:
+    return appoint_member(make_group(place, f"{place.code}:supervisors", "supervisors", "居务监督委员会"), "严监督")
 
 
 class Sitting:

@@ -10,8 +10,8 @@ from mulin.apps.governance.models import Demand
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.care.town import person
-from tests.apps.governance.meeting_setup import Sitting, supervisor
+from tests.apps.care.town import add_neighbour
+from tests.apps.governance.meeting_setup import Sitting, appoint_supervisor
 
 SIGNER = "voice.record or signer"
 
@@ -29,8 +29,8 @@ def test_demanding_a_meeting(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     li = s.world.li
-    for demand_number in range(30):  # so that two signatures are not enough
-        person(s.world, f"居民{demand_number:02}")
+    for index in range(30):  # so that two signatures are not enough
+        add_neighbour(s.world, f"居民{index:02}")
     s.party("signer", wang)
     demand_fields = {"place": s.world.gh, "body": Demand.Body.values[0], "person": wang}
     demand_number = do(demands.start_meeting_demand, topic="停车", **demand_fields).thread.number
@@ -69,7 +69,7 @@ def test_mandates_and_ratings(s: Scene) -> None:
 
     appoint_to_office(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
     s.party("rated", s.world.li)
-    chair = supervisor(place)
+    chair = appoint_supervisor(place)
     sitting = Sitting(place, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(chair)
     votes = dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (3, 0, 0))
     do(appraisals.record_committee_ratings, number=sitting.number, votes=votes)

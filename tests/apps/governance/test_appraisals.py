@@ -13,68 +13,68 @@ from mulin.apps.governance.models import Rating
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
 from mulin.core.refusals import Refusal
-from tests.apps.governance.meeting_setup import Sitting, person, serve, supervisor
+from tests.apps.governance.meeting_setup import Sitting, add_resident, appoint_member, appoint_supervisor
 from tests.browsing import Page
-from tests.core.street_setup import NOW, TODAY, client, later, viewer
+from tests.core.street_setup import NOW, TODAY, later, make_viewer, sign_in_with_role
 from tests.open_tasks import list_tasks_starting_with
 
 UNFIT = (2, 0, 4)
 HALF_UNFIT = (3, 0, 3)
 
 
-def appraisal(town, chair, days=0):
+def open_appraisal(town, chair, days=0):
     return Sitting(town.gh, "yearly_appraisal", "representative", 5, later(days=days)).open(chair)
 
 
-def rate(sitting, votes, **overrides):
+def record_ratings(sitting, votes, **overrides):
     appraisals.record_committee_ratings(
         votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | overrides
     )
 
 
-def due(by, now=NOW):
+def get_task_due_dates(by, now=NOW):
     tasks = list_tasks_starting_with("governance.", by, now=now)
     return {task.kind.name.removeprefix("governance."): task.due for task in tasks}
 
 
 def test_only_two_unfit_grades_in_a_row_end_the_office(town):
-    chair = supervisor(town.gh)
+    chair = appoint_supervisor(town.gh)
     for days, votes in ((-300, UNFIT), (-200, HALF_UNFIT), (-100, UNFIT)):
-        rate(appraisal(town, chair, days), votes)
+        record_ratings(open_appraisal(town, chair, days), votes)
 
-    last_sitting = appraisal(town, chair)
+    last_sitting = open_appraisal(town, chair)
     with pytest.raises(appraisals.EndsOffice):
-        rate(last_sitting, UNFIT)
+        record_ratings(last_sitting, UNFIT)
 
-    rate(last_sitting, UNFIT, confirmed=True)
+    record_ratings(last_sitting, UNFIT, confirmed=True)
     town.head.refresh_from_db()
 
     assert town.head.ends_on == TODAY
 
     with pytest.raises(Refusal, match="不能修改"):
-        rate(last_sitting, HALF_UNFIT)
+        record_ratings(last_sitting, HALF_UNFIT)
 
 
 def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
-    sitting = appraisal(town, supervisor(town.gh))
+    sitting = open_appraisal(town, appoint_supervisor(town.gh))
     sitting.close()
 
-    assert "appraisal" in due(town.secretary)
+    assert "appraisal" in get_task_due_dates(town.secretary)
 
     with pytest.raises(Refusal, match="1 至 6"):
-        rate(sitting, (7, 0, 0))
+        record_ratings(sitting, (7, 0, 0))
 
-    rate(sitting, UNFIT)
-    rate(sitting, (4, 0, 2))
+    record_ratings(sitting, UNFIT)
+    record_ratings(sitting, (4, 0, 2))
     assert Rating.objects.get().grade == "fit"
-    assert not due(town.secretary)
+    assert not get_task_due_dates(town.secretary)
 
 
 def test_votes_that_a_colleague_corrected_survive_a_form_opened_before(town):
-    sitting = appraisal(town, supervisor(town.gh))
-    rate(sitting, UNFIT)
-    stale_form = Page(client("secretary", town.gh), reverse("governance:rate", args=[sitting.how["number"]]))
-    rate(sitting, (4, 0, 2))
+    sitting = open_appraisal(town, appoint_supervisor(town.gh))
+    record_ratings(sitting, UNFIT)
+    stale_form = Page(sign_in_with_role("secretary", town.gh), reverse("governance:rate", args=[sitting.how["number"]]))
+    record_ratings(sitting, (4, 0, 2))
 
     stale_form.submit()
 
@@ -82,32 +82,32 @@ def test_votes_that_a_colleague_corrected_survive_a_form_opened_before(town):
 
 
 def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
-    chair = supervisor(town.gh)
+    chair = appoint_supervisor(town.gh)
     sitting = Sitting(town.gh, "yearly_appraisal", "representative", 5)
     meetings.record_meeting_chair(seat=meetings.sign_in_attendee(office=town.head, **sitting.how).uuid, **sitting.how)
     with pytest.raises(Refusal, match="监督委员会成员主持"):
         meetings.open_meeting_sitting(**sitting.how)
 
     with pytest.raises(Refusal, match="不能登记票数"):
-        rate(appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
+        record_ratings(open_appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
 
     with pytest.raises(Refusal, match="不能同时"):
-        serve(chair.group, "俞主任")
+        appoint_member(chair.group, "俞主任")
 
-    serve(town.committee, person=person("王委员", town.door))
+    appoint_member(town.committee, person=add_resident("王委员", town.door))
     with pytest.raises(Refusal, match="近亲属"):
-        serve(chair.group, person=person("王家属", town.door))
+        appoint_member(chair.group, person=add_resident("王家属", town.door))
 
 
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
-    assert due(town.secretary) == dict.fromkeys(("delegates", "appraisal"), date(2026, 12, 31))
+    assert get_task_due_dates(town.secretary) == dict.fromkeys(("delegates", "appraisal"), date(2026, 12, 31))
 
     Sitting(town.gh, "delegates", "representative", 4).open().close()
-    assert "delegates" not in due(town.secretary, later(days=37))
+    assert "delegates" not in get_task_due_dates(town.secretary, later(days=37))
     for days in (38, 250):
-        assert due(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
+        assert get_task_due_dates(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
 
-    village_due_dates = due(viewer("secretary", town.yx), later(days=38))
+    village_due_dates = get_task_due_dates(make_viewer("secretary", town.yx), later(days=38))
     assert (village_due_dates["delegates"], village_due_dates["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
 
     create_procedure_version(
@@ -115,10 +115,10 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         figures={"every_months": 2},
         starts_on=TODAY,
         source="省办法",
-        by=viewer("office", town.street),
+        by=make_viewer("office", town.street),
         now=NOW,
     )
-    assert due(town.secretary, later(days=38))["delegates"] == date(2027, 2, 28)
+    assert get_task_due_dates(town.secretary, later(days=38))["delegates"] == date(2027, 2, 28)
 
     local_rule = {
         "figures": {"every_months": 1},
@@ -128,37 +128,37 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         "now": NOW,
     }
     override_procedure_locally(code="delegates", place=town.gh, **local_rule)
-    assert due(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
+    assert get_task_due_dates(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
 
 
 def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_present(town):
-    sitting = appraisal(town, supervisor(town.gh))
+    sitting = open_appraisal(town, appoint_supervisor(town.gh))
     for votes in ((0, 0, 0), (3, 2, 2), (1, 5, 1)):
         with pytest.raises(Refusal, match="1 至 6"):
-            rate(sitting, votes)
+            record_ratings(sitting, votes)
 
     for votes, grade in (((0, 1, 0), "fair"), ((3, 0, 0), "fair"), ((0, 0, 3), "fair"), ((1, 1, 4), "unfit")):
-        rate(sitting, votes)
+        record_ratings(sitting, votes)
         assert Rating.objects.get().grade == grade
 
 
 def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
-    sitting = appraisal(town, supervisor(town.gh))
+    sitting = open_appraisal(town, appoint_supervisor(town.gh))
     sitting.how["now"] = later(minutes=10)
     for seat in sitting.seats[-3:]:
         meetings.sign_out_attendee(seat=seat, **sitting.how)
 
     with pytest.raises(Refusal, match="应到 6 人，在场 3 人，至少需 4 人"):
-        rate(sitting, (3, 0, 0))
+        record_ratings(sitting, (3, 0, 0))
 
     meetings.record_attendee_return(seat=sitting.seats[-1], **sitting.how)
-    rate(sitting, (3, 0, 0))
+    record_ratings(sitting, (3, 0, 0))
 
     assert (Rating.objects.get().review.present, Rating.objects.get().grade) == (4, "fit")
 
 
 def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_changed(town):
-    sitting = Sitting(town.gh, "yearly_appraisal", "representative", 15).open(supervisor(town.gh))
+    sitting = Sitting(town.gh, "yearly_appraisal", "representative", 15).open(appoint_supervisor(town.gh))
     meetings.add_to_meeting_roll(
         lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
     )
@@ -167,6 +167,8 @@ def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_cha
         votes={head: (6, 0, 0), removed_member: (1, 2, 3), remaining_member: (5, 1, 0)}, **sitting.how
     )
     meetings.remove_from_meeting_roll(listed=removed_member.uuid, **sitting.how)
-    form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
+    form = (
+        sign_in_with_role("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
+    )
 
     assert [form.initial[f"{remaining_member.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

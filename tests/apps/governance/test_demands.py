@@ -19,8 +19,8 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
-from tests.apps.governance.meeting_setup import ACTING, herself, person, serve
-from tests.core.street_setup import NOW, client, group, later, viewer
+from tests.apps.governance.meeting_setup import ACTING, add_resident, appoint_member, as_resident
+from tests.core.street_setup import NOW, later, make_group, make_viewer, sign_in_with_role
 from tests.prebuilt import prebuilt
 
 
@@ -29,95 +29,95 @@ from tests.prebuilt import prebuilt
 def people(town):
     """Twenty-one adults behind eleven doors: three adults or two households are a tenth."""
     return [
-        person(f"王{name}", town.at(f"3-{101 + index // 2}"), phone=f"000000010{index:02}")
+        add_resident(f"王{name}", town.at(f"3-{101 + index // 2}"), phone=f"000000010{index:02}")
         for index, name in enumerate("甲乙丙丁戊己庚辛壬癸子丑寅卯辰巳午未申酉戌")
     ]
 
 
-def start(town, first, body="assembly", **options):
+def start_demand(town, initiator, body="assembly", **options):
     return demands.start_meeting_demand(
-        place=town.gh, body=body, topic="加装电梯", person=first, by=herself(first), now=NOW, **options
+        place=town.gh, body=body, topic="加装电梯", person=initiator, by=as_resident(initiator), now=NOW, **options
     ).thread.number
 
 
-def missing():
+def get_missing_signatures():
     return {support.way: support.missing for support in Demand.objects.get().support}
 
 
-def waits(town):
+def has_demanded_meeting_task(town):
     return bool(tasks.list_open_tasks(town.secretary, now=NOW, only="governance.demanded"))
 
 
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):
-    number = start(town, people[0])
+    number = start_demand(town, people[0])
 
     assert demands.sign_meeting_demand(number=number, people=[*people[:2], people[1]], **ACTING) == 1
-    assert (missing(), waits(town)) == ({"adults": 1, "households": 1}, False)
+    assert (get_missing_signatures(), has_demanded_meeting_task(town)) == ({"adults": 1, "households": 1}, False)
 
     demands.sign_meeting_demand(number=number, people=[people[2]], **ACTING)
-    assert waits(town)
+    assert has_demanded_meeting_task(town)
 
     meeting = queries.list_demanded_meetings(number, "assembly").get().thread.number
     meetings.call_meeting(number=meeting, starts_at=later(days=10), room="礼堂", **ACTING)
-    assert not waits(town)
+    assert not has_demanded_meeting_task(town)
     assert {notification.person for notification in Notification.objects.filter(about=meeting)} == set(people[:3])
 
     meetings.cancel_meeting(number=meeting, reason="下雪", **ACTING)
-    assert waits(town)
+    assert has_demanded_meeting_task(town)
     assert queries.list_demanded_meetings(number, "assembly").get().state == "wanted"
 
     with pytest.raises(Refusal, match="已结束"):
         demands.withdraw_demand_signature(number=number, person=people[0], **ACTING)
 
 
-def test_only_adults_of_the_place_sign_and_each_for_herself(town, people):
-    number = start(town, people[0])
-    for ineligible_person in (person("小孩", town.door, birth_year=2009), person("外村人", town.yx)):
+def test_only_local_adults_sign_and_each_only_in_their_own_name(town, people):
+    number = start_demand(town, people[0])
+    for ineligible_person in (add_resident("小孩", town.door, birth_year=2009), add_resident("外村人", town.yx)):
         with pytest.raises(Refusal, match=r"未满 18 周岁|没有表决权"):
             demands.sign_meeting_demand(number=number, people=[ineligible_person], of_age=True, **ACTING)
 
-    for by in (herself(people[0]), town.stranger):
+    for by in (as_resident(people[0]), town.stranger):
         with pytest.raises(Http404):
             demands.sign_meeting_demand(number=number, people=[people[1]], by=by, now=NOW)
 
-    demands.withdraw_demand_signature(number=number, person=people[0], by=herself(people[0]), now=NOW)
+    demands.withdraw_demand_signature(number=number, person=people[0], by=as_resident(people[0]), now=NOW)
 
     assert Demand.objects.get().state == "closed"
 
 
 def test_only_representatives_demand_their_meeting(town, people):
-    body = group(town.gh, "GH:delegates", "delegates", "居民代表")
+    body = make_group(town.gh, "GH:delegates", "delegates", "居民代表")
     for representative in people[:6]:
-        serve(body, person=representative)
+        appoint_member(body, person=representative)
     with pytest.raises(Refusal, match="不是已登记的代表"):
-        start(town, people[6], "delegates")
+        start_demand(town, people[6], "delegates")
 
-    start(town, people[0], "delegates")
+    start_demand(town, people[0], "delegates")
 
-    assert missing() == {"representatives": 1}
+    assert get_missing_signatures() == {"representatives": 1}
 
 
 def test_owners_count_once_for_each_home_of_their_building(town, people):
-    number = start(town, people[0], "owners", area=town.three)
+    number = start_demand(town, people[0], "owners", area=town.three)
     demands.sign_meeting_demand(number=number, people=people[:4], **ACTING)
-    assert missing() == {"owners": 1}
+    assert get_missing_signatures() == {"owners": 1}
 
 
 def test_the_committee_cannot_stop_a_demand(town, people):
-    arguments = {"number": start(town, people[0]), "reason": "辱骂他人", "now": NOW}
+    arguments = {"number": start_demand(town, people[0]), "reason": "辱骂他人", "now": NOW}
     with pytest.raises(Http404):
         demands.stop_meeting_demand(by=town.secretary, **arguments)
-    demands.stop_meeting_demand(by=viewer("office", town.street), **arguments)
+    demands.stop_meeting_demand(by=make_viewer("office", town.street), **arguments)
 
     assert "加装电梯" not in Client().get(f"/demands/{arguments['number']}/").text
 
 
 def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
-    address = f"/demands/{start(town, people[0])}/"
-    worker = client("worker", town.gh)
+    address = f"/demands/{start_demand(town, people[0])}/"
+    worker = sign_in_with_role("worker", town.gh)
 
     assert worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"}).status_code == 422
-    assert missing()["adults"] == 2
+    assert get_missing_signatures()["adults"] == 2
     assert "新登记 1 人" in worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True).text
 
     public_page = Client().get(address).text
@@ -127,7 +127,7 @@ def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
 
 
 def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people):
-    number = start(town, people[0])
+    number = start_demand(town, people[0])
 
     assert personal_data.find_personal_data_store("governance").erase(people[0], town.secretary, NOW).gone == 1
 
@@ -139,22 +139,28 @@ def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people)
 
 
 def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):
-    number = start(town, people[0])
+    number = start_demand(town, people[0])
     assert Demand.objects.get().support == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 1, 11, 2)]
 
     demands.sign_meeting_demand(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
     demand = Demand.objects.get()
-    assert (missing(), demand.state, demand.due_on) == ({"adults": 1, "households": 0}, "reached", date(2026, 12, 26))
+    assert (get_missing_signatures(), demand.state, demand.due_on) == (
+        {"adults": 1, "households": 0},
+        "reached",
+        date(2026, 12, 26),
+    )
 
 
 def test_a_village_counts_adults_only(town):
-    villagers = [person(f"村民{index:02}", town.at(f"6-{101 + index // 6}", town.yx)) for index in range(11)]
+    villagers = [add_resident(f"村民{index:02}", town.at(f"6-{101 + index // 6}", town.yx)) for index in range(11)]
     demand = demands.start_meeting_demand(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
     assert (demand.support, demand.state) == ([DemandSupport("adults", 1, 11, 2)], "open")
 
 
-def test_a_signer_counts_until_the_day_she_leaves_and_without_a_door_for_no_household(town, people):
-    demands.sign_meeting_demand(number=start(town, people[20]), people=[person("没有门牌", town.gh)], **ACTING)
+def test_signer_counts_until_leaving_and_for_no_household_without_a_door(town, people):
+    demands.sign_meeting_demand(
+        number=start_demand(town, people[20]), people=[add_resident("没有门牌", town.gh)], **ACTING
+    )
     Person.objects.filter(pk=people[20].pk).update(left_on=date(2026, 12, 1))
     before, after = (
         list(queries.count_valid_demand_signatures(Demand.objects.get(), day))
@@ -166,18 +172,18 @@ def test_a_signer_counts_until_the_day_she_leaves_and_without_a_door_for_no_hous
 
 
 def test_a_third_of_the_representatives_demand_an_assembly(town, people):
-    body = group(town.gh, "GH:delegates", "delegates", "居民代表")
+    body = make_group(town.gh, "GH:delegates", "delegates", "居民代表")
     for representative in people[1:5]:
-        serve(body, person=representative)
-    demands.sign_meeting_demand(number=start(town, people[0]), people=[people[1]], **ACTING)
+        appoint_member(body, person=representative)
+    demands.sign_meeting_demand(number=start_demand(town, people[0]), people=[people[1]], **ACTING)
 
     assert Demand.objects.get().support[-1] == DemandSupport("representatives", 1, 4, 2)
 
 
 def test_one_person_has_started_three_open_demands_at_most(town, people):
-    def begin(topic, first):
+    def begin(topic, initiator):
         return demands.start_meeting_demand(
-            place=town.gh, body="assembly", topic=topic, person=first, **ACTING
+            place=town.gh, body="assembly", topic=topic, person=initiator, **ACTING
         ).thread.number
 
     demands.sign_meeting_demand(number=begin("别人发起的", people[1]), people=[people[0]], **ACTING)

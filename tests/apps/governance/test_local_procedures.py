@@ -15,87 +15,93 @@ from mulin.core.meetings.forms.procedures import ProcedureForm
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules import Share
 from mulin.core.refusals import Refusal
-from tests.core.street_setup import NOW, TODAY, client, later, viewer
+from tests.core.street_setup import NOW, TODAY, later, make_viewer, sign_in_with_role
 
 SOURCE = "省实施办法第 9 条"
 
 
-def differ(town, days=0, source=SOURCE, **figures):
+def override_for_community(town, days=0, source=SOURCE, **figures):
     arguments = {"code": "assembly", "place": town.gh, "by": town.secretary, "now": NOW}
     return override_procedure_locally(figures=figures, starts_on=TODAY + timedelta(days), source=source, **arguments)
 
 
-def street(town, days=0, **figures):
-    arguments = {"code": "assembly", "source": "街道办法", "by": viewer("office", town.street), "now": NOW}
+def set_for_sub_district(town, days=0, **figures):
+    arguments = {"code": "assembly", "source": "街道办法", "by": make_viewer("office", town.street), "now": NOW}
     return create_procedure_version(figures=figures, starts_on=TODAY + timedelta(days), **arguments)
 
 
-def held(town, days=0):
+def get_community_procedure(town, days=0):
     return get_procedure_in_force("assembly", TODAY + timedelta(days), town.gh.path)
 
 
-def test_her_figure_holds_in_her_community_from_its_day(town):
-    differ(town, 5, notice_days=15, quorum=Share(2, 3))
-    assert [held(town, days).notice_days for days in (4, 5)] == [10, 15]
-    assert (held(town, 5).quorum, held(town, 5).source("quorum")) == (Share(2, 3), SOURCE)
+def test_local_figure_applies_in_its_community_from_its_start_date(town):
+    override_for_community(town, 5, notice_days=15, quorum=Share(2, 3))
+    assert [get_community_procedure(town, days).notice_days for days in (4, 5)] == [10, 15]
+    assert (get_community_procedure(town, 5).quorum, get_community_procedure(town, 5).source("quorum")) == (
+        Share(2, 3),
+        SOURCE,
+    )
     assert get_procedure_in_force("assembly", TODAY + timedelta(5), town.street.path).notice_days == 10
 
 
-def test_she_changes_nothing_elsewhere(town):
+def test_local_override_is_refused_for_other_places_and_roles(town):
     arguments = {"code": "council", "figures": {"notice_days": 5}, "starts_on": TODAY, "source": SOURCE, "now": NOW}
-    for place, by in ((town.street, town.secretary), (town.street, viewer("office", town.street))):
+    for place, by in ((town.street, town.secretary), (town.street, make_viewer("office", town.street))):
         with pytest.raises(Http404):
             override_procedure_locally(place=place, by=by, **arguments)
     with pytest.raises(Http404):
-        override_procedure_locally(place=town.gh, by=viewer("worker", town.gh), **arguments)
+        override_procedure_locally(place=town.gh, by=make_viewer("worker", town.gh), **arguments)
 
 
 def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
     with pytest.raises(Refusal, match="第 26 条规定“提前 10 天张贴”"):
-        differ(town, notice_days=9)
+        override_for_community(town, notice_days=9)
 
     with pytest.raises(Refusal, match="委托参会"):
-        differ(town, proxies=1)
+        override_for_community(town, proxies=1)
 
-    differ(town, notice_days=12, summary_days=10)
-    street(town, 3, notice_days=14, posting_days=20)
+    override_for_community(town, notice_days=12, summary_days=10)
+    set_for_sub_district(town, 3, notice_days=14, posting_days=20)
 
-    assert [held(town, days).notice_days for days in (2, 3)] == [12, 14]
-    assert (held(town, 3).posting_days, held(town, 3).summary_days) == (20, 10)
+    assert [get_community_procedure(town, days).notice_days for days in (2, 3)] == [12, 14]
+    assert (get_community_procedure(town, 3).posting_days, get_community_procedure(town, 3).summary_days) == (20, 10)
 
     with pytest.raises(Refusal, match="街道办法"):
-        differ(town, 3, notice_days=13)
+        override_for_community(town, 3, notice_days=13)
 
 
 def test_each_figure_keeps_its_source_and_can_be_taken_back(town):
-    differ(town, summary_days=10)
-    differ(town, 1, source="居民公约", notice_days=12)
+    override_for_community(town, summary_days=10)
+    override_for_community(town, 1, source="居民公约", notice_days=12)
 
-    assert [held(town, 1).source(name) for name in ("summary_days", "notice_days")] == [SOURCE, "居民公约"]
+    assert [get_community_procedure(town, 1).source(name) for name in ("summary_days", "notice_days")] == [
+        SOURCE,
+        "居民公约",
+    ]
 
-    differ(town, 2, summary_days=7)
-    street(town, 3, summary_days=5)
-    assert (held(town, 3).summary_days, held(town, 3).notice_days) == (5, 12)
+    override_for_community(town, 2, summary_days=7)
+    set_for_sub_district(town, 3, summary_days=5)
+    assert (get_community_procedure(town, 3).summary_days, get_community_procedure(town, 3).notice_days) == (5, 12)
 
 
 @pytest.mark.parametrize("source", [" ", "\u200b", "?", "local", "law:residents:26"])
 def test_a_source_cannot_pass_for_the_law_or_be_left_out(town, source):
     with pytest.raises(Refusal, match="依据"):
-        differ(town, source=source, notice_days=12)
+        override_for_community(town, source=source, notice_days=12)
 
 
 def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
     arguments = {"by": town.secretary, "now": NOW}
     old_meeting = actions.create_meeting(procedure="assembly", title="旧会", place=town.gh, **arguments)
     actions.call_meeting(number=old_meeting.thread.number, starts_at=later(days=11), room="礼堂", **arguments)
-    form = ProcedureForm(procedure=held(town))
+    form = ProcedureForm(procedure=get_community_procedure(town))
     form_values = {field.name: field.value() for field in form} | {
         "notice_days": "１５",
         "starts_on": TODAY,
         "source": SOURCE,
     }
     with time_machine.travel(NOW):
-        desk = client("secretary", town.gh)
+        desk = sign_in_with_role("secretary", town.gh)
         address = f"/desk/procedures/assembly/{town.gh.code}/"
 
         assert address in desk.get("/procedures/assembly/").text

@@ -10,17 +10,17 @@ from mulin.apps.deliberation import actions as floor
 from mulin.apps.governance.actions import mandates
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import ACTING, Sitting
-from tests.core.street_setup import NOW, TODAY, client, later
+from tests.core.street_setup import NOW, TODAY, later, sign_in_with_role
 
 DAY = timedelta(days=1)
 
 
-def grant(place, **overrides):
+def record_mandate(place, **overrides):
     facts = {"subjects": ["everybody"], "record": "记录本第 3 页", "starts_on": TODAY, "ends_on": TODAY} | overrides
     return mandates.record_mandate(place=place, **facts, **ACTING)
 
 
-def discussed(sitting):
+def record_party_discussion(sitting):
     mandates.set_agenda_item_topic_category(
         order=1, subject="everybody", party_on=TODAY, party_record="支委会记录", **sitting.how
     )
@@ -28,17 +28,17 @@ def discussed(sitting):
 
 
 def test_a_mandate_has_to_cover_subject_place_and_day(town):
-    sitting = discussed(Sitting(town.gh, "delegates", "representative", 4).open())
-    grant(town.gh, subjects=["report"])
-    grant(town.yx)
-    grant(town.gh, starts_on=TODAY - DAY, ends_on=TODAY - DAY)
+    sitting = record_party_discussion(Sitting(town.gh, "delegates", "representative", 4).open())
+    record_mandate(town.gh, subjects=["report"])
+    record_mandate(town.yx)
+    record_mandate(town.gh, starts_on=TODAY - DAY, ends_on=TODAY - DAY)
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
 
-    grant(town.gh)
+    record_mandate(town.gh)
     own_resolution = sitting.resolve()
     with pytest.raises(Refusal, match="不是本地"):
-        grant(town.gh, record=f"见{own_resolution}号决议")
+        record_mandate(town.gh, record=f"见{own_resolution}号决议")
 
 
 def test_a_mandate_ends_with_its_resolution(town):
@@ -46,25 +46,25 @@ def test_a_mandate_ends_with_its_resolution(town):
     with pytest.raises(Refusal, match="党组织"):
         assembly.move()
 
-    resolution = discussed(assembly).resolve()
-    grant(town.gh, record=resolution)
-    sitting = discussed(Sitting(town.gh, "delegates", "representative", 4).open())
+    resolution = record_party_discussion(assembly).resolve()
+    record_mandate(town.gh, record=resolution)
+    sitting = record_party_discussion(Sitting(town.gh, "delegates", "representative", 4).open())
     floor.revoke_resolution(number=resolution, reason="数错了", **ACTING)
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
 
 
 @pytest.mark.parametrize(
-    "wrong", [{"subjects": ["charter"]}, {"ends_on": TODAY - DAY}, {"ends_on": TODAY.replace(year=2031) + DAY}]
+    "overrides", [{"subjects": ["charter"]}, {"ends_on": TODAY - DAY}, {"ends_on": TODAY.replace(year=2031) + DAY}]
 )
-def test_impossible_mandates_of_a_village_are_refused(town, wrong):
+def test_impossible_mandates_of_a_village_are_refused(town, overrides):
     with pytest.raises(Refusal):
-        grant(town.yx, **wrong)
+        record_mandate(town.yx, **overrides)
 
 
 def test_the_meetings_page_leads_to_what_is_missing(town):
     manage_url = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 2).number}/"
-    secretary = client("secretary", town.gh)
+    secretary = sign_in_with_role("secretary", town.gh)
     address = f"{manage_url}items/1/subject/"
 
     assert address in secretary.get(manage_url).text
@@ -75,17 +75,17 @@ def test_the_meetings_page_leads_to_what_is_missing(town):
 
 def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(town):
     with pytest.raises(Refusal, match="不能晚于今天"):
-        grant(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
+        record_mandate(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
 
     sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
     mandates.set_agenda_item_topic_category(
         order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how
     )
-    grant(town.gh)
+    record_mandate(town.gh)
     sitting.how["now"] = NOW
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
 
-    grant(town.gh, starts_on=TODAY - DAY)
+    record_mandate(town.gh, starts_on=TODAY - DAY)
 
     assert sitting.move().state == "closed"

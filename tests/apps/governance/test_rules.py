@@ -29,11 +29,11 @@ def test_the_last_day_of_a_period(day, months, last):
 
 
 @pytest.mark.parametrize(
-    ("held", "due"),
+    ("last_held", "due"),
     [(None, "2026-12-31"), ("2026-01-01", "2026-06-30"), ("2026-03-31", "2026-06-30"), ("2026-10-01", "2027-03-31")],
 )
-def test_a_quarterly_meeting_is_due_in_the_quarter_after_the_last(held, due):
-    assert rules.compute_next_meeting_deadline(held and iso(held), 3, iso("2026-11-24")) == iso(due)
+def test_a_quarterly_meeting_is_due_in_the_quarter_after_the_last(last_held, due):
+    assert rules.compute_next_meeting_deadline(last_held and iso(last_held), 3, iso("2026-11-24")) == iso(due)
 
 
 @pytest.mark.parametrize(

@@ -21,9 +21,9 @@ from mulin.core.meetings.queries.procedures import build_procedure_columns, get_
 from mulin.core.meetings.rules import ChannelCount, compute_headcount_at
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.refusals import Refusal
-from tests.apps.governance.meeting_setup import ACTING, Sitting, person
-from tests.core.street_setup import NOW, TODAY, client, later, viewer
-from tests.engines.typeset.pdf_text import text_of
+from tests.apps.governance.meeting_setup import ACTING, Sitting, add_resident
+from tests.core.street_setup import NOW, TODAY, later, make_viewer, sign_in_with_role
+from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
 def test_owners_need_the_majority_of_the_area_too(town):
@@ -45,7 +45,9 @@ def test_owners_need_the_majority_of_the_area_too(town):
 
     correction = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
     with time_machine.travel(later(minutes=5)):
-        client("secretary", town.gh).post(f"/desk/meetings/{sitting.number}/count/{motion.uuid}/", correction)
+        sign_in_with_role("secretary", town.gh).post(
+            f"/desk/meetings/{sitting.number}/count/{motion.uuid}/", correction
+        )
 
     motion.refresh_from_db()
     assert motion.state == "passed"
@@ -63,16 +65,13 @@ def test_the_result_of_a_talk_says_how_long_it_hangs(town):
     sitting = Sitting(town.gh, "talk", "resident", 1).open()
     sitting.close()
 
-    assert "张贴期限至少15天" in "".join(
-        text_of(Client().get(f"/meetings/{sitting.number}/paper/result.pdf").content).split()
-    )
+    pdf = Client().get(f"/meetings/{sitting.number}/paper/result.pdf").content
+    assert "张贴期限至少15天" in "".join(extract_pdf_text(pdf).split())
 
 
 def test_short_notice_needs_a_reason(town):
-    arguments = {
-        "number": actions.create_meeting(procedure="assembly", title="抢修", place=town.gh, **ACTING).thread.number,
-        **ACTING,
-    }
+    meeting = actions.create_meeting(procedure="assembly", title="抢修", place=town.gh, **ACTING)
+    arguments = {"number": meeting.thread.number, **ACTING}
     actions.add_agenda_item(title="抢修", **arguments)
     actions.call_meeting(starts_at=later(days=9), room="礼堂", **arguments)
     with pytest.raises(Refusal, match="通知期还差 1 天"):
@@ -84,7 +83,7 @@ def test_short_notice_needs_a_reason(town):
 
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
     sitting = Sitting(town.gh, "assembly", "resident", 1)
-    child = person("小孩", town.door, birth_year=2009)
+    child = add_resident("小孩", town.door, birth_year=2009)
     with pytest.raises(Refusal, match="未满 18"):
         actions.add_to_meeting_roll(
             lines=[actions.NewRollLine("resident", name="小孩")], **sitting.how | {"by": town.secretary}
@@ -98,12 +97,12 @@ def test_a_child_attends_an_assembly_only_as_a_guest(town):
 
 def test_a_list_shorter_than_the_register_is_pointed_out(town):
     manage_url = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/"
-    secretary = client("secretary", town.gh)
-    person("王甲", town.door)
+    secretary = sign_in_with_role("secretary", town.gh)
+    add_resident("王甲", town.door)
 
     assert "按居民档案应到" not in secretary.get(manage_url).text
 
-    person("王乙", town.door)
+    add_resident("王乙", town.door)
     assert "按居民档案应到 2" in secretary.get(manage_url).text
     assert "按居民档案应到 2" in secretary.get(f"{manage_url}room/").text
 
@@ -120,7 +119,7 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
         "code": "assembly",
         "starts_on": later(days=1).date(),
         "source": "省办法第 9 条",
-        "by": viewer("office", town.street),
+        "by": make_viewer("office", town.street),
         "now": NOW,
     }
     with pytest.raises(Refusal, match="不得放宽"):
@@ -144,20 +143,20 @@ def test_a_committee_member_is_offered_once_and_counts(town):
 
 
 @pytest.mark.parametrize(
-    ("days", "more", "state"),
+    ("days", "extra_fields", "state"),
     [(9, {}, "wanted"), (10, {}, "noticed"), (1, {"urgent": "围墙要倒"}, "noticed"), (9, {"posted": "on"}, "noticed")],
 )
-def test_an_assembly_called_too_late_is_not_announced(town, days, more, state):
+def test_an_assembly_called_too_late_is_not_announced(town, days, extra_fields, state):
     meeting = actions.create_meeting(procedure="assembly", title="年会", place=town.gh, **ACTING)
     form_values = {
         "way": "assembly",
         "title": "年会",
         "room": "礼堂",
         "starts_at": f"{TODAY + timedelta(days)} 19:00",
-        **more,
+        **extra_fields,
     }
     with time_machine.travel(NOW):
-        client("secretary", town.gh).post(f"/desk/meetings/{meeting.thread.number}/call/", form_values)
+        sign_in_with_role("secretary", town.gh).post(f"/desk/meetings/{meeting.thread.number}/call/", form_values)
 
     meeting.refresh_from_db()
 
@@ -165,7 +164,7 @@ def test_an_assembly_called_too_late_is_not_announced(town, days, more, state):
 
 
 def test_a_mistyped_local_figure_or_day_is_corrected_until_a_meeting_follows_it(town):
-    version_args = {"code": "assembly", "source": "省办法", "by": viewer("office", town.street), "now": NOW}
+    version_args = {"code": "assembly", "source": "省办法", "by": make_viewer("office", town.street), "now": NOW}
     create_procedure_version(figures={"notice_days": 51}, starts_on=TODAY + timedelta(3650), **version_args)
     create_procedure_version(figures={}, starts_on=TODAY, **version_args)
     create_procedure_version(figures={"notice_days": 15}, starts_on=TODAY, **version_args)

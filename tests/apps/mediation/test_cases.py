@@ -19,10 +19,15 @@ from mulin.core.records import checks
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.governance.meeting_setup import ACTING, herself, person
+from tests.apps.governance.meeting_setup import ACTING, add_resident, as_resident
 from tests.browsing import Page
-from tests.core.street_setup import NOW, TODAY, build, client, later
-from tests.pending_notifications import read_call_list, ring, ring_everybody, waiting_for
+from tests.core.street_setup import NOW, TODAY, build, later, sign_in_with_role
+from tests.pending_notifications import (
+    deliver_all_notifications,
+    deliver_pending_notifications,
+    list_pending_texts,
+    read_call_list,
+)
 from tests.staff_pages import read_filled_button, read_rows
 
 SIGNED = {"draft": 1, "parties": [1, 2], "mediator": True, "stamped": True, "on": TODAY}
@@ -37,11 +42,11 @@ def town(db):
 
 @pytest.fixture
 def wang(town):
-    return person("王桂芳", town.door, phone="00000001001")
+    return add_resident("王桂芳", town.door, phone="00000001001")
 
 
 @pytest.fixture
-def how(town, wang):
+def case_args(town, wang):
     acting = {"by": town.secretary, "now": NOW}
     case = actions.open_mediation_case(
         place=town.gh, first=wang, second="装修公司", text="楼上漏水", mediator="老和", **acting
@@ -49,134 +54,139 @@ def how(town, wang):
     return {"number": case.thread.number, **acting}
 
 
-def drafted(how, answer="private"):
+def draft_agreement(case_args, answer="private"):
     for party in (1, 2):
-        actions.record_party_consent(party=party, answer=answer, **how)
-    actions.record_mediation_session(on=TODAY, text="对方私下说的底线", **how)
-    actions.draft_mediation_agreement(text="重做防水", perform_by=DUE, **how)
+        actions.record_party_consent(party=party, answer=answer, **case_args)
+    actions.record_mediation_session(on=TODAY, text="对方私下说的底线", **case_args)
+    actions.draft_mediation_agreement(text="重做防水", perform_by=DUE, **case_args)
 
 
-def due(how):
-    return [task.due for task in records_tasks.list_open_tasks(how["by"], now=NOW, only="mediation.next")]
+def list_due_dates(case_args):
+    return [task.due for task in records_tasks.list_open_tasks(case_args["by"], now=NOW, only="mediation.next")]
 
 
-def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
-    drafted(how)
-    copies = paper.build_agreement_copies(queries.load_case_file(**how), TODAY)
+def test_the_file_closes_only_after_each_party_has_a_copy(case_args, wang):
+    draft_agreement(case_args)
+    copies = paper.build_agreement_copies(queries.load_case_file(**case_args), TODAY)
 
     assert [copy.standing for copy in copies] == [
         f"第 1 稿 · {name} 保存" for name in ("王桂芳", "装修公司", "调解委员会")
     ]
 
     for _press in range(2):
-        actions.record_agreement_signing(**SIGNED, key="once", **how)
+        actions.record_agreement_signing(**SIGNED, key="once", **case_args)
 
-    actions.record_agreement_delivery(parties=[1], **how)
-    assert due(how) == [TODAY]
+    actions.record_agreement_delivery(parties=[1], **case_args)
+    assert list_due_dates(case_args) == [TODAY]
 
-    actions.record_agreement_delivery(parties=[2], **how)
-    assert due(how) == [DUE]
+    actions.record_agreement_delivery(parties=[2], **case_args)
+    assert list_due_dates(case_args) == [DUE]
 
-    actions.record_agreement_follow_up(kept=True, text="修好了", **how)
-    assert not due(how)
+    actions.record_agreement_follow_up(kept=True, text="修好了", **case_args)
+    assert not list_due_dates(case_args)
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
-    assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).kept
-    assert queries.load_case_file(**how).get_latest_note("terms") == "重做防水"
+    assert personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW).kept
+    assert queries.load_case_file(**case_args).get_latest_note("terms") == "重做防水"
 
 
-def test_a_session_may_lie_366_days_back_and_no_more(how):
+def test_a_session_may_lie_366_days_back_and_no_more(case_args):
     for party in (1, 2):
-        actions.record_party_consent(party=party, answer="private", **how)
+        actions.record_party_consent(party=party, answer="private", **case_args)
     with pytest.raises(Refusal, match="至今天之间"):
-        actions.record_mediation_session(on=TODAY - timedelta(days=367), text="去年谈过", **how)
-    actions.record_mediation_session(on=TODAY - timedelta(days=366), text="去年谈过", **how)
+        actions.record_mediation_session(on=TODAY - timedelta(days=367), text="去年谈过", **case_args)
+    actions.record_mediation_session(on=TODAY - timedelta(days=366), text="去年谈过", **case_args)
 
-    assert queries.load_case_file(**how).get_latest_note("session") == "去年谈过"
+    assert queries.load_case_file(**case_args).get_latest_note("session") == "去年谈过"
 
 
-def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
-    drafted(how)
-    actions.draft_mediation_agreement(text="再赔三百元", perform_by=DUE, **how)
+def test_a_changed_agreement_or_mediator_needs_a_new_yes(case_args):
+    draft_agreement(case_args)
+    actions.draft_mediation_agreement(text="再赔三百元", perform_by=DUE, **case_args)
     with pytest.raises(Refusal, match="协议已修改"):
-        actions.record_agreement_signing(**SIGNED, **how)
+        actions.record_agreement_signing(**SIGNED, **case_args)
 
-    actions.change_mediator(mediator="老平", **how)
+    actions.change_mediator(mediator="老平", **case_args)
     with pytest.raises(Refusal, match="待各方同意"):
-        actions.record_agreement_signing(**SIGNED | {"draft": 2}, **how)
+        actions.record_agreement_signing(**SIGNED | {"draft": 2}, **case_args)
 
 
-def test_a_party_reads_and_answers_only_her_own_part(town, how, wang):
-    drafted(how)
-    as_party = how | {"by": herself(wang)}
+def test_party_reads_and_answers_only_their_own_part(town, case_args, wang):
+    draft_agreement(case_args)
+    as_party = case_args | {"by": as_resident(wang)}
 
     assert [note.kind for note in queries.load_case_file(**as_party).notes] == ["dispute", "terms"]
 
-    for outsider in (town.stranger, herself(person("邻居", town.door))):
+    for outsider in (town.stranger, as_resident(add_resident("邻居", town.door))):
         with pytest.raises(Http404):
-            queries.load_case_file(**how | {"by": outsider})
+            queries.load_case_file(**case_args | {"by": outsider})
 
     with pytest.raises(Http404):
         actions.record_party_consent(party=2, answer="no", **as_party)
 
     actions.record_party_consent(party=1, answer="no", **as_party)
     assert list(paper.list_printable_documents(queries.load_case_file(**as_party))) == ["ending"]
-    assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).gone == 1
-    assert not queries.load_case_file(**how).get_latest_note("dispute")
+    assert personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW).gone == 1
+    assert not queries.load_case_file(**case_args).get_latest_note("dispute")
 
 
-def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how, wang):
-    for recused_person in (wang, person("王家属", town.door)):
+def test_party_or_household_member_neither_mediates_nor_keeps_the_file(town, case_args, wang):
+    for recused_person in (wang, add_resident("王家属", town.door)):
         with pytest.raises(Refusal, match="不能担任调解员"):
-            actions.change_mediator(mediator=f"老和、{recused_person.name}", **how)
+            actions.change_mediator(mediator=f"老和、{recused_person.name}", **case_args)
         with pytest.raises(Http404):
-            actions.end_mediation(text="算了", **how | {"by": replace(town.worker, person=str(recused_person.uuid))})
+            actions.end_mediation(
+                text="算了", **case_args | {"by": replace(town.worker, person=str(recused_person.uuid))}
+            )
 
 
-def test_a_public_sitting_needs_and_follows_everybodys_yes(how):
-    actions.record_party_consent(party=1, answer="public", **how)
+def test_a_public_sitting_needs_and_follows_everybodys_yes(case_args):
+    actions.record_party_consent(party=1, answer="public", **case_args)
     with pytest.raises(Refusal, match="各方均同意公开"):
-        actions.open_public_mediation_meeting(**how)
+        actions.open_public_mediation_meeting(**case_args)
 
-    drafted(how, "public")
-    actions.open_public_mediation_meeting(**how)
+    draft_agreement(case_args, "public")
+    actions.open_public_mediation_meeting(**case_args)
     meetings.call_meeting(
         number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
     )
-    actions.record_party_consent(party=2, answer="private", **how)
+    actions.record_party_consent(party=2, answer="private", **case_args)
 
     assert Case.objects.get().meeting.state == "cancelled"
 
 
 def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of_the_sitting(town, wang):
-    def tasks():
+    def list_task_texts():
         return [task.text for task in records_tasks.list_open_tasks(town.secretary, now=NOW, only="mediation.gone")]
 
-    li = person("李建国", town.door, phone="00000001002")
+    li = add_resident("李建国", town.door, phone="00000001002")
     acting = {"by": town.secretary, "now": NOW}
     case = actions.open_mediation_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
     case_args = {"number": case.thread.number, **acting}
-    drafted(case_args, "public")
+    draft_agreement(case_args, "public")
     actions.open_public_mediation_meeting(**case_args)
     meetings.call_meeting(
         number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
     )
-    ring(wang, NOW)
-    assert tasks() == []
+    deliver_pending_notifications(wang, NOW)
+    assert list_task_texts() == []
 
     record_departure(person=li, died=True, **acting)
-    assert tasks() == [case_args["number"]]
-    (warning,) = ring(wang, NOW)
+    assert list_task_texts() == [case_args["number"]]
+    (warning,) = deliver_pending_notifications(wang, NOW)
     assert warning.endswith("的会议可能无法举行，出发前请先致电社区确认。")
 
     undo_departure(person=li, **acting)
-    assert (tasks(), ring(wang, NOW)) == ([], ["此前“会议可能无法举行”的通知有误，请以会议通知为准。"])
+    assert (list_task_texts(), deliver_pending_notifications(wang, NOW)) == (
+        [],
+        ["此前“会议可能无法举行”的通知有误，请以会议通知为准。"],
+    )
 
     record_departure(person=li, **acting)
-    assert tasks() == [case_args["number"]]
+    assert list_task_texts() == [case_args["number"]]
 
     actions.record_mediation_session(on=TODAY, text="电话里说还来", **case_args | {"now": later(hours=1)})
-    assert tasks() == []
+    assert list_task_texts() == []
 
 
 def test_a_mediation_meeting_leads_to_its_file(town, wang):
@@ -184,7 +194,7 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     with pytest.raises(Refusal, match="须各方同意"):
         meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
 
-    secretary = client("secretary", town.gh)
+    secretary = sign_in_with_role("secretary", town.gh)
     address = f"/desk/mediation/new/?meeting={number}"
 
     assert address in secretary.get(f"/desk/meetings/{number}/call/").text
@@ -204,17 +214,17 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
 
 
-def test_a_party_is_led_to_her_case_while_it_runs(town, how, wang):
-    assert [case.thread.number for case in queries.list_own_open_mediations(herself(wang))] == [how["number"]]
-    assert not queries.list_own_open_mediations(herself(person("王小明", town.door)))
+def test_a_party_is_led_to_her_case_while_it_runs(town, case_args, wang):
+    assert [case.thread.number for case in queries.list_own_open_mediations(as_resident(wang))] == [case_args["number"]]
+    assert not queries.list_own_open_mediations(as_resident(add_resident("王小明", town.door)))
 
-    actions.record_party_consent(party=1, answer="no", **how)
-    assert not queries.list_own_open_mediations(herself(wang))
+    actions.record_party_consent(party=1, answer="no", **case_args)
+    assert not queries.list_own_open_mediations(as_resident(wang))
 
 
-def test_a_worker_is_led_from_step_to_step(town, how):
-    secretary = client("secretary", town.gh)
-    url = f"/mediation/{how['number']}/"
+def test_a_worker_is_led_from_step_to_step(town, case_args):
+    secretary = sign_in_with_role("secretary", town.gh)
+    url = f"/mediation/{case_args['number']}/"
     today = timezone.localdate()
     steps = (
         ("登记答复", {"party": 1, "answer": "private"}),
@@ -236,33 +246,33 @@ def test_a_worker_is_led_from_step_to_step(town, how):
     assert final_page.index("修好了") < final_page.index("重做防水") < final_page.index("双方都到了")
 
 
-def test_a_new_deadline_keeps_a_colleagues_terms(town, how):
-    drafted(how)
-    secretary = client("secretary", town.gh)
-    url = f"/mediation/{how['number']}/?do=agreement_drafted"
+def test_a_new_deadline_keeps_a_colleagues_terms(town, case_args):
+    draft_agreement(case_args)
+    secretary = sign_in_with_role("secretary", town.gh)
+    url = f"/mediation/{case_args['number']}/?do=agreement_drafted"
     stale_form = Page(secretary, url)
     Page(secretary, url).submit(text="重做防水，另赔八百元")
 
     stale_form.submit(perform_by=str(DUE + timedelta(days=1)))
 
-    file = queries.load_case_file(how["number"], town.secretary, NOW)
+    file = queries.load_case_file(case_args["number"], town.secretary, NOW)
     assert file.get_latest_note(Note.Kind.TERMS) == "重做防水，另赔八百元"
     assert file.state.perform_by == DUE + timedelta(days=1)
 
 
-def test_the_list_finds_a_party_and_its_export_names_none(town, how):
-    secretary = client("secretary", town.gh)
+def test_the_list_finds_a_party_and_its_export_names_none(town, case_args):
+    secretary = sign_in_with_role("secretary", town.gh)
     assert [row[1] for row in read_rows(secretary.get("/mediation/?q=装修").text)] == ["待各方同意"]
     assert read_rows(secretary.get("/mediation/?show=closed").text) == []
 
     table = secretary.get("/mediation/?save=csv").content.decode()
-    assert (how["number"] in table, "王桂芳" in table) == (True, False)
+    assert (case_args["number"] in table, "王桂芳" in table) == (True, False)
 
 
-@pytest.mark.parametrize("typed", ["马兰 13800001234", "马兰（不在册）138 0000 1234"])
-def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town, wang, typed):
-    secretary = client("secretary", town.gh)
-    form = {"first": "王桂芳", "second": typed, "text": "漏水", "mediator": "老和", "place": town.gh.path}
+@pytest.mark.parametrize("typed_party", ["马兰 13800001234", "马兰（不在册）138 0000 1234"])
+def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town, wang, typed_party):
+    secretary = sign_in_with_role("secretary", town.gh)
+    form = {"first": "王桂芳", "second": typed_party, "text": "漏水", "mediator": "老和", "place": town.gh.path}
 
     assert "<small>来宾</small>" in secretary.post("/desk/mediation/new/", form, follow=True).text
 
@@ -270,7 +280,7 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     now = timezone.now()
     assert (str(party), party.person.guest) == ("马兰", True)
     assert "马兰" in secretary.get("/desk/told/").text
-    assert ring(party.person, now) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
+    assert deliver_pending_notifications(party.person, now) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
 
     arguments = {"number": party.case.thread.number, "by": town.secretary, "now": now}
     for order in (1, 2):
@@ -280,37 +290,37 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     arguments["number"] = Case.objects.get().meeting.thread.number
     for place in ("二楼", "三楼"):
         meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **arguments)
-        assert f"在{place}召开“协调会”" in ring(party.person, now)[-1]
+        assert f"在{place}召开“协调会”" in deliver_pending_notifications(party.person, now)[-1]
 
 
-def test_nobody_is_rung_with_a_step_that_is_over(how, wang):
-    actions.change_mediator(mediator="老平", **how)
+def test_notifications_of_finished_steps_are_withdrawn(case_args, wang):
+    actions.change_mediator(mediator="老平", **case_args)
 
-    assert waiting_for(wang, NOW) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
+    assert list_pending_texts(wang, NOW) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
 
-    actions.record_party_consent(party=1, answer="private", **how)
-    assert waiting_for(wang, NOW) == []
+    actions.record_party_consent(party=1, answer="private", **case_args)
+    assert list_pending_texts(wang, NOW) == []
 
-    actions.record_party_consent(party=2, answer="private", **how)
-    assert waiting_for(wang, NOW) == ["各方均已同意调解，调解员将与您约定时间。"]
+    actions.record_party_consent(party=2, answer="private", **case_args)
+    assert list_pending_texts(wang, NOW) == ["各方均已同意调解，调解员将与您约定时间。"]
 
-    actions.record_mediation_session(on=TODAY, text="谈过了", **how)
-    assert waiting_for(wang, NOW) == []
-
-
-def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(how, wang):
-    actions.record_party_consent(party=2, answer="no", **how)
-    assert [text[:6] for text in waiting_for(wang, NOW)] == ["调解已终止。"]
+    actions.record_mediation_session(on=TODAY, text="谈过了", **case_args)
+    assert list_pending_texts(wang, NOW) == []
 
 
-def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, how):
+def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(case_args, wang):
+    actions.record_party_consent(party=2, answer="no", **case_args)
+    assert [text[:6] for text in list_pending_texts(wang, NOW)] == ["调解已终止。"]
+
+
+def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, case_args):
     for order in (1, 2):
-        actions.record_party_consent(party=order, answer="public", **how)
+        actions.record_party_consent(party=order, answer="public", **case_args)
 
-    actions.open_public_mediation_meeting(**how)
-    meeting_args = how | {"number": Case.objects.get().meeting.thread.number}
+    actions.open_public_mediation_meeting(**case_args)
+    meeting_args = case_args | {"number": Case.objects.get().meeting.thread.number}
     for place in ("二楼", "三楼"):
-        ring_everybody(NOW)
+        deliver_all_notifications(NOW)
         meetings.call_meeting(starts_at=NOW + timedelta(days=9), room=place, **meeting_args)
         assert f"在{place}召开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
 
@@ -322,11 +332,11 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
 
 
 @pytest.mark.parametrize("ending", ["refused", "given up"])
-def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town, how, ending):
+def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town, case_args, ending):
     for _press in range(2):
         if ending == "refused":
-            actions.record_party_consent(party=1, answer="no", key="once", **how)
+            actions.record_party_consent(party=1, answer="no", key="once", **case_args)
         else:
-            actions.end_mediation(text="谈不拢", key="once", **how)
+            actions.end_mediation(text="谈不拢", key="once", **case_args)
 
     assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解已终止") == 1

@@ -27,7 +27,7 @@ from mulin.engines import reach
 from tests import street_map
 from tests.actions.permission_lines import Open
 from tests.actions.scenarios import Scene, who_may
-from tests.world import photo
+from tests.world import build_jpeg
 
 EDITOR = "map.edit"
 UNCHECKED = {
@@ -56,14 +56,14 @@ UNCHECKED = {
 def test_facilities(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     path = s.world.gh.path
-    details = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.at(600))
+    details = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.build_point(600))
     facility = do(facilities.add_facility, said=details)
     do(facilities.update_facility, facility=facility, said=replace(details, phone="000-1234"))
     do(positions.set_facility_position, facility=facility, point=None)
     do(positions.set_building_position, building=s.world.door.parent, point=(street_map.LON, street_map.LAT))
     do(errands.add_facility_errand, facility=facility, name="配药", papers="医保卡")
     do(errands.remove_facility_errand, errand=Errand.objects.get())
-    do(errands.add_facility_photo, facility=facility, data=photo(), caption="门口")
+    do(errands.add_facility_photo, facility=facility, data=build_jpeg(), caption="门口")
     do(errands.remove_facility_photo, picture=Picture.objects.get())
     do(error_reports.record_facility_error_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
@@ -71,13 +71,13 @@ def test_facilities(s: Scene) -> None:
     move_args = {"said": replace(details, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
     do(facilities.update_facility, facility=facility, **move_args, by=s.clerk)
 
-    market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.at(400))
+    market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.build_point(400))
     do(facilities.import_facilities, rows=[market], source="地图", place_path=path)
 
-    do(
-        home_services.end_home_service,
-        row=do(home_services.add_home_service, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"),
+    home_service = do(
+        home_services.add_home_service, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"
     )
+    do(home_services.end_home_service, row=home_service)
 
 
 @who_may(
@@ -93,7 +93,7 @@ def test_facilities(s: Scene) -> None:
 def test_ways_and_studies(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     place = s.world.gh
-    point = tuple(street_map.at(600).values())
+    point = tuple(street_map.build_point(600).values())
     corners = [
         {"id": corner_id, "lon7": street_map.LON + corner_id * 600 * street_map.METRE, "lat7": street_map.LAT}
         for corner_id in (1, 2)
@@ -101,13 +101,11 @@ def test_ways_and_studies(s: Scene) -> None:
     network = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
     do(path_network.save_walking_network, raw=network, source="走过一遍", credit="", place=place)
 
-    street_map.build(place)
-    do(
-        map_corrections.end_map_correction,
-        row=do(
-            map_corrections.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"
-        ),
+    street_map.build_street_map(place)
+    correction = do(
+        map_corrections.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"
     )
+    do(map_corrections.end_map_correction, row=correction)
 
     do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
     study = do(
@@ -131,7 +129,7 @@ def test_ways_and_studies(s: Scene) -> None:
 def test_map_files(s: Scene) -> None:
     do = partial(s.do, by=s.steward)
     place = s.world.street
-    street_map.survey()
+    street_map.add_walking_network()
     map_file = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
     do(map_files.reclip_map_file, row=map_file, where="东湖", radius_km=2)
     MapFile.objects.update(state=MapFile.READY, data=Survey.objects.get().data)  # skips parsing the file

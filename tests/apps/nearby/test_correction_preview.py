@@ -11,53 +11,53 @@ from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core.places.models import Kind, Place, WayEdit
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def worker() -> Client:
-    world = build()
-    street_map.build(world.gh)
+    world = build_world()
+    street_map.build_street_map(world.gh)
     cache.clear()
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def send(client: Client, kind: str, *spot: int, seen: str = "no", **extra_fields: str):
-    points = format_map_points([tuple(street_map.at(*spot).values())])
+def post_mark(client: Client, kind: str, *spot: int, seen: str = "no", **extra_fields: str):
+    points = format_map_points([tuple(street_map.build_point(*spot).values())])
     form_values = {"community": "GH", "source": "去看过", "points": points, "seen": seen, **extra_fields}
     return client.post(reverse("nearby:mark", args=[kind]), form_values)
 
 
-def changes(answer) -> dict[str, tuple[int, int]]:
-    return {old.need.code: (old.people, new.people) for old, new in answer.context["preview"].changes}
+def get_preview_changes(response) -> dict[str, tuple[int, int]]:
+    return {old.need.code: (old.people, new.people) for old, new in response.context["preview"].changes}
 
 
 def test_works_beyond_the_crossing_take_nothing_away(worker: Client) -> None:
-    response = send(worker, "closed", 2000)
+    response = post_mark(worker, "closed", 2000)
 
-    assert changes(response) == {}
+    assert get_preview_changes(response) == {}
     assert "桂花路将有 2408 米无法通行" in response.text
     assert not WayEdit.objects.exists()
-    assert send(worker, "closed", 2000, seen=response.context["seen"]).status_code == 302
+    assert post_mark(worker, "closed", 2000, seen=response.context["seen"]).status_code == 302
     assert WayEdit.objects.get().kind == "closed"
 
 
 def test_a_point_moved_after_the_preview_is_previewed_again(worker: Client) -> None:
-    preview_token = send(worker, "closed", 2000).context["seen"]
-    assert changes(send(worker, "closed", 600, 20, seen=preview_token)) == {"pharmacy": (0, 2)}
+    preview_token = post_mark(worker, "closed", 2000).context["seen"]
+    assert get_preview_changes(post_mark(worker, "closed", 600, 20, seen=preview_token)) == {"pharmacy": (0, 2)}
     assert not WayEdit.objects.exists()
 
 
 def test_a_gate_is_tried_while_shut_and_a_ramp_with_a_wheelchair(worker: Client) -> None:
-    assert changes(send(worker, "gate", 550)) == {}
-    assert changes(send(worker, "gate", 550, hours="每天 6点到18点")) == {"pharmacy": (0, 2)}
-    assert changes(send(worker, "ramp", 600, 20)) == {"pharmacy": (2, 0)}
+    assert get_preview_changes(post_mark(worker, "gate", 550)) == {}
+    assert get_preview_changes(post_mark(worker, "gate", 550, hours="每天 6点到18点")) == {"pharmacy": (0, 2)}
+    assert get_preview_changes(post_mark(worker, "ramp", 600, 20)) == {"pharmacy": (2, 0)}
 
 
 def test_a_mark_far_from_any_way_is_refused(worker: Client) -> None:
-    response = send(worker, "closed", 2000, 500)
+    response = post_mark(worker, "closed", 2000, 500)
     assert (response.status_code, "离道路太远" in response.text, "去看过" in response.text) == (422, True, True)
 
 
@@ -85,7 +85,7 @@ def test_enter_on_the_map_puts_no_point_into_its_corner(worker: Client) -> None:
 
 
 def test_a_raised_or_circled_digit_is_no_width_of_the_map(worker: Client) -> None:
-    query = {"at": format_map_points([tuple(street_map.at(0, 0).values())])}
+    query = {"at": format_map_points([tuple(street_map.build_point(0, 0).values())])}
     status_codes = [
         worker.get(reverse("nearby:map"), {**query, "half": half}).status_code for half in ("200", "²", "①")
     ]

@@ -11,73 +11,74 @@ from mulin.apps.nearby.models import Errand, HomeService, Report
 from mulin.core.places.models import Facility
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def worker() -> Client:
-    world = build()
-    street_map.build(world.gh)
+    world = build_world()
+    street_map.build_street_map(world.gh)
     cache.clear()
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def at(name: str, *url_args: object) -> str:
+def get_market_url(name: str, *url_args: object) -> str:
     return reverse(f"nearby:{name}", args=[Facility.objects.get(need="market").uuid, *url_args])
 
 
-def next_step(client: Client) -> str:
-    return client.get(at("keep")).context["action_menu"].primary.label
+def get_next_step(client: Client) -> str:
+    return client.get(get_market_url("keep")).context["action_menu"].primary.label
 
 
 def test_a_reported_mistake_is_the_next_step_until_it_is_checked(worker: Client) -> None:
-    assert next_step(worker) == "编辑设施"
+    assert get_next_step(worker) == "编辑设施"
 
-    Client().post(at("facility"), {"what": "hours", "words": "中午关着门", "key": "a"})
-    assert next_step(worker) == "核实报错"
+    Client().post(get_market_url("facility"), {"what": "hours", "words": "中午关着门", "key": "a"})
+    assert get_next_step(worker) == "核实报错"
 
     reported_facilities = worker.get(reverse("nearby:facilities"), {"view": "reported"}).context["page"]
     assert [facility.need for facility in reported_facilities] == ["market"]
-    assert worker.post(at("looked"), {"right": "0"}).status_code == 302
+    assert worker.post(get_market_url("looked"), {"right": "0"}).status_code == 302
     assert Report.objects.get().right is False
 
-    history = worker.get(at("keep")).context["history"]()
+    history = worker.get(get_market_url("keep")).context["history"]()
     assert [(event.title, event.text) for event in history[:2]] == [
         ("现场核实", "情况不属实"),
         ("居民报错", "开放时间有误"),
     ]
     assert [bool(event.who) for event in history[:2]] == [True, False], "staff are named, residents are not"
-    assert next_step(worker) == "编辑设施"
+    assert get_next_step(worker) == "编辑设施"
 
 
 def test_a_facility_closed_by_mistake_is_reopened(worker: Client) -> None:
-    assert worker.post(at("close")).status_code == 302
-    assert next_step(worker) == "恢复启用"
+    assert worker.post(get_market_url("close")).status_code == 302
+    assert get_next_step(worker) == "恢复启用"
 
-    worker.post(at("keep"), {"do": "reopen"})
+    worker.post(get_market_url("keep"), {"do": "reopen"})
     assert Facility.objects.get(need="market").ends_on is None
 
 
 def test_an_edit_over_a_colleagues_is_saved_at_the_second_press(worker: Client) -> None:
-    form = worker.get(at("keep"), {"do": "edit"}).context["form"]
+    form = worker.get(get_market_url("keep"), {"do": "edit"}).context["form"]
     form_values = {field.name: field.value() or "" for field in form}
 
-    assert worker.post(at("keep"), form_values | {"name": "早市"}).status_code == 302
+    assert worker.post(get_market_url("keep"), form_values | {"name": "早市"}).status_code == 302
 
-    stale_response = worker.post(at("keep"), form_values | {"name": "晚市"})
+    stale_response = worker.post(get_market_url("keep"), form_values | {"name": "晚市"})
     assert (stale_response.status_code, Facility.objects.get(need="market").name) == (422, "早市")
 
     worker.post(
-        at("keep"), form_values | {"name": "晚市", "based_on": stale_response.context["form"]["based_on"].value()}
+        get_market_url("keep"),
+        form_values | {"name": "晚市", "based_on": stale_response.context["form"]["based_on"].value()},
     )
     assert Facility.objects.get(need="market").name == "晚市"
 
 
 def test_opening_the_page_of_a_deletion_deletes_nothing(worker: Client) -> None:
-    worker.post(at("add_errand"), {"name": "办菜篮子卡", "key": "a"})
-    address = at("drop_errand", Errand.objects.get().uuid)
+    worker.post(get_market_url("add_errand"), {"name": "办菜篮子卡", "key": "a"})
+    address = get_market_url("drop_errand", Errand.objects.get().uuid)
 
     assert ("办菜篮子卡" in worker.get(address).text, Errand.objects.count()) == (True, 1)
     assert (worker.post(address).status_code, Errand.objects.count()) == (302, 0)

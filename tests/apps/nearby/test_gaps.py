@@ -17,18 +17,18 @@ from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.core.places import walking_network
 from mulin.core.places.walking_network import load_walking_map
 from tests import street_map
-from tests.world import NOON, build
+from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def known() -> WalkingTimes:
+def times() -> WalkingTimes:
     """Wheelchair times for building 3, with two residents; the pharmacy up the stairs is 125 m away in a straight
     line.
     """
     cache.clear()
-    street_map.build(build().gh)
+    street_map.build_street_map(build_world().gh)
     walking_map = load_walking_map(NOON)
 
     assert walking_map
@@ -36,43 +36,43 @@ def known() -> WalkingTimes:
     return walking_times.compute_walking_times(walking_map, "wheelchair")
 
 
-def test_everybody_is_counted_once(known: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(known.ground, NOON)
+def test_everybody_is_counted_once(times: WalkingTimes) -> None:
+    residents = population.count_residents_by_building(times.ground, NOON)
 
     assert residents.sum() == 2
 
     unserved = {
         lack.need.code: (lack.people, lack.total)
-        for lack in count_unserved_people_per_service(known, residents, ["BG/GH/"])
+        for lack in count_unserved_people_per_service(times, residents, ["BG/GH/"])
     }
     assert unserved["market"] == (0, 2)
     assert unserved["pharmacy"] == unserved["clinic"] == (2, 2)
-    assert {lack.total for lack in count_unserved_people_per_service(known, residents, ["BG/YX/"])} == {0}
+    assert {lack.total for lack in count_unserved_people_per_service(times, residents, ["BG/YX/"])} == {0}
 
 
-def test_a_way_round_the_stairs_would_help_both(known: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(known.ground, NOON)
-    (gap,) = find_service_gaps(known, residents, ["BG/GH/"], "pharmacy")
+def test_a_way_round_the_stairs_would_help_both(times: WalkingTimes) -> None:
+    residents = population.count_residents_by_building(times.ground, NOON)
+    (gap,) = find_service_gaps(times, residents, ["BG/GH/"], "pharmacy")
 
     assert (gap.part, gap.people, gap.old, gap.nearest, gap.straight_m) == ("BG/GH/", 2, 1, None, 125)
 
-    gate = wall_gates.simulate_new_wall_gate(known, residents, gap, "pharmacy")
+    gate = wall_gates.simulate_new_wall_gate(times, residents, gap, "pharmacy")
     assert gate
     assert (gate.people, gate.gains) == (2, 2)
 
-    (clinic_gap,) = find_service_gaps(known, residents, ["BG/GH/"], "clinic")
-    assert wall_gates.simulate_new_wall_gate(known, residents, clinic_gap, "clinic") is None
+    (clinic_gap,) = find_service_gaps(times, residents, ["BG/GH/"], "clinic")
+    assert wall_gates.simulate_new_wall_gate(times, residents, clinic_gap, "clinic") is None
 
 
-def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
+def test_simulated_gate_agrees_with_the_map_once_the_path_is_drawn(times: WalkingTimes) -> None:
     """The trial and the map with the path drawn on it agree."""
-    residents = population.count_residents_by_building(known.ground, NOON)
-    (gap,) = find_service_gaps(known, residents, ["BG/GH/"], "pharmacy")
-    gate = wall_gates.simulate_new_wall_gate(known, residents, gap, "pharmacy")
+    residents = population.count_residents_by_building(times.ground, NOON)
+    (gap,) = find_service_gaps(times, residents, ["BG/GH/"], "pharmacy")
+    gate = wall_gates.simulate_new_wall_gate(times, residents, gap, "pharmacy")
 
     assert gate
 
-    ends = [known.ground.doors.take([gate.building]), known.ground.places.take([gate.facility])]
+    ends = [times.ground.doors.take([gate.building]), times.ground.places.take([gate.facility])]
     course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
     walking_network.WayEdit.objects.create(
         kind="path", place_path="BG/GH/", points=str(course), source="试", starts_on=NOON.date(), set_at=NOON
@@ -86,11 +86,11 @@ def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
     assert 0 < updated_times.doors[0][updated_map.number["BG/GH/3/"], pharmacy_index] <= 600
 
 
-def test_needs_for_one_person_are_two_whole_numbers(known: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(known.ground, NOON).sum(axis=1)
-    served_counts = count_reachable_service_types(known)
+def test_coverage_is_kept_as_whole_numbers_of_needs_and_people(times: WalkingTimes) -> None:
+    residents = population.count_residents_by_building(times.ground, NOON).sum(axis=1)
+    served_counts = count_reachable_service_types(times)
     coverage = compute_walking_coverage(served_counts, residents)
 
     assert (coverage.needs, coverage.people, coverage.text) == (2, 2, "1.0")
-    assert compute_community_coverage(known, served_counts, residents, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
+    assert compute_community_coverage(times, served_counts, residents, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
     assert np.array_equal(served_counts[residents > 0], [1])

@@ -22,22 +22,27 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests import street_map
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 SHOP = FacilityDetails(
-    need="market", name="新菜店", place_path="BG/GH/", source="去看过", hours="每天 6点到18点", **street_map.at(490, -5)
+    need="market",
+    name="新菜店",
+    place_path="BG/GH/",
+    source="去看过",
+    hours="每天 6点到18点",
+    **street_map.build_point(490, -5),
 )
 
 
 @pytest.fixture
 def world() -> World:
-    new_world = build()
-    street_map.build(new_world.gh)
+    new_world = build_world()
+    street_map.build_street_map(new_world.gh)
     return new_world
 
 
-def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
+def get_walking_minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
     walking_map = load_walking_map(later(days=days))
 
     assert walking_map
@@ -50,23 +55,23 @@ def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
     )
 
 
-def told() -> list[str]:
+def list_register_texts() -> list[str]:
     return [
         entry_text.describe_map_or_facility_entry(entry)[0]
         for entry in load_thread_entries(Thread.objects.get(kind="circle"))
     ]
 
 
-def findings() -> list[str]:
+def list_findings() -> list[str]:
     return [outcome.what for outcome in own_checks._verify_facilities() if not isinstance(outcome, int)]
 
 
 def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
-    assert minutes("market") == 3
+    assert get_walking_minutes("market") == 3
 
     shop = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
     assert facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once") == shop
-    assert (shop.hours, minutes("market")) == ("Mo-Su 06:00-18:00", 1)
+    assert (shop.hours, get_walking_minutes("market")) == ("Mo-Su 06:00-18:00", 1)
 
     based_on = compute_facility_version(shop)
     facilities.update_facility(facility=shop, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
@@ -74,18 +79,18 @@ def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
         facilities.update_facility(facility=shop, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
 
     facilities.close_facility(facility=shop, by=world.worker, now=later(days=3))
-    assert (minutes("market", days=2), minutes("market", days=3)) == (1, 3)
-    assert told() == ["地图已新增设施：新菜店", "已更新小菜店的信息", "小菜店已停用"]
-    assert not findings()
+    assert (get_walking_minutes("market", days=2), get_walking_minutes("market", days=3)) == (1, 3)
+    assert list_register_texts() == ["地图已新增设施：新菜店", "已更新小菜店的信息", "小菜店已停用"]
+    assert not list_findings()
 
     Facility.objects.filter(pk=shop.pk).update(hours="Mo-Su 00:00-24:00")
-    assert findings() == ["设施信息与台账不一致"]
+    assert list_findings() == ["设施信息与台账不一致"]
 
 
-@pytest.mark.parametrize("wrong", [{"hours": "看心情"}, {"source": " "}, {"need": "nothing"}, {"name": ""}])
-def test_what_cannot_be_kept_is_refused_and_nothing_is_written(world: World, wrong: dict[str, str]) -> None:
+@pytest.mark.parametrize("overrides", [{"hours": "看心情"}, {"source": " "}, {"need": "nothing"}, {"name": ""}])
+def test_invalid_facility_is_refused_and_nothing_is_written(world: World, overrides: dict[str, str]) -> None:
     with pytest.raises(Refusal):
-        facilities.add_facility(said=replace(SHOP, **wrong), by=world.worker, now=NOON)
+        facilities.add_facility(said=replace(SHOP, **overrides), by=world.worker, now=NOON)
     assert not Thread.objects.filter(kind="circle").exists()
 
 
@@ -101,9 +106,9 @@ def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
 
 
 def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: World) -> None:
-    assert minutes("pharmacy", "wheelchair") is None
+    assert get_walking_minutes("pharmacy", "wheelchair") is None
 
-    stairs = street_map.at(600, 20)
+    stairs = street_map.build_point(600, 20)
     ramp = map_corrections.add_map_correction(
         kind="ramp",
         points=[(stairs["lon_e7"], stairs["lat_e7"])],
@@ -112,15 +117,18 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
         by=world.worker,
         now=NOON,
     )
-    assert minutes("pharmacy", "wheelchair") == 4
+    assert get_walking_minutes("pharmacy", "wheelchair") == 4
 
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
-    assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
-    assert told() == ["已新增路网标注：台阶旁有坡道", "已删除路网标注：台阶旁有坡道"]
+    assert (get_walking_minutes("pharmacy", "wheelchair"), get_walking_minutes("pharmacy", "wheelchair", days=1)) == (
+        4,
+        None,
+    )
+    assert list_register_texts() == ["已新增路网标注：台阶旁有坡道", "已删除路网标注：台阶旁有坡道"]
 
 
-def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:
+def test_error_report_is_checked_and_its_text_is_then_deleted(world: World) -> None:
     shop = Facility.objects.get(need="market")
     for _twice in range(2):
         error_reports.report_facility_error(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
@@ -134,7 +142,7 @@ def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> No
 
     error_reports.record_facility_error_check(facility=shop, right=False, by=world.worker, now=later(days=1))
     assert set(Report.objects.values_list("right", "words")) == {(False, "")}
-    assert told()[-1] == "已现场核实桂花菜场，情况不属实"
+    assert list_register_texts()[-1] == "已现场核实桂花菜场，情况不属实"
     assert "中午也关门" not in "".join(Entry.objects.values_list("payload", flat=True))
 
 
@@ -146,10 +154,10 @@ def test_errands_are_listed_with_their_papers(world: World) -> None:
     assert errand.to_bring == ["身份证", "医保卡"]
 
     errands.remove_facility_errand(errand=errand, by=world.worker, now=NOON)
-    assert told() == ["卫生服务站新增办事项目：配药", "卫生服务站不再办理：配药"]
+    assert list_register_texts() == ["卫生服务站新增办事项目：配药", "卫生服务站不再办理：配药"]
 
 
-def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: World) -> None:
+def test_home_service_is_found_and_erased_by_its_phone_number(world: World) -> None:
     home_service = home_services.add_home_service(
         place=Place.objects.get(path="BG/GH/"),
         name="王师傅",
@@ -168,7 +176,7 @@ def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: Worl
     assert "王师傅" not in "".join(Entry.objects.values_list("payload", flat=True))
 
 
-def test_a_year_ago_there_was_less(world: World) -> None:
+def test_map_of_an_earlier_day_lacks_a_later_facility(world: World) -> None:
     facilities.add_facility(said=SHOP, by=world.worker, now=NOON)
     earlier_map = load_walking_map(NOON, day=NOON.date() - timedelta(days=1))
 

@@ -26,7 +26,7 @@ from mulin.core.places.models import Place, Survey
 from mulin.core.records import checks
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 
@@ -51,7 +51,7 @@ PROVINCE = write_towns(("东湖", 120.0), ("西山", 121.0))
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    new_world = build()
+    new_world = build_world()
     Place.objects.update(lat_e7=None, lon_e7=None)
     walking_network.invalidate_walking_map()
     return new_world
@@ -62,12 +62,12 @@ def office(world: World) -> Client:
     return signed_in("office-1", "office", world.street)
 
 
-def work() -> None:
+def run_all_jobs() -> None:
     while run_next_job(timezone.now):
         pass
 
 
-def upload(client: Client, data: bytes, key: str = "a", **extra_fields: str) -> HttpResponse:
+def upload_map(client: Client, data: bytes, key: str = "a", **extra_fields: str) -> HttpResponse:
     form_values = {
         "do": "upload",
         "file": SimpleUploadedFile("map", data),
@@ -76,11 +76,11 @@ def upload(client: Client, data: bytes, key: str = "a", **extra_fields: str) -> 
         **extra_fields,
     }
     response = client.post(reverse("nearby:maps"), form_values)
-    work()
+    run_all_jobs()
     return response
 
 
-def address() -> str:
+def get_latest_map_url() -> str:
     return reverse("nearby:map_file", args=[MapFile.objects.latest("pk").uuid])
 
 
@@ -90,12 +90,15 @@ def list_roads() -> list[str]:
 
 
 def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Client) -> None:
-    assert "/jobs/" in upload(office, SMALL)["Location"]
-    assert ("东湖路" in office.get(address()).text, walking_network.load_walking_map(timezone.now())) == (True, None)
-    assert office.post(address(), {"do": "adopt", "seen": "0"}).status_code == 422, "not the preview she saw"
+    assert "/jobs/" in upload_map(office, SMALL)["Location"]
+    assert ("东湖路" in office.get(get_latest_map_url()).text, walking_network.load_walking_map(timezone.now())) == (
+        True,
+        None,
+    )
+    assert office.post(get_latest_map_url(), {"do": "adopt", "seen": "0"}).status_code == 422, "not the preview she saw"
 
     for _press in range(2):
-        assert office.post(address(), {"do": "adopt", "seen": "1"}).status_code == 302
+        assert office.post(get_latest_map_url(), {"do": "adopt", "seen": "1"}).status_code == 302
     assert walking_network.load_walking_map(timezone.now()).credit == "© OpenStreetMap contributors"
 
     revert_form = {"do": "take_back", "seen": Survey.objects.get().pk}
@@ -105,18 +108,18 @@ def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Clien
 
 
 def test_a_map_from_the_command_line_can_be_taken_back_and_adopted_again(office: Client) -> None:
-    street_map.survey()
+    street_map.add_walking_network()
     office.post(reverse("nearby:maps"), {"do": "take_back", "seen": Survey.objects.get().pk})
 
-    assert '<svg class="sketch"' in office.get(address()).text
+    assert '<svg class="sketch"' in office.get(get_latest_map_url()).text
 
-    office.post(address(), {"do": "adopt", "seen": "0"})
+    office.post(get_latest_map_url(), {"do": "adopt", "seen": "0"})
     assert list(Survey.objects.values_list("source", "ways")) == [("走过一遍", 3)]
 
 
 @pytest.mark.parametrize("pack", [gzip.compress, bz2.compress, lzma.compress, lambda data: b"\xef\xbb\xbf" + data])
 def test_packed_files_are_read(office: Client, pack: object) -> None:
-    upload(office, pack(SMALL))
+    upload_map(office, pack(SMALL))
     assert list_roads() == ["东湖路"]
 
 
@@ -128,18 +131,17 @@ def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path:
             writer.add(osm_object)
 
     content = (tmp_path / f"b.{ending}").read_bytes()
-    upload(office, content)
+    upload_map(office, content)
 
     assert list_roads() == ["东湖路"]
 
-    assert (
-        "未下载完成"
-        in office.get(upload(office, content[:-7] if "pbf" in ending else SMALL[:-9], "b")["Location"]).text
-    )
+    truncated = content[:-7] if "pbf" in ending else SMALL[:-9]
+    response = upload_map(office, truncated, "b")
+    assert "未下载完成" in office.get(response["Location"]).text
 
 
 @pytest.mark.parametrize(
-    ("data", "cause"),
+    ("content", "cause"),
     [
         (b"", "文件为空"),
         (b"<!DOCTYPE html><html>", "该文件是网页"),
@@ -152,8 +154,8 @@ def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path:
     ],
     ids=range(8),
 )
-def test_a_wrong_file_is_named_at_once(office: Client, data: bytes, cause: str) -> None:
-    response = upload(office, data)
+def test_a_wrong_file_is_named_at_once(office: Client, content: bytes, cause: str) -> None:
+    response = upload_map(office, content)
     assert (response.status_code, MapFile.objects.count()) == (422, 0)
     assert cause in response.context["form"].errors["file"][0]
 
@@ -163,45 +165,45 @@ def test_the_limit_is_200_megabytes(office: Client) -> None:
 
     assert office.post(url, {"radius_km": "3"}, CONTENT_LENGTH=str(2**30), follow=False)["Location"] == url
     assert "不能超过 200 MB" in str(list(office.get(url).context["messages"]))
-    assert upload(office, SMALL + b" " * 50 * 2**20).status_code == 302, "more than other forms take"
+    assert upload_map(office, SMALL + b" " * 50 * 2**20).status_code == 302, "more than other forms take"
 
     MapFile.objects.get()
-    assert office.post(address(), {"do": "delete"}).status_code == 302
+    assert office.post(get_latest_map_url(), {"do": "delete"}).status_code == 302
 
 
 def test_a_province_asks_where_the_street_is(office: Client) -> None:
-    upload(office, PROVINCE)
+    upload_map(office, PROVINCE)
 
-    assert "文件中的地名有：东湖镇、西山镇" in office.get(address()).text
+    assert "文件中的地名有：东湖镇、西山镇" in office.get(get_latest_map_url()).text
 
-    office.post(address(), {"do": "clip", "where": "西山", "radius_km": "3"})
-    work()
+    office.post(get_latest_map_url(), {"do": "clip", "where": "西山", "radius_km": "3"})
+    run_all_jobs()
     assert list_roads() == ["西山路"]
 
     clip_form = {"do": "clip", "where": "30.0，120.0", "radius_km": "3"}
-    assert office.post(address(), clip_form).status_code == 422, "whose coordinates?"
+    assert office.post(get_latest_map_url(), clip_form).status_code == 422, "whose coordinates?"
 
-    office.post(address(), clip_form | {"coordinates": "gcj02"})
-    work()
+    office.post(get_latest_map_url(), clip_form | {"coordinates": "gcj02"})
+    run_all_jobs()
     assert (list_roads(), MapFile.objects.get().where[:7]) == (["东湖路"], "119.995")
 
 
 def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: Client) -> None:
     Place.objects.filter(pk=world.street.pk).update(name="西山街道")
-    upload(office, PROVINCE)
+    upload_map(office, PROVINCE)
 
     assert list_roads() == ["西山路"]
 
-    street_map.house(world.gh, "3", 100)
-    upload(office, PROVINCE, "b")
+    street_map.add_building(world.gh, "3", 100)
+    upload_map(office, PROVINCE, "b")
     assert list_roads() == ["东湖路"]
 
-    upload(office, write_towns(("西山", 121.0)), "c")
-    assert "请检查下载的区域" in office.get(address()).text
+    upload_map(office, write_towns(("西山", 121.0)), "c")
+    assert "请检查下载的区域" in office.get(get_latest_map_url()).text
 
 
 def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None:
-    upload(office, SMALL)
+    upload_map(office, SMALL)
     name = MapFile.objects.get().stored_as
     now = storage.list_files(name)[0].modified
     staging.delete_expired_uploads(now=now + timedelta(hours=23))
@@ -209,5 +211,5 @@ def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None
     assert storage.read_file(name) == SMALL
 
     staging.delete_expired_uploads(now=now + timedelta(hours=25))
-    assert "请重新上传" in office.post(address(), {"do": "clip", "radius_km": "5"}).text
-    assert "东湖路" in office.get(address()).text
+    assert "请重新上传" in office.post(get_latest_map_url(), {"do": "clip", "radius_km": "5"}).text
+    assert "东湖路" in office.get(get_latest_map_url()).text

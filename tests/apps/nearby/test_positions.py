@@ -12,7 +12,7 @@ from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.records import checks
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 VIEW = {"at": "120.0000000,30.0000000", "half": "500", "points": ""}
@@ -20,47 +20,47 @@ VIEW = {"at": "120.0000000,30.0000000", "half": "500", "points": ""}
 
 @pytest.fixture
 def worker() -> Client:
-    world = build()
+    world = build_world()
     cache.clear()
-    street_map.survey()
+    street_map.add_walking_network()
     Place.objects.filter(kind=Kind.BUILDING).update(lat_e7=None, lon_e7=None)
     Facility.objects.create(need="library", name="书屋", place_path="BG/GH/", source="看过", starts_on="2020-01-01")
     walking_network.invalidate_walking_map()
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def address(row: Place | Facility) -> str:
+def get_placing_url(row: Place | Facility) -> str:
     return f"{reverse('nearby:place')}?row={row.uuid}"
 
 
-def test_one_after_another_by_pointing(worker: Client) -> None:
+def test_buildings_and_facilities_are_placed_one_after_another_by_pointing(worker: Client) -> None:
     home = Place.objects.get(path="BG/GH/3/")
     library = Facility.objects.get()
 
     assert worker.get(reverse("nearby:place")).context["row"] == home
-    assert worker.post(address(home), VIEW).status_code == 422, "nothing was pointed at"
+    assert worker.post(get_placing_url(home), VIEW).status_code == 422, "nothing was pointed at"
 
-    pin = worker.post(address(home), VIEW | {"spot560.x": "560", "spot560.y": "280"}).context["placing"].text
-    response = worker.post(address(home), VIEW | {"points": pin}, follow=True)
+    pin = worker.post(get_placing_url(home), VIEW | {"spot560.x": "560", "spot560.y": "280"}).context["placing"].text
+    response = worker.post(get_placing_url(home), VIEW | {"points": pin}, follow=True)
     home.refresh_from_db()
     assert (round(home.lon_e7, -3), home.lat_e7) == (1200052000, 300000000), "500 metres east"
     assert (response.context["row"], response.context["placing"].at, response.context["waiting"]) == (library, pin, 1)
 
-    worker.post(address(library), VIEW | {"points": pin})
+    worker.post(get_placing_url(library), VIEW | {"points": pin})
     assert Facility.objects.get().point == (home.lon_e7, home.lat_e7)
     assert "类步行十分钟可达" in Client().get(reverse("nearby:building", args=[home.uuid])).text
 
-    worker.post(address(library), VIEW | {"points": pin, "clear": "1"})
+    worker.post(get_placing_url(library), VIEW | {"points": pin, "clear": "1"})
     assert Facility.objects.get().point is None
     assert not list(checks.run_integrity_checks())
 
 
 def test_the_keyboard_moves_the_pin(worker: Client) -> None:
-    placing = worker.post(address(Facility.objects.get()), VIEW | {"move": "north"}).context["placing"]
+    placing = worker.post(get_placing_url(Facility.objects.get()), VIEW | {"move": "north"}).context["placing"]
     assert [(lon, round(lat, -3)) for lon, lat in placing.points] == [(1200000000, 300009000)], "100 metres north"
     assert Facility.objects.get().point is None, "nothing is stored before saving"
 
 
 def test_another_community_cannot_place_it(worker: Client) -> None:
     stranger = signed_in("yx-worker", "worker", Place.objects.get(path="BG/YX/"))
-    assert stranger.post(address(Facility.objects.get()), VIEW | {"points": "120.0,30.0"}).status_code == 404
+    assert stranger.post(get_placing_url(Facility.objects.get()), VIEW | {"points": "120.0,30.0"}).status_code == 404

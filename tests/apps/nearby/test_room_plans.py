@@ -22,11 +22,11 @@ from mulin.core.questions import Question
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import street_map
-from tests.apps.surveys.surveys import QUESTIONS, finished
+from tests.apps.surveys.surveys import QUESTIONS, publish_answered_survey
 from tests.browsers import signed_in
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
-HERE = street_map.at(2100)["lon_e7"], street_map.at(2100)["lat_e7"]
+CENTRE_POINT = street_map.build_point(2100)["lon_e7"], street_map.build_point(2100)["lat_e7"]
 WISHES = tuple((code, MAY) for code in ROOMS)
 
 
@@ -34,10 +34,10 @@ WISHES = tuple((code, MAY) for code in ROOMS)
 def world() -> World:
     """Two hundred old people and forty pupils beside the centre, as many again an hour away."""
     cache.clear()
-    new_world = build()
-    street_map.build(new_world.gh)
+    new_world = build_world()
+    street_map.build_street_map(new_world.gh)
     for number, east in (("21", 2100), ("22", 9000)):
-        home = street_map.house(new_world.gh, number, east)
+        home = street_map.add_building(new_world.gh, number, east)
         household = Household.objects.create(door=home)
         birth_years = [1950] * 200 + [2015] * 40
         Person.objects.bulk_create(
@@ -52,8 +52,8 @@ def world() -> World:
     return new_world
 
 
-def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
-    study = siting.request_community_centre_room_plan(asked=asked, place=world.gh, by=world.worker, now=NOON)
+def compute_room_plan(world: World, question: RoomPlanQuestion) -> Study:
+    study = siting.request_community_centre_room_plan(asked=question, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
 
     assert job
@@ -65,7 +65,7 @@ def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
 
 @pytest.mark.django_db
 def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> None:
-    study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
+    study = compute_room_plan(world, RoomPlanQuestion(5000, CENTRE_POINT, WISHES))
     answer = json.loads(study.answer)
 
     assert answer["comers"] >= 240
@@ -78,15 +78,16 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
 
     context = build_siting_study_context(study, NOON, everybody=True)
     assert len(context["walls"][0]["slots"]) == len(SLOTS)
-    assert [entry_text.describe_map_or_facility_entry(entry)[0] for entry in load_thread_entries(study.thread)][
-        1
-    ] == "中心功能测算完成，已证明为最优方案"
+    descriptions = [entry_text.describe_map_or_facility_entry(entry)[0] for entry in load_thread_entries(study.thread)]
+    assert descriptions[1] == "中心功能测算完成，已证明为最优方案"
 
 
 @pytest.mark.django_db
-def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
-    wishes = tuple((code, {"clinic": FIRST, "nursery": LEFT_OUT, "reading": WANTED}.get(code, MAY)) for code in ROOMS)
-    answer = json.loads(worked_out(world, RoomPlanQuestion(200, HERE, wishes)).answer)
+def test_small_centre_holds_the_most_wanted_rooms(world: World) -> None:
+    priorities = {"clinic": FIRST, "nursery": LEFT_OUT, "reading": WANTED}
+    wishes = tuple((code, priorities.get(code, MAY)) for code in ROOMS)
+    study = compute_room_plan(world, RoomPlanQuestion(200, CENTRE_POINT, wishes))
+    answer = json.loads(study.answer)
     open_rooms = {code for code, *_details in answer["open"]}
 
     assert "clinic" in open_rooms
@@ -95,20 +96,20 @@ def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
 
 
 @pytest.mark.django_db
-def test_what_does_not_fit_is_said_in_words(world: World) -> None:
+def test_impossible_room_plan_is_refused_with_a_reason(world: World) -> None:
     with pytest.raises(Refusal):
         siting.request_community_centre_room_plan(
-            asked=RoomPlanQuestion(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON
+            asked=RoomPlanQuestion(50, CENTRE_POINT, WISHES), place=world.gh, by=world.worker, now=NOON
         )
 
     with pytest.raises(Refusal):
         siting.request_community_centre_room_plan(
-            asked=RoomPlanQuestion(500, HERE, ()), place=world.gh, by=world.worker, now=NOON
+            asked=RoomPlanQuestion(500, CENTRE_POINT, ()), place=world.gh, by=world.worker, now=NOON
         )
 
     all_required = tuple((code, FIRST) for code in ROOMS)
     siting.request_community_centre_room_plan(
-        asked=RoomPlanQuestion(200, HERE, all_required), place=world.gh, by=world.worker, now=NOON
+        asked=RoomPlanQuestion(200, CENTRE_POINT, all_required), place=world.gh, by=world.worker, now=NOON
     )
     job = run_next_job(lambda: NOON)
 
@@ -118,8 +119,8 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
 
 
 @pytest.mark.django_db
-def test_the_night_looks_through_the_plan_again(world: World) -> None:
-    study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
+def test_nightly_check_verifies_the_stored_plan(world: World) -> None:
+    study = compute_room_plan(world, RoomPlanQuestion(5000, CENTRE_POINT, WISHES))
 
     assert is_stored_siting_study_verified(study)
     assert list(checks._verify_siting_studies()) == [1]
@@ -141,7 +142,7 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
         "source": "问卷 GH-2026-000001",
         "key": "k",
     }
-    point = f"{HERE[0] / 1e7:.7f},{HERE[1] / 1e7:.7f}"
+    point = f"{CENTRE_POINT[0] / 1e7:.7f},{CENTRE_POINT[1] / 1e7:.7f}"
     response = office.post(reverse("nearby:new_centre"), {**form_values, **wishes, "points": point})
 
     assert response.status_code == 302
@@ -163,7 +164,7 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
 def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     names = ("阅览室", "卫生站", "乒乓球室", "课堂")
     rooms = Question("", "budget", "哪几间？", names, costs=(500, 400, 200, 100), money=800, unit="m²", rule="ticks")
-    number = finished(world.street, world.clerk, 30, questions=(*QUESTIONS, rooms)).thread.number
+    number = publish_answered_survey(world.street, world.clerk, 30, questions=(*QUESTIONS, rooms)).thread.number
     office = signed_in("office-1", "office", world.street)
     address = reverse("nearby:new_centre")
     page = office.get(address, {"number": number.lower()})

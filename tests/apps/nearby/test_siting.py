@@ -34,7 +34,7 @@ from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 HOMES = {"21": (1300, 4), "22": (2100, 5), "23": (2900, 3)}  # metres along the lane, people
 
@@ -43,10 +43,10 @@ HOMES = {"21": (1300, 4), "22": (2100, 5), "23": (2900, 3)}  # metres along the 
 def world() -> World:
     """A canteen at 450 m, and people who live far along the lane."""
     cache.clear()
-    new_world = build()
-    street_map.build(new_world.gh)
+    new_world = build_world()
+    street_map.build_street_map(new_world.gh)
     for number, (east, people) in HOMES.items():
-        home = street_map.house(new_world.gh, number, east)
+        home = street_map.add_building(new_world.gh, number, east)
         household = Household.objects.create(door=home)
         for _resident in range(people):
             Person.objects.create(
@@ -58,9 +58,9 @@ def world() -> World:
     return new_world
 
 
-def worked_out(world: World, asked: SitingQuestion) -> Study:
+def compute_study(world: World, question: SitingQuestion) -> Study:
     """Request a study as the worker and run its job."""
-    study = siting.request_siting_study(asked=asked, place=world.gh, by=world.worker, now=NOON)
+    study = siting.request_siting_study(asked=question, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
 
     assert job
@@ -72,7 +72,7 @@ def worked_out(world: World, asked: SitingQuestion) -> Study:
 
 @pytest.mark.parametrize("aim", OBJECTIVES)
 @pytest.mark.parametrize("count", [1, 2])
-def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -> None:
+def test_plan_is_optimal_and_its_proof_is_valid(aim: str, count: int) -> None:
     rng = np.random.default_rng(count)
     for _trial in range(10):
         seconds = rng.integers(60, 1500, (14, 9))
@@ -90,7 +90,7 @@ def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -
         assert is_siting_proof_valid(proof, compute_proof_check_code(proof))
 
 
-def test_a_proof_of_something_else_does_not_hold() -> None:
+def test_proof_for_other_data_is_invalid() -> None:
     problem = SitingProblem(STEPS, 1, np.array([[100, 300], [400, 100]]), np.array([1, 5]))
     proof = pack_siting_proof(problem, problem.solve())
 
@@ -105,7 +105,7 @@ def test_a_proof_of_something_else_does_not_hold() -> None:
 @pytest.mark.django_db
 @pytest.mark.parametrize(("aim", "best"), [(STEPS, "22"), (WITHIN, "22"), (FAR, "22")])
 def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World, aim: str, best: str) -> None:
-    study = worked_out(world, SitingQuestion("canteen", aim=aim, who="old"))
+    study = compute_study(world, SitingQuestion("canteen", aim=aim, who="old"))
 
     assert f'"near":"BG/GH/{best}/"' in study.answer
     assert '"proven":true' in study.answer
@@ -116,22 +116,22 @@ def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World,
 
 
 @pytest.mark.django_db
-def test_what_must_not_be_is_not_and_what_must_be_is(world: World) -> None:
-    excluding_study = worked_out(world, SitingQuestion("canteen", never=("BG/GH/22/",)))
+def test_excluded_required_and_only_sites_are_respected(world: World) -> None:
+    excluding_study = compute_study(world, SitingQuestion("canteen", never=("BG/GH/22/",)))
 
     assert '"key":"BG/GH/22/"' not in excluding_study.answer
 
-    requiring_study = worked_out(world, SitingQuestion("canteen", 2, must=("BG/GH/23/",)))
+    requiring_study = compute_study(world, SitingQuestion("canteen", 2, must=("BG/GH/23/",)))
     assert '"key":"BG/GH/23/"' in requiring_study.answer
 
-    spot = street_map.at(2500)
-    restricted_study = worked_out(world, SitingQuestion("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",)))
+    spot = street_map.build_point(2500)
+    restricted_study = compute_study(world, SitingQuestion("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",)))
     assert '"choices":1' in restricted_study.answer
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize(
-    "wrong",
+    "invalid_question",
     [
         SitingQuestion("nothing"),
         SitingQuestion("canteen", 0),
@@ -140,14 +140,14 @@ def test_what_must_not_be_is_not_and_what_must_be_is(world: World) -> None:
         SitingQuestion("canteen", 2, only=("1,1",)),
     ],
 )
-def test_what_cannot_be_asked_is_refused_at_once(world: World, wrong: SitingQuestion) -> None:
+def test_invalid_question_is_refused_at_once(world: World, invalid_question: SitingQuestion) -> None:
     with pytest.raises(Refusal):
-        siting.request_siting_study(asked=wrong, place=world.gh, by=world.worker, now=NOON)
+        siting.request_siting_study(asked=invalid_question, place=world.gh, by=world.worker, now=NOON)
     assert not Study.objects.exists()
 
 
 @pytest.mark.django_db
-def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None:
+def test_unreachable_point_fails_the_job_with_a_message(world: World) -> None:
     siting.request_siting_study(
         asked=SitingQuestion("canteen", only=("1300000000,300000000",)), place=world.gh, by=world.worker, now=NOON
     )
@@ -159,8 +159,8 @@ def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None
 
 
 @pytest.mark.django_db
-def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None:
-    study = worked_out(world, SitingQuestion("canteen", who="old"))
+def test_residents_see_a_study_once_it_is_published(world: World, client: Client) -> None:
+    study = compute_study(world, SitingQuestion("canteen", who="old"))
     number = study.thread.number
     url = reverse("nearby:dossier", args=[number])
 
@@ -181,14 +181,14 @@ def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None
 
 
 @pytest.mark.django_db
-def test_of_a_handful_of_people_nothing_is_shown(world: World) -> None:
-    study = worked_out(world, SitingQuestion("canteen", who="age2"))
+def test_study_about_very_few_people_cannot_be_published(world: World) -> None:
+    study = compute_study(world, SitingQuestion("canteen", who="age2"))
     with pytest.raises(Refusal):
         siting.publish_siting_study(number=study.thread.number, by=world.clerk, now=NOON)
 
 
 @pytest.mark.django_db
-def test_the_same_press_asks_once_and_the_night_finds_a_changed_proof(world: World) -> None:
+def test_repeated_request_makes_one_study_and_verify_finds_a_changed_proof(world: World) -> None:
     question = SitingQuestion("canteen")
     study, repeated_study = (
         siting.request_siting_study(asked=question, place=world.gh, by=world.worker, now=NOON, key="k")
@@ -208,8 +208,8 @@ def test_the_same_press_asks_once_and_the_night_finds_a_changed_proof(world: Wor
 
 
 @pytest.mark.django_db
-def test_a_meeting_takes_it_up_by_its_number(world: World) -> None:
-    study = worked_out(world, SitingQuestion("canteen"))
+def test_published_study_can_be_put_on_a_meetings_agenda(world: World) -> None:
+    study = compute_study(world, SitingQuestion("canteen"))
     number = study.thread.number
     client = signed_in("office-1", "office", world.street)
     meeting = create_meeting(title="食堂放哪里", kind="council", place=world.gh, by=world.clerk, now=NOON)
@@ -230,10 +230,10 @@ def test_a_meeting_takes_it_up_by_its_number(world: World) -> None:
 
 
 @pytest.mark.django_db
-def test_what_moves_away_is_not_counted_on(world: World) -> None:
+def test_facility_that_moves_away_is_not_counted(world: World) -> None:
     canteen = Facility.objects.get(need="canteen")
     with_canteen, without_canteen = (
-        json.loads(worked_out(world, SitingQuestion("canteen", who="old", gone=closed_facilities)).answer)
+        json.loads(compute_study(world, SitingQuestion("canteen", who="old", gone=closed_facilities)).answer)
         for closed_facilities in ((), (str(canteen.uuid),))
     )
 
@@ -243,15 +243,15 @@ def test_what_moves_away_is_not_counted_on(world: World) -> None:
 
 
 @pytest.mark.django_db
-def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: World) -> None:
-    study = worked_out(world, SitingQuestion("canteen", who="old"))
+def test_manually_moved_site_matches_a_study_of_that_site(world: World) -> None:
+    study = compute_study(world, SitingQuestion("canteen", who="old"))
     walking_map = walking_network.load_walking_map(NOON)
 
     assert walking_map
 
-    position = street_map.at(1300)
+    position = street_map.build_point(1300)
     spot = position["lon_e7"], position["lat_e7"]
-    fixed_site_study = worked_out(world, SitingQuestion("canteen", who="old", only=(f"{spot[0]},{spot[1]}",)))
+    fixed_site_study = compute_study(world, SitingQuestion("canteen", who="old", only=(f"{spot[0]},{spot[1]}",)))
     assert evaluate_moved_site(walking_map, study, 0, spot, NOON) == json.loads(fixed_site_study.answer)["after"]
     assert evaluate_moved_site(walking_map, study, 0, (1300000000, 300000000), NOON) is None
 
@@ -261,7 +261,7 @@ def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: Worl
 
 @pytest.mark.django_db
 def test_the_map_is_a_button_that_moves_a_site(world: World) -> None:
-    study = worked_out(world, SitingQuestion("canteen", who="old"))
+    study = compute_study(world, SitingQuestion("canteen", who="old"))
     client = signed_in("office-1", "office", world.street)
     url = reverse("nearby:study_try", args=[study.thread.number, 1])
 

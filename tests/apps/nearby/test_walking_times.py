@@ -14,63 +14,63 @@ from mulin.core.places.models import Place
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from tests import street_map
 from tests.queries import no_query_per_row
-from tests.world import NOON, build
+from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def home() -> Place:
-    return street_map.build(build().gh)
+    return street_map.build_street_map(build_world().gh)
 
 
-def here() -> WalkingMap:
+def get_walking_map() -> WalkingMap:
     walking_map = load_walking_map(NOON)
     assert walking_map
     return walking_map
 
 
-def minutes(pace: str, **options: object) -> dict[str, int]:
+def get_minutes_by_need(pace: str, **options: object) -> dict[str, int]:
     """Return the walking minutes to each need that can be reached, by its code."""
-    times = walking_times.compute_walking_times(here(), pace, **options)  # type: ignore[arg-type]
-    nearest_facilities = walking_times.list_nearest_facilities(times, here().number["BG/GH/3/"])
+    times = walking_times.compute_walking_times(get_walking_map(), pace, **options)  # type: ignore[arg-type]
+    nearest_facilities = walking_times.list_nearest_facilities(times, get_walking_map().number["BG/GH/3/"])
     return {nearest.need.code: nearest.minutes for nearest in nearest_facilities if nearest.facility}
 
 
-def test_minutes_are_those_of_the_one_who_walks(home: Place) -> None:
-    assert home.path in here().number
+def test_minutes_depend_on_the_pace(home: Place) -> None:
+    assert home.path in get_walking_map().number
     # to the market: 100 m along the street and 10 m at either end, at 0.8 and at 1.3 m/s
-    assert minutes("old") == {"market": 3, "pharmacy": 5, "clinic": 22, "canteen": 2}
-    assert minutes("adult") == {"market": 2, "pharmacy": 3, "clinic": 14, "canteen": 1}
+    assert get_minutes_by_need("old") == {"market": 3, "pharmacy": 5, "clinic": 22, "canteen": 2}
+    assert get_minutes_by_need("adult") == {"market": 2, "pharmacy": 3, "clinic": 14, "canteen": 1}
     # stairs to the pharmacy, a step before the canteen's door
-    assert minutes("wheelchair") == {"market": 3, "clinic": 19}
+    assert get_minutes_by_need("wheelchair") == {"market": 3, "clinic": 19}
 
 
 def test_only_what_is_open_counts_when_asked(home: Place) -> None:
     assert home
-    assert set(minutes("old", at=NOON)) == {"market", "pharmacy"}  # nobody knows the hours of the others
-    assert set(minutes("old", at=NOON + timedelta(hours=7))) == {"pharmacy"}
-    assert not minutes("old", at=NOON + timedelta(hours=12))
+    assert set(get_minutes_by_need("old", at=NOON)) == {"market", "pharmacy"}  # nobody knows the hours of the others
+    assert set(get_minutes_by_need("old", at=NOON + timedelta(hours=7))) == {"pharmacy"}
+    assert not get_minutes_by_need("old", at=NOON + timedelta(hours=12))
 
 
-def test_the_way_is_told_as_a_neighbour_would(home: Place) -> None:
-    number = here().number[home.path]
+def test_route_is_described_step_by_step_with_its_obstacle(home: Place) -> None:
+    number = get_walking_map().number[home.path]
     way = walking_times.find_route_to_nearest_facility(
-        walking_times.compute_walking_times(here(), "old"), number, "pharmacy"
+        walking_times.compute_walking_times(get_walking_map(), "old"), number, "pharmacy"
     )
 
     assert way
     assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
 
     wheelchair_way = walking_times.find_route_to_nearest_facility(
-        walking_times.compute_walking_times(here(), "wheelchair"), number, "pharmacy"
+        walking_times.compute_walking_times(get_walking_map(), "wheelchair"), number, "pharmacy"
     )
     assert wheelchair_way
     assert wheelchair_way.facility is None
     assert "有台阶，没有坡道" in wheelchair_way.route.sentence
 
 
-def test_the_page_says_it_with_few_questions(client: Client, home: Place) -> None:
+def test_building_page_sends_no_query_per_row(client: Client, home: Place) -> None:
     address = reverse("nearby:building", args=[home.uuid])
     client.get(address)
     with no_query_per_row():

@@ -17,7 +17,7 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks
 from tests import street_map
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 READING_ROOM = {"need": "library", "name": "桂花书屋", "community": "GH", "source": "看过", "key": "a"}
@@ -27,7 +27,7 @@ READING_ROOM = {"need": "library", "name": "桂花书屋", "community": "GH", "s
 def world() -> World:
     cache.clear()
     walking_network.invalidate_walking_map()
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -35,16 +35,16 @@ def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def add(client: Client, **overrides: str) -> Facility:
+def post_facility(client: Client, **overrides: str) -> Facility:
     assert client.post(reverse("nearby:new"), READING_ROOM | overrides).status_code == 302
     return Facility.objects.latest("pk")
 
 
-def house(name: str, *url_args: str) -> str:
+def get_building_url(name: str, *url_args: str) -> str:
     return reverse(f"nearby:{name}", args=[Place.objects.get(path="BG/GH/3/").uuid, *url_args])
 
 
-def crawl(client: Client, *starts: str) -> dict[str, int]:
+def crawl_links(client: Client, *starts: str) -> dict[str, int]:
     """Follow every link within the app; return the status of each address."""
     statuses = dict[str, int]()
     pending_urls = list(starts)
@@ -62,21 +62,25 @@ def crawl(client: Client, *starts: str) -> dict[str, int]:
 def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) -> None:  # noqa: FBT001
     office = signed_in("office-1", "office", world.street)
     if mapped:
-        street_map.survey()
+        street_map.add_walking_network()
         walking_network.invalidate_walking_map()
 
-    facility = add(office, hours="每天 9:00-17:00")
+    facility = post_facility(office, hours="每天 9:00-17:00")
     starts = [reverse("nearby:overview"), reverse("nearby:standing"), reverse("nearby:gaps", args=["market"])]
-    starts += [reverse("nearby:gap", args=["market", world.gh.uuid]), house("building"), house("way", "market")]
-    statuses = crawl(office, *starts, reverse("nearby:where") + "?community=GH")
+    starts += [
+        reverse("nearby:gap", args=["market", world.gh.uuid]),
+        get_building_url("building"),
+        get_building_url("way", "market"),
+    ]
+    statuses = crawl_links(office, *starts, reverse("nearby:where") + "?community=GH")
 
-    assert {reverse("nearby:keep", args=[facility.uuid]) + "?do=edit", house("sheet_pdf")} <= set(statuses)
+    assert {reverse("nearby:keep", args=[facility.uuid]) + "?do=edit", get_building_url("sheet_pdf")} <= set(statuses)
     assert {url: status for url, status in statuses.items() if status != 200} == {}
     assert not [url for url in starts if re.search("均可步行到达|持平|0 人步行", office.get(url, follow=True).text)]
 
 
 def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
-    facility = add(worker)
+    facility = post_facility(worker)
     record_url = reverse("nearby:keep", args=[facility.uuid])
     form_values = {field.name: field.value() or "" for field in worker.get(record_url, {"do": "edit"}).context["form"]}
 
@@ -85,14 +89,14 @@ def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
     facility.refresh_from_db()
     assert (facility.point, facility.hours) == (None, "Mo-Su 09:00-17:00")
 
-    for url in (reverse("nearby:where") + "?community=GH", house("building"), house("sheet")):
+    for url in (reverse("nearby:where") + "?community=GH", get_building_url("building"), get_building_url("sheet")):
         page = Client().get(url).text
         assert ("桂花书屋" in page, "地图尚未导入" in page, "分钟" in page) == (True, True, False)
     assert not list(checks.run_integrity_checks())
 
 
 def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
-    facility = add(worker, points="120.01,30.02")
+    facility = post_facility(worker, points="120.01,30.02")
     record_url = reverse("nearby:keep", args=[facility.uuid])
     form_values = {field.name: field.value() or "" for field in worker.get(record_url, {"do": "edit"}).context["form"]}
 
@@ -101,30 +105,30 @@ def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
 
 
 def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Client) -> None:
-    street_map.build(world.gh)
+    street_map.build_street_map(world.gh)
 
-    assert Client().get(house("sheet")).text.count("附近暂无") == 6
+    assert Client().get(get_building_url("sheet")).text.count("附近暂无") == 6
 
-    add(worker, need="school", name="桂花小学")
-    sheet = Client().get(house("sheet")).text
+    post_facility(worker, need="school", name="桂花小学")
+    sheet = Client().get(get_building_url("sheet")).text
     assert (sheet.count("附近暂无"), "桂花小学" in sheet, sheet.count("暂无数据")) == (5, True, 1)
-    assert "至少有 3 类" in Client().get(house("building")).text
-    assert Client().get(house("way", "school"))["Location"] == house("building")
+    assert "至少有 3 类" in Client().get(get_building_url("building")).text
+    assert Client().get(get_building_url("way", "school"))["Location"] == get_building_url("building")
     assert "有 1 处设施尚未定位" in worker.get(reverse("nearby:gaps", args=["school"])).text
 
 
 def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> None:
-    street_map.build(world.gh)
+    street_map.build_street_map(world.gh)
     home = Place.objects.get(path="BG/GH/3/")
     now = timezone.now()
 
-    assert "类步行十分钟可达" in Client().get(house("building")).text
+    assert "类步行十分钟可达" in Client().get(get_building_url("building")).text
 
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
-    assert "本楼栋尚未在地图上标注" in Client().get(house("building")).text
+    assert "本楼栋尚未在地图上标注" in Client().get(get_building_url("building")).text
 
-    set_place_location(place=home, **street_map.at(500, 3000), by=SYSTEM, now=now)
-    page = Client().get(house("building")).text
+    set_place_location(place=home, **street_map.build_point(500, 3000), by=SYSTEM, now=now)
+    page = Client().get(get_building_url("building")).text
     assert ("尚未录入地图" in page, "范围内暂无设施" in page) == (True, False)
 
 

@@ -33,7 +33,7 @@ from mulin.engines.identity import MOTIFS
 from tests import street_map
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
-from tests.world import photo
+from tests.world import build_jpeg
 
 WRITER = "press.write"
 PUBLISHER = "press.publish"
@@ -69,7 +69,7 @@ def test_articles(s: Scene) -> None:
     s.party("author", s.worker)
     article_uuid = do(articles.create_article, said=STORY, place=s.world.gh).uuid
     do(articles.update_article_draft, uuid=article_uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
-    picture = do(photos.add_article_photo, uuid=article_uuid, data=photo(), taken=photo_details)
+    picture = do(photos.add_article_photo, uuid=article_uuid, data=build_jpeg(), taken=photo_details)
     do(photos.update_photo_details, photo=picture, alt="三幢的新灯", credit="小周", focus=(50, 50))
     do(article_review.submit_article_for_review, uuid=article_uuid)
     do(article_review.return_article_to_writer, uuid=article_uuid, note="再看看")
@@ -77,7 +77,7 @@ def test_articles(s: Scene) -> None:
     do(article_review.approve_article, uuid=article_uuid, by=s.secretary)
 
     once_published = partial(do, allowed="press.write and press.publish", by=s.secretary)
-    once_published(photos.add_article_photo, uuid=article_uuid, data=photo("red"), taken=photo_details)
+    once_published(photos.add_article_photo, uuid=article_uuid, data=build_jpeg("red"), taken=photo_details)
     once_published(photos.update_photo_details, photo=picture, alt="新灯", credit="小周", focus=(50, 50))
     do(photos.remove_article_photo, photo=picture)
     version = Article.objects.get().version
@@ -116,10 +116,10 @@ def test_praise(s: Scene) -> None:
     do(praise.decline_praise_article, uuid=article_uuid)
 
 
-def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
+def fake_layout(s: Scene, issue: Issue, permit: Permit) -> None:
     """Put the issue in the state that its layout job leaves, without typesetting: one piece with a photo."""
     thread = intake.record_voice(words="灯坏了", channel="counter", place=s.world.gh, **s.system).voice.thread
-    attachment = attachments.create_attachment(thread, photo(), role="after", now=s.now)
+    attachment = attachments.create_attachment(thread, build_jpeg(), role="after", now=s.now)
     piece_photo = issue_composition.PiecePhoto(str(attachment.uuid), "灯", "灯")
     piece = issue_composition.ComposedPiece(
         key="a", section="", title="灯亮了", text=("好。",), photo=piece_photo, page=1
@@ -169,7 +169,7 @@ def test_the_newspaper(s: Scene) -> None:
     s.party("rewriter", s.clerk)
     Slot.objects.filter(pk=slot.pk).update(stands=1)
 
-    lay_out(s, issue, permit)
+    fake_layout(s, issue, permit)
     do(photos.record_people_on_photo, issue=issue, key="a", people="nobody", shown=[])
     do(issue_publishing.publish_newspaper_issue, uuid=issue.uuid, version=issue.version)
     issue = do(issue_publishing.unpublish_newspaper_issue, uuid=issue.uuid)
@@ -213,18 +213,15 @@ def test_methods_identity_and_signs(s: Scene) -> None:
     method_file = working_method_file.dump_working_method_file(
         [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], made=s.today
     )
-    do(
-        working_methods.copy_working_method,
-        number=do(working_methods.import_working_method_file, data=method_file, place=place).thread.number,
-        place=place,
-    )
+    imported_method = do(working_methods.import_working_method_file, data=method_file, place=place)
+    do(working_methods.copy_working_method, number=imported_method.thread.number, place=place)
 
     do(branding.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=next(iter(MOTIFS)))
-    do(home_photo.set_home_photo, place=place, data=photo(), caption="桂花树")
+    do(home_photo.set_home_photo, place=place, data=build_jpeg(), caption="桂花树")
     do(home_photo.remove_home_photo, place=place)
 
-    street_map.build(place)
-    spot = SignPosition(heading=90, **street_map.at(700))
+    street_map.build_street_map(place)
+    spot = SignPosition(heading=90, **street_map.build_point(700))
     sign = do(street_signs.plan_street_sign, place=place, kind="post", name="三幢门口", spot=spot, needs=["market"])
     do(street_signs.record_sign_installed, sign=sign)
     do(street_signs.record_sign_removed, sign=sign)

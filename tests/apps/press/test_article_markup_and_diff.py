@@ -20,10 +20,10 @@ from mulin.apps.press.rules.blocks import (
 from mulin.core.forms.text_diff import diff_texts
 from mulin.core.refusals import Refusal
 
-KNOWN = MarkupVocabulary(
+VOCABULARY = MarkupVocabulary(
     {"反映人说解决了的事": "solved", "开过的会": "meetings"}, {"桂花新村社区": "BG/GH/", "百果街道": "BG/"}, "BG/GH/"
 )
-SIGNS = st.sampled_from(
+MARKUP_FRAGMENTS = st.sampled_from(
     ["【", "】", "小标题", "引语", "照片1", "时间", "· ", "- ", "——", "灯亮了。", "𠮷", "　", " ", "\n", "a"]
 )
 
@@ -40,7 +40,7 @@ def test_a_page_of_notes_becomes_blocks() -> None:
     【数字】反映人说解决了的事，百果街道，2026年11月1日到2026年11月30日
     """
 
-    assert parse_article_markup(markup, KNOWN) == (
+    assert parse_article_markup(markup, VOCABULARY) == (
         Paragraph("三幢的灯坏了两个月。"),
         Quote("我晚上敢下楼了。", "王奶奶"),
         Points(("物业买灯", "邻居扶梯子")),
@@ -60,23 +60,23 @@ def test_former_title_of_a_figure_is_still_read(title: str, code: str) -> None:
 
 
 def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
-    assert parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-02", KNOWN) == (
+    assert parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-02", VOCABULARY) == (
         LiveFigure("meetings", "BG/GH/", "2026-11-02", "2026-11-02"),
     )
 
     with pytest.raises(Refusal, match="起止日期"):
-        parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-01", KNOWN)
+        parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-01", VOCABULARY)
 
 
-@given(st.lists(SIGNS, max_size=30).map("".join))
-def test_what_is_written_back_reads_the_same(typed: str) -> None:
-    blocks = parse_article_markup(typed, KNOWN)
-    assert parse_article_markup(format_article_markup(blocks, KNOWN), KNOWN) == blocks
+@given(st.lists(MARKUP_FRAGMENTS, max_size=30).map("".join))
+def test_formatted_markup_parses_to_the_same_blocks(typed: str) -> None:
+    blocks = parse_article_markup(typed, VOCABULARY)
+    assert parse_article_markup(format_article_markup(blocks, VOCABULARY), VOCABULARY) == blocks
     assert load_article_blocks(dump_article_blocks(blocks)) == blocks
 
 
 @pytest.mark.parametrize(
-    ("typed", "why"),
+    ("markup", "message"),
     [
         ("【数字】天上的星星 2026-11-01 到 2026-11-30", "无法识别数据项"),
         ("【数字】开过的会", "起止日期"),
@@ -85,12 +85,12 @@ def test_what_is_written_back_reads_the_same(typed: str) -> None:
         ("【数字】开过的会 0001-01-01 到 9999-12-31", "起止日期"),
     ],
 )
-def test_a_figure_that_cannot_be_counted_is_refused_in_words(typed: str, why: str) -> None:
-    with pytest.raises(Refusal, match=why):
-        parse_article_markup(typed, KNOWN)
+def test_a_figure_that_cannot_be_counted_is_refused_in_words(markup: str, message: str) -> None:
+    with pytest.raises(Refusal, match=message):
+        parse_article_markup(markup, VOCABULARY)
 
 
-@given(st.lists(SIGNS, max_size=20).map("".join), st.lists(SIGNS, max_size=20).map("".join))
+@given(st.lists(MARKUP_FRAGMENTS, max_size=20).map("".join), st.lists(MARKUP_FRAGMENTS, max_size=20).map("".join))
 def test_a_comparison_holds_both_texts_whole(before: str, after: str) -> None:
     lines = diff_texts(before, after)
     for own_kind, text in (("gone", before), ("new", after)):

@@ -15,49 +15,55 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from tests.apps.press import test_issues as paper
-from tests.apps.press.test_articles import SAID, begun, out, wrong
+from tests.apps.press.test_articles import ARTICLE_CONTENT, create_draft, list_findings, publish_article
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
-TODAY = [("press.unreviewed", to_local_date(NOON))]
+REVIEW_DUE_TODAY = [("press.unreviewed", to_local_date(NOON))]
 
 
-def tasks(viewer: Viewer) -> list[tuple[str, date]]:
+def list_press_tasks(viewer: Viewer) -> list[tuple[str, date]]:
     return [(task.kind.name, task.due) for task in list_tasks_starting_with("press.", viewer, now=NOON)]
 
 
-def other(world: World) -> Viewer:
+def get_other_reviewer(world: World) -> Viewer:
     return replace(world.clerk, ref="login:other")
 
 
-def sent(world: World, kind: str) -> Article:
-    return article_review.submit_article_for_review(
-        uuid=begun(world, replace(SAID, kind=kind)).uuid, by=world.worker, now=NOON
-    )
+def submit_article(world: World, kind: str) -> Article:
+    article = create_draft(world, replace(ARTICLE_CONTENT, kind=kind))
+    return article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
 
 
 def test_an_urgent_notice_is_reviewed_the_same_day_by_somebody_else(world: World) -> None:
-    article = article_review.publish_urgent_notice(uuid=sent(world, "notice").uuid, by=world.clerk, now=NOON)
+    article = article_review.publish_urgent_notice(uuid=submit_article(world, "notice").uuid, by=world.clerk, now=NOON)
 
     assert list(list_published_articles("BG/GH/", NOON)) == [article]
-    assert (tasks(world.clerk), tasks(other(world)), wrong()) == ([], TODAY, [])
+    assert (list_press_tasks(world.clerk), list_press_tasks(get_other_reviewer(world)), list_findings()) == (
+        [],
+        REVIEW_DUE_TODAY,
+        [],
+    )
 
     with pytest.raises(Refusal, match="须由其他同事审核"):
         article_review.confirm_published_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
-    article_review.confirm_published_article(uuid=article.uuid, by=other(world), now=NOON)
-    assert (tasks(other(world)), wrong()) == ([], [])
+    article_review.confirm_published_article(uuid=article.uuid, by=get_other_reviewer(world), now=NOON)
+    assert (list_press_tasks(get_other_reviewer(world)), list_findings()) == ([], [])
 
 
-def test_neither_a_story_nor_a_returned_notice_hangs_unreviewed(world: World) -> None:
+def test_story_and_returned_notice_cannot_be_published_as_urgent(world: World) -> None:
     with pytest.raises(Refusal, match="只有紧急"):
-        article_review.publish_urgent_notice(uuid=sent(world, "story").uuid, by=world.worker, now=NOON)
+        article_review.publish_urgent_notice(uuid=submit_article(world, "story").uuid, by=world.worker, now=NOON)
 
     article = article_review.return_article_to_writer(
-        uuid=sent(world, "notice").uuid, note="日子错了", by=world.clerk, now=NOON
+        uuid=submit_article(world, "notice").uuid, note="日子错了", by=world.clerk, now=NOON
     )
 
-    assert [tasks(viewer)[0][0] for viewer in (world.worker, world.clerk)] == ["press.returned", "press.review"]
+    assert [list_press_tasks(viewer)[0][0] for viewer in (world.worker, world.clerk)] == [
+        "press.returned",
+        "press.review",
+    ]
 
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="已被退回"):
@@ -65,58 +71,70 @@ def test_neither_a_story_nor_a_returned_notice_hangs_unreviewed(world: World) ->
 
 
 def test_a_correction_waits_for_somebody_else(world: World) -> None:
-    article = out(world)
+    article = publish_article(world)
     articles.correct_article(
-        uuid=article.uuid, said=replace(SAID, title="灯没亮"), correction="没亮", based_on=1, by=world.clerk, now=NOON
+        uuid=article.uuid,
+        said=replace(ARTICLE_CONTENT, title="灯没亮"),
+        correction="没亮",
+        based_on=1,
+        by=world.clerk,
+        now=NOON,
     )
 
-    assert tasks(other(world)) == TODAY
+    assert list_press_tasks(get_other_reviewer(world)) == REVIEW_DUE_TODAY
 
     with pytest.raises(Refusal, match="须由其他同事审核"):
         article_review.confirm_published_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
-    article = sent(world, "story")
+    article = submit_article(world, "story")
     photos.add_article_photo(
-        uuid=article.uuid, data=photo(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
+        uuid=article.uuid, data=build_jpeg(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
     )
     with pytest.raises(Refusal, match="您参与了该文章的撰写"):
         article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
-    article = out(world)
-    issue = paper.begun(world)
+    article = publish_article(world)
+    issue = paper.create_issue(world)
     key = f"article:{article.thread.number}"
     edit = PieceEdit(text="灯全都亮了。")
-    paper.change(world, issue, key, edit)
+    paper.edit_piece(world, issue, key, edit)
     articles.correct_article(
-        uuid=article.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
+        uuid=article.uuid,
+        said=replace(ARTICLE_CONTENT, deck="又灭了"),
+        correction="灭了",
+        based_on=1,
+        by=get_other_reviewer(world),
+        now=NOON,
     )
     with pytest.raises(Refusal, match="已有变化"):
         issue_publishing.publish_newspaper_issue(
-            uuid=issue.uuid, version=paper.laid(issue).version, by=other(world), now=later(days=1)
+            uuid=issue.uuid, version=paper.lay_out_issue(issue).version, by=get_other_reviewer(world), now=later(days=1)
         )
 
-    paper.change(world, issue, key, edit, version=2)
+    paper.edit_piece(world, issue, key, edit, version=2)
     with pytest.raises(Refusal, match="由您改写"):
         issue_publishing.publish_newspaper_issue(
-            uuid=issue.uuid, version=paper.laid(issue).version, by=world.clerk, now=later(days=1)
+            uuid=issue.uuid, version=paper.lay_out_issue(issue).version, by=world.clerk, now=later(days=1)
         )
-    assert tasks(other(world)) == [("press.proof", issue.day)]
+    assert list_press_tasks(get_other_reviewer(world)) == [("press.proof", issue.day)]
 
-    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=other(world), now=later(days=1))
+    issue_publishing.publish_newspaper_issue(
+        uuid=issue.uuid, version=issue.version, by=get_other_reviewer(world), now=later(days=1)
+    )
 
 
 @pytest.mark.parametrize("name", ["title", "deck"])
 def test_a_rewritten_title_or_deck_holds_120_characters(world: World, name: str) -> None:
-    article = out(world)
-    issue = paper.begun(world)
+    article = publish_article(world)
+    issue = paper.create_issue(world)
     key = f"article:{article.thread.number}"
     with pytest.raises(Refusal, match="不能超过 120 字"):
-        paper.change(world, issue, key, PieceEdit(**{name: "灯" * 121}))
+        paper.edit_piece(world, issue, key, PieceEdit(**{name: "灯" * 121}))
 
-    paper.change(world, issue, key, PieceEdit(**{name: "灯" * 120}))
+    paper.edit_piece(world, issue, key, PieceEdit(**{name: "灯" * 120}))
 
     assert getattr(issue.slots.get(key=key), name) == "灯" * 120

@@ -20,28 +20,28 @@ from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, search
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Changed, Refusal
-from tests.world import NOON, World, photo
+from tests.world import NOON, World, build_jpeg
 
 HOUR = timedelta(hours=1)
-SAID = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，昨天换好了。"),))
+ARTICLE_CONTENT = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，昨天换好了。"),))
 
 
-def begun(world: World, said: ArticleContent = SAID) -> Article:
+def create_draft(world: World, said: ArticleContent = ARTICLE_CONTENT) -> Article:
     return articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
 
 
-def out(world: World, said: ArticleContent = SAID) -> Article:
-    article = begun(world, said)
+def publish_article(world: World, said: ArticleContent = ARTICLE_CONTENT) -> Article:
+    article = create_draft(world, said)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     return article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
-def wrong() -> list[str]:
+def list_findings() -> list[str]:
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
-def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None:
-    article = begun(world)
+def test_article_is_not_public_until_somebody_else_approves_it(world: World) -> None:
+    article = create_draft(world)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     with pytest.raises(Http404):
         article_review.approve_article(uuid=article.uuid, by=world.worker, now=NOON)
@@ -53,12 +53,15 @@ def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None
     with pytest.raises(Refusal, match="您参与了该文章的撰写"):
         article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
     assert not list_published_articles("BG/GH/", NOON).exists()
-    assert not wrong()
+    assert not list_findings()
 
 
-def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> None:
-    article = begun(
-        world, ArticleContent("周五停水", SAID.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3))
+def test_scheduled_article_appears_and_expires_on_its_dates(world: World) -> None:
+    article = create_draft(
+        world,
+        ArticleContent(
+            "周五停水", ARTICLE_CONTENT.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3)
+        ),
     )
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=article.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
@@ -72,11 +75,11 @@ def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> 
     ] == ["周五停水"]
     assert not list_published_articles("BG/YX/", NOON + HOUR).exists()
     assert not list_published_articles("BG/GH/", NOON + timedelta(days=4)).exists()
-    assert not wrong()
+    assert not list_findings()
 
 
 def test_the_second_of_two_editors_is_told_and_overwrites_nothing(world: World) -> None:
-    article = begun(world)
+    article = create_draft(world)
     worker_content, colleague_content = (ArticleContent("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
     articles.update_article_draft(uuid=article.uuid, said=colleague_content, based_on=1, by=world.colleague, now=NOON)
     with pytest.raises(Changed):
@@ -87,8 +90,8 @@ def test_the_second_of_two_editors_is_told_and_overwrites_nothing(world: World) 
     assert [revision.number for revision in article.revisions.order_by("number")] == [1, 2, 3]
 
 
-def test_what_is_published_changes_only_in_the_open(world: World) -> None:
-    article = out(world)
+def test_published_article_changes_only_with_a_correction_note(world: World) -> None:
+    article = publish_article(world)
     corrected_content = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
     with pytest.raises(Refusal):
         articles.update_article_draft(uuid=article.uuid, said=corrected_content, based_on=1, by=world.worker, now=NOON)
@@ -105,14 +108,14 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
 
     assert search.filter_by_search(Article.objects.all(), "article", "三个月").get() == article
     assert not search.filter_by_search(Article.objects.all(), "article", "两个月").exists()
-    assert not wrong()
+    assert not list_findings()
 
     Article.objects.update(blocks='[{"is":"paragraph","text":"灯从来没有坏过。"}]')
-    assert any("没有更正说明" in line for line in wrong())
+    assert any("没有更正说明" in line for line in list_findings())
 
 
 def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> None:
-    article = out(world)
+    article = publish_article(world)
     article_review.withdraw_article(uuid=article.uuid, why="写错了地方", by=world.clerk, now=NOON)
 
     assert not list_published_articles("", NOON).exists()
@@ -120,21 +123,25 @@ def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> Non
 
     with pytest.raises(Refusal):
         article_review.withdraw_article(uuid=article.uuid, why="写错了地方", by=world.clerk, now=NOON)
-    assert not wrong()
+    assert not list_findings()
 
 
-def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
-    article = begun(world)
+def test_withdrawn_consent_removes_the_photo_from_the_article(world: World) -> None:
+    article = create_draft(world)
     photo_details = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
     with pytest.raises(Refusal, match="须经所有人同意"):
         photos.add_article_photo(
-            uuid=article.uuid, data=photo(), taken=PhotoDetails("x", "y", shown=[world.wang]), by=world.worker, now=NOON
+            uuid=article.uuid,
+            data=build_jpeg(),
+            taken=PhotoDetails("x", "y", shown=[world.wang]),
+            by=world.worker,
+            now=NOON,
         )
 
     saved_photo = photos.add_article_photo(
-        uuid=article.uuid, data=photo(), taken=photo_details, by=world.worker, now=NOON
+        uuid=article.uuid, data=build_jpeg(), taken=photo_details, by=world.worker, now=NOON
     )
-    content = ArticleContent("楼道灯亮了", (*SAID.blocks, Picture(saved_photo.number, "灯亮了")))
+    content = ArticleContent("楼道灯亮了", (*ARTICLE_CONTENT.blocks, Picture(saved_photo.number, "灯亮了")))
     articles.update_article_draft(uuid=article.uuid, said=content, based_on=1, by=world.worker, now=NOON)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
@@ -145,8 +152,6 @@ def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
 
     article = Article.objects.get()
     assert article.state == State.PUBLISHED
-    assert (
-        "照片"
-        not in ArticleCorrectionForm.build_initial_data(article, build_markup_vocabulary(article.place_path))["text"]
-    ), "or no correction could be saved"
-    assert not wrong()
+    initial_data = ArticleCorrectionForm.build_initial_data(article, build_markup_vocabulary(article.place_path))
+    assert "照片" not in initial_data["text"], "or no correction could be saved"
+    assert not list_findings()

@@ -21,23 +21,23 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import typeset
 from tests import street_map
-from tests.apps.care.town import by_card
-from tests.apps.timebank.test_earning import planned
+from tests.apps.care.town import sign_in_by_card
+from tests.apps.timebank.test_earning import create_planned_help
 from tests.browsers import signed_in
 from tests.world import NOON, World
 
 CHOICES = {"name": "桂花新村社区", "name_en": "Guihua Xincun Community", "hue": 65, "motif": "osmanthus"}
 
 
-def chosen(world: World, **changes: object) -> Identity:
+def choose_test_logo(world: World, **changes: object) -> Identity:
     return choose_logo(place=world.gh, by=world.clerk, now=NOON, **{**CHOICES, **changes})  # type: ignore[arg-type]
 
 
-def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
-    identity = chosen(world)
+def test_logo_choice_is_registered_once(world: World) -> None:
+    identity = choose_test_logo(world)
 
-    assert chosen(world).version == identity.version == 1
-    assert chosen(world, hue=180).version == 2
+    assert choose_test_logo(world).version == identity.version == 1
+    assert choose_test_logo(world, hue=180).version == 2
     assert Entry.objects.filter(verb="face_chosen").count() == 2
     assert not list(checks.run_integrity_checks())
 
@@ -45,21 +45,21 @@ def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
     assert [finding.what for finding in checks.run_integrity_checks()] == ["社区标识与台账不一致"]
 
 
-def test_who_saw_an_older_face_is_told(world: World) -> None:
-    chosen(world, based_on=0)
+def test_logo_choice_based_on_an_older_version_is_refused(world: World) -> None:
+    choose_test_logo(world, based_on=0)
     with pytest.raises(Changed):
-        chosen(world, hue=180, based_on=0)
+        choose_test_logo(world, hue=180, based_on=0)
 
 
-def test_only_who_publishes_there_chooses_and_only_what_can_be(world: World) -> None:
+def test_logo_choice_needs_a_publisher_and_a_known_motif(world: World) -> None:
     with pytest.raises(Http404):
         choose_logo(place=world.gh, by=world.worker, now=NOON, **CHOICES)  # type: ignore[arg-type]
     with pytest.raises(Refusal, match="图案"):
-        chosen(world, motif="cat")
+        choose_test_logo(world, motif="cat")
 
 
-def test_no_two_communities_can_be_taken_for_each_other(world: World) -> None:
-    chosen(world)
+def test_logo_too_similar_to_another_communitys_is_refused(world: World) -> None:
+    choose_test_logo(world)
     other_community = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="桂花新村社区已使用"):
         choose_logo(**{**other_community, "hue": 85})  # type: ignore[arg-type]
@@ -69,9 +69,9 @@ def test_no_two_communities_can_be_taken_for_each_other(world: World) -> None:
 
 @pytest.mark.once
 def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
-    street_map.build(world.gh)
-    chosen(world)
-    spot = SignPosition(*street_map.at(700).values(), 90)
+    street_map.build_street_map(world.gh)
+    choose_test_logo(world)
+    spot = SignPosition(*street_map.build_point(700).values(), 90)
     street_signs.plan_street_sign(
         place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON
     )
@@ -83,12 +83,12 @@ def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
         assert "老年食堂" in archive.read("README.txt").decode()
 
 
-def test_pages_get_its_colours_and_its_mark_and_may_keep_them(world: World, client: Client) -> None:
+def test_theme_and_logo_are_served_and_cacheable(world: World, client: Client) -> None:
     default_theme = client.get("/face/GH/theme.css")
 
     assert default_theme.status_code == 200
 
-    chosen(world)
+    choose_test_logo(world)
     theme = client.get("/face/GH/theme.css")
     assert theme.content != default_theme.content
     assert theme["Cache-Control"] == "public, max-age=3600"
@@ -102,13 +102,13 @@ def test_pages_get_its_colours_and_its_mark_and_may_keep_them(world: World, clie
     assert client.get("/face/GH/other.svg").status_code == client.get("/face/XX/theme.css").status_code == 404
 
 
-def test_papers_for_one_resident_wear_the_face_of_her_community(world: World) -> None:
-    chosen(world)
+def test_printouts_for_a_resident_use_their_communitys_branding(world: World) -> None:
+    choose_test_logo(world)
     desk = signed_in("gh-worker", "worker", world.gh)
-    phone = by_card(world.wang)
+    phone = sign_in_by_card(world.wang)
 
     with mock.patch.object(typeset, "sheet", wraps=typeset.sheet) as sheet_spy:
-        desk.get(reverse("timebank:slip_pdf", args=[planned(world).uuid]))
+        desk.get(reverse("timebank:slip_pdf", args=[create_planned_help(world).uuid]))
         phone.get(reverse("access:looks_sheet"))
 
     assert [call.kwargs["look"] is not None for call in sheet_spy.call_args_list] == [True, True]

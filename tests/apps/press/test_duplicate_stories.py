@@ -12,16 +12,16 @@ TALK = Story(key="meeting:GH-2", number="GH-2", section="", title="谈灯", text
 STORY = Story(key="article:GH-3", number="GH-3", section="", title="灯亮了", text=("亮了。" * 20, "GH-1"))
 
 
-def test_an_article_stands_for_the_matter_and_its_meeting() -> None:
+def test_article_replaces_the_stories_of_its_matter_and_meeting() -> None:
     assert drop_duplicate_stories([LAMP, TALK, STORY], {})[1] == {LAMP.key: "灯亮了", TALK.key: "灯亮了"}
 
 
-def test_an_article_that_is_left_out_or_only_mentions_it_stands_for_nothing() -> None:
+def test_article_that_is_left_out_or_only_mentions_a_matter_replaces_nothing() -> None:
     assert drop_duplicate_stories([LAMP, TALK, STORY], {STORY.key: PieceEdit(out=True)})[1] == {TALK.key: "灯"}
     assert not drop_duplicate_stories([LAMP, replace(STORY, text=("GH-1",))], {})[1]
 
 
-def test_a_meeting_on_several_matters_tells_them_and_an_editor_has_the_last_word() -> None:
+def test_meeting_on_several_matters_replaces_them_unless_an_editor_insists() -> None:
     two_matter_talk = replace(TALK, about=("GH-1", "GH-4"))
     assert drop_duplicate_stories([LAMP, two_matter_talk], {})[1] == {LAMP.key: "谈灯"}
     assert not drop_duplicate_stories([LAMP, STORY], {LAMP.key: PieceEdit(must=True)})[1]

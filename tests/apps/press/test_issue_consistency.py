@@ -10,25 +10,19 @@ from mulin.apps.press.rules.blocks import LiveFigure, Paragraph
 from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.publications import news
-from tests.apps.press.test_articles import out
-from tests.apps.reports.briefs import a_matter, delivered
+from tests.apps.press.test_articles import publish_article
+from tests.apps.reports.briefs import create_matter, deliver_and_evaluate
 from tests.world import NOON, World, later
 
 
 def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
-    number = a_matter(world, "灯坏了", Speaker(person=world.wang))
-    out(
-        world,
-        ArticleContent(
-            "灯亮了", (Paragraph(f"见{number}。"), LiveFigure("delivered", "BG/", "2026-03-01", "2026-03-31"))
-        ),
-    )
-    delivered(world, number, number, solved=False)
-    text = next(
-        piece.text
-        for piece in news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
-        if piece.title == "灯亮了"
-    )
+    number = create_matter(world, "灯坏了", Speaker(person=world.wang))
+    figure = LiveFigure("delivered", "BG/", "2026-03-01", "2026-03-31")
+    publish_article(world, ArticleContent("灯亮了", (Paragraph(f"见{number}。"), figure)))
+    deliver_and_evaluate(world, number, number, solved=False)
+
+    stories = news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
+    text = next(story.text for story in stories if story.title == "灯亮了")
 
     assert text[1].startswith("单位办结次数：1；未解决重办次数：1")
     assert text[2].endswith("未解决，重新办理。")

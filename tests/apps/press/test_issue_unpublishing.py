@@ -9,13 +9,13 @@ from django.test import Client
 from mulin.apps.press.actions import issue_publishing, issues
 from mulin.core.records import checks
 from mulin.core.refusals import Changed, Refusal
-from tests.apps.press.test_issues import SHAPE, begun, laid, published
+from tests.apps.press.test_issues import SHAPE, create_issue, lay_out_issue, publish_piece
 from tests.world import World, later
 
 
-def test_it_leaves_the_web_and_comes_out_again_under_its_number(world: World) -> None:
-    published(world, "楼道灯亮了")
-    proof = laid(begun(world))
+def test_unpublished_issue_leaves_the_web_and_keeps_its_number_when_republished(world: World) -> None:
+    publish_piece(world, "楼道灯亮了")
+    proof = lay_out_issue(create_issue(world))
     arguments = {"uuid": proof.uuid, "by": world.clerk, "now": later(days=2)}
     paper_file = (
         issue_publishing.publish_newspaper_issue(version=proof.version, **arguments).outputs.get(kind="paper").file

@@ -31,24 +31,24 @@ from mulin.core.refusals import Changed, Refusal
 from mulin.engines.typeset.newspaper import Photo as Shown
 from mulin.engines.typeset.newspaper import remove_photo_from_pdf
 from tests.browsers import signed_in
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 SHAPE = IssueSettings(name="桂花报", day=to_local_date(NOON), pages=2)
-SAID = "三幢的灯坏了两个月，昨天换好了。物业的人爬上去看了三回，才找到是哪一根线。"
+ARTICLE_TEXT = "三幢的灯坏了两个月，昨天换好了。物业的人爬上去看了三回，才找到是哪一根线。"
 
 
-def published(world: World, title: str, text: str = SAID * 6, **content_fields: object) -> str:
-    content = ArticleContent(title, (Paragraph(text), Heading("后来"), Paragraph(SAID)), **content_fields)
+def publish_piece(world: World, title: str, text: str = ARTICLE_TEXT * 6, **content_fields: object) -> str:
+    content = ArticleContent(title, (Paragraph(text), Heading("后来"), Paragraph(ARTICLE_TEXT)), **content_fields)
     article = articles.create_article(said=content, place=world.gh, by=world.worker, now=NOON)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     return f"article:{article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON).thread.number}"
 
 
-def begun(world: World, shape: IssueSettings = SHAPE) -> Issue:
+def create_issue(world: World, shape: IssueSettings = SHAPE) -> Issue:
     return issues.create_newspaper_issue(place=world.gh, shape=shape, by=world.clerk, now=later(days=1), key="begin")
 
 
-def laid(issue: Issue) -> Issue:
+def lay_out_issue(issue: Issue) -> Issue:
     issue.refresh_from_db()
     assert issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=later(days=1))
 
@@ -56,20 +56,20 @@ def laid(issue: Issue) -> Issue:
     return issue
 
 
-def slot(issue: Issue, key: str) -> Slot:
+def get_slot(issue: Issue, key: str) -> Slot:
     return Slot.objects.get(issue=issue, key=key)
 
 
-def change(world: World, issue: Issue, key: str, edit: PieceEdit, version: int = 1) -> Slot:
-    piece_slot = slot(issue, key)
+def edit_piece(world: World, issue: Issue, key: str, edit: PieceEdit, version: int = 1) -> Slot:
+    piece_slot = get_slot(issue, key)
     return issues.update_newspaper_piece_slot(
         uuid=issue.uuid, slot=piece_slot.uuid, edit=edit, version=version, by=world.clerk, now=later(days=1)
     )
 
 
 def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World) -> None:
-    keys = [published(world, title) for title in ("楼道灯亮了", "水管换了新的", "图书馆送书上门")]
-    issue = laid(begun(world))
+    keys = [publish_piece(world, title) for title in ("楼道灯亮了", "水管换了新的", "图书馆送书上门")]
+    issue = lay_out_issue(create_issue(world))
 
     assert issue.state == Issue.State.PROOF
     assert {piece.key for piece in issue.pieces} >= set(keys)
@@ -82,7 +82,7 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
     assert proof_hash in Entry.objects.get(verb="issue_printed").payload
 
     with pytest.raises(Refusal, match="本期已出版"):
-        change(world, issue, keys[0], PieceEdit(out=True))
+        edit_piece(world, issue, keys[0], PieceEdit(out=True))
     assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
 
     (Path(settings.MEDIA_ROOT) / paper_file.path).write_bytes(b"%PDF- other %%EOF")
@@ -92,17 +92,17 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
 
 
 def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
-    first_key = published(world, "楼道灯亮了")
-    second_key = published(world, "水管换了新的")
-    issue = begun(world)
-    change(world, issue, first_key, PieceEdit(title="灯亮了，夜里不怕了"))
-    change(world, issue, second_key, PieceEdit(weight=9))
+    first_key = publish_piece(world, "楼道灯亮了")
+    second_key = publish_piece(world, "水管换了新的")
+    issue = create_issue(world)
+    edit_piece(world, issue, first_key, PieceEdit(title="灯亮了，夜里不怕了"))
+    edit_piece(world, issue, second_key, PieceEdit(weight=9))
     with pytest.raises(Changed, match="已被他人修改"):
-        change(world, issue, first_key, PieceEdit(title="另一个标题"), version=1)
-    assert (slot(issue, first_key).title, slot(issue, second_key).weight) == ("灯亮了，夜里不怕了", 9)
+        edit_piece(world, issue, first_key, PieceEdit(title="另一个标题"), version=1)
+    assert (get_slot(issue, first_key).title, get_slot(issue, second_key).weight) == ("灯亮了，夜里不怕了", 9)
 
-    proof = laid(issue)
-    change(world, issue, second_key, PieceEdit(weight=8), version=2)
+    proof = lay_out_issue(issue)
+    edit_piece(world, issue, second_key, PieceEdit(weight=8), version=2)
     with pytest.raises(Changed, match="请查看最新版面"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=proof.version, by=world.clerk, now=later(days=2)
@@ -110,24 +110,24 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
     assert Job.objects.filter(kind=issues.JOB).count() == 3
 
 
-def test_a_late_job_lays_nothing_over_a_newer_decision(world: World) -> None:
-    key = published(world, "楼道灯亮了")
-    issue = begun(world)
-    change(world, issue, key, PieceEdit(title="新标题"))
+def test_outdated_layout_job_does_not_overwrite_a_newer_edit(world: World) -> None:
+    key = publish_piece(world, "楼道灯亮了")
+    issue = create_issue(world)
+    edit_piece(world, issue, key, PieceEdit(title="新标题"))
 
     assert not issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=1))
-    assert laid(issue).pieces[0].title == "新标题"
+    assert lay_out_issue(issue).pieces[0].title == "新标题"
 
 
 def test_forty_pieces_for_two_pages_each_dropped_one_says_why(world: World) -> None:
-    keys = [published(world, f"第{number}件事办好了") for number in range(40)]
-    issue = begun(world)
-    change(world, issue, keys[7], PieceEdit(must=True, page=2))
-    change(world, issue, keys[8], PieceEdit(out=True))
-    laid(issue)
+    keys = [publish_piece(world, f"第{number}件事办好了") for number in range(40)]
+    issue = create_issue(world)
+    edit_piece(world, issue, keys[7], PieceEdit(must=True, page=2))
+    edit_piece(world, issue, keys[8], PieceEdit(out=True))
+    lay_out_issue(issue)
 
-    assert slot(issue, keys[7]).stands == 2
-    assert slot(issue, keys[8]).stands is None
+    assert get_slot(issue, keys[7]).stands == 2
+    assert get_slot(issue, keys[8]).stands is None
 
     dropped_slots = issue.slots.filter(stands=None, out=False)
     assert dropped_slots.count() > 15
@@ -139,21 +139,21 @@ def test_long_titles_long_texts_and_rare_signs_are_named_not_lost(world: World) 
     title = (
         "关于做好冬季取暖安全检查工作并请各楼栋居民互相提醒照看独居老人以及行动不便的邻居的第三次通知和办理情况的说明书"
     )
-    long_text_key = published(world, "九千字", SAID * 250)
-    long_title_key = published(world, title)
-    rare_character_key = published(world, f"{rare_character}家的灯")
-    issue = laid(begun(world))
+    long_text_key = publish_piece(world, "九千字", ARTICLE_TEXT * 250)
+    long_title_key = publish_piece(world, title)
+    rare_character_key = publish_piece(world, f"{rare_character}家的灯")
+    issue = lay_out_issue(create_issue(world))
 
-    assert "请删短" in slot(issue, long_text_key).why
+    assert "请删短" in get_slot(issue, long_text_key).why
     assert "U+2FFFD" in "".join(issue.noted)
     assert {long_title_key, rare_character_key} <= {piece.key for piece in issue.pieces}
     assert title in {piece.heading for piece in issue.pieces}
 
 
 def test_an_article_withdrawn_after_printing_is_put_right_on_the_web(world: World) -> None:
-    key = published(world, "楼道灯亮了")
-    other_key = published(world, "水管换了新的")
-    issue = laid(begun(world))
+    key = publish_piece(world, "楼道灯亮了")
+    other_key = publish_piece(world, "水管换了新的")
+    issue = lay_out_issue(create_issue(world))
     address = "/newspaper/GH/1/"
 
     assert Client().get(address).status_code == 404
@@ -170,31 +170,31 @@ def test_an_article_withdrawn_after_printing_is_put_right_on_the_web(world: Worl
     assert "楼道灯亮了" in page
 
     next_issue = issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=4))
-    assert "是四幢，不是三幢" in slot(next_issue, "corrections").offered_text
+    assert "是四幢，不是三幢" in get_slot(next_issue, "corrections").offered_text
 
 
-def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> None:
+def test_withdrawn_consent_removes_the_photo_from_every_issue(world: World) -> None:
     article = articles.create_article(
-        said=ArticleContent("楼道灯亮了", (Paragraph(SAID * 6),)), place=world.gh, by=world.worker, now=NOON
+        said=ArticleContent("楼道灯亮了", (Paragraph(ARTICLE_TEXT * 6),)), place=world.gh, by=world.worker, now=NOON
     )
     photo_details = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
     saved_photo = photos.add_article_photo(
-        uuid=article.uuid, data=photo("red", (900, 600)), taken=photo_details, by=world.worker, now=NOON
+        uuid=article.uuid, data=build_jpeg("red", (900, 600)), taken=photo_details, by=world.worker, now=NOON
     )
-    content = ArticleContent("楼道灯亮了", (Picture(saved_photo.number), Paragraph(SAID * 6)))
+    content = ArticleContent("楼道灯亮了", (Picture(saved_photo.number), Paragraph(ARTICLE_TEXT * 6)))
     articles.update_article_draft(uuid=article.uuid, said=content, based_on=1, by=world.worker, now=NOON)
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
-    issue = laid(begun(world))
+    issue = lay_out_issue(create_issue(world))
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
 
     url = "/newspaper/GH/1/"
     assert photo_details.alt in Client().get(url).content.decode()
-    assert reds(issue) > 0
+    assert count_red_pixels(issue) > 0
 
     old_file = issue.outputs.get(kind="paper").file
-    next_issue = laid(
+    next_issue = lay_out_issue(
         issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=3), since=NOON)
     )
 
@@ -203,17 +203,17 @@ def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> Non
     new_file = issue.outputs.get(kind="paper").file
     pdf = (Path(settings.MEDIA_ROOT) / new_file.path).read_bytes()
     assert photo_details.alt not in Client().get(url).content.decode()
-    assert reds(issue) == 0
+    assert count_red_pixels(issue) == 0
     assert Client().get(f"/photo/{old_file.uuid}/").status_code == 404
-    assert remove_photo_from_pdf(pdf, Shown(data=photo("red", (900, 600)), alt="x", caption="x")) == pdf
+    assert remove_photo_from_pdf(pdf, Shown(data=build_jpeg("red", (900, 600)), alt="x", caption="x")) == pdf
 
     next_issue.refresh_from_db()
     assert not next_issue.fresh, "what was laid out with the photo is not printed"
-    assert "楼道灯亮了" in {piece.heading for piece in laid(next_issue).pieces}
+    assert "楼道灯亮了" in {piece.heading for piece in lay_out_issue(next_issue).pieces}
     assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
 
 
-def reds(issue: Issue) -> int:
+def count_red_pixels(issue: Issue) -> int:
     """How many pixels of its pages are as red as the photo."""
     red_pixels = 0
     for page in issue.pictures.all():
@@ -224,9 +224,9 @@ def reds(issue: Issue) -> int:
     return red_pixels
 
 
-def test_a_correction_comes_back_with_its_words(world: World) -> None:
-    key = published(world, "楼道灯亮了")
-    issue = laid(begun(world))
+def test_refused_correction_keeps_its_text(world: World) -> None:
+    key = publish_piece(world, "楼道灯亮了")
+    issue = lay_out_issue(create_issue(world))
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     browser = signed_in("gh-colleague", "secretary", world.gh)
     url = reverse("press:issue_act", args=[issue.uuid, "correct"])
@@ -239,8 +239,8 @@ def test_a_correction_comes_back_with_its_words(world: World) -> None:
 
 
 def test_every_edition_says_what_the_paper_says(world: World) -> None:
-    published(world, "10月9日的灯")
-    issue = laid(begun(world))
+    publish_piece(world, "10月9日的灯")
+    issue = lay_out_issue(create_issue(world))
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     editions = {way: Client().get(f"/newspaper/GH/1/{way}.txt").content.decode() for way in ("aloud", "letter")}
 
@@ -261,9 +261,9 @@ def test_only_those_who_publish_there_make_a_newspaper(world: World) -> None:
         with pytest.raises(Http404):
             issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=viewer, now=NOON)
 
-    issue = begun(world)
+    issue = create_issue(world)
 
-    assert begun(world) == issue
+    assert create_issue(world) == issue
 
     with pytest.raises(Refusal, match="上一期"):
         issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=1))

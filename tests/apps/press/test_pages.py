@@ -14,12 +14,12 @@ from PIL import Image
 from mulin.apps.press.actions import photos
 from mulin.apps.press.models import Article, Photo
 from mulin.core.people.models import Consent
-from tests.apps.press.test_articles import out
+from tests.apps.press.test_articles import publish_article
 from tests.browsers import signed_in
 from tests.pages import samples_press
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button
-from tests.world import World, photo
+from tests.world import World, build_jpeg
 
 
 @pytest.fixture
@@ -32,11 +32,11 @@ def office(world: World) -> Client:
     return signed_in("office-1", "office", world.street)
 
 
-def at(name: str, row: Article, *url_args: object) -> str:
-    return reverse(f"press:{name}", args=[row.thread.number, *url_args])
+def get_article_url(name: str, article: Article, *url_args: object) -> str:
+    return reverse(f"press:{name}", args=[article.thread.number, *url_args])
 
 
-WORDS = {
+ARTICLE_FORM = {
     "kind": "story",
     "title": "楼道灯亮了",
     "text": "三幢的灯换好了。\n【引语】我敢下楼了。——王奶奶",
@@ -45,14 +45,16 @@ WORDS = {
 
 
 def test_from_the_first_line_to_the_reader_without_a_script(worker: Client, office: Client) -> None:
-    assert worker.post("/desk/press/new/", {**WORDS, "key": "a"}).status_code == 302
+    assert worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"}).status_code == 302
 
     article = Article.objects.get()
-    assert worker.post(at("write", article), {**WORDS, "based_on": 1, "send": "1"}).status_code == 302
-    assert Client().get(at("article", article)).status_code == 404
-    assert office.post(at("act", article, "publish")).status_code == 302
+    assert (
+        worker.post(get_article_url("write", article), {**ARTICLE_FORM, "based_on": 1, "send": "1"}).status_code == 302
+    )
+    assert Client().get(get_article_url("article", article)).status_code == 404
+    assert office.post(get_article_url("act", article, "publish")).status_code == 302
 
-    page = Client().get(at("article", article)).content.decode()
+    page = Client().get(get_article_url("article", article)).content.decode()
     assert "我敢下楼了。" in page
     assert "王奶奶" in page
     assert 'property="og:title" content="楼道灯亮了"' in page
@@ -62,10 +64,12 @@ def test_from_the_first_line_to_the_reader_without_a_script(worker: Client, offi
 
 
 def test_the_second_editor_sees_what_the_first_wrote(worker: Client, office: Client) -> None:
-    worker.post("/desk/press/new/", {**WORDS, "key": "a"})
+    worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
     article = Article.objects.get()
-    office.post(at("write", article), {**WORDS, "text": "三幢的灯昨天换好了。", "based_on": 1})
-    response = worker.post(at("write", article), {**WORDS, "text": "三幢的灯前天换好了。", "based_on": 1})
+    office.post(get_article_url("write", article), {**ARTICLE_FORM, "text": "三幢的灯昨天换好了。", "based_on": 1})
+    response = worker.post(
+        get_article_url("write", article), {**ARTICLE_FORM, "text": "三幢的灯前天换好了。", "based_on": 1}
+    )
     page = response.content.decode()
 
     assert response.status_code == 422
@@ -73,71 +77,81 @@ def test_the_second_editor_sees_what_the_first_wrote(worker: Client, office: Cli
     assert "<ins>三幢的灯昨天换好了。</ins>" in page
     assert "data-draft-given" in page, "what the device kept would say again that it was typed over the first version"
     assert 'name="based_on" value="2"' in page
-    assert worker.post(at("write", article), {**WORDS, "text": "前天换好了。", "based_on": 2}).status_code == 302
+    assert (
+        worker.post(
+            get_article_url("write", article), {**ARTICLE_FORM, "text": "前天换好了。", "based_on": 2}
+        ).status_code
+        == 302
+    )
 
 
 def test_nine_thousand_characters_and_rare_ones_are_kept_whole(worker: Client, office: Client) -> None:
     text = "\n".join(["𠮷家巷的𣑊树下，大家坐着说话。" * 10] * 60)
-    worker.post("/desk/press/new/", {**WORDS, "key": "a", "text": text})
+    worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a", "text": text})
     article = Article.objects.get()
-    worker.post(at("write", article), {**WORDS, "text": text, "based_on": 1, "send": "1"})
-    office.post(at("act", article, "publish"))
+    worker.post(get_article_url("write", article), {**ARTICLE_FORM, "text": text, "based_on": 1, "send": "1"})
+    office.post(get_article_url("act", article, "publish"))
 
-    assert Client().get(at("article", article)).content.decode().count("𠮷家巷的𣑊树") >= 600
+    assert Client().get(get_article_url("article", article)).content.decode().count("𠮷家巷的𣑊树") >= 600
 
-    response = worker.post("/desk/press/new/", {**WORDS, "key": "b", "text": "长" * 40_000})
+    response = worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "b", "text": "长" * 40_000})
     assert response.status_code == 422
     assert "This field" not in response.content.decode()
 
 
-def _photo(worker: Client, article: Article, data: bytes, **overrides: str) -> str:
+def post_photo(worker: Client, article: Article, data: bytes, **overrides: str) -> str:
     file = io.BytesIO(data)
     file.name = "x.jpg"
     form_values = {"file": file, "alt": "一盏灯", "credit": "李敏", "people": "nobody", **overrides}
-    response = worker.post(at("photo", article), form_values)
+    response = worker.post(get_article_url("photo", article), form_values)
     return "" if response.status_code == 302 else response.content.decode()
 
 
 def test_photos_are_kept_or_refused_in_words(worker: Client, world: World) -> None:
-    worker.post("/desk/press/new/", {**WORDS, "key": "a"})
+    worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
     article = Article.objects.get()
     huge_images = {kind: io.BytesIO() for kind in ("PNG", "JPEG")}
     for kind, file in huge_images.items():
         Image.new("L", (12_000, 9_000)).save(file, kind)
 
-    assert "照片过大" in _photo(worker, article, huge_images["PNG"].getvalue())
-    assert not _photo(worker, article, huge_images["JPEG"].getvalue())
+    assert "照片过大" in post_photo(worker, article, huge_images["PNG"].getvalue())
+    assert not post_photo(worker, article, huge_images["JPEG"].getvalue())
     assert (Photo.objects.get().file.width, Photo.objects.get().file.height) == (2000, 1500)
 
     Photo.objects.all().delete()
-    assert "无法打开" in _photo(worker, article, photo()[:300])
-    assert "未找到" in _photo(worker, article, photo(), people="agreed", shown="没有这个人")
-    assert "须经所有人同意" in _photo(worker, article, photo(), shown="王桂芳 3-201")
+    assert "无法打开" in post_photo(worker, article, build_jpeg()[:300])
+    assert "未找到" in post_photo(worker, article, build_jpeg(), people="agreed", shown="没有这个人")
+    assert "须经所有人同意" in post_photo(worker, article, build_jpeg(), shown="王桂芳 3-201")
     assert not Photo.objects.exists()
-    assert not _photo(worker, article, photo(), people="agreed", shown="王桂芳 3-201、李志强")
+    assert not post_photo(worker, article, build_jpeg(), people="agreed", shown="王桂芳 3-201、李志强")
     assert Consent.objects.filter(purpose="photo", subject=article.thread.number).count() == 2
 
 
-def test_a_press_on_the_photo_says_what_must_stay(worker: Client) -> None:
-    worker.post("/desk/press/new/", {**WORDS, "key": "a"})
+def test_click_on_the_photo_sets_its_focus(worker: Client) -> None:
+    worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
     article = Article.objects.get()
 
-    assert not _photo(worker, article, photo(size=(800, 400)))
+    assert not post_photo(worker, article, build_jpeg(size=(800, 400)))
 
     details = {"alt": "两盏灯", "credit": "李敏"}
-    assert worker.post(at("cut", article, 1), {**details, "at216.x": "43", "at216.y": "86"}).status_code == 302
+    assert (
+        worker.post(get_article_url("cut", article, 1), {**details, "at216.x": "43", "at216.y": "86"}).status_code
+        == 302
+    )
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
-    assert worker.post(at("cut", article, 1), {**details, "at216.x": "0", "at216.y": "0"}).status_code == 302
+    assert (
+        worker.post(get_article_url("cut", article, 1), {**details, "at216.x": "0", "at216.y": "0"}).status_code == 302
+    )
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
-    assert worker.post(at("cut", article, 1), {**details, "spot": "85-15"}).status_code == 302
+    assert worker.post(get_article_url("cut", article, 1), {**details, "spot": "85-15"}).status_code == 302
     assert (Photo.objects.get().focus_x, Photo.objects.get().alt) == (85, "两盏灯")
-    assert worker.post(at("cut", article, 1), {**details, "alt": " "}).status_code == 422
+    assert worker.post(get_article_url("cut", article, 1), {**details, "alt": " "}).status_code == 422
 
 
 def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
-    samples_press.written()
+    samples_press.create_articles_in_every_state()
     article = Article.objects.get(title=samples_press.LIGHT)
-    public_paths = ["/", "/news/", "/news/?place=BG/GH/", "/news/board/", at("article", article)]
+    public_paths = ["/", "/news/", "/news/?place=BG/GH/", "/news/board/", get_article_url("article", article)]
     for path in public_paths:
         with no_query_per_row():
             assert Client().get(path).status_code == 200
@@ -145,12 +159,12 @@ def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
     for title in ("重阳节一起包饺子", "科普大学开课了", samples_press.LIGHT):
         other_article = Article.objects.get(title=title)
         with no_query_per_row():
-            assert office.get(at("write", other_article)).status_code == 200
+            assert office.get(get_article_url("write", other_article)).status_code == 200
 
 
-def test_what_is_withdrawn_says_why_and_nothing_else(world: World) -> None:
-    samples_press.written()
-    response = Client().get(at("article", Article.objects.get(title="写错了的一篇")))
+def test_withdrawn_article_shows_only_the_reason(world: World) -> None:
+    samples_press.create_articles_in_every_state()
+    response = Client().get(get_article_url("article", Article.objects.get(title="写错了的一篇")))
 
     assert response.status_code == 410
     assert "重写了一篇" in response.content.decode()
@@ -158,7 +172,7 @@ def test_what_is_withdrawn_says_why_and_nothing_else(world: World) -> None:
 
 
 def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
-    article = out(world)
+    article = publish_article(world)
     page = (
         Client()
         .get(f"/figures/meetings/?place={article.place_path}&since=2026-03-01&until=2026-03-31")
@@ -171,38 +185,43 @@ def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
 
 
 def test_the_filled_button_follows_an_article_from_draft_to_publication(worker: Client, office: Client) -> None:
-    def next_steps() -> list[str]:
-        return [(read_filled_button(one.get(at("write", article)).text) or [""])[0] for one in (worker, office)]
+    def read_next_steps() -> list[str]:
+        buttons = [
+            read_filled_button(client.get(get_article_url("write", article)).text) for client in (worker, office)
+        ]
+        return [button[0] if button else "" for button in buttons]
 
-    worker.post("/desk/press/new/", {**WORDS, "key": "a"})
+    worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
     article = Article.objects.get()
-    assert next_steps() == ["提交审核", "提交审核"]
+    assert read_next_steps() == ["提交审核", "提交审核"]
 
-    worker.post(at("write", article), {"do": "send"})
-    assert next_steps() == ["", "审核发布"]
-    assert worker.post(at("write", article), {"do": "publish"}).status_code == 404
+    worker.post(get_article_url("write", article), {"do": "send"})
+    assert read_next_steps() == ["", "审核发布"]
+    assert worker.post(get_article_url("write", article), {"do": "publish"}).status_code == 404
 
-    office.post(at("write", article), {"do": "back", "note": "写上是哪一天"})
-    assert next_steps() == ["编辑稿件", "编辑稿件"]
-    assert "写上是哪一天" in worker.get(at("write", article), {"do": "edit"}).text
+    office.post(get_article_url("write", article), {"do": "back", "note": "写上是哪一天"})
+    assert read_next_steps() == ["编辑稿件", "编辑稿件"]
+    assert "写上是哪一天" in worker.get(get_article_url("write", article), {"do": "edit"}).text
 
-    worker.post(at("write", article), {**WORDS, "text": "昨天换好了。", "based_on": 1, "send": "1"})
-    assert "昨天换好了。" in office.get(at("write", article), {"do": "publish"}).text
+    worker.post(get_article_url("write", article), {**ARTICLE_FORM, "text": "昨天换好了。", "based_on": 1, "send": "1"})
+    assert "昨天换好了。" in office.get(get_article_url("write", article), {"do": "publish"}).text
 
-    office.post(at("write", article), {"do": "publish"})
-    titles = [event.title for event in office.get(at("write", article)).context["history"]()]
+    office.post(get_article_url("write", article), {"do": "publish"})
+    titles = [event.title for event in office.get(get_article_url("write", article)).context["history"]()]
     assert titles == ["发布", "审核通过", "提交审核", "保存第 2 稿", "退回修改", "提交审核", "保存第 1 稿"]
 
 
 def test_who_added_a_photo_is_not_offered_to_publish(worker: Client, office: Client) -> None:
-    worker.post("/desk/press/new/", {**WORDS, "key": "a"})
+    worker.post("/desk/press/new/", {**ARTICLE_FORM, "key": "a"})
     article = Article.objects.get()
-    worker.post(at("write", article), {"do": "send"})
-    response = office.get(at("write", article))
+    worker.post(get_article_url("write", article), {"do": "send"})
+    response = office.get(get_article_url("write", article))
 
     assert "do=publish" in response.text
 
     photo_details = photos.PhotoDetails("灯", "李敏")
     office_viewer = response.wsgi_request.viewer
-    photos.add_article_photo(uuid=article.uuid, data=photo(), taken=photo_details, by=office_viewer, now=timezone.now())
-    assert "do=publish" not in office.get(at("write", article)).text
+    photos.add_article_photo(
+        uuid=article.uuid, data=build_jpeg(), taken=photo_details, by=office_viewer, now=timezone.now()
+    )
+    assert "do=publish" not in office.get(get_article_url("write", article)).text

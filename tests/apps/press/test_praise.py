@@ -21,7 +21,7 @@ from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.world import NOON, World
 
-SAID = ArticleContent("李志强扫了一冬的雪", (Paragraph("李志强天不亮就下楼扫雪。"),), section="善举")
+PRAISE_CONTENT = ArticleContent("李志强扫了一冬的雪", (Paragraph("李志强天不亮就下楼扫雪。"),), section="善举")
 
 
 @pytest.fixture
@@ -34,24 +34,24 @@ def voice(world: World) -> str:
 
 @pytest.fixture
 def draft(world: World, voice: str) -> Article:
-    return praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.worker, now=NOON)
+    return praise.create_praise_article(voice=voice, person=world.li, said=PRAISE_CONTENT, by=world.worker, now=NOON)
 
 
-def asked(world: World) -> bool:
+def has_consent_task(world: World) -> bool:
     return bool(tasks.list_open_tasks(world.worker, now=NOON, only="press.praise"))
 
 
-def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) -> None:
+def test_praise_is_published_only_with_consent_to_this_article(world: World, draft: Article) -> None:
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="尚未同意"):
         article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
 
     with pytest.raises(Refusal, match="不能与其他类别互相转换"):
-        articles.update_article_draft(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
-    assert asked(world)
+        articles.update_article_draft(uuid=draft.uuid, said=PRAISE_CONTENT, based_on=1, by=world.worker, now=NOON)
+    assert has_consent_task(world)
 
     praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
-    assert not asked(world)
+    assert not has_consent_task(world)
 
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您是被表扬人"):
@@ -61,28 +61,28 @@ def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) 
     assert list_published_articles("BG/GH/", NOON).get().kind == "praise"
 
 
-@pytest.mark.parametrize(("days", "ends"), [(0, State.WITHDRAWN), (2, State.DROPPED)])
-def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, ends: str) -> None:
+@pytest.mark.parametrize(("days", "final_state"), [(0, State.WITHDRAWN), (2, State.DROPPED)])
+def test_withdrawing_consent_ends_the_article(world: World, draft: Article, days: int, final_state: str) -> None:
     praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON, on=NOON + timedelta(days=days))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=NOON)
     article = Article.objects.get()
 
-    assert (article.state, article.thread.title) == (ends, "某某扫了一冬的雪")
+    assert (article.state, article.thread.title) == (final_state, "某某扫了一冬的雪")
     assert not article.revisions.filter(words__contains="李志强").exists()
     assert not list(checks.run_integrity_checks())
 
 
-def test_she_is_not_asked_twice(world: World, voice: str, draft: Article) -> None:
+def test_praised_person_is_not_asked_twice(world: World, voice: str, draft: Article) -> None:
     with pytest.raises(Refusal, match=draft.thread.number):
-        praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+        praise.create_praise_article(voice=voice, person=world.li, said=PRAISE_CONTENT, by=world.colleague, now=NOON)
 
     praise.decline_praise_article(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不同意刊登"):
-        praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+        praise.create_praise_article(voice=voice, person=world.li, said=PRAISE_CONTENT, by=world.colleague, now=NOON)
     with pytest.raises(Http404):
-        praise.create_praise_article(voice=voice, person=world.wang, said=SAID, by=world.stranger, now=NOON)
+        praise.create_praise_article(voice=voice, person=world.wang, said=PRAISE_CONTENT, by=world.stranger, now=NOON)
 
 
 def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, draft: Article) -> None:

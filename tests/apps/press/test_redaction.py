@@ -24,32 +24,32 @@ from mulin.core.records import attachments, checks
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 from mulin.engines.typeset import BadSheet
-from tests.apps.press.test_issues import SAID, begun, laid
-from tests.apps.timebank.test_earning import confirmed
-from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.apps.press.test_issues import ARTICLE_TEXT, create_issue, lay_out_issue
+from tests.apps.timebank.test_earning import create_confirmed_help
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.media_folder import get_media_folder
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 
-def printed(world: World) -> Issue:
-    issue = laid(begun(world))
+def publish_issue(world: World) -> Issue:
+    issue = lay_out_issue(create_issue(world))
     return issue_publishing.publish_newspaper_issue(
         uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2)
     )
 
 
-def on_paper(issue: Issue) -> list[str]:
+def read_printed_texts(issue: Issue) -> list[str]:
     """The text of the paper and of the large print, without blanks."""
     files = [get_media_folder() / issue.outputs.get(kind=kind).file.path for kind in ("paper", "large")]
-    return ["".join(text_of(file.read_bytes()).split()) for file in files]
+    return ["".join(extract_pdf_text(file.read_bytes()).split()) for file in files]
 
 
-def pictured(world: World) -> str:
-    content = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
+def publish_article_with_photo(world: World) -> str:
+    content = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{ARTICLE_TEXT * 6}")))
     article = articles.create_article(said=content, place=world.gh, by=world.worker, now=NOON)
-    photo_args = {"uuid": article.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
+    photo_args = {"uuid": article.uuid, "data": build_jpeg("red", (900, 600)), "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="可辨认人员的姓名"):
         photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **photo_args)
 
@@ -59,10 +59,10 @@ def pictured(world: World) -> str:
 
 
 def test_caption_and_name_leave_every_edition(world: World) -> None:
-    article_url = pictured(world)
-    issue = printed(world)
+    article_url = publish_article_with_photo(world)
+    issue = publish_issue(world)
 
-    assert "照片上：王桂芳" in on_paper(issue)[0]
+    assert "照片上：王桂芳" in read_printed_texts(issue)[0]
     assert "照片上：王桂芳" in Client().get(article_url).text
 
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
@@ -73,14 +73,14 @@ def test_caption_and_name_leave_every_edition(world: World) -> None:
         *(f"/newspaper/GH/1/{path_suffix}" for path_suffix in ("", "aloud.txt", "letter.txt")),
     ]
     revision_texts = Revision.objects.values_list("words", flat=True)
-    for text in (*on_paper(issue), *(Client().get(url).text for url in urls), *revision_texts):
+    for text in (*read_printed_texts(issue), *(Client().get(url).text for url in urls), *revision_texts):
         assert [words in text for words in ("王桂芳", "笑得真开心", "三幢的灯")] == [False, False, True]
     assert not list(checks.run_integrity_checks())
 
 
-def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> None:
-    pictured(world)
-    issue = printed(world)
+def test_files_are_deleted_even_when_the_issue_cannot_be_typeset_again(world: World) -> None:
+    publish_article_with_photo(world)
+    issue = publish_issue(world)
     with patch.object(redaction, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
 
@@ -94,25 +94,25 @@ def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> No
     assert (issue.outputs.count(), issue.pictures.count()) == (2, 2)
 
 
-def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
+def test_withdrawn_consent_removes_a_helpers_name_from_the_thanks(world: World) -> None:
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
-    issue = begun(world)
+    issue = create_issue(world)
     issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=2))
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
 
-    assert all("李志强" in text for text in on_paper(issue))
+    assert all("李志强" in text for text in read_printed_texts(issue))
 
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=later(days=4))
-    assert not any("李志强" in text for text in on_paper(issue))
+    assert not any("李志强" in text for text in read_printed_texts(issue))
 
 
-def test_a_public_copy_of_her_photo_goes_with_it(world: World) -> None:
-    pictured(world)
+def test_public_copy_of_a_photo_is_deleted_with_it(world: World) -> None:
+    publish_article_with_photo(world)
     thread = Photo.objects.get().article.thread
     _copy, other_attachment = (
         attachments.create_attachment(
-            thread, photo(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON
+            thread, build_jpeg(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON
         )
         for colour in ("red", "blue")
     )
@@ -121,18 +121,18 @@ def test_a_public_copy_of_her_photo_goes_with_it(world: World) -> None:
     assert Attachment.objects.get() == other_attachment
 
 
-def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_photo_of_a_matter_names_who_is_on_it_and_is_removed_when_consent_is_withdrawn(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     as_unit: dict[str, Any] = {"number": number, "by": world.unit, "now": later(hours=2)}
     unit_actions.make_commitment(what="换灯", due=date(2026, 3, 9), **as_unit)
-    delivery_photo = unit_actions.Photo(photo("red", (900, 600)), "邻居在新灯下")
+    delivery_photo = unit_actions.Photo(build_jpeg("red", (900, 600)), "邻居在新灯下")
     unit_actions.deliver_commitment(
         commitment=Commitment.objects.get().uuid, text="换好了", photos=[delivery_photo], **as_unit
     )
-    issue = begun(world)
+    issue = create_issue(world)
     Issue.objects.update(site="https://mulin.example")
-    issue = laid(issue)
+    issue = lay_out_issue(issue)
 
     assert any("尚未登记人物" in remark for remark in issue.noted)
 
@@ -144,14 +144,14 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     assert editor.post(url, form_values | {"people": "agreed"}).status_code == 302
 
     issue.refresh_from_db()
-    issue = laid(issue)
+    issue = lay_out_issue(issue)
     assert not any("尚未登记人物" in remark for remark in issue.noted)
 
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
-    assert "照片上：王桂芳" in on_paper(issue)[0]
+    assert "照片上：王桂芳" in read_printed_texts(issue)[0]
 
     withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())
-    for text in (*on_paper(issue), Client().get("/newspaper/GH/1/").text):
+    for text in (*read_printed_texts(issue), Client().get("/newspaper/GH/1/").text):
         assert [words in text for words in ("王桂芳", "邻居在新灯下", "换好了")] == [False, False, True]
     assert not Attachment.objects.filter(role="after").exists()
     assert not list(checks.run_integrity_checks())

@@ -25,13 +25,13 @@ NEEDS = ("market", "pharmacy", "clinic", "canteen")
 
 @pytest.fixture
 def street(world: World) -> World:
-    street_map.build(world.gh)
+    street_map.build_street_map(world.gh)
     return world
 
 
-def planned(world: World, heading: int = 90, east: int = 700, **changes: object) -> Sign:
+def plan_sign(world: World, heading: int = 90, east: int = 700, **changes: object) -> Sign:
     """Plan a sign, by default at 700 m on a street that runs from west to east."""
-    position = street_map.at(east, 0)
+    position = street_map.build_point(east, 0)
     facts = {"kind": "post", "name": "三幢门口", "needs": NEEDS, "place": world.gh, "by": world.worker, "now": NOON}
     return street_signs.plan_street_sign(
         spot=SignPosition(position["lon_e7"], position["lat_e7"], heading), **{**facts, **changes}
@@ -39,33 +39,33 @@ def planned(world: World, heading: int = 90, east: int = 700, **changes: object)
 
 
 def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World) -> None:
-    arrows = {arrow.need: arrow for arrow in planned(street).printed}
+    arrows = {arrow.need: arrow for arrow in plan_sign(street).printed}
 
     assert (arrows["market"].turn, arrows["clinic"].turn) == (180, 0)  # the market lies behind, the clinic ahead
     assert arrows["pharmacy"].step_free == "no"  # up the stairs
     assert arrows["canteen"].step_free == "no"  # a step at its door
     assert arrows["market"].minutes < arrows["clinic"].minutes
 
-    turns_facing_north = {arrow.need: arrow.turn for arrow in planned(street, heading=0).printed}
+    turns_facing_north = {arrow.need: arrow.turn for arrow in plan_sign(street, heading=0).printed}
     assert (turns_facing_north["market"], turns_facing_north["clinic"]) == (270, 90)
 
 
-def test_a_place_without_a_step_on_the_way_bears_the_mark(street: World) -> None:
+def test_step_free_route_is_marked(street: World) -> None:
     Facility.objects.filter(need="clinic").update(step_free="yes")
     walking_network.invalidate_walking_map()
-    step_free_by_need = {arrow.need: arrow.step_free for arrow in planned(street).printed}
+    step_free_by_need = {arrow.need: arrow.step_free for arrow in plan_sign(street).printed}
 
     assert (step_free_by_need["clinic"], step_free_by_need["market"]) == ("yes", "")
 
 
 def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: World) -> None:
-    sign = street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
+    sign = street_signs.record_sign_installed(sign=plan_sign(street), by=street.worker, now=NOON)
     all_signs = Sign.objects.all()
 
     assert not list_outdated_signs(all_signs, NOON)
 
     close_facility(facility=Facility.objects.get(need="market"), by=SYSTEM, now=NOON)
-    Facility.objects.filter(need="clinic").update(lon_e7=street_map.at(900)["lon_e7"])
+    Facility.objects.filter(need="clinic").update(lon_e7=street_map.build_point(900)["lon_e7"])
     walking_network.invalidate_walking_map()
     reasons = " ".join(list_outdated_signs(all_signs, LATER)[0].reasons)
     assert "桂花菜场已无法步行到达或已停用" in reasons
@@ -77,8 +77,8 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
 
 
 def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
-    street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
-    street_map.facility("bus", "远处的车站", 2900)
+    street_signs.record_sign_installed(sign=plan_sign(street), by=street.worker, now=NOON)
+    street_map.add_map_facility("bus", "远处的车站", 2900)
     walking_network.invalidate_walking_map()
 
     assert not list_outdated_signs(Sign.objects.all(), NOON)
@@ -86,23 +86,23 @@ def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
 
 @pytest.mark.parametrize("kind", ["post", "map"])
 def test_both_kinds_are_drawn_with_the_minutes_of_today(street: World, kind: str) -> None:
-    panel = draw_sign_panel(planned(street, kind=kind), NOON)
+    panel = draw_sign_panel(plan_sign(street, kind=kind), NOON)
     assert not panel.missing
     assert panel.svg() == draw_sign_panel(Sign.objects.get(), NOON).svg()
 
 
-def test_what_cannot_be_is_refused_in_words(street: World) -> None:
+def test_invalid_sign_is_refused_with_a_message(street: World) -> None:
     for changes, message in (({"needs": ()}, "指向的设施"), ({"name": " "}, "安装位置"), ({"heading": 7}, "观看方向")):
         with pytest.raises(Refusal, match=message):
-            planned(street, **changes)  # type: ignore[arg-type]
+            plan_sign(street, **changes)  # type: ignore[arg-type]
     with pytest.raises(Refusal, match="均不在步行二十分钟范围内"):
-        planned(street, needs=("park",))
+        plan_sign(street, needs=("park",))
     with pytest.raises(Http404):
-        planned(street, by=street.stranger)
+        plan_sign(street, by=street.stranger)
 
 
 def test_a_sign_that_was_taken_down_is_not_put_up_again(street: World) -> None:
-    sign = planned(street)
+    sign = plan_sign(street)
     street_signs.record_sign_removed(sign=sign, by=street.worker, now=NOON)
     street_signs.record_sign_removed(sign=sign, by=street.worker, now=NOON)
     with pytest.raises(Refusal, match="已拆除"):

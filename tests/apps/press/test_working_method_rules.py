@@ -27,25 +27,25 @@ HEARING = MethodCard(
     result="每条意见都有回音",
     figures=("hearings",),
 )
-THREE = replace(
+THREE_MEETINGS = replace(
     HEARING, title="党务公开三会", steps=("方案先贴十天", "请有权的人到场", "每条意见写明采纳没有"), why="要当场定"
 )
 DAY = date(2026, 11, 24)
-A = "11111111-1111-4111-8111-111111111111"
-B = "22222222-2222-4222-8222-222222222222"
+ORIGINAL_UUID = "11111111-1111-4111-8111-111111111111"
+COPY_UUID = "22222222-2222-4222-8222-222222222222"
 
 
-def sent(**changes: Any) -> list[files.ExportedMethod]:
+def build_exported_methods(**changes: Any) -> list[files.ExportedMethod]:
     copy = files.ExportedMethod(
-        B,
+        COPY_UUID,
         2,
-        A,
+        ORIGINAL_UUID,
         "百果街道银杏里社区",
-        THREE,
+        THREE_MEETINGS,
         HEARING,
         (files.ExportedFigure("hearings", "听证会", "3 场", "2026-11-24"),),
     )
-    return [replace(copy, **changes), files.ExportedMethod(A, 1, "", "百果街道桂花新村社区", HEARING)]
+    return [replace(copy, **changes), files.ExportedMethod(ORIGINAL_UUID, 1, "", "百果街道桂花新村社区", HEARING)]
 
 
 def test_a_card_says_everything_that_is_missing_at_once() -> None:
@@ -57,7 +57,7 @@ def test_a_card_says_everything_that_is_missing_at_once() -> None:
 
 
 def test_a_copy_stands_beside_its_original_step_by_step() -> None:
-    differences = [tuple(line) for line in rules.compare_working_method_cards(HEARING, THREE) if not line.same]
+    differences = [tuple(line) for line in rules.compare_working_method_cards(HEARING, THREE_MEETINGS) if not line.same]
     assert differences == [("第 2 步", "每幢楼推一位代表", "请有权的人到场"), ("原第 3 步", "一条一条听", "")]
 
 
@@ -88,53 +88,64 @@ def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
 
 
 def test_a_file_brings_back_what_was_sent() -> None:
-    assert files.parse_working_method_file(files.dump_working_method_file(sent(), made=DAY)) == sent()
+    assert (
+        files.parse_working_method_file(files.dump_working_method_file(build_exported_methods(), made=DAY))
+        == build_exported_methods()
+    )
 
 
-def sealed(change: Any) -> bytes:
+def build_altered_file(change: Any) -> bytes:
     """A file that was changed and sealed again, as another program would make it."""
-    document = json.loads(files.dump_working_method_file(sent(), made=DAY))
+    document = json.loads(files.dump_working_method_file(build_exported_methods(), made=DAY))
     del document["code"]
     change(document)
     return json.dumps(document | {"code": canon.compute_check_code(canon.to_canonical_json(document))}).encode()
 
 
-def first(**changes: Any) -> Any:
+def change_first_card(**changes: Any) -> Any:
     return lambda document: document["cards"][0].update(changes)
 
 
 @pytest.mark.parametrize(
-    ("data", "why"),
+    ("content", "message"),
     [
         (b"\xff\xfe", "不是工作法文件"),
         (b"[" * 100_000, "不是工作法文件"),
         (b'{"format":"mulin.method"}', "不是工作法文件"),
         (b"[]", "不是工作法文件"),
         (b" " * (files.MAX_FILE_BYTES + 1), "过大"),
-        (files.dump_working_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被修改"),
-        (sealed(lambda document: document.update(version=2)), "先升级"),
-        (sealed(lambda document: document.update(cards=[])), "没有工作法"),
-        (sealed(lambda document: document.update(cards=document["cards"][:1])), "借鉴来源不一致"),
-        (sealed(lambda document: document["cards"].reverse()), "借鉴来源不一致"),
-        (sealed(lambda document: document["cards"].append(3)), "第 3 项：缺少编号"),
-        (sealed(first(uuid="x")), "第 1 项：缺少编号"),
-        (sealed(first(revision=True)), "缺少版本号"),
-        (sealed(first(home="")), "缺少所属单位"),
-        (sealed(first(card=None)), "部分字段缺失"),
-        (sealed(first(copied=3)), "部分字段缺失"),
-        (sealed(first(card=HEARING.to_dict() | {"steps": ["贴", ""]})), "第 1 项：第 2 步为空"),
-        (sealed(first(figures=[{"key": "hearings"}])), "数据格式有误"),
-        (sealed(first(figures=[{"key": "a", "name": "b", "value": "3", "day": "昨天"}])), "数据格式有误"),
+        (
+            files.dump_working_method_file(build_exported_methods(), made=DAY).replace(
+                "十天".encode(), "一天".encode()
+            ),
+            "被修改",
+        ),
+        (build_altered_file(lambda document: document.update(version=2)), "先升级"),
+        (build_altered_file(lambda document: document.update(cards=[])), "没有工作法"),
+        (build_altered_file(lambda document: document.update(cards=document["cards"][:1])), "借鉴来源不一致"),
+        (build_altered_file(lambda document: document["cards"].reverse()), "借鉴来源不一致"),
+        (build_altered_file(lambda document: document["cards"].append(3)), "第 3 项：缺少编号"),
+        (build_altered_file(change_first_card(uuid="x")), "第 1 项：缺少编号"),
+        (build_altered_file(change_first_card(revision=True)), "缺少版本号"),
+        (build_altered_file(change_first_card(home="")), "缺少所属单位"),
+        (build_altered_file(change_first_card(card=None)), "部分字段缺失"),
+        (build_altered_file(change_first_card(copied=3)), "部分字段缺失"),
+        (build_altered_file(change_first_card(card=HEARING.to_dict() | {"steps": ["贴", ""]})), "第 1 项：第 2 步为空"),
+        (build_altered_file(change_first_card(figures=[{"key": "hearings"}])), "数据格式有误"),
+        (
+            build_altered_file(change_first_card(figures=[{"key": "a", "name": "b", "value": "3", "day": "昨天"}])),
+            "数据格式有误",
+        ),
     ],
 )
-def test_what_cannot_be_used_is_refused_in_words(data: bytes, why: str) -> None:
-    with pytest.raises(Refusal, match=why):
-        files.parse_working_method_file(data)
+def test_invalid_file_is_refused_with_a_message(content: bytes, message: str) -> None:
+    with pytest.raises(Refusal, match=message):
+        files.parse_working_method_file(content)
 
 
-def list_working_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
+def list_working_method_ancestry(method_name: str, came_from: Mapping[str, str]) -> list[str]:
     """Return the chain of working methods that one was copied from, the earliest first and itself last."""
-    ancestry = [of]
+    ancestry = [method_name]
     while (parent := came_from[ancestry[0]]) in came_from:
         ancestry.insert(0, parent)
     return ancestry

@@ -32,18 +32,18 @@ CARD = MethodCard("居民听证会", "没有人听", ("贴图纸", "一条一条
 
 
 @pytest.fixture(autouse=True)
-def _nothing_remembered() -> Iterator[None]:
+def _empty_cache() -> Iterator[None]:
     cache.clear()
     yield
     cache.clear()
 
 
-def shown(world: World, card: MethodCard = CARD) -> Method:
+def publish_method(world: World, card: MethodCard = CARD) -> Method:
     method = working_methods.create_working_method(card=card, place=world.gh, by=world.worker, now=NOON)
     return working_methods.publish_working_method(number=method.thread.number, by=world.clerk, now=NOON)
 
 
-def learnt(world: World, original: Method) -> Method:
+def copy_and_adapt(world: World, original: Method) -> Method:
     """Copy a method to the other community, change it and publish it."""
     number = working_methods.copy_working_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
@@ -53,11 +53,11 @@ def learnt(world: World, original: Method) -> Method:
     return working_methods.publish_working_method(number=number, by=world.clerk, now=NOON)
 
 
-def wrong() -> list[str]:
+def list_findings() -> list[str]:
     return [finding.where for finding in checks.run_integrity_checks() if "工作法" in finding.what]
 
 
-def held(world: World, days: int) -> None:
+def create_held_meeting(world: World, days: int) -> None:
     """Create a meeting that was held `days` days ago."""
     number = f"GH-2026-{days:06}-0"
     held_at = NOON - timedelta(days=days)
@@ -88,25 +88,25 @@ def test_nobody_reads_a_card_before_it_is_shown_by_who_may_publish(world: World)
 
     working_methods.withdraw_working_method(number=number, by=world.clerk, now=NOON)
     assert Client().get(f"/methods/{number}/").status_code == 404
-    assert not wrong()
+    assert not list_findings()
 
 
 def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
-    method = shown(world)
-    held(world, 3)
-    held(world, 400)
+    method = publish_method(world)
+    create_held_meeting(world, 3)
+    create_held_meeting(world, 400)
 
     assert [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)] == ["1"]
 
     cache.clear()
-    held(world, 5)
+    create_held_meeting(world, 5)
     assert [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)] == ["2"]
 
 
 def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World) -> None:
-    original = shown(world)
-    held(world, 3)
-    copy = learnt(world, original)
+    original = publish_method(world)
+    create_held_meeting(world, 3)
+    copy = copy_and_adapt(world, original)
     working_methods.update_working_method(
         number=original.thread.number, card=replace(CARD, cost="两个晚上"), based_on=1, by=world.clerk, now=NOON
     )
@@ -122,12 +122,12 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
     page = Client().get(f"/methods/{copy.thread.number}/").content.decode()
     assert "要当场定" in page
     assert f"/methods/{original.thread.number}/" in page
-    assert not wrong()
+    assert not list_findings()
 
 
-def test_a_card_is_learnt_once_and_not_from_oneself(world: World) -> None:
-    original = shown(world)
-    first_copy = learnt(world, original)
+def test_method_is_copied_once_and_not_from_the_own_community(world: World) -> None:
+    original = publish_method(world)
+    first_copy = copy_and_adapt(world, original)
     repeated_copy = working_methods.copy_working_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
     )
@@ -149,27 +149,27 @@ def test_the_second_of_two_writers_is_told(world: World) -> None:
         )
 
 
-def test_what_the_register_named_cannot_be_changed_silently(world: World) -> None:
-    shown(world)
+def test_verify_detects_a_changed_card(world: World) -> None:
+    publish_method(world)
     Method.objects.update(content=Method.objects.get().content.replace("一个晚上", "一分钟"))
-    assert wrong()
+    assert list_findings()
 
 
-def elsewhere() -> None:
+def delete_all_methods() -> None:
     """Forget every card, as if this were another installation."""
     Method.objects.update(came_from=None)
     Method.objects.all().delete()
 
 
 def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
-    held(world, 3)
-    original = shown(world)
-    copy = learnt(world, original)
+    create_held_meeting(world, 3)
+    original = publish_method(world)
+    copy = copy_and_adapt(world, original)
     method_file = queries.export_working_method_file(copy, TODAY)
     with pytest.raises(Refusal, match="已存在"):
         working_methods.import_working_method_file(data=method_file, place=world.gh, by=world.clerk, now=NOON)
 
-    elsewhere()
+    delete_all_methods()
     imported_method = working_methods.import_working_method_file(
         data=method_file, place=world.gh, by=world.clerk, now=NOON
     )
@@ -189,18 +189,16 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
             number=imported_method.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON
         )
 
-    assert (
-        working_methods.copy_working_method(
-            number=imported_method.thread.number, place=world.gh, by=world.worker, now=NOON
-        ).state
-        == "draft"
+    local_copy = working_methods.copy_working_method(
+        number=imported_method.thread.number, place=world.gh, by=world.worker, now=NOON
     )
-    assert not wrong()
+    assert local_copy.state == "draft"
+    assert not list_findings()
 
 
 def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
-    method_file = queries.export_working_method_file(learnt(world, shown(world)), TODAY)
-    elsewhere()
+    method_file = queries.export_working_method_file(copy_and_adapt(world, publish_method(world)), TODAY)
+    delete_all_methods()
     browser = signed_in("gh-colleague", "secretary", world.gh)
     entry_count = Entry.objects.count()
     for broken_file in (method_file.replace("贴图纸".encode(), b""), method_file[:-40], b""):
@@ -214,7 +212,7 @@ def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
     assert (response.status_code, Method.objects.count()) == (302, 2)
 
 
-def test_the_whole_way_at_the_desk(world: World) -> None:
+def test_method_is_written_published_and_copied_through_the_pages(world: World) -> None:
     browser = signed_in("gh-colleague", "secretary", world.gh)
     form_values = {**CARD.to_dict(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
 

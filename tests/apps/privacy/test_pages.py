@@ -8,13 +8,13 @@ from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core.records import tasks as records_tasks
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button, read_rows
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
 
 def test_an_audit_is_submitted_approved_by_a_colleague_and_filed():
-    street = build().street
+    street = build_world().street
     author, colleague = (signed_in(name, "office", street) for name in ("office-1", "gh-colleague"))
     form_values = {"subject": "课程报名", "year": 2025, **dict.fromkeys(QUESTIONS["audit"], "查过了")}
     sheet_url = author.post("/desk/privacy/new/audit/", form_values).url
@@ -30,32 +30,38 @@ def test_an_audit_is_submitted_approved_by_a_colleague_and_filed():
 
 
 def test_a_returned_sheet_waits_for_its_author_until_it_is_submitted_again():
-    street = build().street
+    street = build_world().street
     author, colleague = (signed_in(name, "office", street) for name in ("office-1", "gh-colleague"))
-    new = "/desk/privacy/new/impact/"
+    new_url = "/desk/privacy/new/impact/"
 
     def submit(client, subject):
-        return client.post(new, {"subject": subject, "year": 2026, **dict.fromkeys(QUESTIONS["impact"], "查过了")}).url
+        answers = dict.fromkeys(QUESTIONS["impact"], "查过了")
+        return client.post(new_url, {"subject": subject, "year": 2026, **answers}).url
 
-    def returned_to_author():
-        viewer = author.get(new).wsgi_request.viewer
+    def get_returned_subjects():
+        viewer = author.get(new_url).wsgi_request.viewer
         tasks = records_tasks.list_open_tasks(viewer, now=timezone.now(), only="privacy.sheet")
-        returned = set(Sheet.objects.filter(approved=False).values_list("subject", flat=True))
-        return {task.text for task in tasks} & returned
+        returned_subjects = set(Sheet.objects.filter(approved=False).values_list("subject", flat=True))
+        return {task.text for task in tasks} & returned_subjects
 
-    def prefilled(client, address):
+    def get_prefilled_subject(client, address):
         return client.get(address).context["form"].initial.get("subject")
 
-    pages = {subject: submit(author, subject) for subject in ("课程报名", "门禁照片")}
-    for page in pages.values():
-        colleague.post(page, {"approved": "no", "note": "写明保存多久"})
-    assert prefilled(colleague, new) is None
+    sheet_urls = {subject: submit(author, subject) for subject in ("课程报名", "门禁照片")}
+    for sheet_url in sheet_urls.values():
+        colleague.post(sheet_url, {"approved": "no", "note": "写明保存多久"})
+    assert get_prefilled_subject(colleague, new_url) is None
+
     author.post(submit(colleague, "借书登记"), {"approved": "no", "note": "写明谁能看"})
-    assert returned_to_author() == {"课程报名", "门禁照片"}
-    for subject, page in pages.items():
-        assert prefilled(author, read_filled_button(author.get(page).text)[1]) == subject
-    assert prefilled(author, f"{new}?from=nothing") is None
+    assert get_returned_subjects() == {"课程报名", "门禁照片"}
+
+    for subject, sheet_url in sheet_urls.items():
+        _label, resubmit_url = read_filled_button(author.get(sheet_url).text)
+        assert get_prefilled_subject(author, resubmit_url) == subject
+    assert get_prefilled_subject(author, f"{new_url}?from=nothing") is None
+
     submit(author, "课程报名")
-    assert (returned_to_author(), prefilled(author, new)) == ({"门禁照片"}, "门禁照片")
+    assert (get_returned_subjects(), get_prefilled_subject(author, new_url)) == ({"门禁照片"}, "门禁照片")
+
     submit(author, "门禁的人脸照片")
-    assert (returned_to_author(), prefilled(author, new)) == (set(), None)
+    assert (get_returned_subjects(), get_prefilled_subject(author, new_url)) == (set(), None)

@@ -6,13 +6,13 @@ from django.utils import timezone
 from mulin.apps.reporting.models import Report
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button, read_rows
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
 
 def test_a_report_is_noted_and_then_reported_or_dismissed_by_a_colleague():
-    place = build().gh
+    place = build_world().gh
     worker, colleague = (signed_in(name, "worker", place) for name in ("gh-worker", "gh-colleague"))
     report_form = {"kind": "child", "place": place.path, "text": "孩子没有人照看"}
     first_url, second_url = (worker.post("/must-report/", report_form).url for _each in range(2))

@@ -9,7 +9,7 @@ from mulin.apps.reports.actions import brief, month
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.rules.month import Month
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.reports.briefs import ASKING, a_matter, deputy
+from tests.apps.reports.briefs import ASKING, build_deputy, create_matter
 
 AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
 
@@ -26,9 +26,9 @@ AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
     }
 )
 def test_briefs_and_the_month(s: Scene) -> None:
-    author = s.party("author", deputy(s.world))
+    author = s.party("author", build_deputy(s.world))
     place = s.world.gh
-    matters = [a_matter(s.world, "灯坏了", Speaker(person=person)) for person in (s.world.wang, s.world.li)]
+    matters = [create_matter(s.world, "灯坏了", Speaker(person=person)) for person in (s.world.wang, s.world.li)]
     draft = s.do(brief.create_brief, asking=ASKING, place=place, by=author)
     do = partial(s.do, number=draft.thread.number, by=author)
     do(brief.update_brief_text, asking=replace(ASKING, title="楼道灯"), version=draft.version)

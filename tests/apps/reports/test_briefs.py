@@ -32,7 +32,16 @@ from mulin.core.dates import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import typeset
-from tests.apps.reports.briefs import ASKING, PRIVATE, QUOTED, a_matter, deputy, done, published, two_matters
+from tests.apps.reports.briefs import (
+    ASKING,
+    PRIVATE,
+    QUOTED,
+    build_deputy,
+    create_matter,
+    create_published_brief,
+    create_two_matters,
+    deliver_matter,
+)
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import NOON, World, later
@@ -40,18 +49,18 @@ from tests.world import NOON, World, later
 pytestmark = pytest.mark.django_db
 
 
-def hired(name: str, role: str, world: World) -> Client:
+def create_and_sign_in(name: str, role: str, world: World) -> Client:
     kind = Login.Kind.STAFF
     Login.objects.create(username=name, display_name=name, kind=kind, created_at=NOON, password="!")
     return signed_in(name, role, world.street)
 
 
-def page_of(one: Brief) -> str:
-    return Client().get(reverse("reports:brief", args=[one.thread.number])).content.decode()
+def get_brief_page(published_brief: Brief) -> str:
+    return Client().get(reverse("reports:brief", args=[published_brief.thread.number])).content.decode()
 
 
 def test_figures_are_counted_from_the_rows(world: World) -> None:
-    published_brief, _numbers = published(world)
+    published_brief, _numbers = create_published_brief(world)
     evidence = compute_brief_evidence(published_brief, now=later(days=8))
 
     assert evidence.figures == published_brief.counted["figures"] == {
@@ -64,7 +73,7 @@ def test_figures_are_counted_from_the_rows(world: World) -> None:
 
 
 def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: World) -> None:
-    published_brief, (first_matter, _second) = published(world)
+    published_brief, (first_matter, _second) = create_published_brief(world)
     names = ("solved", "not_solved", "unjudged", "running")
     expected = {
         RoundResult.SOLVED: [1, 0, 0, 1],
@@ -81,7 +90,7 @@ def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: W
 
 
 def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
-    published_brief, numbers = published(world)
+    published_brief, numbers = create_published_brief(world)
     intake.record_voice(by=world.worker, now=later(), words="也不亮", channel="box", place=world.gh)
     anonymous_slip = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
     linking.link_voice_to_matter(
@@ -107,16 +116,16 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
 
 
 def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None:
-    published_brief, numbers = published(world)
+    published_brief, numbers = create_published_brief(world)
 
-    assert "公布时为" not in page_of(published_brief)
+    assert "公布时为" not in get_brief_page(published_brief)
 
     other_slip = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
     linking.link_voice_to_matter(
         voice=other_slip.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9)
     )
-    assert "共收到反映 3 次（公布时为 2）" in page_of(published_brief)
-    assert "身份未确认的反映 1 次（公布时为 0）" in page_of(published_brief)
+    assert "共收到反映 3 次（公布时为 2）" in get_brief_page(published_brief)
+    assert "身份未确认的反映 1 次（公布时为 0）" in get_brief_page(published_brief)
 
     changed_figures = [
         (row.name, row.then, row.now)
@@ -126,26 +135,26 @@ def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None
     assert changed_figures == [("voices", 2, 3), ("nameless", 0, 1)]
 
 
-def test_quoted_is_who_agrees_and_only_as_long_as_she_does(world: World) -> None:
-    published_brief, numbers = published(world)
+def test_speaker_is_quoted_only_while_consenting(world: World) -> None:
+    published_brief, numbers = create_published_brief(world)
 
-    assert QUOTED in page_of(published_brief)
-    assert PRIVATE not in page_of(published_brief)
+    assert QUOTED in get_brief_page(published_brief)
+    assert PRIVATE not in get_brief_page(published_brief)
 
     intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
-    assert QUOTED not in page_of(published_brief)
+    assert QUOTED not in get_brief_page(published_brief)
     assert not compute_brief_evidence(published_brief, now=later(days=9)).quotes
     assert QUOTED not in published_brief.figures + "".join(
         Entry.objects.filter(thread=published_brief.thread).values_list("payload", flat=True)
     )
 
 
-def words_of(html: str) -> str:
+def strip_markup(html: str) -> str:
     return re.sub(r"\s", "", re.sub(r"<[^>]+>", "", html))
 
 
 def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(world: World) -> None:
-    published_brief, _numbers = published(world)
+    published_brief, _numbers = create_published_brief(world)
     sentences = build_brief_sentences(published_brief, compute_brief_evidence(published_brief, now=later(days=8)))
 
     assert [sentence.figure + " " + sentence.words for sentence in sentences] == [
@@ -156,7 +165,7 @@ def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(wor
         "1 次获过半数满意，有满意度评价的共 1 次（样本过少，不计比例）。",
     ]
 
-    page = page_of(published_brief)
+    page = get_brief_page(published_brief)
     for clause in (part for sentence in sentences for part in sentence.parts):
         address = reverse("reports:brief_rows", args=[published_brief.thread.number, clause.what])
         assert f'href="{address}"' in page
@@ -164,8 +173,8 @@ def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(wor
 
 
 def test_places_months_and_categories_lead_to_exactly_theirs(world: World) -> None:
-    published_brief, _numbers = published(world)
-    page = page_of(published_brief)
+    published_brief, _numbers = create_published_brief(world)
+    page = get_brief_page(published_brief)
     bars = re.findall(r'<li><a href="([^"]+)"><span class="bars__label">([^<]+)</span>.*?<b>(\d+)', page)
 
     assert [(label, count) for _url, label, count in bars] == [("桂花新村社区", "2"), ("2026年3月", "2")]
@@ -182,10 +191,15 @@ def test_places_months_and_categories_lead_to_exactly_theirs(world: World) -> No
 def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    published_brief, numbers = published(world)
+    published_brief, numbers = create_published_brief(world)
     sheets: list[typeset.Brief] = []
     real_sheet = typeset.sheet
-    monkeypatch.setattr(typeset, "sheet", lambda name, piece: sheets.append(piece) or real_sheet(name, piece))
+
+    def record_sheet(name, piece):
+        sheets.append(piece)
+        return real_sheet(name, piece)
+
+    monkeypatch.setattr(typeset, "sheet", record_sheet)
     address = reverse("reports:brief_pdf", args=[published_brief.thread.number])
 
     assert Client().get(address).content.startswith(b"%PDF")
@@ -197,20 +211,20 @@ def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
     assert "quotes" not in {section.way for section in sheets[1].sections}
     assert len(first_sections["matters"]) == 2
 
-    page = words_of(page_of(published_brief))
+    page = strip_markup(get_brief_page(published_brief))
     for figure, words in first_sections["figures"]:
-        assert words_of(figure + words) in page
+        assert strip_markup(figure + words) in page
     assert sheets[0].link == f"http://testserver/briefs/{published_brief.thread.number}/"
 
 
 def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: World) -> None:
-    number = a_matter(world, QUOTED, Speaker(person=world.wang))
-    done(world, number)
+    number = create_matter(world, QUOTED, Speaker(person=world.wang))
+    deliver_matter(world, number)
     brief_number = brief.create_brief(
-        asking=ASKING, place=world.street, by=deputy(world), now=later(days=7)
+        asking=ASKING, place=world.street, by=build_deputy(world), now=later(days=7)
     ).thread.number
-    brief.add_matters_to_brief(number=brief_number, matters=[number], by=deputy(world))
-    published_brief = brief.publish_brief(number=brief_number, by=deputy(world), now=later(days=7))
+    brief.add_matters_to_brief(number=brief_number, matters=[number], by=build_deputy(world))
+    published_brief = brief.publish_brief(number=brief_number, by=build_deputy(world), now=later(days=7))
     sheet = build_brief_document(
         published_brief,
         compute_brief_evidence(published_brief, now=later(days=7)),
@@ -220,7 +234,7 @@ def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: Worl
     [tried_rows] = [section.rows for section in sheet.sections if section.way == "tried"]
 
     assert tried_rows[0][1].endswith("办结；待反映人评价。")
-    assert "<span>待反映人评价</span>" in page_of(published_brief)
+    assert "<span>待反映人评价</span>" in get_brief_page(published_brief)
     assert "满意" not in "".join(
         sentence.words
         for sentence in build_brief_sentences(
@@ -230,30 +244,30 @@ def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: Worl
 
 
 def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
-    published_brief, _numbers = published(world)
+    published_brief, _numbers = create_published_brief(world)
     published_brief.published_at = timezone.now() - timedelta(days=11)
     published_brief.save(update_fields=["published_at"])
 
-    assert "已公布 11 天，尚未收到答复。" in page_of(published_brief)
+    assert "已公布 11 天，尚未收到答复。" in get_brief_page(published_brief)
 
 
-def test_a_brief_is_read_in_a_fixed_number_of_questions(world: World) -> None:
-    published_brief, _numbers = published(world)
-    page_of(published_brief)
+def test_brief_page_sends_no_query_per_row(world: World) -> None:
+    published_brief, _numbers = create_published_brief(world)
+    get_brief_page(published_brief)
     with no_query_per_row():
-        page_of(published_brief)
+        get_brief_page(published_brief)
 
 
 def test_a_draft_is_seen_by_its_writer_and_the_office_alone(world: World) -> None:
-    draft = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later())
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=build_deputy(world), now=later())
     number = draft.thread.number
 
     assert Client().get(reverse("reports:brief", args=[number])).status_code == 404
 
-    stranger = hired("deputy-2", "deputy", world)
+    stranger = create_and_sign_in("deputy-2", "deputy", world)
     assert stranger.get(reverse("reports:brief_desk", args=[number])).status_code == 404
 
-    office = hired("office-2", "office", world)
+    office = create_and_sign_in("office-2", "office", world)
     assert office.get(reverse("reports:brief_desk", args=[number])).status_code == 200
 
     for by in (world.worker, world.unit):
@@ -264,8 +278,8 @@ def test_a_draft_is_seen_by_its_writer_and_the_office_alone(world: World) -> Non
 
 
 def test_a_deputy_composes_with_filters_and_ticks_and_opens_nothing_else(world: World) -> None:
-    numbers = two_matters(world)
-    client = hired("deputy-1", "deputy", world)
+    numbers = create_two_matters(world)
+    client = create_and_sign_in("deputy-1", "deputy", world)
     form_values = {"title": "灯", "asked": "区住建局", "ask": "换灯", "place": "BG/", "key": "k-1"}
     response = client.post(reverse("reports:briefs_desk"), form_values)
 
@@ -285,22 +299,22 @@ def test_a_deputy_composes_with_filters_and_ticks_and_opens_nothing_else(world: 
     assert client.get(reverse("voice:voice_desk", args=[numbers[1]])).status_code == 404
 
 
-def test_answered_once_with_the_day(world: World) -> None:
-    published_brief, _numbers = published(world)
+def test_brief_is_answered_once_with_a_valid_date(world: World) -> None:
+    published_brief, _numbers = create_published_brief(world)
     number = published_brief.thread.number
     day = to_local_date(later(days=9))
     for invalid_day in (to_local_date(later(days=7)), to_local_date(later(days=12))):
         with pytest.raises(Refusal):
             brief.record_brief_answer(
-                number=number, text="已列入", on=invalid_day, by=deputy(world), now=later(days=10)
+                number=number, text="已列入", on=invalid_day, by=build_deputy(world), now=later(days=10)
             )
 
-    brief.record_brief_answer(number=number, text="已列入明年计划", on=day, by=deputy(world), now=later(days=10))
+    brief.record_brief_answer(number=number, text="已列入明年计划", on=day, by=build_deputy(world), now=later(days=10))
 
-    assert "已列入明年计划" in page_of(published_brief)
+    assert "已列入明年计划" in get_brief_page(published_brief)
 
     with pytest.raises(Refusal):
-        brief.record_brief_answer(number=number, text="又答", on=day, by=deputy(world), now=later(days=10))
+        brief.record_brief_answer(number=number, text="又答", on=day, by=build_deputy(world), now=later(days=10))
 
     verbs = list(Entry.objects.filter(thread=published_brief.thread).order_by("seq").values_list("verb", flat=True))
     assert verbs == ["brief_made", "brief_published", "brief_answered"]
@@ -326,7 +340,7 @@ def test_two_who_write_at_once_do_not_overwrite_each_other(world: World) -> None
     with pytest.raises(Changed):
         brief.update_brief_text(number=number, asking=ASKING, version=1, by=world.clerk, now=later())
 
-    client = hired("office-3", "office", world)
+    client = create_and_sign_in("office-3", "office", world)
     form_values = {"title": "打好的字", "asked": "乙", "ask": "丙", "version": 1, "key": "x"}
     response = client.post(reverse("reports:brief_desk", args=[number]), form_values)
 
@@ -335,18 +349,18 @@ def test_two_who_write_at_once_do_not_overwrite_each_other(world: World) -> None
 
 
 def test_what_is_published_stays_as_it_is(world: World) -> None:
-    published_brief, numbers = published(world)
-    third = a_matter(world, "灯", intake.ANONYMOUS)
+    published_brief, numbers = create_published_brief(world)
+    third = create_matter(world, "灯", intake.ANONYMOUS)
     with pytest.raises(Refusal):
-        brief.add_matters_to_brief(number=published_brief.thread.number, matters=[third], by=deputy(world))
+        brief.add_matters_to_brief(number=published_brief.thread.number, matters=[third], by=build_deputy(world))
     with pytest.raises(Refusal):
-        brief.remove_matter_from_brief(number=published_brief.thread.number, matter=numbers[0], by=deputy(world))
+        brief.remove_matter_from_brief(number=published_brief.thread.number, matter=numbers[0], by=build_deputy(world))
     with pytest.raises(Refusal):
-        brief.publish_brief(number=published_brief.thread.number, by=deputy(world), now=later(days=9))
+        brief.publish_brief(number=published_brief.thread.number, by=build_deputy(world), now=later(days=9))
 
 
 def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> None:
-    published_brief, (_first, second_matter) = published(world)
+    published_brief, (_first, second_matter) = create_published_brief(world)
     early_slip = intake.record_voice(
         by=world.worker, now=later(days=9), heard_at=later(days=-2), words="没有灯", channel="box", place=world.gh
     )

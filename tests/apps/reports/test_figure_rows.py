@@ -10,7 +10,7 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from tests.browsers import signed_in
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 
 def record_request(world: World, words: str) -> str:
@@ -20,7 +20,7 @@ def record_request(world: World, words: str) -> str:
 
 
 def test_a_petition_is_not_listed_for_a_secretary_who_stands_aside(db: None) -> None:
-    world = build()
+    world = build_world()
     ordinary_number = record_request(world, "灯不亮")
     petition_number = record_request(world, "反映书记的问题")
     voice = Voice.objects.get(thread__number=petition_number)

@@ -13,7 +13,7 @@ from mulin.demo import layout, neighbourhood
 MARKS = [(1, "BG/ZT/B/"), (2, "BG/YX/"), (3, "BG/HB/1/"), (4, "BG/GH/"), (5, "BG/")]
 
 
-def town(seed: int, *, english: bool) -> list[MapCommunity]:
+def build_communities(seed: int, *, english: bool) -> list[MapCommunity]:
     return [
         MapCommunity(
             f"BG/{area.plan.code}/",
@@ -29,7 +29,7 @@ def town(seed: int, *, english: bool) -> list[MapCommunity]:
 @pytest.mark.parametrize("english", [False, True])
 @pytest.mark.parametrize("seed", range(6))
 def test_names_and_marks_do_not_lie_on_each_other(seed: int, *, english: bool) -> None:
-    drawing = lay_out_community_map(town(seed, english=english), MARKS)
+    drawing = lay_out_community_map(build_communities(seed, english=english), MARKS)
 
     assert len(drawing.areas) == 15
     for area, other_area in combinations(drawing.areas, 2):
@@ -38,16 +38,17 @@ def test_names_and_marks_do_not_lie_on_each_other(seed: int, *, english: bool) -
 
     circles = [(mark.x - RADIUS, mark.y - RADIUS, mark.x + RADIUS, mark.y + RADIUS) for mark in drawing.marks]
     for circle in circles:
+        left, top, right, bottom = circle
         assert not any(do_boxes_overlap(circle, area.box) for area in drawing.areas)
-        assert 0 <= circle[0] < circle[2] <= WIDTH
-        assert 0 <= circle[1] < circle[3] <= drawing.height
+        assert 0 <= left < right <= WIDTH
+        assert 0 <= top < bottom <= drawing.height
     assert not any(
         do_boxes_overlap(first_circle, second_circle) for first_circle, second_circle in combinations(circles, 2)
     )
 
 
 def test_the_names_are_whole_and_the_darkest_has_the_most() -> None:
-    drawing = lay_out_community_map(town(1, english=True))
+    drawing = lay_out_community_map(build_communities(1, english=True))
 
     assert {" ".join(text for text, _y in area.lines) for area in drawing.areas} == {
         area.name.removesuffix(" Community") for area in drawing.areas
@@ -60,6 +61,5 @@ def test_the_names_are_whole_and_the_darkest_has_the_most() -> None:
 
 def test_without_shapes_nothing_is_drawn() -> None:
     point = json.dumps({"type": "Point", "coordinates": [1, 2]})
-    assert lay_out_community_map(
-        [MapCommunity("BG/A/", "甲", 1, "", ""), MapCommunity("BG/B/", "乙", 1, "", point)], MARKS
-    ) == ([], [], 0)
+    communities = [MapCommunity("BG/A/", "甲", 1, "", ""), MapCommunity("BG/B/", "乙", 1, "", point)]
+    assert lay_out_community_map(communities, MARKS) == ([], [], 0)

@@ -18,7 +18,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries.matters import compute_week_end
 from mulin.core.places.models import Place
-from tests.apps.reports.briefs import a_matter, delivered, sign_in_secretary, two_matters
+from tests.apps.reports.briefs import create_matter, create_two_matters, deliver_and_evaluate, sign_in_secretary
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import World, later
@@ -31,15 +31,17 @@ LISTS = ("/desk/matters/?", "/desk/voices/", "/office/rows/", "/office/month/202
 def office(world: World, monkeypatch: pytest.MonkeyPatch) -> Client:
     now = later(days=4)
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
-    two_matters(world)
-    late_matter, due_soon_matter = (a_matter(world, words, intake.ANONYMOUS) for words in ("灯一直不亮", "灯快不亮了"))
+    create_two_matters(world)
+    late_matter, due_soon_matter = (
+        create_matter(world, words, intake.ANONYMOUS) for words in ("灯一直不亮", "灯快不亮了")
+    )
     Matter.objects.filter(thread__number=late_matter).update(due_at=later(days=1))
     Matter.objects.filter(thread__number=due_soon_matter).update(due_at=compute_week_end(now))
     intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
     return signed_in("office-1", "office", world.street)
 
 
-def page_of(client: Client, address: str = "/office/") -> str:
+def get_uncached_page(client: Client, address: str = "/office/") -> str:
     cache.clear()
     return client.get(address).content.decode()
 
@@ -65,7 +67,7 @@ def count_rows(client: Client, address: str) -> int:
 
 
 def check_figures(client: Client, address: str) -> dict[str, str]:
-    figures = read_figures(page_of(client, address))
+    figures = read_figures(get_uncached_page(client, address))
 
     assert len(dict(figures)) == len(set(figures)), "the same rows show the same figure everywhere"
 
@@ -93,7 +95,7 @@ def test_every_figure_of_the_office_leads_to_exactly_its_rows(office: Client) ->
     assert len(figures) > 55
 
 
-def test_a_secretary_sees_her_own_community_by_category(world: World, office: Client) -> None:
+def test_secretary_sees_their_own_community_by_category(world: World, office: Client) -> None:
     secretary = sign_in_secretary(world.gh)
     figures = check_figures(secretary, "/office/community/?span=1")
 
@@ -101,7 +103,7 @@ def test_a_secretary_sees_her_own_community_by_category(world: World, office: Cl
     assert figures["/desk/voices/?place=BG%2FGH%2F"] == "0"
 
     other_secretary = sign_in_secretary(world.yx)
-    assert read_headline(page_of(other_secretary, "/office/community/"))["在办"][0] == "0"
+    assert read_headline(get_uncached_page(other_secretary, "/office/community/"))["在办"][0] == "0"
     assert count_rows(other_secretary, "/office/rows/delivered/") == 0
     for forbidden_url in (
         "/office/",
@@ -110,22 +112,22 @@ def test_a_secretary_sees_her_own_community_by_category(world: World, office: Cl
         "/office/rows/x/",
     ):
         assert other_secretary.get(forbidden_url).status_code == 404
-    assert read_headline(page_of(office, "/office/community/?place=BG/GH/"))["在办"][0] == "3"
+    assert read_headline(get_uncached_page(office, "/office/community/?place=BG/GH/"))["在办"][0] == "3"
 
 
 def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=10))
-    numbers = [a_matter(world, f"第 {index} 盏灯", Speaker(person=world.wang)) for index in range(6)]
+    numbers = [create_matter(world, f"第 {index} 盏灯", Speaker(person=world.wang)) for index in range(6)]
     on_time, done_late, not_done, not_due, merged, _open = numbers
-    delivered(world, on_time, on_time, solved=False)
+    deliver_and_evaluate(world, on_time, on_time, solved=False)
     Commitment.objects.update(due_on=later(days=5).date())
-    delivered(world, done_late, done_late, solved=True)
+    deliver_and_evaluate(world, done_late, done_late, solved=True)
     for number, due in ((not_done, date(2026, 3, 6)), (not_due, date(2026, 3, 20))):
         unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=later(hours=3))
 
     matter_merging.merge_matters(number=merged, into=not_due, by=world.worker, now=later(days=1), reason="同一盏")
     office = signed_in("office-1", "office", world.street)
-    headline = read_headline(page_of(office))
+    headline = read_headline(get_uncached_page(office))
 
     assert headline["受理事项"] == ("5", "本月 5")
     assert headline["按时办结率"] == ("1/3", "单位报告 1/3")
@@ -144,7 +146,7 @@ def test_a_month_begins_at_local_midnight(world: World, office: Client) -> None:
     first, second, *_rest = Matter.objects.order_by("pk")
     Matter.objects.filter(pk=first.pk).update(opened_at="2026-01-31T16:00:00Z")
     Matter.objects.filter(pk=second.pk).update(opened_at="2026-01-31T15:59:59Z")
-    figures = dict(read_figures(page_of(office)))
+    figures = dict(read_figures(get_uncached_page(office)))
 
     for days in ("from=2026-01-01&to=2026-01-31", "from=2026-02-01&to=2026-02-28"):
         assert (figures[f"/desk/matters/?{days}"], count_rows(office, f"/desk/matters/?{days}")) == ("1", 1)
@@ -152,19 +154,19 @@ def test_a_month_begins_at_local_midnight(world: World, office: Client) -> None:
 
 def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, office: Client) -> None:
     Place.objects.update(lon_e7=None, lat_e7=None, shape="")
-    page = page_of(office)
+    page = get_uncached_page(office)
 
     assert "map__pin" not in page
     assert dict(read_figures(page))["/office/rows/pinned/?building=BG%2FGH%2F3%2F"] == "3", "a table stands in"
 
     Place.objects.filter(path="BG/GH/3/").update(lon_e7=1_201_000_000, lat_e7=301_000_000)
     Place.objects.filter(pk=world.door.pk).update(lon_e7=1_202_000_000, lat_e7=302_000_000)
-    assert re.findall(r'points="([^"]+)"><title>([^<]+)', page_of(office)) == [
+    assert re.findall(r'points="([^"]+)"><title>([^<]+)', get_uncached_page(office)) == [
         ("250,140 258,154 242,154", "桂花新村社区 3 幢：在办 3，逾期 1")
     ]
 
     Matter.objects.update(category="care")
-    page = page_of(office)
+    page = get_uncached_page(office)
     assert "在办 3" not in page
     assert count_rows(office, "/office/rows/pinned/?building=BG/GH/3/") == 0
 
@@ -172,7 +174,7 @@ def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, of
 def test_an_installation_without_any_matter_has_an_overview(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     for address in ("/office/", "/office/community/"):
-        figures = [figure for figure, _note in read_headline(page_of(office, address)).values()]
+        figures = [figure for figure, _note in read_headline(get_uncached_page(office, address)).values()]
         assert figures == ["0", "0", "0", "—", "—"]
 
 
@@ -190,7 +192,7 @@ def test_the_export_has_the_counts_behind_each_rate(office: Client) -> None:
 
 
 def test_the_files_hold_the_figures_of_the_page(office: Client) -> None:
-    page = page_of(office)
+    page = get_uncached_page(office)
     json_report = json.loads(office.get("/office/office.json").content)
     rows = list(csv.DictReader(io.StringIO(office.get("/office/office.csv").content.decode("utf-8-sig"))))
 
@@ -210,22 +212,22 @@ def test_the_files_hold_the_figures_of_the_page(office: Client) -> None:
     }
 
 
-def test_it_asks_a_fixed_number_of_questions(world: World, office: Client) -> None:
+def test_overview_query_count_does_not_grow(world: World, office: Client) -> None:
     for _round in range(2):
         office.get("/office/")
         rules_cache_key = "mulin.rate-rules"
         cached_rules = cache.get(rules_cache_key)
-        page_of(office)
+        get_uncached_page(office)
         cache.set(rules_cache_key, cached_rules)
         with no_query_per_row():
             office.get("/office/")
 
         for index in range(6):
-            a_matter(world, f"第 {index} 盏灯", intake.ANONYMOUS)
+            create_matter(world, f"第 {index} 盏灯", intake.ANONYMOUS)
 
 
 def test_what_happens_is_counted_at_once(world: World, office: Client) -> None:
-    assert "共收到 5 条" in page_of(office)
+    assert "共收到 5 条" in get_uncached_page(office)
     intake.record_voice(by=world.worker, now=later(days=2), words="又一条", channel="phone", place=world.yx)
     assert "共收到 6 条" in office.get("/office/").content.decode()
 
@@ -236,7 +238,7 @@ def test_the_pile_narrows_to_a_community(world: World, office: Client) -> None:
     assert office.get("/desk/voices/?place=BG/GH/3/").status_code == 404
 
 
-def test_only_the_office(world: World, office: Client) -> None:
+def test_overview_is_for_the_office_only(world: World, office: Client) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
 
     for address in (

@@ -16,7 +16,7 @@ from mulin.apps.voice.actions import categories, evaluations, intake, linking, m
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
-from tests.apps.reports.briefs import a_matter, delivered
+from tests.apps.reports.briefs import create_matter, deliver_and_evaluate
 from tests.browsers import signed_in
 from tests.world import World, later
 
@@ -31,31 +31,32 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> dict[str, datetime]:
     return current_time
 
 
-def read(world: World) -> tuple[list[dict[str, str]], dict[str, Any], str]:
+def read_march_report(world: World) -> tuple[list[dict[str, str]], dict[str, Any], str]:
     cache.clear()
     office = signed_in("office-1", "office", world.street)
     figures = office.get("/office/month/2026-03/month.csv").content.decode("utf-8-sig")
     rates = office.get("/office/month/2026-03/month.json").json()["rates"]
     page = office.get("/office/month/2026-03/").content.decode()
 
-    return list(csv.DictReader(io.StringIO(figures))), rates, page.split("逾期事项</h2>")[1].split("</ul>")[0]
+    late_section = page.split("逾期事项</h2>")[1].split("</ul>")[0]
+    return list(csv.DictReader(io.StringIO(figures))), rates, late_section
 
 
 def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, clock: dict[str, datetime]) -> None:
-    solved_matter = a_matter(world, "灯不亮", Speaker(person=world.wang))
-    delivered(world, solved_matter, solved_matter, solved=True)
-    late_matter = a_matter(world, "井盖松了", intake.ANONYMOUS)
+    solved_matter = create_matter(world, "灯不亮", Speaker(person=world.wang))
+    deliver_and_evaluate(world, solved_matter, solved_matter, solved=True)
+    late_matter = create_matter(world, "井盖松了", intake.ANONYMOUS)
     unit_actions.make_commitment(
         number=late_matter, what="换井盖", due=date(2026, 3, 20), by=world.unit, now=later(days=1)
     )
     unanswered_matter, duplicate_matter, noise_matter = (
-        a_matter(world, words, intake.ANONYMOUS) for words in ("漏水", "还漏水", "吵")
+        create_matter(world, words, intake.ANONYMOUS) for words in ("漏水", "还漏水", "吵")
     )
     waiting_slip = intake.record_voice(
         by=world.worker, now=later(days=2), words="也漏", channel="counter", place=world.door
     )
 
-    report_before = read(world)
+    report_before = read_march_report(world)
     assert {row["what"]: row["n"] for row in report_before[0] if row["section"] == "late"} == {"late": "4"}
 
     in_april = later(days=35)
@@ -83,7 +84,7 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     assert Matter.objects.get(thread__number=solved_matter).round == 2
 
     clock["now"] = later(days=70)
-    assert read(world) == report_before
+    assert read_march_report(world) == report_before
 
     page = signed_in("office-1", "office", world.street).get("/office/month/2026-03/").content.decode()
     links = re.findall(r'href="(/rates/rows/[^"]+)">\D*(\d+)', page)

@@ -18,25 +18,25 @@ from mulin.apps.voice.rules.month import Month
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.reports.briefs import a_matter, delivered
+from tests.apps.reports.briefs import create_matter, deliver_and_evaluate
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
 
 
-def tasks(viewer: Viewer, days: int) -> list[tuple[str, date]]:
+def list_reminder_tasks(viewer: Viewer, days: int) -> list[tuple[str, date]]:
     open_tasks = list_tasks_starting_with(("voice.urged", "voice.watch"), viewer, now=later(days=days))
     return [(task.kind.name, task.due) for task in open_tasks]
 
 
-def asked(world: World, days: int = 1) -> dict[str, Any]:
-    number = a_matter(world, "灯不亮", intake.ANONYMOUS)
+def build_reminder_args(world: World, days: int = 1) -> dict[str, Any]:
+    number = create_matter(world, "灯不亮", intake.ANONYMOUS)
     return {"number": number, "text": "请说个日子", "due": date(2026, 3, 20), "now": later(days=days)}
 
 
 def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(world: World) -> None:
-    reminder_args = asked(world)
+    reminder_args = build_reminder_args(world)
     matter_before = Matter.objects.get()
     for outsider in (world.worker, world.unit):
         with pytest.raises(Http404):
@@ -51,41 +51,45 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     assert [event.text for event in build_thread_history(matter_after.thread) if "街道催办" in event.what] == [
         "请说个日子"
     ]
-    assert tasks(world.unit, 1) == [("voice.urged_unit", reminder_args["due"])]
-    assert tasks(world.worker, 1) == [("voice.urged", reminder_args["due"])]
-    assert not tasks(replace(world.clerk, ref="login:colleague"), 1)
-    assert tasks(world.clerk, 25) == [("voice.urged_in_vain", reminder_args["due"])]
+    assert list_reminder_tasks(world.unit, 1) == [("voice.urged_unit", reminder_args["due"])]
+    assert list_reminder_tasks(world.worker, 1) == [("voice.urged", reminder_args["due"])]
+    assert not list_reminder_tasks(replace(world.clerk, ref="login:colleague"), 1)
+    assert list_reminder_tasks(world.clerk, 25) == [("voice.urged_in_vain", reminder_args["due"])]
 
     unit_actions.report_matter_progress(
         number=reminder_args["number"], text="明天来", photos=[], by=world.unit, now=later(days=25)
     )
-    assert not [*tasks(world.unit, 25), *tasks(world.worker, 25), *tasks(world.clerk, 25)]
+    assert not [
+        *list_reminder_tasks(world.unit, 25),
+        *list_reminder_tasks(world.worker, 25),
+        *list_reminder_tasks(world.clerk, 25),
+    ]
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) -> None:
-    reminder_args = asked(world, days=0) | {"now": later(hours=2)}
+def test_supervised_matter_cannot_be_merged_away_and_supervision_ends_with_it(world: World) -> None:
+    reminder_args = build_reminder_args(world, days=0) | {"now": later(hours=2)}
     number = reminder_args["number"]
-    other_matter = a_matter(world, "也不亮", intake.ANONYMOUS)
+    other_matter = create_matter(world, "也不亮", intake.ANONYMOUS)
     reminders.supervise_matter(**reminder_args, by=world.clerk)
     reminders.supervise_matter(**reminder_args | {"due": date(2026, 3, 27)}, by=world.clerk)
 
-    assert tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]
+    assert list_reminder_tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]
 
     with pytest.raises(Refusal, match="督办"):
         matter_merging.merge_matters(
             number=number, into=other_matter, reason="同一处", by=world.worker, now=later(hours=2)
         )
 
-    delivered(world, number, number, solved=True)
-    assert not tasks(world.clerk, 7)
+    deliver_and_evaluate(world, number, number, solved=True)
+    assert not list_reminder_tasks(world.clerk, 7)
 
     with pytest.raises(Refusal, match="未在督办"):
         reminders.end_matter_supervision(number=number, text="好了", by=world.clerk, now=later(days=7))
 
 
-def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> None:
-    reminder_args = asked(world, days=10)
+def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> None:
+    reminder_args = build_reminder_args(world, days=10)
     reminders.remind_responsible_unit(**reminder_args, by=world.clerk)
     reminders.supervise_matter(**reminder_args, by=world.clerk)
     april = later(days=35)
@@ -109,8 +113,6 @@ def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> N
     assert build_summary_sentences(april_report, "百果街道")[0].endswith("收到诉求0条（上月1条）。")
     assert april_report.get_total_line("opened").compared == (1, None)
 
-    assert (
-        build_month_report(Month(202703), [], world.clerk, now=later(days=400)).get_total_line("opened").compared[1]
-        == 1
-    )
+    next_year_report = build_month_report(Month(202703), [], world.clerk, now=later(days=400))
+    assert next_year_report.get_total_line("opened").compared[1] == 1
     assert april_report.compared[0] == march_report.three

@@ -22,10 +22,14 @@ from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
-STINK = ["垃圾站的臭味太大，天热开不了窗", "垃圾站臭味熏人，天热窗都不敢开", "天热了垃圾站臭味更大，开窗就闻到"]
+SMELL_COMPLAINTS = [
+    "垃圾站的臭味太大，天热开不了窗",
+    "垃圾站臭味熏人，天热窗都不敢开",
+    "天热了垃圾站臭味更大，开窗就闻到",
+]
 
 
-def gather(now: datetime = NOON) -> None:
+def run_topics_job(now: datetime = NOON) -> None:
     jobs.enqueue_job(topics.JOB_NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
 
@@ -35,7 +39,7 @@ def gather(now: datetime = NOON) -> None:
     assert (job.state, job.failure) == ("done", "")
 
 
-def say(world: World, words: str, speaker: Speaker, **overrides: object) -> Voice:
+def record_voice(world: World, words: str, speaker: Speaker, **overrides: object) -> Voice:
     arguments = {
         "by": world.worker,
         "now": NOON,
@@ -47,38 +51,38 @@ def say(world: World, words: str, speaker: Speaker, **overrides: object) -> Voic
     return intake.record_voice(words=words, speaker=speaker, **arguments).voice
 
 
-def three_people(world: World) -> list[Voice]:
+def record_topic_voices(world: World) -> list[Voice]:
     speakers = [Speaker(person=world.wang), Speaker(person=world.li), Speaker(name="路过的", phone="000-9")]
     for words in ("自来水发黄", "路灯不亮", "医保卡挂失", "树枝压电线", "电梯停运", "孩子入学材料", "广场舞音箱"):
-        say(world, words, Speaker(name=words))
-    return [say(world, words, speaker) for words, speaker in zip(STINK, speakers, strict=True)]
+        record_voice(world, words, Speaker(name=words))
+    return [record_voice(world, words, speaker) for words, speaker in zip(SMELL_COMPLAINTS, speakers, strict=True)]
 
 
 def test_three_people_make_a_topic_with_its_words_place_and_span(world: World) -> None:
-    voices = three_people(world)
-    gather()
+    voices = record_topic_voices(world)
+    run_topics_job()
     topic = Topic.objects.get(rank=1)
 
     assert set(topic.voices.all()) == set(voices)
     assert (topic.people, topic.place_path, topic.heat) == (3, "BG/GH/", 300)
     assert "垃圾站" in topic.words
 
-    gather(later(hours=1))
+    run_topics_job(later(hours=1))
     assert Topic.objects.filter(made_at=NOON).count() == 0, "the earlier rows are replaced"
 
 
-def test_two_people_or_a_flood_by_nobody_are_no_topic(world: World) -> None:
-    for words in STINK:
-        say(world, words, Speaker(person=world.wang))
-        say(world, words, intake.ANONYMOUS)
-    gather()
+def test_one_person_and_anonymous_voices_make_no_topic(world: World) -> None:
+    for words in SMELL_COMPLAINTS:
+        record_voice(world, words, Speaker(person=world.wang))
+        record_voice(world, words, intake.ANONYMOUS)
+    run_topics_job()
 
     assert not Topic.objects.exists()
 
 
 def test_words_taken_back_leave_every_topic(world: World) -> None:
-    voices = three_people(world)
-    gather()
+    voices = record_topic_voices(world)
+    run_topics_job()
     intake.withdraw_voice(number=voices[0].thread.number, by=world.worker, now=later(hours=1), forget=True)
     topic = Topic.objects.get(rank=1)
     page = signed_in("office-1", "office", world.street).get(f"/desk/topics/{topic.uuid}/").content.decode()
@@ -86,13 +90,13 @@ def test_words_taken_back_leave_every_topic(world: World) -> None:
     assert voices[0].thread.number not in page
     assert voices[1].thread.number in page
 
-    gather(later(hours=2))
+    run_topics_job(later(hours=2))
     assert not Topic.objects.exists()
 
 
 def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
-    three_people(world)
-    gather()
+    record_topic_voices(world)
+    run_topics_job()
     topic = Topic.objects.get(rank=1)
     office = signed_in("office-1", "office", world.street)
     page = office.get("/desk/topics/").content.decode()
@@ -112,18 +116,18 @@ def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
 
 def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: World, time_machine) -> None:
     time_machine.move_to(later(hours=1).timestamp())
-    numbers = [voice.thread.number for voice in three_people(world)]
-    gather()
+    numbers = [voice.thread.number for voice in record_topic_voices(world)]
+    run_topics_job()
     office = signed_in("office-1", "office", world.street)
 
-    def reports() -> list[str]:
+    def read_reports() -> list[str]:
         document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
         paths = ("/office/month/2026-03/", reverse("reports:office_csv"), reverse("reports:office_json"))
         return ["\n".join(line.text for line in document.paragraphs), *(office.get(path).text for path in paths)]
 
     assert "垃圾站" in office.get("/desk/topics/").text
 
-    texts = reports()
+    texts = read_reports()
     assert ["垃圾站" in text for text in texts] == [False] * 4
     assert ["尚未受理的问题" in text for text in texts] == [True, True, False, False]
 
@@ -131,4 +135,4 @@ def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: Wo
     matters.open_matter(number=numbers[0], title="加装纱窗", **facts)
     matters.open_matter(number=numbers[1], title="清运点除味", together=numbers[2:], **facts)
     assert annotate_public_title(Topic.objects.all()).get().public_title == "清运点除味"
-    assert [("清运点除味" in text, "垃圾站" in text) for text in reports()] == [(True, False)] * 4
+    assert [("清运点除味" in text, "垃圾站" in text) for text in read_reports()] == [(True, False)] * 4

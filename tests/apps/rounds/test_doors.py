@@ -27,9 +27,9 @@ from tests.roll_pages import add_neighbouring_community, get_person, open_record
 from tests.round_pages import (
     answer_door,
     get_stop,
-    knock,
     list_walk,
-    pick,
+    open_stop_door,
+    pick_answers,
     read_heading,
     read_table,
     start_round,
@@ -76,7 +76,7 @@ def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
     check = start_round(street, "check", "高立群", "程嘉敏")
     assert list_walk(street) == ["101", "102", "201"]
 
-    door = knock(street, "高立群")
+    door = open_stop_door(street, "高立群")
     assert "用途：寒潮关爱" in door.text
     next_door = answer_door(door, ALL_WELL | {"电话": "13800138000"})
 
@@ -92,7 +92,7 @@ def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
 def test_a_door_with_nothing_changed_is_one_press(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群", "贺敏")
 
-    next_door = knock(street, "高立群").press("无变化，下一户")
+    next_door = open_stop_door(street, "高立群").press("无变化，下一户")
 
     assert read_heading(next_door) == "3幢102"
     assert "已完成" in read_table(table)["高立群"]
@@ -100,7 +100,7 @@ def test_a_door_with_nothing_changed_is_one_press(street: NewStreet) -> None:
 
 def test_a_form_that_is_sent_twice_counts_once(street: NewStreet) -> None:
     start_round(street, "handout", "高立群")
-    door = knock(street, "高立群")
+    door = open_stop_door(street, "高立群")
 
     for _time in range(2):
         answer_door(door, {"领到": "已领取"})
@@ -110,22 +110,22 @@ def test_a_form_that_is_sent_twice_counts_once(street: NewStreet) -> None:
 
 def test_a_second_hand_out_is_shown(street: NewStreet) -> None:
     table = start_round(street, "handout", "高立群")
-    colleagues_door = knock(street, "高立群", "colleague")
-    answer_door(knock(street, "高立群"), {"领到": "已领取", "数量": "2"})
+    colleagues_door = open_stop_door(street, "高立群", "colleague")
+    answer_door(open_stop_door(street, "高立群"), {"领到": "已领取", "数量": "2"})
 
     assert "这是第 2 次领取" in answer_door(colleagues_door, {"领到": "已领取"}).text
     assert "已领 2 次" in read_table(table)["高立群"]
 
     start_round(street, "handout", "高立群", title="春节慰问")
-    assert "高立群12月28日已领取：12月28日物资发放" in knock(street, "高立群").text
+    assert "高立群12月28日已领取：12月28日物资发放" in open_stop_door(street, "高立群").text
 
 
 def test_a_call_for_help_is_urgent_until_it_is_taken_back(street: NewStreet) -> None:
     start_round(street, "welfare", "高立群")
-    answer_door(knock(street, "高立群"), ALL_WELL | {"取暖": "需要帮助"})
+    answer_door(open_stop_door(street, "高立群"), ALL_WELL | {"取暖": "需要帮助"})
     assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
 
-    press_correction(knock(street, "高立群"), "撤回")
+    press_correction(open_stop_door(street, "高立群"), "撤回")
 
     assert list_urgent_tasks(street) == []
     assert (list_walk(street), read_last_visit(street, "高立群")) == (["101"], "无走访记录")
@@ -135,7 +135,7 @@ def test_the_alarm_says_what_is_needed_although_helpers_are_switched_off(street:
     disable_optional_features(street=street.street, now=timezone.now())
     start_round(street, "welfare", "高立群")
     note = {f"{get_stop('高立群').uuid.hex}-heating-note": "水管冻住了"}
-    answer_door(knock(street, "高立群"), {"取暖": "需要帮助"}, **note)
+    answer_door(open_stop_door(street, "高立群"), {"取暖": "需要帮助"}, **note)
 
     alarm = street.open("/desk/").open_first_row()
 
@@ -147,7 +147,7 @@ def test_no_answer_is_urgent_only_from_somebody_at_risk(street: NewStreet) -> No
     mark_as_alone("高立群")
     start_round(street, "check", "高立群", "贺敏")
 
-    knock(street, "高立群").press("无人，下一户").press("无人，下一户")
+    open_stop_door(street, "高立群").press("无人，下一户").press("无人，下一户")
 
     assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
     assert (list_walk(street), list_walk(street, query="?state=missed")) == ([], ["101", "102"])
@@ -157,7 +157,7 @@ def test_declining_finishes_the_door_and_has_no_consequence(street: NewStreet) -
     mark_as_alone("高立群")
     table = start_round(street, "welfare", "高立群")
 
-    answer_door(knock(street, "高立群"), dict.fromkeys(ALL_WELL, "不愿回答"))
+    answer_door(open_stop_door(street, "高立群"), dict.fromkeys(ALL_WELL, "不愿回答"))
 
     assert (list_walk(street), list_urgent_tasks(street)) == ([], [])
     assert read_csv(table.follow("CSV"))[1][:4] == ["高立群", "3幢101", "", ""]
@@ -167,7 +167,7 @@ def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
     start_round(street, "inspection", targets="homes")
     door_url = street.open("/desk/rounds/doors/", "worker").main.xpath('.//ul[@class="walk"]//@href')[0]
     page = street.open(door_url, "worker")
-    (gas_field,) = pick(page, {"燃气": "有隐患"})
+    (gas_field,) = pick_answers(page, {"燃气": "有隐患"})
     details = {f"{gas_field}-note": "软管开裂", f"{gas_field}-photo": build_photo()}
 
     saved_page = answer_door(page, NO_FAULT | {"燃气": "有隐患"}, **details)
@@ -196,8 +196,8 @@ def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: N
 def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str, phone: str) -> None:
     for title in ("信息核对", "年底核对"):
         start_round(street, "check", "高立群", title=title)
-    stale_door = knock(street, "高立群")
-    answer_door(knock(street, "高立群", "colleague"), {"电话": "13900139000"})
+    stale_door = open_stop_door(street, "高立群")
+    answer_door(open_stop_door(street, "高立群", "colleague"), {"电话": "13900139000"})
 
     saved_page = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
 
@@ -205,7 +205,7 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
     assert (read_phone(street, "高立群"), list(read_columns("高立群"))) == ("13900139000", ["alone"])
     assert "核实上门记录" in street.open("/desk/", "worker").text
 
-    press_correction(knock(street, "高立群"), button)
+    press_correction(open_stop_door(street, "高立群"), button)
     assert read_phone(street, "高立群") == phone
     assert "核实上门记录" not in street.open("/desk/", "worker").text
     assert not Answer.objects.filter(value__contains="13800138000").exists()
@@ -215,9 +215,9 @@ def test_taking_a_visit_back_restores_the_roll(street: NewStreet) -> None:
     add_resident(street, "周德明", "501", 1940, "13700137000")
     start_round(street, "check", "周德明")
     start_round(street, "welfare", "周德明")
-    answer_door(knock(street, "周德明"), ALL_WELL | {"电话": "13800138000", "独居": "是"})
+    answer_door(open_stop_door(street, "周德明"), ALL_WELL | {"电话": "13800138000", "独居": "是"})
 
-    press_correction(knock(street, "周德明"), "撤回")
+    press_correction(open_stop_door(street, "周德明"), "撤回")
 
     assert (read_phone(street, "周德明"), read_columns("周德明")) == ("13700137000", {})
     assert not Attempt.objects.exists()
@@ -226,7 +226,7 @@ def test_taking_a_visit_back_restores_the_roll(street: NewStreet) -> None:
 def test_a_wrong_answer_is_shown_again_with_everything_typed(street: NewStreet) -> None:
     start_round(street, "check", "高立群")
 
-    refusal_page = answer_door(knock(street, "高立群"), {"紧急联系人": "高小明", "电话": "1380013800"})
+    refusal_page = answer_door(open_stop_door(street, "高立群"), {"紧急联系人": "高小明", "电话": "1380013800"})
 
     assert refusal_page.status == 422
     assert {"高小明", "1380013800"} <= set(refusal_page.main.xpath(".//input/@value"))
@@ -236,18 +236,18 @@ def test_a_wrong_answer_is_shown_again_with_everything_typed(street: NewStreet) 
 def test_dialling_keeps_the_answers_and_makes_the_contact_a_call(street: NewStreet) -> None:
     add_resident(street, "周德明", "501", 1940, "13700137000")
     start_round(street, "welfare", "周德明")
-    door = knock(street, "周德明")
+    door = open_stop_door(street, "周德明")
 
-    dialled_page = door.press("拨打", **pick(door, {"身体还好": "还好"}))
+    dialled_page = door.press("拨打", **pick_answers(door, {"身体还好": "还好"}))
     answer_door(dialled_page, {"取暖": "正常"})
 
     assert "13700137000" in dialled_page.text
     assert (get_stop("周德明").outcome, ContactRecord.objects.get().channel) == ("reached", "call")
 
 
-def test_an_answer_is_kept_although_she_died_or_the_round_was_closed(street: NewStreet) -> None:
+def test_answer_is_kept_although_the_resident_died_or_the_round_was_closed(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群", "贺敏", "段建军")
-    doors = [knock(street, name) for name in ("高立群", "贺敏")]
+    doors = [open_stop_door(street, name) for name in ("高立群", "贺敏")]
     people.record_departure(person=get_person("高立群"), by=SYSTEM, now=timezone.now())
     table.follow("提前结束").submit()
 
@@ -260,7 +260,7 @@ def test_an_answer_is_kept_although_she_died_or_the_round_was_closed(street: New
 def test_an_answer_follows_a_merge_and_does_not_revive_somebody_erased(street: NewStreet) -> None:
     duplicate = add_resident(street, "高力群", "101", 1950)
     start_round(street, "welfare", "高力群", "贺敏")
-    doors = [knock(street, name) for name in ("高力群", "贺敏")]
+    doors = [open_stop_door(street, name) for name in ("高力群", "贺敏")]
     people.merge_people(keep=get_person("高立群"), other=duplicate, by=SYSTEM, now=timezone.now())
     erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())
 
@@ -275,12 +275,12 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
     add_neighbouring_community(street)
     start_round(street, "welfare", "高立群")
 
-    assert knock(street, "高立群", "neighbour").status == 404
+    assert open_stop_door(street, "高立群", "neighbour").status == 404
     assert list_walk(street, "neighbour") == []
 
 
 @pytest.mark.parametrize(
-    ("typed", "cause"),
+    ("form_values", "cause"),
     [
         ({"label_new1": "信什么宗教？"}, "不得询问"),
         ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "不得询问"),
@@ -290,8 +290,8 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
         ({"purpose": ""}, "用途"),
     ],
 )
-def test_a_refused_subject_makes_no_round(street: NewStreet, typed: dict[str, str], cause: str) -> None:
-    refusal_page = street.open("/desk/rounds/new/welfare/", "worker").send(targets="people", **typed)
+def test_a_refused_subject_makes_no_round(street: NewStreet, form_values: dict[str, str], cause: str) -> None:
+    refusal_page = street.open("/desk/rounds/new/welfare/", "worker").send(targets="people", **form_values)
 
     assert (refusal_page.status, Round.objects.count()) == (422, 0)
     assert cause in refusal_page.text
@@ -303,27 +303,31 @@ def test_no_round_selects_by_ethnic_group(street: NewStreet) -> None:
 
 def test_a_new_question_reopens_the_doors_and_an_answered_one_stays(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
-    answer_door(knock(street, "高立群"), ALL_WELL)
+    answer_door(open_stop_door(street, "高立群"), ALL_WELL)
 
     assert "已有回答，不能删除" in table.follow("编辑任务").send(ask_well="").text
     table.follow("编辑任务").submit(label_new1="要棉被吗？", options_new1="要、不要")
 
     assert "还缺 1 项" in read_table(table)["高立群"]
-    answer_door(knock(street, "高立群"), {"要棉被": "要"})
+    answer_door(open_stop_door(street, "高立群"), {"要棉被": "要"})
     assert "还好 正常 要 已完成" in read_table(table)["高立群"]
 
 
-@pytest.mark.parametrize(("days", "kept"), [(90, 1), (92, 0)])
+@pytest.mark.parametrize(("days", "rounds_left"), [(90, 1), (92, 0)])
 def test_answers_go_after_the_period_and_the_visit_stays(
-    street: NewStreet, time_machine: TimeMachineFixture, days: int, kept: int
+    street: NewStreet, time_machine: TimeMachineFixture, days: int, rounds_left: int
 ) -> None:
     start_round(street, "welfare", "高立群")
-    answer_door(knock(street, "高立群"), ALL_WELL)
+    answer_door(open_stop_door(street, "高立群"), ALL_WELL)
     time_machine.move_to(NOW + timedelta(days=days))
 
     list(delete_all_expired(now=timezone.now()))
 
-    assert (Round.objects.count(), Answer.objects.count(), ContactRecord.objects.count()) == (kept, 2 * kept, 1)
+    assert (Round.objects.count(), Answer.objects.count(), ContactRecord.objects.count()) == (
+        rounds_left,
+        2 * rounds_left,
+        1,
+    )
 
 
 def test_a_shop_without_residents_is_inspected(street: NewStreet) -> None:

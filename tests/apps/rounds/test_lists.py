@@ -19,13 +19,13 @@ from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid
 from mulin.portal.todo.rows import list_task_items
-from tests.core.street_setup import client
+from tests.core.street_setup import sign_in_with_role
 from tests.grids import build_grids
 from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 
@@ -33,7 +33,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 @prebuilt
 def world() -> World:
-    new_world = build()
+    new_world = build_world()
     Person.objects.all().delete()
     return new_world
 
@@ -45,10 +45,10 @@ def roll(world: World) -> Roll:
 
 @pytest.fixture
 def worker(world: World, roll: Roll) -> Client:
-    return client("worker", world.gh)
+    return sign_in_with_role("worker", world.gh)
 
 
-def start(browser: Client, kind: str, query: str, **changes: str) -> str:
+def create_round(browser: Client, kind: str, query: str, **changes: str) -> str:
     url = f"/desk/rounds/new/{kind}/?{query}"
     response = browser.post(url, browser.get(url).context["form"].initial | changes)
 
@@ -57,7 +57,7 @@ def start(browser: Client, kind: str, query: str, **changes: str) -> str:
     return response["Location"]
 
 
-def note(browser: Client, url: str, person: Person, outcome: str) -> None:
+def post_outcome(browser: Client, url: str, person: Person, outcome: str) -> None:
     stop = Stop.objects.get(person=person, round__uuid=url.split("/")[-2])
     assert browser.post(f"{url}?stop={stop.uuid}&outcome={outcome}")["Location"] == url
 
@@ -77,33 +77,33 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
 ) -> None:
     _first, second = build_grids(world.gh, roll)
     Grid.objects.filter(pk=second.pk).update(worker=f"login:{Login.objects.get(username='worker-gh').uuid}")
-    url = start(worker, "visit", "age=85..&on=2026-06-30")
+    url = create_round(worker, "visit", "age=85..&on=2026-06-30")
     with no_query_per_row():
         assert list_names(worker, url) == ["周德明", "沈桂英", "蒋宝林"]
     assert list_tasks() == [("周德明", False), ("沈桂英", False), ("蒋宝林", True)]
 
     for key, outcome in (("zhou", "reached"), ("shen91", "missed"), ("jiang", "skipped"), ("zhou", "missed")):
-        note(worker, url, roll[key], outcome)
+        post_outcome(worker, url, roll[key], outcome)
     assert list_tasks() == [("沈桂英", False)]
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["周德明"]
     assert "今天" in read_rows(worker.get("/desk/people/?last_visit=within-30").text)[0]
 
-    note(worker, url, roll["shen91"], "reached")
+    post_outcome(worker, url, roll["shen91"], "reached")
     assert "已全部完成" in worker.get(url).text
     assert list_names(worker, "/desk/rounds/?state=running") == []
 
-    note(worker, url, roll["zhou"], "")
+    post_outcome(worker, url, roll["zhou"], "")
     assert list_tasks() == [("周德明", False)]
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["沈桂英"]
     assert "已有登记结果" in worker.post(url, {"do": "remove"}).text
 
 
 def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) -> None:
-    url = start(worker, "call", f"do=call&id={roll['lu'].uuid}&id={roll['gu'].uuid}&id={roll['xu'].uuid}")
+    url = create_round(worker, "call", f"do=call&id={roll['lu'].uuid}&id={roll['gu'].uuid}&id={roll['xu'].uuid}")
 
     assert list_tasks() == [("陆阿根", True), ("顾秀珍", True)]
 
-    note(worker, url, roll["lu"], "reached")
+    post_outcome(worker, url, roll["lu"], "reached")
     assert list_names(worker, "/desk/people/?last_visit=within-30") == []
 
     sheet = read_rows(worker.get(f"{url}?print=1").text)
@@ -116,7 +116,7 @@ def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) 
 
 
 def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client) -> None:
-    url = start(worker, "visit", "mark=dibao")
+    url = create_round(worker, "visit", "mark=dibao")
     today = to_local_date(timezone.now())
     selection_query = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
     for days, status in ((-1, 422), (400, 422), (3, 302)):
@@ -127,7 +127,7 @@ def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client)
 
 
 def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Client) -> None:
-    url = start(worker, "pairing", "mark=alone&on=2026-06-30")
+    url = create_round(worker, "pairing", "mark=alone&on=2026-06-30")
     assess_url = f"{url}?assess={Stop.objects.get(person=roll['shen91']).uuid}"
     expires_on = to_local_date(timezone.now()) + timedelta(days=90)
     need = {"needs": "company", "risk": 3, "every": 7, "expires_on": expires_on}
@@ -136,10 +136,10 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
     assert worker.post(assess_url, need | {"agreed": "on"}, follow=True).redirect_chain[-1] == (url, 302)
     assert [row[2] for row in read_rows(worker.get(url).text)] == ["已评估", "待评估"]
 
-    note(worker, url, roll["shen68"], "reached")
+    post_outcome(worker, url, roll["shen68"], "reached")
     assert list_tasks() == [("沈桂英", True)]
 
-    note(worker, url, roll["shen68"], "skipped")
+    post_outcome(worker, url, roll["shen68"], "skipped")
     assert "已全部完成" in worker.get(url).text
     assert list_tasks() == []
 
@@ -147,8 +147,8 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
 def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll: Roll, worker: Client) -> None:
     now = timezone.now()
     duplicate = people.add_person(name="周德明", place=roll["zhou"].place, by=SYSTEM, now=now)
-    url = start(worker, "visit", "building=BG/GH/BY/2/&building=BG/GH/XC/1/")
-    note(worker, url, duplicate, "reached")
+    url = create_round(worker, "visit", "building=BG/GH/BY/2/&building=BG/GH/XC/1/")
+    post_outcome(worker, url, duplicate, "reached")
     people.merge_people(keep=roll["zhou"], other=duplicate, by=SYSTEM, now=now)
     people.record_departure(person=roll["wu"], by=SYSTEM, now=now)
     Person.objects.filter(pk=roll["son"].pk).update(place=roll.hb, place_path=roll.hb.path, household=None)
@@ -165,8 +165,8 @@ def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll
 
 
 def test_the_office_makes_one_round_for_each_community(world: World, roll: Roll, worker: Client) -> None:
-    office = client("office", world.street)
-    assert start(office, "visit", "mark=alone&on=2026-06-30") == "/desk/rounds/"
+    office = sign_in_with_role("office", world.street)
+    assert create_round(office, "visit", "mark=alone&on=2026-06-30") == "/desk/rounds/"
 
     other_community_round = Round.objects.get(place_path=roll.hb.path)
     assert (len(list_names(office, "/desk/rounds/")), len(list_names(worker, "/desk/rounds/"))) == (2, 1)
@@ -179,7 +179,9 @@ def test_no_round_is_made_of_nobody(worker: Client, query: str) -> None:
 
 
 def test_a_round_is_made_once_and_not_too_long(roll: Roll, worker: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert start(worker, "call", "mark=dibao", key="k" * 22) == start(worker, "call", "mark=dibao", key="k" * 22)
+    assert create_round(worker, "call", "mark=dibao", key="k" * 22) == create_round(
+        worker, "call", "mark=dibao", key="k" * 22
+    )
 
     monkeypatch.setattr(rounds, "MOST_STOPS", 3)
     url = "/desk/rounds/new/call/?mark=dibao"

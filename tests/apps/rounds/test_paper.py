@@ -13,7 +13,7 @@ from tests.contact_pages import list_urgent_tasks, mark_as_alone, read_last_visi
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import read_columns
-from tests.round_pages import answer_door, knock, list_walk, read_table, start_round, type_cell
+from tests.round_pages import answer_door, list_walk, open_stop_door, read_table, start_round, type_cell
 
 __all__ = ["street"]
 
@@ -22,7 +22,7 @@ def test_the_sheet_is_in_walking_order_and_names_no_round_or_tag(street: NewStre
     mark_as_alone("钱美芳")
     start_round(street, "check", "钱美芳", "贺敏", title="低保户核对")
     start_round(street, "welfare", "钱美芳", "高立群")
-    answer_door(knock(street, "高立群"), {"身体还好": "还好"})
+    answer_door(open_stop_door(street, "高立群"), {"身体还好": "还好"})
 
     sheet = street.open("/desk/rounds/doors/", "worker").follow("打印")
     lines = [" ".join(row.text_content().split()) for row in sheet.main.xpath(".//tbody/tr")]
@@ -49,7 +49,7 @@ def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None
 
 def test_a_cell_that_a_colleague_has_filled_is_not_overwritten(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
-    answer_door(knock(street, "高立群", "colleague"), {"身体还好": "不舒服"})
+    answer_door(open_stop_door(street, "高立群", "colleague"), {"身体还好": "不舒服"})
 
     assert type_cell(table, "高立群", "well", "还好")["error"]
     assert "不舒服" in read_table(table)["高立群"]
@@ -73,7 +73,7 @@ def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
     url = start_round(street, "check", "高立群", "贺敏").url
     time_machine.move_to(NOW + timedelta(days=2))
     street.sign_everybody_out()
-    answer_door(knock(street, "贺敏", "colleague"), {"紧急联系人": "贺军"})
+    answer_door(open_stop_door(street, "贺敏", "colleague"), {"紧急联系人": "贺军"})
     table = street.open(f"{url}?day=2026-12-28", "worker")
 
     type_cell(table, "高立群", "contact", "高小明")
@@ -88,9 +88,9 @@ def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
     doors = Place.objects.filter(code__in=("101", "102"))
     add_grid(street.community, "第1网格", *doors, worker=f"login:{street.logins['colleague'].uuid}")
     table = start_round(street, "check", "高立群", "贺敏", "段建军", "程嘉敏", "陆文华")
-    knock(street, "高立群").press("无变化")
+    open_stop_door(street, "高立群").press("无变化")
     for name in ("段建军", "程嘉敏"):
-        knock(street, name).press("无人")
+        open_stop_door(street, name).press("无人")
 
     text = table.open(table.url).text
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 
 from mulin.apps.rounds.models import Attempt, Reply
-from tests.apps.care.town import by_card
+from tests.apps.care.town import sign_in_by_card
 from tests.browsing import Page
 from tests.contact_pages import add_resident, read_last_visit
 from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person, read_columns
-from tests.round_pages import answer_door, knock, list_walk, pick, read_table, start_round
+from tests.round_pages import answer_door, list_walk, open_stop_door, pick_answers, read_table, start_round
 
 __all__ = ["street"]
 
@@ -24,9 +24,9 @@ def open_link(street: NewStreet, table: Page) -> Page:
 
 def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群")
-    form = Page(by_card(get_person("高立群")), "/rounds/").follow("在线填写，无需上门")
+    form = Page(sign_in_by_card(get_person("高立群")), "/rounds/").follow("在线填写，无需上门")
 
-    thanks_page = form.submit(**pick(form, {"紧急联系人": "高小明"}))
+    thanks_page = form.submit(**pick_answers(form, {"紧急联系人": "高小明"}))
     assert "已收到您的回答，等待社区确认" in thanks_page.text
     assert (read_columns("高立群"), list_walk(street)) == ({}, ["101"])
 
@@ -35,22 +35,22 @@ def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStre
     assert read_last_visit(street, "高立群") == "无走访记录"
 
 
-def test_she_reads_what_was_noted_about_her_and_nothing_of_others(street: NewStreet) -> None:
+def test_resident_reads_their_own_answers_and_nobody_elses(street: NewStreet) -> None:
     start_round(street, "welfare", "高立群", "贺敏")
-    answer_door(knock(street, "高立群"), ALL_WELL)
-    answer_door(knock(street, "贺敏"), ALL_WELL | {"身体还好": "不舒服"})
+    answer_door(open_stop_door(street, "高立群"), ALL_WELL)
+    answer_door(open_stop_door(street, "贺敏"), ALL_WELL | {"身体还好": "不舒服"})
 
-    own_page = Page(by_card(get_person("高立群")), "/rounds/")
+    own_page = Page(sign_in_by_card(get_person("高立群")), "/rounds/")
 
     assert "寒潮关爱 身体还好吗：还好；取暖、用水正常吗：正常" in own_page.text
     assert "不舒服" not in own_page.text
-    assert own_page.open(knock(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")).status == 404
+    assert own_page.open(open_stop_door(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")).status == 404
 
 
 def test_the_link_shows_nothing_stored_and_answers_a_stranger_alike(street: NewStreet) -> None:
     add_resident(street, "周德明", "501", 1940, "13700137000")
     form = open_link(street, start_round(street, "check", "周德明", title="低保户核对"))
-    answers = pick(form, {"紧急联系人": "周小明"})
+    answers = pick_answers(form, {"紧急联系人": "周小明"})
 
     thanks = [
         form.submit(name=name, door="3-501", key=key * 22, **answers).text
@@ -67,7 +67,7 @@ def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: N
     table = start_round(street, "welfare", "高立群")
     form = open_link(street, table)
     for name, key in (("贺敏", "a"), ("路人", "b")):
-        form.submit(name=name, door="3-102", key=key * 22, **pick(form, ALL_WELL))
+        form.submit(name=name, door="3-102", key=key * 22, **pick_answers(form, ALL_WELL))
 
     next_reply = table.open(table.url).follow("去确认").follow("指定填写人").submit().press("确认")
     next_reply.follow("不采用").submit()
@@ -79,7 +79,7 @@ def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: N
 def test_a_call_for_help_is_urgent_before_it_is_confirmed(street: NewStreet) -> None:
     form = open_link(street, start_round(street, "welfare", "高立群"))
 
-    form.submit(name="高立群", door="3-101", **pick(form, {"取暖": "需要帮助"}))
+    form.submit(name="高立群", door="3-101", **pick_answers(form, {"取暖": "需要帮助"}))
 
     (row,) = street.open("/desk/", "worker").main.xpath('.//tr[contains(@class, "is-urgent")]')
     assert "处理居民求助" in row.text_content()
@@ -90,7 +90,7 @@ def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStre
     form = open_link(street, table)
 
     table.follow("提前结束").submit()
-    assert "本次登记已结束" in form.send(name="高立群", door="3-101", **pick(form, ALL_WELL)).text
+    assert "本次登记已结束" in form.send(name="高立群", door="3-101", **pick_answers(form, ALL_WELL)).text
 
     table.follow("请居民自填").press("停用链接")
     assert (form.open(form.url).status, Reply.objects.count()) == (404, 0)

@@ -19,7 +19,7 @@ from tests.browsing import Page
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person, import_list, read_columns
-from tests.round_pages import answer_door, knock, list_walk, start_round, type_cell
+from tests.round_pages import answer_door, list_walk, open_stop_door, start_round, type_cell
 
 __all__ = ["street"]
 
@@ -46,7 +46,7 @@ def upload_form(street: NewStreet, headings: str = HEADINGS) -> Page:
     return street.open(desk.url, "worker")
 
 
-def download(street: NewStreet, table_url: str, role: str) -> list[str]:
+def download_form(street: NewStreet, table_url: str, role: str) -> list[str]:
     form = street.open(table_url, role).follow("导出上级表格")
     desk = Desk(form.client)
     desk.url = form.url
@@ -76,18 +76,18 @@ def test_four_grid_workers_complete_the_offices_own_file(
     street.sign_everybody_out()
     assert [list_walk(street, role) for role in ROLES.values()] == [["101"]] * 4
 
-    answer_door(knock(street, "周德明"), ANSWERS | {"身体还好": "还好", "取暖、": "正常"})
+    answer_door(open_stop_door(street, "周德明"), ANSWERS | {"身体还好": "还好", "取暖、": "正常"})
     answer_door(
-        knock(street, "沈桂英", "colleague"),
+        open_stop_door(street, "沈桂英", "colleague"),
         {"紧急联系人": "没有", "是否安装": "否", "取暖方式": "无", "助餐需求": "不愿回答"},
     )
-    answer_door(knock(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
+    answer_door(open_stop_door(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
     for column, value in (("c2", "顾伟"), ("c3", "是"), ("c4", "电暖器"), ("c5", "=1+1")):
         type_cell(street.open(url, "office"), "顾秀珍", column, value)
 
     assert list_walk(street, query="?grid=all") == []
     assert read_columns("蒋宝林") == {"contact": "蒋丽"}
-    assert download(street, url, "colleague") == [
+    assert download_form(street, url, "colleague") == [
         "1 周德明 男 1940-03-08 86 桂花社区 1幢101 13700137001 周小明 是 空调 午餐",
         "2 沈桂英 女 1938-05-01 88 桂花社区 2幢101 13700137002 无 否 无 _",
         "3 蒋宝林 男 1941-07-09 85 桂花社区 4幢101 13700137003 蒋丽 是 空调 午餐",
@@ -105,14 +105,14 @@ def test_who_dies_meanwhile_leaves_the_walk_and_the_file(
     people.record_departure(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())
 
     assert list_walk(street, "colleague", "?grid=mine") == []
-    assert [row.split()[1] for row in download(street, url, "worker")] == ["周德明", "蒋宝林", "顾秀珍"]
+    assert [row.split()[1] for row in download_form(street, url, "worker")] == ["周德明", "蒋宝林", "顾秀珍"]
 
 
 def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
     street: NewStreet, form: Page, time_machine: TimeMachineFixture
 ) -> None:
     table = form.follow("上门补齐").submit()
-    answer_door(knock(street, "周德明"), ANSWERS)
+    answer_door(open_stop_door(street, "周德明"), ANSWERS)
     table.follow("提前结束").submit()
     time_machine.move_to(NOW + timedelta(days=31))
     street.sign_everybody_out()
@@ -120,7 +120,7 @@ def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
     url = upload_form(street).follow("上门补齐").submit().url
 
     assert len(list_walk(street, query="?grid=all")) == 3
-    assert download(street, url, "worker")[0].endswith("周小明 是 空调 午餐")
+    assert download_form(street, url, "worker")[0].endswith("周小明 是 空调 午餐")
 
 
 def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
@@ -130,9 +130,9 @@ def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
     start_page.submit()
 
     assert "不得询问" in start_page.text
-    assert knock(street, "周德明").main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()') == [
-        "助餐需求"
-    ]
+    assert open_stop_door(street, "周德明").main.xpath(
+        './/fieldset[contains(@class, "question")]/legend/label/text()'
+    ) == ["助餐需求"]
 
 
 def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street: NewStreet) -> None:

@@ -22,22 +22,22 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks, tasks
 from tests.boundary_values import day, moment
 from tests.prebuilt import prebuilt
-from tests.world import World, build
+from tests.world import World, build_world
 
 DAY = timedelta(days=1)
 
 
-def facility(name: str, place: Place, need: str = "library") -> Facility:
+def create_facility(name: str, place: Place, need: str = "library") -> Facility:
     return Facility.objects.create(
         need=need, name=name, place_path=place.path, lat_e7=0, lon_e7=0, hours="24/7", starts_on=date(2020, 1, 1)
     )
 
 
-def own(person: Person) -> Viewer:
+def as_resident(person: Person) -> Viewer:
     return Viewer(ref=f"login:{person.uuid}", person=str(person.uuid))
 
 
-def with_card(person: Person) -> Client:
+def sign_in_with_card(person: Person) -> Client:
     client = Client()
     issued_card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
 
@@ -46,16 +46,16 @@ def with_card(person: Person) -> Client:
     return client
 
 
-def card(person: Person) -> str:
+def get_card_number(person: Person) -> str:
     current_card = Card.objects.filter(person=person, revoked_at=None).first()
     return (current_card or issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card).number
 
 
-def sound() -> bool:
+def is_register_consistent() -> bool:
     return not list(checks.run_integrity_checks())
 
 
-def stored(loan: Loan) -> Loan:
+def reload_loan(loan: Loan) -> Loan:
     return Loan.objects.get(pk=loan.pk)
 
 
@@ -88,7 +88,7 @@ class Town:
         )
 
     def add_room(self, name: str) -> Copy:
-        return self.add(name, kind="room", facility=facility(name, self.world.gh, "activity"))
+        return self.add(name, kind="room", facility=create_facility(name, self.world.gh, "activity"))
 
     def set_rule(self, starts_on: str, **figures: Any) -> None:
         defaults = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
@@ -105,14 +105,14 @@ class Town:
 
     def ask(self, copy: Copy, person: Person) -> Loan:
         return waiting_list.request_book(
-            item=copy.item, person=person, station=copy.station, by=own(person), now=self.now
+            item=copy.item, person=person, station=copy.station, by=as_resident(person), now=self.now
         )
 
     def reserve(
         self, copy: Copy, person: Person, first: str, last: str = "", *, hours: tuple[int, ...] = (), weeks: int = 1
     ) -> list[Loan]:
         wish = reservations.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
-        return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
+        return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=as_resident(person), now=self.now)
 
     def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
         """Reserve, and have the keeper agree."""
@@ -129,13 +129,15 @@ class Town:
 
 @prebuilt
 def town() -> Town:
-    world = build()
+    world = build_world()
     now = timezone.now()
     team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
     keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
     city = stations.open_lending_station(
-        facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now
+        facility=create_facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now
     )
-    village = stations.open_lending_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
+    village = stations.open_lending_station(
+        facility=create_facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now
+    )
     return Town(world, city, village, keeper, now)

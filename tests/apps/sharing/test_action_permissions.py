@@ -22,7 +22,7 @@ from mulin.apps.sharing.models import Station
 from mulin.core.groups.actions import appoint_to_office, create_group
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.sharing.station_setup import facility
+from tests.apps.sharing.station_setup import create_facility
 
 KEEPERS = "things.lend or keeper"
 UNCHECKED = {
@@ -44,7 +44,7 @@ def open_station(s: Scene) -> Station:
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2022, 1, 1), **s.system)
     s.party("keeper", keeper)
     s.party("former keeper", former)
-    return stations.open_lending_station(facility=facility("桂花图书室", s.world.gh), group=team, **s.system)
+    return stations.open_lending_station(facility=create_facility("桂花图书室", s.world.gh), group=team, **s.system)
 
 
 @who_may(
@@ -68,7 +68,7 @@ def test_keeping_a_station(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     station = open_station(s)
     other_station = do(
-        stations.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee
+        stations.open_lending_station, facility=create_facility("东门书架", s.world.gh), group=s.world.committee
     )
     rule = {"kind": "book", "most": 3, "days": 20, "renewals": 1, "least_age": 0, "source": "议事会"}
     do(stations.set_lending_rule, station=station, starts_on=s.today, **rule)
@@ -110,10 +110,8 @@ def test_lending_a_book(s: Scene) -> None:
     s.party("borrower", wang)
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, **s.system)
 
-    do(
-        waiting_list.cancel_loan_request,
-        loan=do(waiting_list.request_book, item=copy.item, person=wang, station=station),
-    )
+    request = do(waiting_list.request_book, item=copy.item, person=wang, station=station)
+    do(waiting_list.cancel_loan_request, loan=request)
 
     loan = waiting_list.request_book(item=copy.item, person=wang, station=station, **s.system)
     do(lending.hand_over_reservation, loan=loan, copy=copy)
@@ -124,7 +122,8 @@ def test_lending_a_book(s: Scene) -> None:
     do(lending.return_copy, copy=copy, station=station)
     do(lending.record_return_condition, loan=loan, condition_note="封面破了")
 
-    do(lending.mark_loan_lost, loan=do(lending.lend_copy, copy=copy, person=wang, station=station).loan)
+    second_loan = do(lending.lend_copy, copy=copy, person=wang, station=station).loan
+    do(lending.mark_loan_lost, loan=second_loan)
 
 
 @who_may(

@@ -10,10 +10,10 @@ from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.imports.undo import undoing
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.apps.sharing.station_setup import Town, sound
+from tests.apps.sharing.station_setup import Town, is_register_consistent
 from tests.core.imports import import_runner
 
-LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
+BOOK_LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 《红楼梦》,曹雪芹,1996.12,7-02-000220-X,I242.4/1,0001,
 红楼梦,曹雪芹,1996,978-7-02-000220-7,I242.4/1,0002,1
 老街,某人,1980年,10019·1985,文学,,2册
@@ -25,11 +25,11 @@ LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 """.encode()
 
 
-def bring(town: Town):
-    sheet = read_spreadsheet(LIST)
+def import_book_list(town: Town):
+    sheet = read_spreadsheet(BOOK_LIST)
     kind = IMPORT_TYPES["books"]
     as_worker = {"by": town.world.worker, "now": town.now}
-    source = history.create_import_record(kind="books", name="书.csv", data=LIST, **as_worker)
+    source = history.create_import_record(kind="books", name="书.csv", data=BOOK_LIST, **as_worker)
     plan = import_list(
         kind, sheet, guess_column_mapping(kind.fields, sheet.head), leave_out=True, source=source, **as_worker
     )
@@ -37,56 +37,52 @@ def bring(town: Town):
     return plan, source
 
 
-def test_broken_rows_are_named_nothing_comes_twice_and_what_is_lent_stays(town: Town) -> None:
-    plan, source = bring(town)
+def test_import_names_broken_rows_adds_nothing_twice_and_undo_keeps_lent_copies(town: Town) -> None:
+    plan, source = import_book_list(town)
 
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (6, "书名"), (7, "书号（ISBN）"), (8, "书号（ISBN）"), (9, "条码"),
     ]  # fmt: skip
     assert (Item.objects.count(), Copy.objects.count()) == (2, 5)
-    assert (bring(town)[0].same, Copy.objects.count()) == (4, 5)
+    assert (import_book_list(town)[0].same, Copy.objects.count()) == (4, 5)
 
     lent_copy = Copy.objects.get(barcode="0002")
     town.lend(lent_copy, town.world.wang)
     undoing.undo_whole_import(source, by=town.world.worker, now=town.now)
     assert (list(Copy.objects.all()), list(Item.objects.all())) == ([lent_copy], [lent_copy.item])
-    assert sound()
+    assert is_register_consistent()
 
 
 def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town: Town) -> None:
     head = "书名,条码,册数,馆藏状态\n"
     by = town.world.worker
-    import_runner.bring("books", f"{head}老街,B101,,在馆\n新街,B102,,在馆\n小巷,,2,在馆\n", by=by)
+    import_runner.import_rows("books", f"{head}老街,B101,,在馆\n新街,B102,,在馆\n小巷,,2,在馆\n", by=by)
     town.lend(Copy.objects.get(barcode="B102"), town.world.wang)
     rows = "老街,B101,,丢失\n新街,B102,,丢失\n小巷,,1,丢失\n河边,,2,剔旧\n河边,,1,在馆\n山上,,3,丢失1本\n"
     answers = {"state:馆藏状态:丢失": "lost", "state:馆藏状态:剔旧": "withdrawn"}
     ended_copies = Copy.objects.exclude(state="kept").order_by("pk").values_list("item__title", "state")
-    *counts, lent_problem, ambiguous_problem, partial_problem = import_runner.bring(
+    *counts, lent_problem, ambiguous_problem, partial_problem = import_runner.import_rows(
         "books", head + rows, answers, by=by
     )
 
-    assert (
-        counts,
-        "该册已借出" in lent_problem,
-        "哪一册" in ambiguous_problem,
-        "仅涉及部分册数" in partial_problem,
-    ) == ([2, 1, 0], True, True, True)
+    assert counts == [2, 1, 0]
+    assert "该册已借出" in lent_problem
+    assert "哪一册" in ambiguous_problem
+    assert "仅涉及部分册数" in partial_problem
     assert list(ended_copies.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
-    assert import_runner.bring("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
+    assert import_runner.import_rows("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
 
     undoing.undo_whole_import(Import.objects.get(changed=1), by=by, now=town.now)
     assert (list(ended_copies.all()), Copy.objects.count()) == ([], 4)
-    assert sound()
+    assert is_register_consistent()
 
 
 def test_a_second_list_that_counts_from_one_gets_new_labels(town: Town) -> None:
     second_list = "登录号,书名\n001,河边\n002,山上\n"
     by = town.world.worker
-    import_runner.bring("books", "登录号,书名\n001,老街\n002,新街\n", by=by)
+    import_runner.import_rows("books", "登录号,书名\n001,老街\n002,新街\n", by=by)
 
-    assert (import_runner.bring("books", second_list, by=by), import_runner.bring("books", second_list, by=by)) == (
-        (2, 0, 0),
-        (0, 0, 2),
-    )
+    assert import_runner.import_rows("books", second_list, by=by) == (2, 0, 0)
+    assert import_runner.import_rows("books", second_list, by=by) == (0, 0, 2)
     assert (Copy.objects.get(barcode="001").item.title, Copy.objects.count()) == ("老街", 4)
-    assert import_runner.bring("books", "登录号,书名\n1,湖心\n2,桥头\n", by=by) == (2, 0, 0)
+    assert import_runner.import_rows("books", "登录号,书名\n1,湖心\n2,桥头\n", by=by) == (2, 0, 0)

@@ -21,18 +21,18 @@ from mulin.core.people.models import Person
 from mulin.core.records import retention
 from mulin.core.refusals import Refusal
 from tests.apps.sharing import station_setup
-from tests.apps.sharing.station_setup import DAY, Town, own, sound
-from tests.pending_notifications import ring_everybody
-from tests.trust.test_concurrent_submissions import at_once
+from tests.apps.sharing.station_setup import DAY, Town, as_resident, is_register_consistent
+from tests.pending_notifications import deliver_all_notifications
+from tests.trust.test_concurrent_submissions import run_concurrently
 
 
-def ask(town: Town, copy: Copy, person: Person, *, to_door: bool = False) -> Loan:
+def request_book(town: Town, copy: Copy, person: Person, *, to_door: bool = False) -> Loan:
     return waiting_list.request_book(
-        item=copy.item, person=person, station=copy.station, to_door=to_door, by=own(person), now=town.now
+        item=copy.item, person=person, station=copy.station, to_door=to_door, by=as_resident(person), now=town.now
     )
 
 
-def states() -> list[tuple[str, str]]:
+def list_loan_states() -> list[tuple[str, str]]:
     return list(Loan.objects.order_by("pk").values_list("person__name", "state"))
 
 
@@ -41,42 +41,42 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     wang = town.world.wang
     li = town.world.li
     town.lend(book, town.keeper)
-    first_request = ask(town, book, wang)
-    _second_request = ask(town, book, li)
+    first_request = request_book(town, book, wang)
+    _second_request = request_book(town, book, li)
 
-    assert ask(town.after(hours=1), book, wang) == first_request
+    assert request_book(town.after(hours=1), book, wang) == first_request
 
     with pytest.raises(Refusal, match="已有其他读者预约"):
-        lending.renew_loan(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
+        lending.renew_loan(loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.after(days=20).now)
     assert town.back(book).reserved_for == first_request
     assert "老街" not in Notification.objects.get(person=wang).text
     assert town.lend(book, li).objections == ["此书已为排队在前的读者预留。"]
 
-    ring_everybody(town.now)
+    deliver_all_notifications(town.now)
     request_expiry.expire_loan_requests(now=town.after(days=11).now)
-    assert states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
+    assert list_loan_states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
 
     town.lend(book, wang, override=True)
-    assert states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
-    assert sound()
+    assert list_loan_states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
+    assert is_register_consistent()
 
 
-def test_a_book_on_the_shelf_that_is_lent_comes_back_first(town: Town) -> None:
+def test_lending_a_book_that_is_still_out_returns_it_first(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.wang)
 
     assert town.after(days=3).lend(book, town.world.li).was_returned_first
-    assert states() == [("王桂芳", "back"), ("李志强", "out")]
+    assert list_loan_states() == [("王桂芳", "back"), ("李志强", "out")]
 
 
 @pytest.mark.django_db(transaction=True)
-def test_of_two_in_the_same_second_one_has_it_and_the_other_waits_first() -> None:
+def test_of_two_simultaneous_borrowers_one_gets_the_book_and_the_other_waits() -> None:
     town = station_setup.town()
     people = (town.world.wang, town.world.li)
     counter_book = town.add("甲")
     requested_book = town.add("乙")
-    at_once(lambda turn: town.lend(counter_book, people[turn]), 2)
-    at_once(lambda turn: ask(town, requested_book, people[turn]), 2)
+    run_concurrently(lambda turn: town.lend(counter_book, people[turn]), 2)
+    run_concurrently(lambda turn: request_book(town, requested_book, people[turn]), 2)
     loan_states = sorted(Loan.objects.values_list("item__title", "state"))
 
     assert loan_states == [("乙", "asked"), ("乙", "ready"), ("甲", "asked"), ("甲", "out")]
@@ -87,23 +87,19 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
     atlas = town.add("地图册").item
     today = to_local_date(town.now)
 
-    def rule(days: int, starts_on: date = today, **options: object) -> None:
+    def set_rule(days: int, starts_on: date = today, **options: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
         stations_actions.set_lending_rule(
             station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **options, **town.how
         )
 
-    rule(3, item=atlas)
-    rule(10, today + DAY)
-    rule(20, everywhere=True)
+    set_rule(3, item=atlas)
+    set_rule(10, today + DAY)
+    set_rule(20, everywhere=True)
 
-    asked = ((atlas, town.city, 1), (book, town.city, 0), (book, town.city, 1), (book, town.village, 1))
-    assert [stations.get_lending_terms(item, at, today + days * DAY).days for item, at, days in asked] == [
-        3,
-        20,
-        10,
-        20,
-    ]
+    cases = ((atlas, town.city, 1), (book, town.city, 0), (book, town.city, 1), (book, town.village, 1))
+    loan_days = [stations.get_lending_terms(item, station, today + days * DAY).days for item, station, days in cases]
+    assert loan_days == [3, 20, 10, 20]
     assert stations.get_lending_terms(atlas, town.city, today).source_label == "单件物品规则：定了3"
 
 
@@ -120,15 +116,15 @@ def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> 
     assert Copy.objects.filter(state="travelling").count() == 50
 
     with pytest.raises(Http404):
-        boxes.send_or_receive_book_box(box=box, station=town.city, by=own(town.keeper), now=town.now)
+        boxes.send_or_receive_book_box(box=box, station=town.city, by=as_resident(town.keeper), now=town.now)
 
     for station in (town.village, town.village):
-        boxes.send_or_receive_book_box(box=box, station=station, by=own(town.keeper), now=town.now)
+        boxes.send_or_receive_book_box(box=box, station=station, by=as_resident(town.keeper), now=town.now)
     assert Copy.objects.filter(station=town.village, home=town.city, state="kept").count() == 50
-    assert sound()
+    assert is_register_consistent()
 
 
-def test_a_stocktake_over_two_days(town: Town) -> None:
+def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(town: Town) -> None:
     first_copy, misshelved, third_copy, missing, lent_copy, lent_but_on_shelf, returned_later = (
         town.add(f"书{index}", call_number=call_number) for index, call_number in enumerate("IRIIIII")
     )
@@ -153,12 +149,12 @@ def test_a_stocktake_over_two_days(town: Town) -> None:
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert list(Copy.objects.filter(state="lost")) == [missing]
     assert town.back(missing).was_lost
-    assert sound()
+    assert is_register_consistent()
 
 
 def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
     wang = town.world.wang
-    loans = [ask(town, town.add(title), wang, to_door=True) for title in ("老街", "渡口")]
+    loans = [request_book(town, town.add(title), wang, to_door=True) for title in ("老街", "渡口")]
     errand = Help.objects.get()
 
     assert (errand.served, errand.state, errand.service, errand.words) == (
@@ -169,25 +165,26 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
     )
 
     for loan, state in zip(loans, ("asked", "dropped"), strict=True):
-        waiting_list.cancel_loan_request(loan=loan, by=own(wang), now=town.now)
+        waiting_list.cancel_loan_request(loan=loan, by=as_resident(wang), now=town.now)
         assert Help.objects.get().state == state
 
 
-def test_thirty_days_after_the_return_nobody_knows_who_it_was(town: Town) -> None:
+def test_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
     town.now = town.now.replace(month=3, day=1)
     book = town.add("老街")
     ladder = town.add("梯子", kind="tool")
     unreturned_book = town.add("渡口")
-    ask(town, book, town.world.wang)
+    request_book(town, book, town.world.wang)
     for copy in (book, ladder, unreturned_book):
         town.lend(copy, town.world.wang)
 
-    town.back(book), town.back(ladder)
+    town.back(book)
+    town.back(ladder)
     category = retention.find_retention_category("sharing.borrowers")
 
     assert retention.delete_expired_batch(category, now=town.now + 29 * DAY) == 0
     assert retention.delete_expired_batch(category, now=town.now + 31 * DAY) == 2
-    assert states() == [(None, "back"), (None, "back"), ("王桂芳", "out")]
+    assert list_loan_states() == [(None, "back"), (None, "back"), ("王桂芳", "out")]
     assert [turn.item for turn in Turn.objects.all()] == [ladder.item]
 
     personal_data.find_personal_data_store("sharing").erase(town.world.wang, town.world.clerk, town.now)
@@ -195,7 +192,7 @@ def test_thirty_days_after_the_return_nobody_knows_who_it_was(town: Town) -> Non
     assert not Turn.objects.exists()
 
 
-def test_the_year_shows_sums_of_ten_and_more(town: Town) -> None:
+def test_yearly_totals_show_only_sums_of_ten_and_more(town: Town) -> None:
     town.world.yx.kind = "village"
     town.world.yx.save()
     book = town.add("老街")

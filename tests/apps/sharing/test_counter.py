@@ -18,9 +18,9 @@ from mulin.apps.sharing.queries import scanning
 from mulin.core.access.models import Look
 from mulin.core.people.actions import record_departure
 from mulin.core.records import tasks
-from tests.apps.sharing.station_setup import DAY, Town, card, sound, with_card
+from tests.apps.sharing.station_setup import DAY, Town, get_card_number, is_register_consistent, sign_in_with_card
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 
 ISBN = "9787020002207"
 
@@ -38,7 +38,7 @@ class Desk:
         return response.content.decode()
 
 
-def photographed(code: str, kind: str = "Code128") -> io.BytesIO:
+def photograph_barcode(code: str, kind: str = "Code128") -> io.BytesIO:
     symbol = zxingcpp.create_barcode(code, getattr(zxingcpp.BarcodeFormat, kind))
     image = Image.fromarray(zxingcpp.write_barcode_to_image(symbol, scale=5))
     file = io.BytesIO()
@@ -48,45 +48,45 @@ def photographed(code: str, kind: str = "Code128") -> io.BytesIO:
     return file
 
 
-def out() -> dict[str, str]:
+def get_borrowers_by_title() -> dict[str, str]:
     return dict(Loan.objects.filter(state="out").values_list("item__title", "person__name"))
 
 
 @pytest.fixture
 def desk(town: Town) -> Desk:
-    return Desk(with_card(town.keeper))
+    return Desk(sign_in_with_card(town.keeper))
 
 
-def test_two_scans_lend_and_one_brings_back(town: Town, desk: Desk) -> None:
+def test_two_scans_lend_and_one_scan_returns(town: Town, desk: Desk) -> None:
     book = town.add("老街", town.village)
     ladder = town.add("梯子", town.village, kind="tool")
 
-    assert "借给王桂芳" in desk.scan(card(town.world.wang))
+    assert "借给王桂芳" in desk.scan(get_card_number(town.world.wang))
     assert "借出：《老街》" in desk.scan(book.barcode)
     assert "如需归还，请先按回车" in desk.scan(book.barcode)
-    assert "借给李志强" in desk.scan(card(town.world.li)), "a card where the book belongs"
+    assert "借给李志强" in desk.scan(get_card_number(town.world.li)), "a card where the book belongs"
 
     desk.scan(ladder.barcode)
-    assert out() == {"老街": "王桂芳", "梯子": "李志强"}
+    assert get_borrowers_by_title() == {"老街": "王桂芳", "梯子": "李志强"}
 
     desk.scan()
     assert "归还：《老街》" in desk.scan(book.barcode)
     assert "登记验收情况" in desk.scan(ladder.barcode)
     assert "未借出。如需办理借出" in desk.scan(book.barcode)
-    assert not out()
-    assert sound()
+    assert not get_borrowers_by_title()
+    assert is_register_consistent()
 
 
 def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk, monkeypatch: Any) -> None:
     book = town.add("老街", town.village)
-    desk.scan(card(town.world.wang))
+    desk.scan(get_card_number(town.world.wang))
     desk.scan("没这个人 9-999")
     desk.scan(book.barcode)
-    desk.scan(card(town.world.wang))
+    desk.scan(get_card_number(town.world.wang))
     monkeypatch.setattr(counter, "READER_TOKEN_LIFETIME", -DAY)
     desk.scan(book.barcode)
 
-    assert not out()
+    assert not get_borrowers_by_title()
 
 
 def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: Town, desk: Desk) -> None:
@@ -100,24 +100,24 @@ def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: 
     assert "201" not in page.partition("<main")[2].partition("<form")[0]
 
 
-def test_a_whole_line_and_photos_do_the_same(town: Town, desk: Desk) -> None:
+def test_typed_line_and_photos_of_barcodes_lend_too(town: Town, desk: Desk) -> None:
     typed_book, photographed_book, isbn_book = (
         town.add(title, town.village, isbn=isbn) for title, isbn in (("甲", ""), ("乙", ""), ("丙", ISBN))
     )
-    desk.scan(f"{card(town.world.wang)} {typed_book.barcode}")
-    desk.scan(photo=photographed(photographed_book.barcode))
-    desk.scan(photo=photographed(isbn_book.item.isbn, "EAN13"))
+    desk.scan(f"{get_card_number(town.world.wang)} {typed_book.barcode}")
+    desk.scan(photo=photograph_barcode(photographed_book.barcode))
+    desk.scan(photo=photograph_barcode(isbn_book.item.isbn, "EAN13"))
 
-    assert set(out()) == {"甲", "乙", "丙"}
+    assert set(get_borrowers_by_title()) == {"甲", "乙", "丙"}
 
 
 def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town, desk: Desk) -> None:
     books = [town.add(f"书{index}", town.village) for index in range(6)]
-    desk.scan(card(town.world.wang))
+    desk.scan(get_card_number(town.world.wang))
     page = desk.scan(" ".join(book.barcode for book in books))
 
     assert "每次限借 5 件" in page
-    assert len(out()) == 5
+    assert len(get_borrowers_by_title()) == 5
 
     desk.scan(copy=str(books[5].uuid), anyway="1")
     assert Loan.objects.get(overruled=True).copy == books[5]
@@ -127,13 +127,13 @@ def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
     town.add("甲书", town.village, barcode="0001")
     second_book = town.add("乙书", town.village, barcode="0001")
     town.add("别处的书", barcode="0001")
-    desk.scan(card(town.world.wang))
+    desk.scan(get_card_number(town.world.wang))
     page = desk.scan("0001")
 
-    assert ("甲书" in page, "乙书" in page, "别处的书" in page, out()) == (True, True, False, {})
+    assert ("甲书" in page, "乙书" in page, "别处的书" in page, get_borrowers_by_title()) == (True, True, False, {})
 
     desk.scan(copy=str(second_book.uuid))
-    assert set(out()) == {"乙书"}
+    assert set(get_borrowers_by_title()) == {"乙书"}
 
 
 def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: Town, desk: Desk) -> None:
@@ -143,13 +143,13 @@ def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: To
 
     book_form = {"title": "红楼梦", "year": "１９９６年", "call_number": "文学", "isbn": ISBN, "count": "1"}
     desk.client.post(f"{path}?what=book", book_form)
-    desk.client.post(path, {"photo": photographed(ISBN, "EAN13")})
+    desk.client.post(path, {"photo": photograph_barcode(ISBN, "EAN13")})
     assert list(Copy.objects.values_list("item__year", "item__call_number")) == [(1996, "I")] * 2
 
     response = desk.client.post(path, {"code": "9787020002208"})
     assert "不是有效的书号" in response.content.decode()
     assert not response.context["form"]["isbn"].value()
-    assert "这是邻里卡" in desk.client.post(path, {"code": card(town.world.wang)}).content.decode()
+    assert "这是邻里卡" in desk.client.post(path, {"code": get_card_number(town.world.wang)}).content.decode()
     for query in ("红楼", "978-7-02-000220-7"):
         assert list(Client().get("/borrow/", {"q": query}).context["page"]) == [Item.objects.get()]
 
@@ -164,26 +164,25 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
     assert set(scanning.read_barcodes_from_photo(page.stdout)) == set(Copy.objects.values_list("barcode", flat=True))
 
 
-def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: Town, desk: Desk) -> None:
+def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(town: Town, desk: Desk) -> None:
     wang = town.world.wang
     book = town.add("老街", town.village)
     town.lend(book, wang)
     record_departure(person=wang, **town.how)
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
-    keeper_sheet = text_of(desk.client.get(path).content)
+    keeper_sheet = extract_pdf_text(desk.client.get(path).content)
 
     assert ("王桂芳" in keeper_sheet, wang.phone in keeper_sheet) == (True, False)
-    assert wang.phone in text_of(signed_in("yx-worker", "worker", town.world.yx).get(path).content)
+    assert wang.phone in extract_pdf_text(signed_in("yx-worker", "worker", town.world.yx).get(path).content)
     assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
         (wang.uuid, "loans"),
         (wang.uuid, "phone"),
     ]
 
-    assert [
-        task.text for task in tasks.list_open_tasks(town.world.stranger, now=town.now) if "sharing" in task.kind.name
-    ] == ["银杏书屋"]
+    open_tasks = tasks.list_open_tasks(town.world.stranger, now=town.now)
+    assert [task.text for task in open_tasks if "sharing" in task.kind.name] == ["银杏书屋"]
 
-    neighbour = with_card(town.world.li)
+    neighbour = sign_in_with_card(town.world.li)
     assert "王桂芳" not in neighbour.get(reverse("sharing:item", args=[book.item.uuid])).content.decode()
     for hidden_url in (path, "/desk/lend/", reverse("sharing:loan", args=[Loan.objects.get().uuid])):
         assert neighbour.get(hidden_url).status_code == 404

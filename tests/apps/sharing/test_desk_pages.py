@@ -6,7 +6,7 @@ from django.urls import reverse
 
 from mulin.apps.sharing.models import Box, Copy, Loan, Stocktake
 from mulin.core.access.models import Look
-from tests.apps.sharing.station_setup import DAY, Town, sound, with_card
+from tests.apps.sharing.station_setup import DAY, Town, is_register_consistent, sign_in_with_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 
@@ -14,20 +14,13 @@ from tests.queries import no_query_per_row
 def test_a_keeper_with_a_card_gets_the_residents_frame_and_no_telephones(town: Town) -> None:
     town.lend(town.add("老街", town.village), town.world.wang)
     address = reverse("sharing:loans", args=[town.village.uuid])
-    page = with_card(town.keeper).get(address)
+    page = sign_in_with_card(town.keeper).get(address)
     template_names = {template.name for template in page.templates}
 
-    assert (
-        "base.html" in template_names,
-        "desk.html" in template_names,
-        "王桂芳" in page.text,
-        "拨打" in page.text,
-    ) == (
-        True,
-        False,
-        True,
-        False,
-    )
+    assert "base.html" in template_names
+    assert "desk.html" not in template_names
+    assert "王桂芳" in page.text
+    assert "拨打" not in page.text
     assert "拨打" in signed_in("office-1", "office", town.world.street).get(address).text
 
 
@@ -36,7 +29,7 @@ def test_the_export_follows_the_search_and_is_logged_for_the_borrower(town: Town
         town.lend(town.add(title, town.village), person)
     address = reverse("sharing:loans", args=[town.village.uuid])
 
-    assert "Content-Disposition" not in with_card(town.keeper).get(address, {"save": "csv"})
+    assert "Content-Disposition" not in sign_in_with_card(town.keeper).get(address, {"save": "csv"})
 
     worker = signed_in("office-1", "office", town.world.street)
     csv_text = worker.get(address, {"q": "老街", "save": "csv"}).content.decode()
@@ -52,7 +45,9 @@ def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: To
     Loan.objects.update(due_on=town.now.date(), out_at=town.now - 9 * DAY)
     form_values = {"do": "renew", "id": [renewable_loan.uuid, exhausted_loan.uuid]}
     page = (
-        with_card(town.keeper).post(reverse("sharing:loans", args=[town.village.uuid]), form_values, follow=True).text
+        sign_in_with_card(town.keeper)
+        .post(reverse("sharing:loans", args=[town.village.uuid]), form_values, follow=True)
+        .text
     )
 
     assert list(Loan.objects.order_by("pk").values_list("renewals", flat=True)) == [1, 9]
@@ -63,7 +58,7 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
     book = town.add("老街")
     unpacked_book = town.add("新街")
     city_keeper = signed_in("gh-worker", "worker", town.world.gh)
-    village_keeper = with_card(town.keeper)
+    village_keeper = sign_in_with_card(town.keeper)
     address = city_keeper.post(
         reverse("sharing:boxes", args=[town.city.uuid]), {"target": town.village.uuid, "fill": 0}
     ).url
@@ -77,12 +72,12 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
 
     village_keeper.post(address, {"do": "move"})
     assert (Box.objects.get().sent_at, list(Copy.objects.filter(station=town.village))) == (None, [book])
-    assert sound()
+    assert is_register_consistent()
 
 
 def test_a_stocktake_is_scanned_and_finished(town: Town) -> None:
     book = town.add("老街", town.village)
-    keeper = with_card(town.keeper)
+    keeper = sign_in_with_card(town.keeper)
     address = reverse("sharing:stocktake", args=[town.village.uuid])
     keeper.post(address, {"do": "scan", "code": book.barcode})
 
@@ -96,7 +91,7 @@ def test_a_stocktake_is_scanned_and_finished(town: Town) -> None:
 def test_no_list_sends_a_query_per_row(town: Town) -> None:
     for number in range(5):
         town.lend(town.add(f"书{number}", town.village), town.world.wang)
-    keeper = with_card(town.keeper)
+    keeper = sign_in_with_card(town.keeper)
     for name in ("loans", "stock"):
         with no_query_per_row():
             assert len(keeper.get(reverse(f"sharing:{name}", args=[town.village.uuid])).context["page"]) == 5

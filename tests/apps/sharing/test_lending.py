@@ -9,10 +9,10 @@ from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from tests.apps.sharing.station_setup import Town, stored
+from tests.apps.sharing.station_setup import Town, reload_loan
 from tests.boundary_values import day, moment, refusal_of
 
-USUAL = "（默认规则）。"
+DEFAULT_RULE_SUFFIX = "（默认规则）。"
 
 
 @pytest.fixture
@@ -20,10 +20,10 @@ def town(town: Town) -> Town:
     return town.at("2027-03-01 10:00")
 
 
-def renew(town: Town, loan: Loan, when: str, **options: bool) -> tuple[str, str, int]:
+def try_renew(town: Town, loan: Loan, when: str, **options: bool) -> tuple[str, str, int]:
     """Try to renew; return the refusal, and the due day and number of renewals afterwards."""
     refusal = refusal_of(lending.renew_loan, loan=loan, **town.at(when).how, **options)
-    return refusal, str(stored(loan).due_on), stored(loan).renewals
+    return refusal, str(reload_loan(loan).due_on), reload_loan(loan).renewals
 
 
 @pytest.mark.parametrize("when", ["2027-03-01 00:00", "2027-03-01 23:59"])
@@ -38,7 +38,7 @@ def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town,
     ]
 
 
-def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(town: Town) -> None:
+def test_sixth_book_is_refused_and_only_the_borrowers_open_book_loans_count(town: Town) -> None:
     wang = town.world.wang
     books = [town.add(f"书{index}") for index in range(7)]
     town.lend(town.add("梯子", kind="tool"), wang)
@@ -50,7 +50,7 @@ def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(tow
     refused_result = town.lend(books[5], wang)
     assert (refused_result.loan, refused_result.objections, refused_result.cannot_override) == (
         None,
-        [f"同类已借 5 件，每次限借 5 件{USUAL}"],
+        [f"同类已借 5 件，每次限借 5 件{DEFAULT_RULE_SUFFIX}"],
         False,
     )
 
@@ -92,20 +92,20 @@ def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
 def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     loan = town.lend(town.add("老街"), town.world.wang).loan
 
-    assert renew(town, loan, "2027-03-01 23:59") == ("", "2027-03-30", 0)
-    assert renew(town, loan, "2027-03-02 00:00") == ("", "2027-03-31", 1)
-    assert renew(town, loan, "2027-03-02 18:00") == ("", "2027-03-31", 1)
-    assert renew(town, loan, "2027-04-05 10:00") == ("", "2027-05-04", 2)
-    assert renew(town, loan, "2027-05-01 10:00") == (f"最多续借 2 次{USUAL}", "2027-05-04", 2)
-    assert (stored(loan).overruled, stored(loan).ends_at) == (False, None)
-    assert renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
-    assert stored(loan).overruled
+    assert try_renew(town, loan, "2027-03-01 23:59") == ("", "2027-03-30", 0)
+    assert try_renew(town, loan, "2027-03-02 00:00") == ("", "2027-03-31", 1)
+    assert try_renew(town, loan, "2027-03-02 18:00") == ("", "2027-03-31", 1)
+    assert try_renew(town, loan, "2027-04-05 10:00") == ("", "2027-05-04", 2)
+    assert try_renew(town, loan, "2027-05-01 10:00") == (f"最多续借 2 次{DEFAULT_RULE_SUFFIX}", "2027-05-04", 2)
+    assert (reload_loan(loan).overruled, reload_loan(loan).ends_at) == (False, None)
+    assert try_renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
+    assert reload_loan(loan).overruled
 
     town.back(loan.copy)
-    assert renew(town, loan, "2027-05-02 10:00") == ("当前未借出，无需续借。", "2027-05-30", 3)
+    assert try_renew(town, loan, "2027-05-02 10:00") == ("当前未借出，无需续借。", "2027-05-30", 3)
 
 
-def test_scanning_her_own_book_renews_it(town: Town) -> None:
+def test_scanning_a_book_for_its_borrower_renews_it(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.wang)
     lend_result = town.at("2027-03-20 10:00").lend(book, town.world.wang)
@@ -117,11 +117,11 @@ def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: 
     loan = town.lend(town.add("老街"), town.world.wang).loan
     town.set_rule("2027-03-01", days=40)
 
-    assert renew(town, loan, "2027-03-01 18:00") == ("", "2027-03-30", 0)
+    assert try_renew(town, loan, "2027-03-01 18:00") == ("", "2027-03-30", 0)
 
     town.set_rule("2027-03-02", days=10)
-    assert renew(town, loan, "2027-03-10 10:00") == ("", "2027-03-30", 0)
-    assert renew(town, loan, "2027-03-22 10:00") == ("", "2027-03-31", 1)
+    assert try_renew(town, loan, "2027-03-10 10:00") == ("", "2027-03-30", 0)
+    assert try_renew(town, loan, "2027-03-22 10:00") == ("", "2027-03-31", 1)
 
 
 def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town) -> None:
@@ -131,10 +131,10 @@ def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town)
     town.lend(village_copy, town.keeper)
     town.ask(village_copy, town.world.li)
 
-    assert renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
+    assert try_renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
 
     town.ask(city_copy, town.person("小满"))
-    assert renew(town, loan, "2027-03-03 10:00") == ("已有其他读者预约此书。", "2027-03-31", 1)
+    assert try_renew(town, loan, "2027-03-03 10:00") == ("已有其他读者预约此书。", "2027-03-31", 1)
 
 
 @pytest.mark.parametrize(
@@ -152,8 +152,8 @@ def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
     loan = town.lend(ladder, town.world.wang).loan
     town.promise(ladder, town.world.li, promised)
 
-    assert renew(town, loan, "2027-03-05 10:00")[:2] == (refusal, due)
-    assert stored(loan).ends_at == moment(ends)
+    assert try_renew(town, loan, "2027-03-05 10:00")[:2] == (refusal, due)
+    assert reload_loan(loan).ends_at == moment(ends)
 
 
 def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
@@ -205,11 +205,11 @@ def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town)
     (loan,) = town.promise(hall, town.world.wang, "2027-03-01", hours=(14, 16))
     town.lend(hall, town.world.wang)
     town.at("2027-03-01 13:59").back(hall)
-    assert (stored(loan).state, stored(loan).out_at) == ("ready", None)
+    assert (reload_loan(loan).state, reload_loan(loan).out_at) == ("ready", None)
 
     town.lend(hall, town.world.wang)
     town.at("2027-03-01 14:00").back(hall)
-    assert (stored(loan).state, stored(loan).closed_at) == ("back", moment("2027-03-01 14:00"))
+    assert (reload_loan(loan).state, reload_loan(loan).closed_at) == ("back", moment("2027-03-01 14:00"))
 
 
 def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
@@ -220,7 +220,7 @@ def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
     town.back(copies[1])
 
     assert town.back(copies[1]).loan is None
-    assert [stored(wang_loan).state, stored(li_loan).state] == ["out", "back"]
+    assert [reload_loan(wang_loan).state, reload_loan(li_loan).state] == ["out", "back"]
 
 
 def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town) -> None:
@@ -233,7 +233,7 @@ def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town
         assert refusal_of(lending.hand_over_reservation, loan=loan, copy=drill, **town.how) == "当前不能办理借出。"
 
 
-def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> None:
+def test_return_condition_needs_a_lent_copy_and_damage_needs_a_note(town: Town) -> None:
     held_loan = town.ask(town.add("老街"), town.world.wang)
 
     assert refusal_of(lending.record_return_condition, loan=held_loan, **town.how) == "该件尚未借出。"
@@ -242,10 +242,10 @@ def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> Non
     assert "损坏情况" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
 
     lending.record_return_condition(loan=loan, **town.how)
-    assert (stored(loan).state, stored(loan).copy.state, stored(loan).photo) == ("back", "kept", None)
+    assert (reload_loan(loan).state, reload_loan(loan).copy.state, reload_loan(loan).photo) == ("back", "kept", None)
 
     lending.record_return_condition(loan=loan, broken=True, condition_note="断了一档", **town.how)
-    assert (stored(loan).look_back, stored(loan).copy.state) == ("断了一档", "broken")
+    assert (reload_loan(loan).look_back, reload_loan(loan).copy.state) == ("断了一档", "broken")
 
 
 def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None:
@@ -272,26 +272,34 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     loan = town.lend(book, town.world.wang).loan
     lending.mark_loan_lost(loan=loan, **town.at("2027-04-10 10:00").how)
 
-    assert (stored(loan).state, stored(loan).closed_at, loans.count_lendable_copies(book.item)) == ("lost", town.now, 0)
+    assert (reload_loan(loan).state, reload_loan(loan).closed_at, loans.count_lendable_copies(book.item)) == (
+        "lost",
+        town.now,
+        0,
+    )
 
     town.back(book)
-    assert (stored(loan).state, Copy.objects.get().state, loans.count_lendable_copies(book.item)) == ("back", "kept", 1)
+    assert (reload_loan(loan).state, Copy.objects.get().state, loans.count_lendable_copies(book.item)) == (
+        "back",
+        "kept",
+        1,
+    )
 
 
 def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
     town.lend(town.add("老街"), town.world.wang)
     town.at("2027-03-03 10:00").lend(town.add("渡口"), town.world.li)
 
-    def late(on: str) -> list[str]:
+    def list_late_borrowers(on: str) -> list[str]:
         return sorted(Loan.objects.filter(loans.build_overdue_filter(day(on))).values_list("person__name", flat=True))
 
-    assert [late("2027-03-30"), late("2027-03-31")] == [[], ["王桂芳"]]
+    assert [list_late_borrowers("2027-03-30"), list_late_borrowers("2027-03-31")] == [[], ["王桂芳"]]
     assert town.at("2027-03-30 23:59").due_days("sharing.late") == []
     assert town.at("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
     assert town.at("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]
 
     Person.objects.filter(name="李志强").update(left_on=day("2027-03-04"))
-    assert late("2027-03-04") == ["李志强"]
+    assert list_late_borrowers("2027-03-04") == ["李志强"]
 
 
 def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Town) -> None:

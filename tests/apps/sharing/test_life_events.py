@@ -11,7 +11,7 @@ from mulin.apps.sharing.models import Loan
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import merge_people, record_departure, undo_departure, unmerge_people
 from mulin.core.people.models import Merge, Person, Vacancy
-from tests.apps.sharing.station_setup import Town, sound, stored
+from tests.apps.sharing.station_setup import Town, is_register_consistent, reload_loan
 from tests.boundary_values import day
 
 
@@ -20,32 +20,32 @@ def town(town: Town) -> Town:
     return town.at("2027-03-01 10:00")
 
 
-def every_loan() -> list[tuple[object, ...]]:
+def list_loan_rows() -> list[tuple[object, ...]]:
     return list(Loan.objects.order_by("pk").values_list("person", "state", "why", "copy", "due_on", "confirm_by"))
 
 
-def undo(town: Town, person: Person) -> list[str]:
+def undo_and_verify(town: Town, person: Person) -> list[str]:
     messages: list[str] = []
     undo_departure(person=person, report=messages.append, **town.after(minutes=5).how)
 
-    assert sound()
+    assert is_register_consistent()
 
     return messages
 
 
-def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
+def test_undone_departure_restores_held_books_and_agreed_days(town: Town) -> None:
     book = town.add("老街")
     wang = town.world.wang
     town.ask(book, wang)
     town.after(minutes=1).ask(book, town.world.li)
     town.promise(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
     town.promise(town.add("梯子", kind="tool"), wang, "2027-03-06")
-    rows_before = every_loan()
+    rows_before = list_loan_rows()
     record_departure(person=wang, **town.after(minutes=5).how)
 
     assert Loan.objects.get(person=town.world.li).state == "ready"
-    assert undo(town, wang) == []
-    assert every_loan() == rows_before
+    assert undo_and_verify(town, wang) == []
+    assert list_loan_rows() == rows_before
     assert not Notification.objects.filter(person=town.world.li, done_at=None)
 
 
@@ -59,11 +59,11 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
     town.lend(book, town.world.li)
     town.promise(ladder, town.world.li, "2027-03-06")
 
-    assert undo(town, wang) == [
+    assert undo_and_verify(town, wang) == [
         "原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。",
         "2027年3月6日的“梯子”期间已被他人预约，未能恢复，将通知本人。",
     ]
-    assert [stored(book_request).state, stored(ladder_reservation).state] == ["asked", "missed"]
+    assert [reload_loan(book_request).state, reload_loan(ladder_reservation).state] == ["asked", "missed"]
 
 
 def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> None:
@@ -89,9 +89,13 @@ def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town)
     )
     merge_people(keep=wang, other=twin, **town.how)
 
-    assert [stored(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "dropped", "ready"]
-    assert stored(twin_request).person == wang
-    assert sound()
+    assert [reload_loan(loan).state for loan in (twin_request, wang_request, li_request)] == [
+        "ready",
+        "dropped",
+        "ready",
+    ]
+    assert reload_loan(twin_request).person == wang
+    assert is_register_consistent()
 
     unmerge_people(merge=Merge.objects.get(), **town.after(minutes=1).how)
-    assert [stored(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "asked", "ready"]
+    assert [reload_loan(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "asked", "ready"]

@@ -16,10 +16,10 @@ from mulin.core.places.models import Facility
 from mulin.core.records import calendar, retention
 from mulin.core.records import tasks as records_tasks
 from mulin.operations.tick import run_minute_tick
-from tests.apps.sharing.station_setup import Town, own, sound, stored
+from tests.apps.sharing.station_setup import Town, as_resident, is_register_consistent, reload_loan
 from tests.boundary_values import refusal_of
 from tests.browsers import signed_in
-from tests.pending_notifications import ring, waiting_for
+from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 
 TWICE_A_WEEK = "We,Sa 13:00-17:00; PH off"
 
@@ -34,12 +34,12 @@ def set_facility(station: Station, **columns: object) -> None:
     station.facility.refresh_from_db()
 
 
-def hears(town: Town, person, when: str = "") -> list[str]:
+def tick_and_ring(town: Town, person, when: str = "") -> list[str]:
     run_minute_tick(town.at(when).now if when else town.now)
-    return ring(person, town.now)
+    return deliver_pending_notifications(person, town.now)
 
 
-def tasks(town: Town) -> list[str]:
+def list_setback_tasks(town: Town) -> list[str]:
     run_minute_tick(town.now)
     return [task.text for task in records_tasks.list_open_tasks(town.world.clerk, now=town.now, only="sharing.setback")]
 
@@ -63,7 +63,7 @@ def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town:
     town.promise(ladder, town.world.li, "2027-03-11")
 
     assert town.at("2027-03-06 14:00").lend(ladder, town.world.wang).loan.due_on == date(2027, 3, 10)
-    assert tasks(town) == []
+    assert list_setback_tasks(town) == []
 
 
 def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town: Town) -> None:
@@ -74,14 +74,14 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
     assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
 
     (loan,) = town.promise(ladder, wang, "2027-03-09")
-    assert "请于3月6日领取，3月10日归还" in ring(wang, town.now)[0]
+    assert "请于3月6日领取，3月10日归还" in deliver_pending_notifications(wang, town.now)[0]
     assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
         "missed",
         "asked",
     ]
 
     lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-06 14:00").how)
-    assert (stored(loan).state, stored(loan).due_on) == ("out", date(2027, 3, 10))
+    assert (reload_loan(loan).state, reload_loan(loan).due_on) == ("out", date(2027, 3, 10))
 
 
 def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving(town: Town, time_machine) -> None:
@@ -98,59 +98,63 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
     assert expected_move in client.post("/desk/calendar/", form_values, follow=True).text
 
     run_minute_tick(town.now)
-    assert [stored(loan).due_on for loan in open_loans] == [date(2027, 3, 31)] * 2
+    assert [reload_loan(loan).due_on for loan in open_loans] == [date(2027, 3, 31)] * 2
 
 
-def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -> None:
+def test_new_hours_and_a_new_holiday_move_the_dates_and_notify_borrowers(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
     open_loans = [town.lend(town.add(title), wang).loan for title in ("老街", "渡口")]
     held_request = town.ask(town.add("河"), town.keeper)
     (ladder_reservation,) = town.promise(town.add("梯子", kind="tool"), li, "2027-03-09")
-    ring(li, town.now)
+    deliver_pending_notifications(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
 
-    assert hears(town, wang) == ["您在桂花图书室借的2本书，因原定日期不开放，改为3月31日到期，请在当天关门前归还。"]
-    assert hears(town, town.keeper) == ["开放时间有调整。您预约的书已在桂花图书室留好，请在3月13日前领取。"]
-    assert hears(town, li) == ["开放时间有调整。您在桂花图书室预约的“梯子”，请于3月6日领取，3月10日归还。"]
+    assert tick_and_ring(town, wang) == [
+        "您在桂花图书室借的2本书，因原定日期不开放，改为3月31日到期，请在当天关门前归还。"
+    ]
+    assert tick_and_ring(town, town.keeper) == ["开放时间有调整。您预约的书已在桂花图书室留好，请在3月13日前领取。"]
+    assert tick_and_ring(town, li) == ["开放时间有调整。您在桂花图书室预约的“梯子”，请于3月6日领取，3月10日归还。"]
 
     calendar.record_calendar_days(
         year=2027, days=[calendar.EnteredDay(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
     )
-    assert "改为4月7日到期" in hears(town, wang)[0]  # the 3rd is a holiday too
-    assert [str(stored(loan).due_on) for loan in (*open_loans, held_request, ladder_reservation)] == [
+    assert "改为4月7日到期" in tick_and_ring(town, wang)[0]  # the 3rd is a holiday too
+    assert [str(reload_loan(loan).due_on) for loan in (*open_loans, held_request, ladder_reservation)] == [
         "2027-04-07",
         "2027-04-07",
         "2027-03-13",
         "2027-03-10",
     ]
-    assert hears(town, wang) == []
+    assert tick_and_ring(town, wang) == []
 
 
-def test_she_is_warned_when_no_open_day_is_left_to_fetch_it(town: Town) -> None:
+def test_task_is_raised_when_no_open_day_is_left_for_fetching(town: Town) -> None:
     town.promise(town.add("梯子", kind="tool"), town.world.li, "2027-03-02")
     set_facility(town.city, hours=TWICE_A_WEEK)
 
-    assert tasks(town) == ["梯子 · 交接当天借用点不开放"]
-    assert [text for text in hears(town, town.world.li) if "请于" in text] == []
+    assert list_setback_tasks(town) == ["梯子 · 交接当天借用点不开放"]
+    assert [text for text in tick_and_ring(town, town.world.li) if "请于" in text] == []
 
 
-def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town: Town) -> None:
+def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_renewal(town: Town) -> None:
     wang = town.world.wang
     book = town.add("老街")
     loan = town.lend(book, wang).loan
 
-    assert hears(town, wang, "2027-03-26 23:59") == []
-    assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在当天关门前归还。"]
-    assert hears(town, wang, "2027-03-30 23:59") == []
+    assert tick_and_ring(town, wang, "2027-03-26 23:59") == []
+    assert tick_and_ring(town, wang, "2027-03-27 00:00") == [
+        "您在桂花图书室借的1本书，3月30日到期，请在当天关门前归还。"
+    ]
+    assert tick_and_ring(town, wang, "2027-03-30 23:59") == []
 
     lending.renew_loan(loan=loan, **town.how)
-    assert "4月28日到期，请" in hears(town, wang, "2027-04-25 09:00")[0]
-    assert "已于4月28日到期，请尽快归还" in hears(town, wang, "2027-04-29 09:00")[0]
-    assert hears(town, wang, "2027-05-12 09:00") == []
+    assert "4月28日到期，请" in tick_and_ring(town, wang, "2027-04-25 09:00")[0]
+    assert "已于4月28日到期，请尽快归还" in tick_and_ring(town, wang, "2027-04-29 09:00")[0]
+    assert tick_and_ring(town, wang, "2027-05-12 09:00") == []
 
     run_minute_tick(town.at("2027-05-13 09:00").now)
-    assert len(waiting_for(wang, town.now)) == 1
+    assert len(list_pending_texts(wang, town.now)) == 1
 
     town.back(book)
     assert not Notification.objects.filter(done_at=None).exists()
@@ -159,47 +163,47 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
     assert not Notification.objects.exists()
 
 
-def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
+def test_held_book_waits_until_the_reader_has_been_told(town: Town) -> None:
     wang = town.world.wang
     book = town.add("老街")
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
     town.back(book)
 
-    assert hears(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
+    assert tick_and_ring(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
 
     run_minute_tick(town.at("2027-04-22 23:59").now)
-    assert stored(loan).state == "ready"
-    assert "4月22日仍未领取，已不再保留" in hears(town, wang, "2027-04-23 00:00")[0]
-    assert stored(loan).state == "dropped"
+    assert reload_loan(loan).state == "ready"
+    assert "4月22日仍未领取，已不再保留" in tick_and_ring(town, wang, "2027-04-23 00:00")[0]
+    assert reload_loan(loan).state == "dropped"
 
 
-def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
+def test_undelivered_book_stays_held_and_raises_a_task(town: Town) -> None:
     wang = town.world.wang
     book = town.add("老街")
     loan = waiting_list.request_book(
-        item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
+        item=book.item, person=wang, station=town.city, to_door=True, by=as_resident(wang), now=town.now
     )
 
-    assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
-    assert stored(loan).state == "ready"
+    assert list_setback_tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
+    assert reload_loan(loan).state == "ready"
 
 
-def test_her_book_comes_back_next_door(town: Town) -> None:
+def test_requested_book_returned_at_another_station_is_sent_back(town: Town) -> None:
     wang = town.world.wang
     book = town.add("老街")
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
 
     assert town.back(book, town.village).home_station_request == loan
-    assert "您预约的书目前在银杏书屋" in ring(wang, town.now)[0]
-    assert tasks(town) == ["桂花图书室 · 图书在其他借用点，需调回"]
+    assert "您预约的书目前在银杏书屋" in deliver_pending_notifications(wang, town.now)[0]
+    assert list_setback_tasks(town) == ["桂花图书室 · 图书在其他借用点，需调回"]
 
     book.refresh_from_db()
     assert town.lend(book, town.keeper).objections == ["桂花图书室有读者预约了此书，请送回。"]
     assert town.back(book, town.city).reserved_for == loan
-    assert hears(town, wang) == ["您预约的书已在桂花图书室留好，请在3月11日前领取。"]
-    assert (tasks(town), sound()) == ([], True)
+    assert tick_and_ring(town, wang) == ["您预约的书已在桂花图书室留好，请在3月11日前领取。"]
+    assert (list_setback_tasks(town), is_register_consistent()) == ([], True)
 
 
 def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(town: Town) -> None:
@@ -208,12 +212,12 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
     open_loan = town.lend(book, town.world.li).loan
     town.ask(book, wang)
 
-    assert hears(town, wang, "2027-04-02 09:00") == []
-    assert "上一位读者逾期未还" in hears(town, wang, "2027-04-03 09:00")[0]
+    assert tick_and_ring(town, wang, "2027-04-02 09:00") == []
+    assert "上一位读者逾期未还" in tick_and_ring(town, wang, "2027-04-03 09:00")[0]
 
     lending.mark_loan_lost(loan=open_loan, **town.how)
-    assert "暂时无法借阅" in ring(wang, town.now)[0]
-    assert tasks(town) == ["桂花图书室 · 已损坏、遗失或剔除"]
+    assert "暂时无法借阅" in deliver_pending_notifications(wang, town.now)[0]
+    assert list_setback_tasks(town) == ["桂花图书室 · 已损坏、遗失或剔除"]
 
 
 def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mended(town: Town) -> None:
@@ -222,71 +226,74 @@ def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mend
     ladder = town.add("梯子", kind="tool", count=2)
     for person in (wang, li):
         town.after(minutes=1).promise(ladder, person, "2027-03-09", weeks=3)
-        ring(person, town.now)
+        deliver_pending_notifications(person, town.now)
 
     set_state(town, ladder, "broken")
 
-    assert [len(hears(town, person)) for person in (wang, li, li)] == [0, 1, 0]
+    assert [len(tick_and_ring(town, person)) for person in (wang, li, li)] == [0, 1, 0]
 
     set_state(town, ladder, "kept")
-    assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
+    assert deliver_pending_notifications(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
 
-def test_the_borrower_before_her_is_late(town: Town) -> None:
+def test_next_borrower_is_warned_when_the_previous_one_is_late(town: Town) -> None:
     li = town.world.li
     ladder = town.add("梯子", kind="tool")
     town.lend(ladder, town.world.wang)
     town.promise(ladder, li, "2027-03-15")
-    ring(li, town.now)
+    deliver_pending_notifications(li, town.now)
 
-    assert hears(town, li, "2027-03-10 09:00") == []
-    assert "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in hears(town, li, "2027-03-11 09:00")[0]
-    assert tasks(town) == ["梯子 · 上一位借用人尚未归还"]
+    assert tick_and_ring(town, li, "2027-03-10 09:00") == []
+    assert (
+        "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in tick_and_ring(town, li, "2027-03-11 09:00")[0]
+    )
+    assert list_setback_tasks(town) == ["梯子 · 上一位借用人尚未归还"]
 
     town.back(ladder)
-    assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
+    assert deliver_pending_notifications(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
 
-def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: Town) -> None:
+def test_keeper_sees_the_next_reservation_before_renewing_over_it(town: Town) -> None:
     li = town.world.li
     ladder = town.add("梯子", kind="tool")
     loan = town.lend(ladder, town.world.wang).loan
     town.promise(ladder, li, "2027-03-08")
-    ring(li, town.now)
+    deliver_pending_notifications(li, town.now)
     client = signed_in("office-1", "office", town.world.street)
 
     assert "相关安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
 
     lending.renew_loan(loan=loan, override=True, **town.at("2027-03-05 10:00").how)
-    assert "前来领取前请先" in ring(li, town.now)[0]
+    assert "前来领取前请先" in deliver_pending_notifications(li, town.now)[0]
 
 
 def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
     town.lend(town.add("老街"), wang)
-    held_request = town.ask(book := town.add("渡口"), li)
+    book = town.add("渡口")
+    held_request = town.ask(book, li)
     set_facility(town.city, ends_on=date(2027, 2, 28))
 
     assert "已停用" in refusal_of(town.ask, book, town.keeper)
-    assert tasks(town) == ["桂花图书室 · 借用点已停用"]
-    assert [len(hears(town, person)) for person in (wang, li)] == [1, 1]
-    assert hears(town, wang, "2027-04-12 09:00") == hears(town, li) == []
+    assert list_setback_tasks(town) == ["桂花图书室 · 借用点已停用"]
+    assert [len(tick_and_ring(town, person)) for person in (wang, li)] == [1, 1]
+    assert tick_and_ring(town, wang, "2027-04-12 09:00") == tick_and_ring(town, li) == []
 
     set_facility(town.city, ends_on=None)
-    assert hears(town, li) == [
+    assert tick_and_ring(town, li) == [
         "您预约的书已在桂花图书室留好，请在4月22日前领取。",
         "桂花图书室已恢复开放，可正常借还。",
     ]
-    assert stored(held_request).state == "ready"
+    assert reload_loan(held_request).state == "ready"
 
 
-def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
+def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) -> None:
     town.lend(town.add("老街", town.village), town.world.wang)
     end_office_term(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
 
-    assert tasks(town) == ["银杏书屋 · 借用点没有管理员"]
-    assert "无人值守" in hears(town, town.world.wang)[0]
+    assert list_setback_tasks(town) == ["银杏书屋 · 借用点没有管理员"]
+    assert "无人值守" in tick_and_ring(town, town.world.wang)[0]
 
     appoint_to_office(
         group=town.village.group,
@@ -296,16 +303,19 @@ def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
         by=SYSTEM,
         now=town.now,
     )
-    assert (tasks(town), hears(town, town.world.wang)) == ([], ["银杏书屋已恢复开放，可正常借还。"])
+    assert (list_setback_tasks(town), tick_and_ring(town, town.world.wang)) == (
+        [],
+        ["银杏书屋已恢复开放，可正常借还。"],
+    )
 
 
-def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> None:
+def test_weekly_reservation_lapses_only_after_the_borrower_was_asked(town: Town) -> None:
     wang = town.world.wang
     town.promise(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
-    ring(wang, town.now)
+    deliver_pending_notifications(wang, town.now)
     run_minute_tick(town.at("2027-05-17 09:00").now)
 
-    assert "请在7月19日前告知桂花图书室" in hears(town, wang, "2027-07-05 09:00")[0]
+    assert "请在7月19日前告知桂花图书室" in tick_and_ring(town, wang, "2027-07-05 09:00")[0]
     assert not Loan.objects.filter(why="silent").exists()
 
     run_minute_tick(town.at("2027-07-20 00:00").now)
@@ -316,14 +326,14 @@ def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town
     wang = town.world.wang
     hall = town.add_room("活动室")
     weekly_loans = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
-    ring(wang, town.now)
+    deliver_pending_notifications(wang, town.now)
     Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))
 
-    assert "届时已停用" in hears(town, wang)[0]
+    assert "届时已停用" in tick_and_ring(town, wang)[0]
 
     Facility.objects.filter(name="活动室").update(ends_on=None)
-    assert "“活动室”已恢复使用" in hears(town, wang, "2027-03-08 09:00")[0]
-    assert ([stored(loan).state for loan in weekly_loans], hears(town, wang)) == (["missed", "asked"], [])
+    assert "“活动室”已恢复使用" in tick_and_ring(town, wang, "2027-03-08 09:00")[0]
+    assert ([reload_loan(loan).state for loan in weekly_loans], tick_and_ring(town, wang)) == (["missed", "asked"], [])
 
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:

@@ -12,12 +12,12 @@ from mulin.apps.sharing.models import Loan, Turn
 from mulin.apps.sharing.queries import loans
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
-from tests.apps.sharing.station_setup import Town, stored
+from tests.apps.sharing.station_setup import Town, reload_loan
 from tests.boundary_values import day, moment, refusal_of
-from tests.pending_notifications import ring_everybody
+from tests.pending_notifications import deliver_all_notifications
 
-BACKWARDS = "结束时间不能早于开始时间。"
-WEEKS = "每周预约最多连续 52 周。"
+BACKWARDS_REFUSAL = "结束时间不能早于开始时间。"
+WEEKS_REFUSAL = "每周预约最多连续 52 周。"
 
 
 @pytest.fixture
@@ -26,27 +26,29 @@ def town(town: Town) -> Town:
 
 
 @pytest.mark.parametrize(
-    ("first", "last", "hours", "weeks", "refusal"),
+    ("first_day", "last_day", "hours", "weeks", "refusal"),
     [
         ("2027-02-28", "2027-03-01", (), 1, "该日期已过，请重新选择。"),
         ("2027-03-01", "2027-03-01", (), 1, ""),
         ("2028-03-01", "2028-03-01", (), 1, ""),
         ("2028-03-01", "2028-03-02", (), 1, "最多可提前一年预约，请核对年份。"),
-        ("2027-03-03", "2027-03-02", (), 1, BACKWARDS),
-        ("2027-03-02", "2027-03-02", ("09:00", "09:00"), 1, BACKWARDS),
+        ("2027-03-03", "2027-03-02", (), 1, BACKWARDS_REFUSAL),
+        ("2027-03-02", "2027-03-02", ("09:00", "09:00"), 1, BACKWARDS_REFUSAL),
         ("2027-03-02", "2027-03-03", ("20:00", "08:00"), 1, ""),
         ("2027-03-01", "2027-03-01", ("06:00", "07:00"), 1, "该时间已过，请重新选择。"),
         ("2027-03-01", "2027-03-01", ("06:00", "07:01"), 1, ""),
-        ("2027-03-02", "2027-03-02", (), 0, WEEKS),
+        ("2027-03-02", "2027-03-02", (), 0, WEEKS_REFUSAL),
         ("2027-03-02", "2027-03-02", (), 52, ""),
-        ("2027-03-02", "2027-03-02", (), 53, WEEKS),
+        ("2027-03-02", "2027-03-02", (), 53, WEEKS_REFUSAL),
         ("2027-03-02", "2027-03-07", (), 2, ""),
         ("2027-03-02", "2027-03-08", (), 2, "每周预约的单次时长须少于一周。"),
         ("2027-03-02", "2027-03-08", (), 1, ""),
     ],
 )
-def test_what_can_be_wished(first: str, last: str, hours: tuple[str, ...], weeks: int, refusal: str) -> None:
-    wish = RequestedPeriod(day(first), day(last), *map(time.fromisoformat, hours), weeks=weeks)
+def test_requested_period_is_validated(
+    first_day: str, last_day: str, hours: tuple[str, ...], weeks: int, refusal: str
+) -> None:
+    wish = RequestedPeriod(day(first_day), day(last_day), *map(time.fromisoformat, hours), weeks=weeks)
     assert refusal_of(wish.list_spans, moment("2027-03-01 07:00")) == refusal
 
 
@@ -95,7 +97,7 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
     assert "已借 3 件，每次限借 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
 
     waiting_list.cancel_loan_request(loan=weekly_loans[1], **town.how)
-    assert [stored(loan).state for loan in weekly_loans] == ["asked", "dropped", "asked", "asked"]
+    assert [reload_loan(loan).state for loan in weekly_loans] == ["asked", "dropped", "asked", "asked"]
 
     waiting_list.cancel_loan_request(loan=weekly_loans[0], whole_series=True, **town.how)
     assert refusal_of(town.reserve, ladder, wang, "2027-03-05") == ""
@@ -138,15 +140,15 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
 
     reserved_loans = town.promise(hall, wang, "2027-03-02", weeks=2)
     request_expiry.expire_loan_requests(now=town.now)
-    assert [stored(loan).state for loan in reserved_loans] == ["ready", "ready"]
+    assert [reload_loan(loan).state for loan in reserved_loans] == ["ready", "ready"]
 
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-08"))
     request_expiry.expire_loan_requests(now=town.now)
-    assert [stored(loan).state for loan in reserved_loans] == ["ready", "missed"]
+    assert [reload_loan(loan).state for loan in reserved_loans] == ["ready", "missed"]
 
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-02"))
     request_expiry.expire_loan_requests(now=moment("2027-03-03"))
-    assert stored(reserved_loans[0]).state == "back"
+    assert reload_loan(reserved_loans[0]).state == "back"
 
 
 def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
@@ -161,7 +163,7 @@ def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
     assert reservations.approve_reservation(loan=earlier_request, **town.how) == reservations.ApprovalResult(
         [earlier_request], [], []
     )
-    assert [(stored(loan).state, stored(loan).why) for loan in (later_request, next_day_request)] == [
+    assert [(reload_loan(loan).state, reload_loan(loan).why) for loan in (later_request, next_day_request)] == [
         ("missed", "earlier"),
         ("asked", ""),
     ]
@@ -175,9 +177,9 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
 
     assert reservations.approve_reservation(loan=last_in_turn, **town.how).behind == [last_in_turn]
     assert reservations.approve_reservation(loan=second_in_turn, **town.how).given == [second_in_turn]
-    assert stored(last_in_turn).state == "asked"
+    assert reload_loan(last_in_turn).state == "asked"
     assert reservations.approve_reservation(loan=first_in_turn, **town.how).given == [first_in_turn]
-    assert (stored(last_in_turn).state, stored(last_in_turn).why) == ("missed", "turn")
+    assert (reload_loan(last_in_turn).state, reload_loan(last_in_turn).why) == ("missed", "turn")
 
 
 def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> None:
@@ -209,14 +211,14 @@ def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
     ]
     request_expiry.expire_loan_requests(now=moment("2027-03-02 23:59"))
 
-    assert [(stored(loan).state, stored(loan).confirm_by) for loan in reserved_loans] == [
+    assert [(reload_loan(loan).state, reload_loan(loan).confirm_by) for loan in reserved_loans] == [
         ("asked", None),
         ("ready", None),
         ("ready", None),
     ]
 
     request_expiry.expire_loan_requests(now=moment("2027-03-03 00:00"))
-    assert [(stored(loan).state, stored(loan).why, stored(loan).out_at) for loan in reserved_loans] == [
+    assert [(reload_loan(loan).state, reload_loan(loan).why, reload_loan(loan).out_at) for loan in reserved_loans] == [
         ("missed", "lapsed", None),
         ("dropped", "lapsed", None),
         ("back", "", moment("2027-03-02 14:00")),
@@ -246,15 +248,15 @@ def count_reminders(when: str) -> int:
 def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(town: Town) -> None:
     reserved_loans = town.promise(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
 
-    assert {stored(loan).confirm_by for loan in reserved_loans} == {day("2027-05-31")}
+    assert {reload_loan(loan).confirm_by for loan in reserved_loans} == {day("2027-05-31")}
     assert [count_reminders(when) for when in ("2027-05-16 23:59", "2027-05-17 00:00")] == [0, 1]
 
-    ring_everybody(moment("2027-05-17 09:00"))
+    deliver_all_notifications(moment("2027-05-17 09:00"))
     assert count_reminders("2027-05-31 23:59") == 1
-    assert [stored(loan).state for loan in reserved_loans] == ["ready"] * 3
+    assert [reload_loan(loan).state for loan in reserved_loans] == ["ready"] * 3
 
     request_expiry.expire_loan_requests(now=moment("2027-06-01 00:00"))
-    assert [(stored(loan).state, stored(loan).why) for loan in reserved_loans] == [
+    assert [(reload_loan(loan).state, reload_loan(loan).why) for loan in reserved_loans] == [
         ("back", ""),
         *[("dropped", "silent")] * 2,
     ]

@@ -26,12 +26,11 @@ def test_call_numbers_are_kept_in_one_form() -> None:
 
 
 def test_there_are_22_main_classes() -> None:
-    assert [letter for letter in "ABCDEFGHIJKLMNOPQRSTUVWXYZ" if refusal_of(parse_call_number, f"{letter}1")] == list(
-        "LMWY"
-    )
+    refused_letters = [letter for letter in "ABCDEFGHIJKLMNOPQRSTUVWXYZ" if refusal_of(parse_call_number, f"{letter}1")]
+    assert refused_letters == list("LMWY")
 
 
-def test_a_call_number_has_at_most_forty_signs() -> None:
+def test_call_number_has_at_most_forty_characters() -> None:
     longest = "I" + "2" * 39
     assert parse_call_number(longest) == longest
 
@@ -40,7 +39,7 @@ def test_a_call_number_has_at_most_forty_signs() -> None:
         assert refusal_of(parse_call_number, text) == message
 
 
-def test_books_stand_by_class_sign_by_sign_and_then_by_the_value_of_their_number() -> None:
+def test_shelf_order_is_by_class_characters_and_then_by_numeric_value() -> None:
     shelf = ["H", "I", "I-49", "I2/3/9", "I2/3/10", "I247.5", "I247.5/9", "I247.5/12", "I247.57", "I25", "T1", "TP3"]
     keys = [compute_shelf_sort_key(call_number) for call_number in shelf]
     assert sorted(set(keys)) == keys

@@ -6,7 +6,7 @@ from mulin.apps.sharing.rules import codes
 from tests.boundary_values import refusal_of
 
 
-def test_a_barcode_has_three_to_forty_signs() -> None:
+def test_barcode_has_three_to_forty_characters() -> None:
     assert [codes.is_barcode("7" * length) for length in (2, 3, 40, 41)] == [False, True, True, False]
     assert [codes.parse_barcode(text) for text in ("", " ", " ｔｓ-０\x00０1 ", "a.b/c")] == ["", "", "TS001", "A.B/C"]
     for text in ("1-2", "7" * 41, "书123"):
@@ -35,9 +35,8 @@ def test_an_isbn_becomes_thirteen_digits() -> None:
 def test_only_one_check_digit_makes_an_isbn() -> None:
     assert [check_digit for check_digit in "0123456789X" if codes.parse_isbn(f"030640615{check_digit}")] == ["2"]
     assert [check_digit for check_digit in "0123456789X" if codes.parse_isbn(f"978030640615{check_digit}")] == ["7"]
-    assert {codes.parse_isbn(text) for text in ("", "030640615", "0306406153", "9780306406158", "6901234567892")} == {
-        ""
-    }
+    invalid_isbns = ("", "030640615", "0306406153", "9780306406158", "6901234567892")
+    assert {codes.parse_isbn(text) for text in invalid_isbns} == {""}
 
 
 def test_an_isbn_field_may_be_empty_or_hold_an_old_book_number() -> None:

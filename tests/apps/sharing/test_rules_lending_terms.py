@@ -19,15 +19,15 @@ from mulin.apps.sharing.rules.lending_terms import (
 TERMS = LendingTerms(most=3, days=7, renewals=1, least_age=14, source_label="规矩")
 
 
-def may(day: int, hour: int = 0, minute: int = 0) -> datetime:
+def in_may(day: int, hour: int = 0, minute: int = 0) -> datetime:
     return datetime(2027, 5, day, hour, minute, tzinfo=ZoneInfo("Asia/Shanghai"))
 
 
-def loan(starts: datetime, ends: datetime, state: str = "ready", due: int = 31) -> Loan:
-    return Loan(state=state, asked_at=may(1), starts_at=starts, ends_at=ends, due_on=date(2027, 5, due))
+def build_loan(starts: datetime, ends: datetime, state: str = "ready", due: int = 31) -> Loan:
+    return Loan(state=state, asked_at=in_may(1), starts_at=starts, ends_at=ends, due_on=date(2027, 5, due))
 
 
-def rule(pk: int, starts: int, *, station: int | None = None, item: int | None = None) -> Rule:
+def build_rule(pk: int, starts: int, *, station: int | None = None, item: int | None = None) -> Rule:
     figures = {"most": 4, "days": 21, "renewals": 3, "least_age": 6}
     return Rule(pk=pk, starts_on=date(2027, 5, starts), station_id=station, item_id=item, source=f"第{pk}条", **figures)
 
@@ -41,20 +41,20 @@ def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int,
 
 
 @pytest.mark.parametrize(
-    ("winner", "loser", "why"),
+    ("winner", "loser", "source_label"),
     [
-        (rule(1, 1, station=1, item=1), rule(2, 9, station=1), "单件物品规则：第1条"),
-        (rule(1, 1, station=1), rule(2, 9), "本借用点规则：第1条"),
-        (rule(1, 9), rule(2, 8), "通用规则：第1条"),
-        (rule(2, 9), rule(1, 9), "通用规则：第2条"),
+        (build_rule(1, 1, station=1, item=1), build_rule(2, 9, station=1), "单件物品规则：第1条"),
+        (build_rule(1, 1, station=1), build_rule(2, 9), "本借用点规则：第1条"),
+        (build_rule(1, 9), build_rule(2, 8), "通用规则：第1条"),
+        (build_rule(2, 9), build_rule(1, 9), "通用规则：第2条"),
     ],
     ids=["item before station", "station before sub-district", "later day", "set later"],
 )
-def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: Rule, why: str) -> None:
+def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: Rule, source_label: str) -> None:
     assert (
         select_lending_terms([winner, loser], "book")
         == select_lending_terms([loser, winner], "book")
-        == LendingTerms(4, 21, 3, 6, why)
+        == LendingTerms(4, 21, 3, 6, source_label)
     )
 
 
@@ -95,40 +95,46 @@ def test_the_day_of_lending_is_the_first_day(days: int, today: date, due: date) 
 
 
 def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> None:
-    assert get_requested_loan_period(Loan(asked_at=may(1, 9), due_on=date(2027, 5, 10))) == (may(1, 9), may(11))
-    assert get_requested_loan_period(loan(may(3, 14), may(3, 16))) == (may(3, 14), may(3, 16))
+    assert get_requested_loan_period(Loan(asked_at=in_may(1, 9), due_on=date(2027, 5, 10))) == (
+        in_may(1, 9),
+        in_may(11),
+    )
+    assert get_requested_loan_period(build_loan(in_may(3, 14), in_may(3, 16))) == (in_may(3, 14), in_may(3, 16))
 
 
 @pytest.mark.parametrize(
     ("starts", "ends", "expected"),
     [
-        (may(10, 12), may(10, 14), False),
-        (may(10, 12), may(10, 14, 1), True),
-        (may(10, 15, 59), may(10, 18), True),
-        (may(10, 16), may(10, 18), False),
-        (may(9), may(12), True),
+        (in_may(10, 12), in_may(10, 14), False),
+        (in_may(10, 12), in_may(10, 14, 1), True),
+        (in_may(10, 15, 59), in_may(10, 18), True),
+        (in_may(10, 16), in_may(10, 18), False),
+        (in_may(9), in_may(12), True),
     ],
 )
 def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *, expected: bool) -> None:
-    assert is_loan_overlapping_period(loan(may(10, 14), may(10, 16)), starts, ends, may(1)) is expected
+    assert is_loan_overlapping_period(build_loan(in_may(10, 14), in_may(10, 16)), starts, ends, in_may(1)) is expected
 
 
 @pytest.mark.parametrize(
     ("state", "now", "starts", "expected"),
     [
-        ("out", may(10, 17), may(10, 18), False),
-        ("out", may(11), may(11, 23, 59), True),
-        ("out", may(11), may(12), False),
-        ("ready", may(11), may(11, 9), False),
+        ("out", in_may(10, 17), in_may(10, 18), False),
+        ("out", in_may(11), in_may(11, 23, 59), True),
+        ("out", in_may(11), in_may(12), False),
+        ("ready", in_may(11), in_may(11, 9), False),
     ],
     ids=["due today", "late: today", "late: tomorrow", "never fetched"],
 )
 def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: datetime, *, expected: bool) -> None:
-    assert is_loan_overlapping_period(loan(may(10, 14), may(10, 16), state, due=10), starts, may(13), now) is expected
+    assert (
+        is_loan_overlapping_period(build_loan(in_may(10, 14), in_may(10, 16), state, due=10), starts, in_may(13), now)
+        is expected
+    )
 
 
 @pytest.mark.parametrize(
-    ("days", "left"),
+    ("days", "spare_count"),
     [
         ([], 3),
         ([(5, 10), (20, 25)], 3),
@@ -140,24 +146,23 @@ def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: 
         ([(10, 20)] * 4, -1),
     ],
 )
-def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, int]], left: int) -> None:
-    assert (
-        count_spare_copies(3, [loan(may(first), may(last)) for first, last in days], may(10), may(20), may(1)) == left
-    )
+def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, int]], spare_count: int) -> None:
+    booked_loans = [build_loan(in_may(first), in_may(last)) for first, last in days]
+    assert count_spare_copies(3, booked_loans, in_may(10), in_may(20), in_may(1)) == spare_count
 
 
 def test_only_what_is_kept_or_out_is_not_spare() -> None:
     spare_by_state = {
-        state: count_spare_copies(1, [loan(may(10), may(12), state)], may(10), may(12), may(1))
+        state: count_spare_copies(1, [build_loan(in_may(10), in_may(12), state)], in_may(10), in_may(12), in_may(1))
         for state in Loan.State.values
     }
     assert spare_by_state == {"asked": 1, "ready": 0, "out": 0, "back": 1, "lost": 1, "missed": 1, "dropped": 1}
 
 
 def test_a_late_thing_is_not_spare_today() -> None:
-    late_loans = [loan(may(1), may(6), "out", due=5)]
-    assert count_spare_copies(1, late_loans, may(10, 9), may(11), may(10, 9)) == 0
-    assert count_spare_copies(1, late_loans, may(11), may(12), may(10, 9)) == 1
+    late_loans = [build_loan(in_may(1), in_may(6), "out", due=5)]
+    assert count_spare_copies(1, late_loans, in_may(10, 9), in_may(11), in_may(10, 9)) == 0
+    assert count_spare_copies(1, late_loans, in_may(11), in_may(12), in_may(10, 9)) == 1
 
 
 def test_with_a_birth_date_the_least_age_is_reached_on_the_birthday():

@@ -25,7 +25,7 @@ def town(town: Town) -> Town:
     return town.at("2027-03-01 07:00")
 
 
-def titles(box: Box) -> list[str]:
+def list_box_titles(box: Box) -> list[str]:
     return sorted(box.copies.values_list("item__title", flat=True))
 
 
@@ -75,7 +75,7 @@ def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(to
         boxes.create_book_box(station=town.city, target=town.village, fill=fill, **town.how) for fill in (0, 2)
     ]
 
-    assert list(map(titles, filled_boxes)) == [[], ["乙", "甲"]]
+    assert list(map(list_box_titles, filled_boxes)) == [[], ["乙", "甲"]]
 
 
 def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
@@ -84,7 +84,7 @@ def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
         town.after(days=1).add(title)
     box = boxes.create_book_box(station=town.city, target=town.village, fill=2, **town.how)
 
-    assert titles(box) == ["乙", "甲"]
+    assert list_box_titles(box) == ["乙", "甲"]
     assert oldest in box.copies.all()
 
 
@@ -114,11 +114,11 @@ def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: 
     town.back(first_copy, town.village)
     town.back(second_copy)
 
-    assert titles(box) == ["丙", "乙"]
+    assert list_box_titles(box) == ["丙", "乙"]
 
     boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
     town.back(second_copy)
-    assert titles(box) == ["丙"]
+    assert list_box_titles(box) == ["丙"]
 
 
 def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Town) -> None:
@@ -127,9 +127,8 @@ def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Tow
     stocktaking.record_stocktake_scans(station=town.city, scans=[scanned_copy.barcode, "4711"], **town.how)
     town.at("2027-03-01 07:01").add("丙")
 
-    assert list(stocktaking_queries.list_missing_copies(stocktaking_queries.find_running_stocktake(town.city))) == [
-        missing_copy
-    ]
+    stocktake = stocktaking_queries.find_running_stocktake(town.city)
+    assert list(stocktaking_queries.list_missing_copies(stocktake)) == [missing_copy]
 
     finished_stocktake = stocktaking.finish_stocktake(station=town.city, **town.how)
     assert (finished_stocktake.seen, finished_stocktake.missing, finished_stocktake.ended_at) == (1, 1, town.now)

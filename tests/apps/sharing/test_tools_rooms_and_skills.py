@@ -19,105 +19,113 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.refusals import Refusal
-from tests.apps.sharing.station_setup import DAY, Town, card, facility, own, sound, with_card
+from tests.apps.sharing.station_setup import (
+    DAY,
+    Town,
+    as_resident,
+    create_facility,
+    get_card_number,
+    is_register_consistent,
+    sign_in_with_card,
+)
 from tests.browsers import signed_in
-from tests.pending_notifications import ring_everybody
-from tests.world import photo
+from tests.pending_notifications import deliver_all_notifications
+from tests.world import build_jpeg
 
 
-def want(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
+def request_reservation(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
     day = to_local_date(town.now) + days * DAY
     period = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
-    return reservations.reserve_item(item=copy.item, person=person, wish=period, by=own(person), now=town.now)
+    return reservations.reserve_item(item=copy.item, person=person, wish=period, by=as_resident(person), now=town.now)
 
 
-def agree(town: Town, rows: list[Loan]) -> reservations.ApprovalResult:
-    return reservations.approve_reservation(loan=rows[0], **town.how)
+def approve_reservation(town: Town, loans: list[Loan]) -> reservations.ApprovalResult:
+    return reservations.approve_reservation(loan=loans[0], **town.how)
 
 
-def hall(town: Town) -> Copy:
-    return town.add("礼堂", kind="room", facility=facility("礼堂", town.world.gh, "activity"))
+def add_hall(town: Town) -> Copy:
+    return town.add("礼堂", kind="room", facility=create_facility("礼堂", town.world.gh, "activity"))
 
 
-def meet(town: Town, days: int, hour: int) -> None:
+def call_meeting_in_hall(town: Town, days: int, hour: int) -> None:
     number = meetings.create_meeting(kind="talk", title="停车", place=town.world.gh, **town.how).thread.number
     starts = datetime.combine(to_local_date(town.now) + days * DAY, time(hour), ZONE)
     meetings.call_meeting(number=number, starts_at=starts, room="礼堂", **town.how)
 
 
 def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> None:
-    room = hall(town)
-    meet(town, 10, 15)
-    choir_loans = want(town, room, town.world.wang, 3, 14, 16, weeks=4)
+    room = add_hall(town)
+    call_meeting_in_hall(town, 10, 15)
+    choir_loans = request_reservation(town, room, town.world.wang, 3, 14, 16, weeks=4)
 
     assert [(loan.state, "停车" in loan.answer) for loan in choir_loans[:2]] == [("asked", False), ("missed", True)]
 
-    meet(town, 17, 13)
-    approval = agree(town, choir_loans)
+    call_meeting_in_hall(town, 17, 13)
+    approval = approve_reservation(town, choir_loans)
     assert (len(approval.given), len(approval.taken)) == (2, 1)
-    assert [loan.state for loan in want(town, room, town.world.li, 3)] == ["missed"]
-    assert agree(town, want(town, room, town.world.li, 3, 16, 21)).given
+    assert [loan.state for loan in request_reservation(town, room, town.world.li, 3)] == ["missed"]
+    assert approve_reservation(town, request_reservation(town, room, town.world.li, 3, 16, 21)).given
 
     with pytest.raises(Refusal, match="居民借用"):
-        meet(town, 3, 19)
-    assert sound()
+        call_meeting_in_hall(town, 3, 19)
+    assert is_register_consistent()
 
     Loan.objects.filter(state="missed").update(state="ready")
-    assert not sound()
+    assert not is_register_consistent()
 
 
-def test_who_had_it_less_this_year_gets_it_and_the_page_says_so(town: Town) -> None:
+def test_less_frequent_borrower_gets_the_tool_and_the_page_says_so(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
     li = town.world.li
     town.lend(ladder, wang)
     town.back(ladder)
-    wang_loans = want(town, ladder, wang, 2)
-    li_loans = want(town.after(minutes=5), ladder, li, 2)
+    wang_loans = request_reservation(town, ladder, wang, 2)
+    li_loans = request_reservation(town.after(minutes=5), ladder, li, 2)
     page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[wang_loans[0].uuid]))
 
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
-    assert agree(town, wang_loans).behind == wang_loans
-    assert agree(town, li_loans).given == li_loans
-    assert "今年借用较少者优先" in with_card(wang).get("/borrow/mine/").content.decode()
+    assert approve_reservation(town, wang_loans).behind == wang_loans
+    assert approve_reservation(town, li_loans).given == li_loans
+    assert "今年借用较少者优先" in sign_in_with_card(wang).get("/borrow/mine/").content.decode()
     assert "今年借用较少者优先" in Notification.objects.get(person=wang).text
 
 
-def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(town: Town) -> None:
+def test_two_ladders_serve_two_people_and_a_reservation_shortens_a_desk_loan(town: Town) -> None:
     ladder = town.add("梯子", kind="tool", count=2)
-    reservations_of_both = [want(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
+    reservations_of_both = [request_reservation(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
 
-    assert all(agree(town, loans).given for loans in reversed(reservations_of_both))
+    assert all(approve_reservation(town, loans).given for loans in reversed(reservations_of_both))
     assert town.lend(ladder, town.keeper).loan.due_on == to_local_date(town.now) + 2 * DAY
 
 
-def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> None:
-    loans = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
-    agree(town, loans)
+def test_weekly_reservation_must_be_confirmed_each_quarter(town: Town) -> None:
+    loans = request_reservation(town, add_hall(town), town.world.wang, 1, 9, 11, weeks=40)
+    approve_reservation(town, loans)
     request_expiry.expire_loan_requests(now=town.after(days=80).now)
 
     assert Notification.objects.filter(text__contains="如需继续使用").count() == 1
 
-    reservations.confirm_weekly_reservation(loan=loans[-1], by=own(town.world.wang), now=town.now)
+    reservations.confirm_weekly_reservation(loan=loans[-1], by=as_resident(town.world.wang), now=town.now)
     for days in (15, 65):
         request_expiry.expire_loan_requests(now=town.after(days=days).now)
         assert not Loan.objects.filter(state="dropped").exists()
 
-    ring_everybody(town.now)
+    deliver_all_notifications(town.now)
     request_expiry.expire_loan_requests(now=town.after(days=15).now)
     assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
 
 
-def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: Town) -> None:
+def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town: Town) -> None:
     tricycle = town.add("电动三轮车", town.village, kind="vehicle")
     child = town.person("小满", town.now.year - 15)
     with pytest.raises(Refusal, match="年满 18 岁"):
-        want(town, tricycle, child, 1)
+        request_reservation(town, tricycle, child, 1)
     assert town.lend(tricycle, child, override=True).cannot_override
 
-    keeper_loans = want(town, tricycle, town.keeper, 1)
-    wang_loans = want(town, tricycle, town.world.wang, 1)
-    as_keeper: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
+    keeper_loans = request_reservation(town, tricycle, town.keeper, 1)
+    wang_loans = request_reservation(town, tricycle, town.world.wang, 1)
+    as_keeper: dict[str, Any] = {"by": as_resident(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您本人的申请"):
         reservations.approve_reservation(loan=keeper_loans[0], **as_keeper)
 
@@ -125,24 +133,25 @@ def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: To
         reservations.decline_reservation(loan=wang_loans[0], answer="不行", **as_keeper)
 
 
-def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
+def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town) -> None:
     drill = town.add("电钻", town.village, kind="tool")
-    (loan,) = agree(town, want(town, drill, town.world.wang, 1)).given
+    requested_loans = request_reservation(town, drill, town.world.wang, 1)
+    (loan,) = approve_reservation(town, requested_loans).given
     lending.hand_over_reservation(loan=loan, copy=drill, condition_note="少一个钻头", **town.how)
     lending.record_return_condition(
-        loan=loan, condition_note="线断了", photo=photo(), broken=True, **town.after(days=1).how
+        loan=loan, condition_note="线断了", photo=build_jpeg(), broken=True, **town.after(days=1).how
     )
 
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
     assert town.lend(drill, town.world.li).objections == ["该件损坏待修。"]
 
     path = reverse("sharing:photo", args=[loan.uuid])
-    assert [with_card(person).get(path).status_code for person in (town.keeper, town.world.li)] == [200, 404]
-    assert sound()
+    assert [sign_in_with_card(person).get(path).status_code for person in (town.keeper, town.world.li)] == [200, 404]
+    assert is_register_consistent()
 
 
-def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -> None:
-    keeper_client = with_card(town.keeper)
+def test_skill_is_listed_with_consent_and_requested_as_ordinary_help(town: Town) -> None:
+    keeper_client = sign_in_with_card(town.keeper)
     fields = {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
 
     assert keeper_client.post("/hours/skills/", fields).status_code == 422
@@ -156,44 +165,47 @@ def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -
     assert ("修收音机" in page, "周守书" in page) == (True, False)
 
     path = reverse("timebank:skill", args=[Skill.objects.get().uuid])
-    wang_client = with_card(town.world.wang)
+    wang_client = sign_in_with_card(town.world.wang)
     for key in "bc":
         wang_client.post(path, {"key": key})
     assert Help.objects.values_list("state", "helper", "served").get() == ("asked", town.keeper.pk, town.world.wang.pk)
     assert [client.post(path, {"withdraw": "1"}).status_code for client in (wang_client, keeper_client)] == [404, 302]
 
 
-def test_a_worker_asks_for_her_own_residents_at_any_station(town: Town) -> None:
+def test_worker_reserves_only_for_own_residents_at_any_station(town: Town) -> None:
     path = reverse("sharing:item", args=[town.add("石臼", town.village, kind="tool").item.uuid])
     desk = signed_in("gh-worker", "worker", town.world.gh)
     day = to_local_date(town.now) + DAY
-    responses = [desk.post(path, {"reader": reader, "first": day}) for reader in ("王桂芳", card(town.keeper))]
+    responses = [
+        desk.post(path, {"reader": reader, "first": day}) for reader in ("王桂芳", get_card_number(town.keeper))
+    ]
 
     assert [response.status_code for response in responses] == [302, 422]
     assert Loan.objects.get().person == town.world.wang
 
 
-def told(person: Person) -> str:
+def read_last_notification(person: Person) -> str:
     return Notification.objects.filter(person=person).latest("pk").text
 
 
-def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> None:
+def test_borrower_is_notified_when_a_reserved_item_is_lent_to_another(town: Town) -> None:
     book = town.add("老街")
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
-    waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
-    agree(town, want(town, ladder, wang, 0))
+    waiting_list.request_book(item=book.item, person=wang, station=town.city, by=as_resident(wang), now=town.now)
+    approve_reservation(town, request_reservation(town, ladder, wang, 0))
 
     for copy, words in ((book, "为您预留的图书目前不在"), (ladder, "“梯子”仍被他人借用，可能无法按时还回")):
         assert town.lend(copy, town.world.li, override=True).loan
-        assert words in told(wang)
+        assert words in read_last_notification(wang)
 
 
-def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:
+def test_keeper_cannot_cancel_a_competing_request_and_cancelling_notifies_the_borrower(town: Town) -> None:
     ladder = town.add("梯子", town.village, kind="tool")
     wang = town.world.wang
-    (wang_loan,), (keeper_loan,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
-    as_keeper = {"by": own(town.keeper), "now": town.now}
+    (wang_loan,) = request_reservation(town, ladder, wang, 2)
+    (keeper_loan,) = request_reservation(town, ladder, town.keeper, 2)
+    as_keeper = {"by": as_resident(town.keeper), "now": town.now}
 
     with pytest.raises(Refusal, match="您也申请了同一天"):
         waiting_list.cancel_loan_request(loan=wang_loan, **as_keeper)
@@ -201,28 +213,28 @@ def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> No
     for loan in (keeper_loan, wang_loan):
         waiting_list.cancel_loan_request(loan=loan, **as_keeper)
 
-    assert "已取消" in told(wang)
+    assert "已取消" in read_last_notification(wang)
     assert not Notification.objects.filter(person=town.keeper).exists()
 
 
-def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> None:
-    room = hall(town)
+def test_closed_room_is_not_lent_and_its_borrowers_are_notified(town: Town) -> None:
+    room = add_hall(town)
     wang = town.world.wang
-    agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
+    approve_reservation(town, request_reservation(town, room, wang, 1, 9, 11, weeks=3))
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
 
     with pytest.raises(Refusal, match="届时已停用"):
-        want(town, room, town.world.li, 2)
+        request_reservation(town, room, town.world.li, 2)
 
     request_expiry.expire_loan_requests(now=town.now)
 
     assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
-    assert "届时已停用" in told(wang)
+    assert "届时已停用" in read_last_notification(wang)
 
 
-def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> None:
+def test_marking_a_reserved_tool_broken_shows_who_reserved_it(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
-    agree(town, want(town, ladder, town.world.wang, 2))
+    approve_reservation(town, request_reservation(town, ladder, town.world.wang, 2))
     fields = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
     desk = signed_in("gh-worker", "worker", town.world.gh)
     page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), fields, follow=True).text

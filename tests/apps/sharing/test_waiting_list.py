@@ -10,7 +10,7 @@ from mulin.apps.sharing.queries import loans
 from mulin.core.events import PersonStayed
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
-from tests.apps.sharing.station_setup import Town, stored
+from tests.apps.sharing.station_setup import Town, reload_loan
 from tests.boundary_values import day, moment, refusal_of
 
 
@@ -19,8 +19,8 @@ def town(town: Town) -> Town:
     return town.at("2027-03-01 00:30")
 
 
-def standing(loan: Loan) -> tuple[str, str]:
-    stored_loan = stored(loan)
+def read_state_and_due_date(loan: Loan) -> tuple[str, str]:
+    stored_loan = reload_loan(loan)
     return stored_loan.state, str(stored_loan.due_on)
 
 
@@ -30,10 +30,16 @@ def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Tow
     second_request = town.ask(book, town.world.li)
     request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
 
-    assert [standing(first_request), standing(second_request)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
+    assert [read_state_and_due_date(first_request), read_state_and_due_date(second_request)] == [
+        ("ready", "2027-03-11"),
+        ("asked", "2027-05-30"),
+    ]
 
     request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
-    assert [standing(first_request), standing(second_request)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
+    assert [read_state_and_due_date(first_request), read_state_and_due_date(second_request)] == [
+        ("dropped", "2027-03-11"),
+        ("ready", "2027-03-22"),
+    ]
     assert "3月22日前领取" in Notification.objects.get(person=town.world.li).text
 
 
@@ -44,18 +50,25 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
     town.at("2027-04-01 10:00").ask(book, town.world.wang)
     request_expiry.expire_loan_requests(now=moment("2027-05-30 23:59"))
 
-    assert standing(loan) == ("asked", "2027-05-30")
+    assert read_state_and_due_date(loan) == ("asked", "2027-05-30")
 
     request_expiry.expire_loan_requests(now=moment("2027-05-31 00:00"))
-    assert (stored(loan).state, stored(loan).why, stored(loan).closed_at) == ("missed", "lapsed", moment("2027-05-31"))
+    assert (reload_loan(loan).state, reload_loan(loan).why, reload_loan(loan).closed_at) == (
+        "missed",
+        "lapsed",
+        moment("2027-05-31"),
+    )
 
 
-def test_a_reader_whose_copy_went_to_another_waits_ninety_days_anew(town: Town) -> None:
+def test_reader_whose_copy_went_to_another_gets_a_new_ninety_days(town: Town) -> None:
     book = town.add("老街")
     loan = town.ask(book, town.world.wang)
     town.at("2027-03-05 10:00").lend(book, town.world.li, override=True)
 
-    assert (standing(loan), stored(loan).asked_at) == (("asked", "2027-06-03"), moment("2027-03-01 00:30"))
+    assert (read_state_and_due_date(loan), reload_loan(loan).asked_at) == (
+        ("asked", "2027-06-03"),
+        moment("2027-03-01 00:30"),
+    )
 
 
 def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None:
@@ -63,10 +76,10 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
     loan = town.ask(book, town.world.wang)
     town.at("2027-03-09 10:00").lend(book, town.world.wang)
 
-    assert standing(loan) == ("out", "2027-04-07")
+    assert read_state_and_due_date(loan) == ("out", "2027-04-07")
 
     request_expiry.expire_loan_requests(now=moment("2027-06-01"))
-    assert standing(loan) == ("out", "2027-04-07")
+    assert read_state_and_due_date(loan) == ("out", "2027-04-07")
 
 
 def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> None:
@@ -87,14 +100,14 @@ def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> No
     assert loans.compute_queue_positions([city_copy.item_id]) == {second_request.pk: 1, village_request.pk: 1}
 
     town.add("老街", count=2)
-    assert [stored(loan).state for loan in (first_request, second_request, village_request)] == [
+    assert [reload_loan(loan).state for loan in (first_request, second_request, village_request)] == [
         "ready",
         "ready",
         "asked",
     ]
 
 
-def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town: Town) -> None:
+def test_reader_waits_for_at_most_five_books_unless_a_keeper_makes_the_request(town: Town) -> None:
     wang = town.world.wang
     books = [town.add(f"书{number}") for number in range(7)]
     town.lend(books[6], wang)
@@ -106,7 +119,7 @@ def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town
     assert waiting_list.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
 
 
-def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
+def test_minimum_age_also_applies_to_the_waiting_list(town: Town) -> None:
     book = town.add("老街")
     town.set_rule("2027-03-01", least_age=12)
 
@@ -131,14 +144,14 @@ def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town)
     requests = [town.reserve(ladder, wang, reserved_day)[0] for reserved_day in ("2027-03-04", "2027-03-05")]
     mark_as_left(town, wang)
 
-    assert [(stored(loan).state, stored(loan).why) for loan in requests] == [("dropped", "left")] * 2
+    assert [(reload_loan(loan).state, reload_loan(loan).why) for loan in requests] == [("dropped", "left")] * 2
 
     undo_leaving(town, wang, "2027-03-05 23:59")
-    assert [standing(loan) for loan in requests] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]
+    assert [read_state_and_due_date(loan) for loan in requests] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]
 
 
 @pytest.mark.parametrize(("undone", "due"), [("2027-03-05 10:00", "2027-06-03"), ("2027-03-20 10:00", "2027-06-18")])
-def test_a_reader_wrongly_marked_as_gone_waits_ninety_days_for_the_book_kept_for_her(
+def test_reader_wrongly_marked_as_left_waits_ninety_days_for_the_reserved_book(
     town: Town, undone: str, due: str
 ) -> None:
     book = town.add("老街")
@@ -148,4 +161,4 @@ def test_a_reader_wrongly_marked_as_gone_waits_ninety_days_for_the_book_kept_for
     town.lend(book, town.world.li)
     undo_leaving(town, wang, undone)
 
-    assert standing(loan) == ("asked", due)
+    assert read_state_and_due_date(loan) == ("asked", due)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from mulin.apps.sharing.models import Loan, Turn
 from mulin.apps.sharing.queries import yearly_totals
 from mulin.core.records import figures, retention
-from tests.apps.sharing.station_setup import Town, stored
+from tests.apps.sharing.station_setup import Town, reload_loan
 from tests.boundary_values import day, moment
 
 CITY = "BG/GH/"
@@ -39,7 +39,7 @@ def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
     )
 
 
-def test_the_figure_of_loans_counts_both_its_days_at_the_lending_place(town: Town) -> None:
+def test_loan_figure_includes_both_end_days_and_counts_at_the_lending_place(town: Town) -> None:
     book = town.add("老街")
     for count, when in enumerate(("2027-02-28 23:59", "2027-03-01 00:00", "2027-03-31 23:59", "2027-04-01 00:00"), 4):
         town.record(book, count, from_path=CITY, to_path=VILLAGE, out_at=moment(when))
@@ -59,13 +59,14 @@ def test_a_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> Non
     loan = town.at("2027-02-01 10:00").lend(book, town.world.wang).loan
     town.at("2027-03-01 10:00").back(book)
 
-    assert [
+    deleted_counts = [
         retention.delete_expired_batch(category, now=moment(when)) for when in ("2027-03-31 10:00", "2027-03-31 10:01")
-    ] == [0, 1]
-    assert (stored(loan).person, Turn.objects.count()) == (None, 0)
+    ]
+    assert deleted_counts == [0, 1]
+    assert (reload_loan(loan).person, Turn.objects.count()) == (None, 0)
 
 
-def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_year(town: Town) -> None:
+def test_anonymised_loan_leaves_a_turn_only_for_personal_use_this_year(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     loan_fields = {"person": town.world.wang, "closed_at": moment("2027-01-03")}
     town.record(ladder, 2, starts_at=moment("2027-01-01 00:00"), **loan_fields)
@@ -78,12 +79,13 @@ def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_y
     assert Loan.objects.filter(person=None).count() == 5
 
 
-def test_turns_go_a_day_after_their_year(town: Town) -> None:
+def test_turns_are_deleted_a_day_after_their_year(town: Town) -> None:
     item = town.add("梯子", kind="tool").item
     category = retention.find_retention_category("sharing.turns")
     Turn.objects.bulk_create(Turn(item=item, person=town.world.wang, year=year) for year in (2027, 2028))
 
-    assert [
+    deleted_counts = [
         retention.delete_expired_batch(category, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")
-    ] == [0, 1]
+    ]
+    assert deleted_counts == [0, 1]
     assert Turn.objects.get().year == 2028

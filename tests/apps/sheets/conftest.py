@@ -10,12 +10,12 @@ from tests.apps.sheets.form_filling import Desk
 from tests.browsers import signed_in
 from tests.prebuilt import prebuilt
 from tests.sample_residents import Roll, build_roll
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture

@@ -17,6 +17,10 @@ from openpyxl.worksheet.datavalidation import DataValidation
 RULED = Border(*[Side(style="thin")] * 4)
 
 
+def _split_row(row: str) -> list[str | None]:
+    return [None if text == "_" else text for text in row.split()]
+
+
 def build_sheet(
     title: str,
     *rows: Sequence[object] | str,
@@ -32,7 +36,7 @@ def build_sheet(
     """
     book = openpyxl.Workbook()
     sheet = book.active
-    table = [[None if one == "_" else one for one in row.split()] if isinstance(row, str) else row for row in rows]
+    table = [_split_row(row) if isinstance(row, str) else row for row in rows]
     width = len(table[0])
     last_row = len(table) + 1 + free
 
@@ -64,7 +68,8 @@ def build_sheet(
 
 def read_rows(data: bytes, first: int = 3) -> list[str]:
     """The ruled rows from `first` on that hold anything, each as its cells between blanks; _ is an empty cell."""
-    rows = openpyxl.load_workbook(io.BytesIO(data), data_only=True).worksheets[0].iter_rows(min_row=first)
+    sheet = openpyxl.load_workbook(io.BytesIO(data), data_only=True).worksheets[0]
+    rows = sheet.iter_rows(min_row=first)
     ruled_rows = [[cell.value for cell in row] for row in rows if row[0].border.left and row[0].border.left.style]
     return [
         " ".join("_" if value is None else str(value) for value in row)
@@ -136,7 +141,9 @@ class Desk:
 
 def read_text(response: Any) -> str:
     page = lxml.html.fromstring(response.text)
-    return " ".join(" ".join((page.xpath("//main") or [page])[0].itertext()).split())
+    content = (page.xpath("//main") or [page])[0]
+    text = " ".join(content.itertext())
+    return " ".join(text.split())
 
 
 def build_document(*blocks: str | Sequence[str]) -> bytes:

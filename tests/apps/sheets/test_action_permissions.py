@@ -15,7 +15,7 @@ MAKER = "maker and people.edit"
 OFFICE = "office.see at street"
 
 
-def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
+def open_fill_as_arguments(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
     return {"fill": fill, "opened": open_stored_form_file(fill, by, s.now), "by": by}
 
 
@@ -29,10 +29,10 @@ def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
         fills.delete_remembered_form: "maker and people.edit anywhere or people.edit anywhere and office.see anywhere",
     }
 )
-def test_a_fill(s: Scene) -> None:
+def test_who_may_act_on_a_fill(s: Scene) -> None:
     fill = s.do(uploads.start_form_fill, upload=UPLOAD, place=s.world.gh, by=s.worker)
     s.party("maker", s.worker)
-    arguments = read(s, fill, s.worker)
+    arguments = open_fill_as_arguments(s, fill, s.worker)
 
     s.do(fills.update_form_fill, fill=fill, setup=arguments["opened"].setup, by=s.worker)
     form = s.do(fills.remember_form_setup, **arguments)
@@ -53,7 +53,7 @@ def test_a_fill(s: Scene) -> None:
         collections.close_form_collection: OFFICE,
     }
 )
-def test_a_collection(s: Scene) -> None:
+def test_who_may_act_on_a_collection(s: Scene) -> None:
     draft = uploads.start_form_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
     s.party("sender", s.clerk)
 
@@ -62,7 +62,7 @@ def test_a_collection(s: Scene) -> None:
         communities=[s.world.gh],
         due_on=s.today,
         note="",
-        **read(s, draft, s.clerk),
+        **open_fill_as_arguments(s, draft, s.clerk),
     )
     s.dismiss("sender")
 
@@ -70,7 +70,7 @@ def test_a_collection(s: Scene) -> None:
     completed_upload = uploads.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名", "1 甄大海"), "secret")
     s.do(uploads.start_completed_form_fill, answer=Answer.objects.get(), upload=completed_upload, by=s.worker)
     s.party("maker", s.worker)
-    s.do(submissions.submit_requested_form_to_office, **read(s, fill, s.worker))
+    s.do(submissions.submit_requested_form_to_office, **open_fill_as_arguments(s, fill, s.worker))
 
     s.do(
         submissions.merge_submitted_community_forms,

@@ -17,7 +17,7 @@ from mulin.core.people.facts import catalogue
 from mulin.core.people.models import Handover, IdentityNumber, Person
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
 from tests.browsers import signed_in
-from tests.queries import statements
+from tests.queries import record_statements
 
 JUNE = "说明：年龄算到2026年6月30日。"
 AGED = build_sheet(
@@ -46,7 +46,7 @@ def test_title_and_headings_fill_a_list(worker, roll):
     ]
 
 
-def test_a_download_is_a_handing_over_for_each_person(worker, roll):
+def test_download_is_recorded_as_a_handover_for_each_person(worker, roll):
     worker.upload(AGED)
 
     assert Look.objects.filter(field="identity").count() == 3  # the three rows shown
@@ -64,7 +64,7 @@ def test_a_download_is_a_handing_over_for_each_person(worker, roll):
     assert {bytes(Fill.objects.get().file), bytes(RememberedForm.objects.get().blank)} == {AGED}
 
 
-def test_next_month_is_two_presses_and_says_who_is_new_and_gone(worker, roll):
+def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     worker.upload(build_sheet("高龄老人名单", "序号 姓名 年龄", note=JUNE))
     worker.download()
     Fill.objects.update(done_at=timezone.now() - timedelta(days=30))
@@ -97,7 +97,7 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
     assert "C 几岁 年龄" in other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
 
 
-def test_ticks_examples_and_other_peoples_columns(worker):
+def test_ticks_are_filled_and_examples_and_contact_columns_are_skipped(worker):
     rows = (
         "序号 姓名 类别（打√） _ 本人电话 紧急联系人 _",
         "_ _ 独居 低保 _ 姓名 电话",
@@ -127,7 +127,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     assert read_rows(worker.press("下载填好的表").content) == expected
 
 
-def test_unknown_is_not_no_unless_she_says_so(worker):
+def test_unknown_value_stays_empty_unless_the_worker_chooses_no(worker):
     form = build_sheet("退役军人名册", "姓名 政治面貌 是否低保", lists={"B": "中共党员,群众", "C": "是,否"})
 
     assert "是否低保：2 行未登记，已留空" in worker.upload(form)
@@ -138,7 +138,7 @@ def test_unknown_is_not_no_unless_she_says_so(worker):
     assert "or-no" not in RememberedForm.objects.get().setup
 
 
-def test_households_with_their_members(worker):
+def test_household_list_has_a_row_for_each_member(worker):
     note = "一人一行，同一户的排在一起，户主的关系写“本人”。没有的项目写“/”。"
     worker.upload(
         build_sheet("低保家庭成员名册", "户序号 户主姓名 身份证号 家庭人口数 成员姓名 与户主关系 残疾等级", note=note)
@@ -168,7 +168,7 @@ def test_one_row_for_each_household(worker, roll):
     assert "户主姓名：1 行在档案中未登记" in worker.read()
 
 
-def test_a_saved_list_and_either_of_two_marks(worker):
+def test_people_are_selected_by_a_saved_list_or_by_either_of_two_marks(worker):
     login = Login.objects.get(username="gh-worker")
     SavedView.objects.create(login=login, name="男老人", path="/desk/people/", query="sex=male&age=85..&sort=name")
     SavedView.objects.create(login=login, name="姓周的", path="/desk/people/", query="q=周")
@@ -184,7 +184,7 @@ def test_a_saved_list_and_either_of_two_marks(worker):
     assert read_rows(worker.download()) == ["1 陆阿根", "2 吴月娥", "3 龙志强"]
 
 
-def test_a_list_for_the_wall_is_masked_each_time_unless_she_says_otherwise(worker):
+def test_public_notice_is_masked_each_time_unless_the_worker_turns_it_off(worker):
     form = build_sheet("90岁以上老人公示名单", "姓名 身份证号 电话 出生日期 是否低保", note=JUNE)
 
     assert "是否低保：公示名单不填写此类信息" in worker.upload(form)
@@ -266,7 +266,7 @@ def _add_part(data: bytes, name: str) -> bytes:
 
 
 @pytest.mark.parametrize(
-    ("data", "said"),
+    ("data", "advice"),
     [
         (b"\xd0\xcf\x11\xe0" + "Workbook".encode("utf-16-le") + bytes(600), "另存为"),
         (_add_part(AGED, "xl/vbaProject.bin"), "含有宏"),
@@ -275,23 +275,23 @@ def _add_part(data: bytes, name: str) -> bytes:
     ],
     ids=["xls", "macro", "csv", "cut"],
 )
-def test_a_file_that_cannot_be_filled_is_refused_with_advice(worker, data, said):
+def test_a_file_that_cannot_be_filled_is_refused_with_advice(worker, data, advice):
     response = worker.send(data)
     assert (response.status_code, Fill.objects.count()) == (422, 0)
-    assert said in read_text(response)
+    assert advice in read_text(response)
 
 
 def test_queries_do_not_grow_with_the_rows(worker, roll, world):
     worker.upload(AGED)
 
-    with statements() as queries_before:
+    with record_statements() as queries_before:
         worker.read()
 
     for _count in range(20):
         dates = {"birth_date": date(1930, 1, 1), "added_at": timezone.now()}
         Person.objects.create(name="某", name_key="某", place=world.door, place_path=world.door.path, **dates)
 
-    with statements() as queries_after:
+    with record_statements() as queries_after:
         assert "共 25 行" in worker.read()
 
     assert len(queries_after) <= len(queries_before)

@@ -23,12 +23,12 @@ def other(world, roll) -> Desk:
     return Desk(signed_in("yx-worker", "worker", roll.hb))
 
 
-def send(office: Desk, form: bytes) -> str:
+def send_form_to_communities(office: Desk, form: bytes) -> str:
     office.upload(form)
     return office.do("send", due_on=to_local_date(timezone.now()) + timedelta(days=5), note="周五前报")
 
 
-def start(desk: Desk, path: str) -> None:
+def start_filling_answer(desk: Desk, path: str) -> None:
     desk.url = f"/desk/sheets/answers/{Answer.objects.get(place_path=path).uuid}/"
     desk.follow(desk.press("开始填报"))
 
@@ -38,14 +38,14 @@ def list_tasks(viewer) -> list[str]:
 
 
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
-    assert "共 4 个社区，已报送 0 个" in send(office, ALONE)
+    assert "共 4 个社区，已报送 0 个" in send_form_to_communities(office, ALONE)
     assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], [])
 
-    start(worker, "BG/GH/")
+    start_filling_answer(worker, "BG/GH/")
     worker.do("columns", **{"D 经办人：统一填写的内容": "小王"})
     assert "已报送" in worker.do("submit")
 
-    start(other, "BG/HB/")
+    start_filling_answer(other, "BG/HB/")
     other.do("submit")
     assert list_tasks(world.worker) == []
     assert "共 4 个社区，已报送 2 个" in office.read()
@@ -75,23 +75,23 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
     ids=["named rows", "sums", "a row each", "households"],
 )
 def test_other_shapes_are_joined(office, worker, other, form, joined):
-    send(office, form)
+    send_form_to_communities(office, form)
     for desk, path in ((other, "BG/HB/"), (worker, "BG/GH/")):
-        start(desk, path)
+        start_filling_answer(desk, path)
         desk.do("submit")
 
     assert read_rows(office.download("join"), 4 if form is BY_COMMUNITY else 3) == joined
 
 
-def test_a_report_goes_back_and_a_closed_collection_takes_none(office, worker, world):
-    send(office, ALONE)
-    start(worker, "BG/GH/")
+def test_returned_report_reopens_the_task_and_a_closed_collection_refuses_reports(office, worker, world):
+    send_form_to_communities(office, ALONE)
+    start_filling_answer(worker, "BG/GH/")
     worker.do("submit")
     office.do("return", f"&row={Answer.objects.get(place=world.gh).uuid}", reason="少了经办人")
 
     assert list_tasks(world.worker) == ["sheets.answer"]
 
-    start(worker, "BG/GH/")
+    start_filling_answer(worker, "BG/GH/")
     office.do("close")
     assert list_tasks(world.worker) == []
     assert "街道已结束收表" in read_text(worker.post("submit"))

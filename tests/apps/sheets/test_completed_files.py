@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.sheets import personal_data, retention
 from mulin.apps.sheets.models import Answer, Fill
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text, type_into
-from tests.apps.sheets.test_collections import send, start
+from tests.apps.sheets.test_collections import send_form_to_communities, start_filling_answer
 from tests.apps.sheets.test_count_tables import JUNE
 from tests.browsers import signed_in
 
@@ -35,7 +35,7 @@ def submit_completed(desk: Desk, path: str, data: bytes) -> None:
 
 @pytest.fixture
 def submitted(office, worker) -> None:
-    send(office, DIBAO)
+    send_form_to_communities(office, DIBAO)
     completed_file = type_into(
         DIBAO, C3="周德明", D3=820.5, E3="因病", C4="吴月娥", D4=date(2026, 1, 2), C5="外来客", D5=0
     )
@@ -43,7 +43,7 @@ def submitted(office, worker) -> None:
 
 
 def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, other):
-    start(other, "BG/HB/")
+    start_filling_answer(other, "BG/HB/")
     other.do("who", marks="mark.alone")
     other.do("submit")
 
@@ -69,7 +69,7 @@ def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, wo
     assert read_rows(office.download("join")) == ["1 桂花新村社区 吴月娥 300 因残"]
 
 
-def test_submitted_rows_are_encrypted_and_go_after_their_period(submitted, office):
+def test_submitted_rows_are_encrypted_and_deleted_after_their_period(submitted, office):
     fill = Fill.objects.exclude(submitted_rows=b"").get()
     assert "因病".encode() not in bytes(fill.submitted_rows)
     assert bytes(fill.file) == b""
@@ -77,7 +77,8 @@ def test_submitted_rows_are_encrypted_and_go_after_their_period(submitted, offic
     now = timezone.now()
     assert not retention._list_expired_submissions(now + timedelta(days=34), 30)
 
-    retention._delete_submitted_rows(list(retention._list_expired_submissions(now + timedelta(days=37), 30)), now)
+    expired_submissions = list(retention._list_expired_submissions(now + timedelta(days=37), 30))
+    retention._delete_submitted_rows(expired_submissions, now)
     assert "桂花新村社区报送的表格已过保存期限" in read_text(office.post("join", recipient="区民政局"))
 
 
@@ -97,14 +98,14 @@ def test_an_erased_residents_row_leaves_the_submission(submitted, office, world,
     ids=["renamed", "other", "blank"],
 )
 def test_a_file_that_cannot_be_joined_is_refused_with_the_cause(office, worker, data, cause):
-    send(office, DIBAO)
+    send_form_to_communities(office, DIBAO)
 
     assert cause in read_text(upload_completed(worker, "BG/GH/", data))
 
 
-def test_a_list_of_which_the_roll_knows_nothing_is_collected(office, worker):
+def test_list_unrelated_to_residents_is_collected(office, worker):
     shops = build_sheet("沿街商铺台账", "序号 店名 面积")
-    send(office, shops)
+    send_form_to_communities(office, shops)
     submit_completed(worker, "BG/GH/", type_into(shops, A3=1, B3="=1+1", C3=30, A4=2, B4="老张面馆", C4=45))
 
     assert read_rows(office.download("join"))[1] == "2 老张面馆 45"
@@ -113,7 +114,7 @@ def test_a_list_of_which_the_roll_knows_nothing_is_collected(office, worker):
 def test_typed_figures_are_added_up_and_stay_in_their_communitys_row(office, worker, other):
     rows = ("社区 低保人数 慰问金额", "桂花新村社区 _ _", "河埠头社区 _ _", "合计 _ _")
     counts = build_sheet("基本情况统计表", *rows, free=0, note=JUNE)
-    send(office, counts)
+    send_form_to_communities(office, counts)
     submit_completed(worker, "BG/GH/", type_into(counts, C3=500.5, C5=500.5))
     submit_completed(other, "BG/HB/", type_into(counts, B4=1, C4=200, B5=1, C5=200))
 
@@ -122,7 +123,7 @@ def test_typed_figures_are_added_up_and_stay_in_their_communitys_row(office, wor
 
 def test_a_count_table_without_named_rows_gets_each_communitys_own(office, worker):
     counts = build_sheet("基本情况统计表", "社区 低保人数 慰问户数", note=JUNE)
-    send(office, counts)
+    send_form_to_communities(office, counts)
     submit_completed(worker, "BG/GH/", type_into(counts, A3="桂花新村社区", C3=7))
 
     assert read_rows(office.download("join")) == ["桂花新村社区 4 7"]

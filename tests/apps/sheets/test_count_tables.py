@@ -35,7 +35,7 @@ def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):
     assert not Handover.objects.exists()
 
 
-def test_a_worker_counts_her_community_alone(worker):
+def test_worker_counts_only_her_own_community(worker):
     assert "不在本次填报范围内" in worker.upload(BY_COMMUNITY)
     assert read_rows(worker.download(), 4) == ["河埠头 _ _ _ _ _ _", GH, QS, "合计 10 7 4 2 5 2"]
 
@@ -101,6 +101,6 @@ def test_last_months_figures_are_compared_or_replaced(worker):
     ],
     ids=["bands", "title", "whole population", "marks"],
 )
-def test_totals_and_titles(worker, title, rows, expected):
+def test_totals_and_titles_determine_what_is_counted(worker, title, rows, expected):
     worker.upload(build_sheet(title, *rows, free=0, note=JUNE))
     assert [row.partition(" ")[2] for row in read_rows(worker.download())] == expected

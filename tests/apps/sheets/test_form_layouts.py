@@ -7,19 +7,19 @@ import io
 import openpyxl
 import pytest
 
-from tests.engines.workbook.forms import draw, draw_document, draw_sheet, show, show_document
+from tests.engines.workbook.forms import draw_document, draw_sheet, draw_workbook, read_document_lines, read_sheet_lines
 
 JUNE = "说明：统计到2026年6月30日。"
 
 
-def fill(desk, *lines: str, first: int = 3) -> list[str]:
+def fill_form(desk, *lines: str, first: int = 3) -> list[str]:
     """Return the rows between the heads and the closing note."""
-    desk.upload(draw(*lines, JUNE))
-    return show(desk.download(), first)[:-1]
+    desk.upload(draw_workbook(*lines, JUNE))
+    return read_sheet_lines(desk.download(), first)[:-1]
 
 
 @pytest.mark.parametrize(
-    ("one", "other", "expected"),
+    ("first_section", "second_section", "expected"),
     [
         ("一、80-90周岁", "二、90周岁以上", "1|陆阿根 2|周德明 3|吴月娥 - 1|沈桂英 2|蒋宝林"),
         ("（一）第二网格", "（二）第一网格", "1|蒋宝林 - 1|沈桂英 2|陆阿根 3|周德明 4|吴月娥"),
@@ -27,14 +27,25 @@ def fill(desk, *lines: str, first: int = 3) -> list[str]:
     ],
     ids=["ages", "grids", "marks"],
 )
-def test_each_section_of_a_list_gets_its_own_people(worker, one, other, expected):
-    rows = fill(worker, "高龄老人名册", "#序号|姓名|备注", f"#{one}|<|<", "#||", f"#{other}|<|<", "#||", first=4)
-    assert " ".join("-" if row == other else row for row in rows) == expected
+def test_each_section_of_a_list_gets_its_own_people(worker, first_section, second_section, expected):
+    rows = fill_form(
+        worker,
+        "高龄老人名册",
+        "#序号|姓名|备注",
+        f"#{first_section}|<|<",
+        "#||",
+        f"#{second_section}|<|<",
+        "#||",
+        first=4,
+    )
+    assert " ".join("-" if row == second_section else row for row in rows) == expected
 
 
-def test_those_of_no_section_are_named_and_an_unclear_section_is_refused(worker):
-    def upload(other: str) -> str:
-        return worker.upload(draw("高龄老人名册", "#序号|姓名", "#低保对象|<", "#|", f"#{other}|<", "#|", JUNE))
+def test_people_in_no_section_are_named_and_an_unclear_section_is_refused(worker):
+    def upload(second_section: str) -> str:
+        return worker.upload(
+            draw_workbook("高龄老人名册", "#序号|姓名", "#低保对象|<", "#|", f"#{second_section}|<", "#|", JUNE)
+        )
 
     assert "2 人不属于表中任何部分，未填入：陆阿根、蒋宝林" in upload("残疾人")
     assert "该表格分为多个部分（低保对象、本月停发）" in upload("本月停发")
@@ -47,49 +58,49 @@ def test_a_protected_section_that_runs_out_of_rows_is_refused(worker):
         for cell in (*sheet[4], *sheet[6]):
             cell.protection = openpyxl.styles.Protection(locked=False)
 
-    form = draw("高龄老人名册", "#序号|姓名", "#80-89岁|<", "#|", "#90岁以上|<", "#|", JUNE, then=protect)
+    form = draw_workbook("高龄老人名册", "#序号|姓名", "#80-89岁|<", "#|", "#90岁以上|<", "#|", JUNE, then=protect)
     assert "请撤销工作表保护" in worker.upload(form)
 
 
 def test_two_lists_side_by_side_under_heads_of_their_own(worker):
     heads = ("高龄老人名册", "#90周岁以上|<|80-89周岁|<", "#序号|姓名|序号|姓名")
-    assert fill(worker, *heads, "#|||", first=4) == ["1|沈桂英|1|陆阿根", "2|蒋宝林|2|周德明", "||3|吴月娥"]
+    assert fill_form(worker, *heads, "#|||", first=4) == ["1|沈桂英|1|陆阿根", "2|蒋宝林|2|周德明", "||3|吴月娥"]
 
 
 def test_lists_for_age_bands_need_no_numbers_and_pairs_stay_one_list(worker):
     heads = ("高龄老人名册", "#90岁以上|<|80-89岁|<", "#姓名|年龄|姓名|年龄")
-    assert fill(worker, *heads, "#|||", first=4) == ["沈桂英|91|陆阿根|80", "蒋宝林|93|周德明|85", "||吴月娥|83"]
+    assert fill_form(worker, *heads, "#|||", first=4) == ["沈桂英|91|陆阿根|80", "蒋宝林|93|周德明|85", "||吴月娥|83"]
 
     heads = ("党员名册", "#本人|<|联系人|<", "#姓名|性别|姓名|性别")
-    assert fill(worker, *heads, "#|||", first=4) == ["陆阿根|男"]
+    assert fill_form(worker, *heads, "#|||", first=4) == ["陆阿根|男"]
 
 
 def test_heads_repeated_for_each_age_band(worker):
     table = ("#序号|姓名", "#|")
-    rows = fill(worker, "高龄老人名册", "一、90岁以上", *table, "二、80-89岁", *table, first=4)
+    rows = fill_form(worker, "高龄老人名册", "一、90岁以上", *table, "二、80-89岁", *table, first=4)
     assert rows == ["1|沈桂英", "2|蒋宝林", "二、80-89岁", "序号|姓名", "1|陆阿根", "2|周德明", "3|吴月娥"]
 
 
 def test_rows_without_lines_stay_above_their_total(worker):
-    rows = fill(worker, "低保人员名单", "序号|姓名", "", "合计", "")
+    rows = fill_form(worker, "低保人员名单", "序号|姓名", "", "合计", "")
     assert rows == ["1|沈桂英", "2|周德明", "3|吴月娥", "4|周建华", "合计", ""]
 
 
 def test_bare_bands_are_ages_in_a_table_about_ages(worker):
     table = ("#社区|60-79|80以上|90岁+", "#桂花新村|||")
-    assert fill(worker, "老年人统计表", *table) == ["桂花新村|2|5|2"]
-    assert fill(worker, "统计表", *table) == ["桂花新村|||2"]
+    assert fill_form(worker, "老年人统计表", *table) == ["桂花新村|2|5|2"]
+    assert fill_form(worker, "统计表", *table) == ["桂花新村|||2"]
 
 
 HALVES = ("老年人数", "#社区|人数|社区|人数", "#河埠头||桂花新村|", "#青石桥||合计|")
 
 
 def test_each_half_of_a_count_table_has_its_own_labels(office):
-    assert fill(office, *HALVES) == ["河埠头|1|桂花新村|7", "青石桥||合计|8"]
+    assert fill_form(office, *HALVES) == ["河埠头|1|桂花新村|7", "青石桥||合计|8"]
 
     rows = ("#总户数||总人口|", "#党员||低保户数|", "#残疾人||楼栋数|")
-    office.upload(draw("基本情况统计表", "#项目|数量|项目|数量", *rows, JUNE))
-    assert show(office.download(), 3)[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]
+    office.upload(draw_workbook("基本情况统计表", "#项目|数量|项目|数量", *rows, JUNE))
+    assert read_sheet_lines(office.download(), 3)[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]
 
 
 @pytest.mark.parametrize(
@@ -107,27 +118,27 @@ def test_each_half_of_a_count_table_has_its_own_labels(office):
     ],
 )
 def test_brackets_narrow_a_count_or_leave_it_empty(worker, label, expected):
-    assert fill(worker, "统计表", f"#社区|{label}|总人口", "#桂花新村||") == [f"桂花新村|{expected}|10"]
-    assert fill(worker, "统计表", "#指标|数量", "#总人口|", f"#{label}|")[1] == f"{label}|{expected}".rstrip("|")
+    assert fill_form(worker, "统计表", f"#社区|{label}|总人口", "#桂花新村||") == [f"桂花新村|{expected}|10"]
+    assert fill_form(worker, "统计表", "#指标|数量", "#总人口|", f"#{label}|")[1] == f"{label}|{expected}".rstrip("|")
 
 
 def test_a_count_table_whose_title_is_not_understood_asks(worker):
     table = ("#社区|人数|女", "#桂花新村||", JUNE)
-    assert "无法从标题判断统计对象" in worker.upload(draw("空巢老人统计表", *table))
+    assert "无法从标题判断统计对象" in worker.upload(draw_workbook("空巢老人统计表", *table))
 
     worker.do("who", marks=["mark.alone"])
-    assert show(worker.download(), 3)[0] == "桂花新村|2|2"
-    assert fill(worker, "桂花新村社区人口统计表", *table[:2]) == ["桂花新村|10|5"]
+    assert read_sheet_lines(worker.download(), 3)[0] == "桂花新村|2|2"
+    assert fill_form(worker, "桂花新村社区人口统计表", *table[:2]) == ["桂花新村|10|5"]
 
 
 def test_a_total_beside_the_titles_own_count_is_everybody(worker):
-    assert fill(worker, "老年人统计表", "#社区|总人数|60岁以上人数", "#桂花新村||") == ["桂花新村|10|7"]
+    assert fill_form(worker, "老年人统计表", "#社区|总人数|60岁以上人数", "#桂花新村||") == ["桂花新村|10|7"]
 
 
 def test_two_labels_under_one_head(worker):
     rows = ("#性别|男||", "#^|女||", "#居住情况|独居||")
 
-    assert fill(worker, "老年人统计表", "#类别|<|60-79岁|80岁以上", *rows) == [
+    assert fill_form(worker, "老年人统计表", "#类别|<|60-79岁|80岁以上", *rows) == [
         "性别|男|0|3",
         "|女|2|2",
         "居住情况|独居|1|1",
@@ -140,59 +151,59 @@ def test_another_sheet_lists_other_people(worker):
     for name in ("80-89岁", "90岁以上"):
         draw_sheet(book.create_sheet(name), ["高龄津贴发放表", "#姓名|年龄", "#|", JUNE])
 
-    book.save(buffer := io.BytesIO())
+    buffer = io.BytesIO()
+    book.save(buffer)
 
     for _month in range(2):
         worker.upload(buffer.getvalue())
-        worker.upload(first_download := worker.download())
-        assert show(first_download, 3)[:-1] == ["陆阿根|80", "周德明|85", "吴月娥|83"]
+        first_download = worker.download()
+        worker.upload(first_download)
+        assert read_sheet_lines(first_download, 3)[:-1] == ["陆阿根|80", "周德明|85", "吴月娥|83"]
 
         worker.do("layout", sheet="90岁以上")
         second_download = worker.download()
-        assert (show(second_download), show(second_download, 3, "90岁以上")[:-1]) == (
-            show(first_download),
+        assert (read_sheet_lines(second_download), read_sheet_lines(second_download, 3, "90岁以上")[:-1]) == (
+            read_sheet_lines(first_download),
             ["沈桂英|91", "蒋宝林|93"],
         )
 
 
-def test_divided_columns(worker):
+def test_divided_columns_get_ticks_and_date_parts(worker):
     heads = ("#姓名|性别|<|出生|<|<|联系方式|<", "#^|男|女|年|月|日|本人|子女")
-    assert fill(worker, "党员名册", *heads, "#|||||||", first=4) == ["陆阿根|√||1946|6|30|13800000002"]
-    assert fill(worker, "党员公示名单", *heads, "#|||||||", first=4) == ["陆阿根|√||1946|||138****0002"]
+    assert fill_form(worker, "党员名册", *heads, "#|||||||", first=4) == ["陆阿根|√||1946|6|30|13800000002"]
+    assert fill_form(worker, "党员公示名单", *heads, "#|||||||", first=4) == ["陆阿根|√||1946|||138****0002"]
 
 
 def test_brackets_that_ask_for_another_value_or_a_code(worker):
     heads = "#姓名|年龄（虚岁）|身份证号（后六位）|是否独居（是填1，否填0）|性别（填1或2，1为男，2为女）"
-    assert fill(worker, "独居人员名单", heads, "#||||") == ["沈桂英|||1|2"] * 2
+    assert fill_form(worker, "独居人员名单", heads, "#||||") == ["沈桂英|||1|2"] * 2
 
 
 def test_a_wifes_disability_is_not_written_beside_the_head(worker):
-    assert fill(worker, "低保家庭名册", "#户主姓名|性别|是否残疾", "#||") == ["沈桂英|女", "周德明|男"]
+    assert fill_form(worker, "低保家庭名册", "#户主姓名|性别|是否残疾", "#||") == ["沈桂英|女", "周德明|男"]
 
 
-def test_printed_rows_without_names_are_refused_until_she_lets_them_go(worker):
-    form = draw("党员名册", "#户号|姓名|与户主关系", "#1||户主", "#2||户主", JUNE)
+def test_printed_rows_without_names_are_refused_until_the_worker_replaces_them(worker):
+    form = draw_workbook("党员名册", "#户号|姓名|与户主关系", "#1||户主", "#2||户主", JUNE)
     assert "已有内容，但没有姓名" in worker.upload(form)
 
     worker.do("who", replace_rows="on")
-    assert show(worker.download(), 3)[0] == "|陆阿根|户主"
+    assert read_sheet_lines(worker.download(), 3)[0] == "|陆阿根|户主"
 
 
 def test_a_row_of_dots_becomes_like_the_others(worker):
     rows = ("#1|城东||□男 □女", "#2|城东||□男 □女", "#…|||")
-    assert (
-        fill(worker, "低保人员名单", "#序号|片区|姓名|性别|备注", *(f"{row}|" for row in rows))[2]
-        == "3|城东|吴月娥|□男 ☑女"
-    )
+    filled_rows = fill_form(worker, "低保人员名单", "#序号|片区|姓名|性别|备注", *(f"{row}|" for row in rows))
+    assert filled_rows[2] == "3|城东|吴月娥|□男 ☑女"
 
 
-def test_lines_in_sentences(worker):
+def test_blanks_in_sentences_are_filled(worker):
     lines = ("证明", "兹证明______，现居住于______。", "年龄：______  性别：□男 □女", "住址：____街道____社区______")
     worker.upload(draw_document(*lines), "证明.docx")
     worker.do("person", name="陆阿根")
     worker.do("who", day="2026-06-30")
 
-    assert show_document(worker.download())[1:] == [
+    assert read_document_lines(worker.download())[1:] == [
         "兹证明陆阿根，现居住于桂花新村1幢102。",
         "年龄：80  性别：☑男 □女",
         "住址：百果街道桂花新村社区桂花新村1幢102",

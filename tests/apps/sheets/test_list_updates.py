@@ -86,14 +86,14 @@ def test_bank_accounts_are_stored_only_encrypted(world, worker):
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == []
 
 
-def test_a_column_that_she_added_herself_stays(world, worker):
+def test_column_added_by_the_worker_is_kept(world, worker):
     page = worker.upload(type_into(fill_in_june(world), E2="开户行", E4="农商行"))
 
     assert "本次更新" in page
     assert "2 周德明 85 620002 农商行" in read_rows(worker.download())
 
 
-def test_filling_the_blank_again_names_the_new_month_and_points_to_her_own_file(world, worker):
+def test_refilling_the_blank_names_the_new_month_and_suggests_uploading_the_last_file(world, worker):
     fill_in_june(world)
     page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
 
@@ -106,7 +106,7 @@ OWN_LIST = build_sheet(
 )
 
 
-def test_a_file_that_mulin_has_never_seen_is_updated_in_one_action_and_has_a_way_back(worker):
+def test_unknown_file_is_updated_in_one_action_that_can_be_undone(worker):
     worker.upload(OWN_LIST)
     page = worker.follow(worker.press("按档案更新名单"))
     assert "周建华 (不再符合条件)" in page
@@ -116,7 +116,7 @@ def test_a_file_that_mulin_has_never_seen_is_updated_in_one_action_and_has_a_way
     assert read_rows(worker.download()) == ["1 周建华 56 620001", "2 外来客 88 620002", "3 蒋宝林 92岁 620003"]
 
 
-def test_the_worker_has_the_last_word_on_each_row(worker):
+def test_worker_can_keep_or_remove_each_row(worker):
     worker.upload(OWN_LIST)
     worker.do("who", age_from=93)
     worker.do("rows", fate_3="keep", fate_4="remove")
@@ -131,7 +131,7 @@ def test_an_update_that_removes_most_rows_is_asked_about(worker):
     assert "表中 4 行将删除 4 行" in worker.do("who", age_from=90)
 
 
-def test_who_enters_another_age_band_moves_there_with_her_account(worker):
+def test_person_entering_another_age_band_moves_with_the_bank_account(worker):
     rows = (HEADINGS, "80-89周岁 _ _ _", "1 蒋宝林 89 620001", "2 周德明 85 620002", "90周岁以上 _ _ _", "_ _ _ _")
     worker.upload(build_sheet("高龄津贴花名册", *rows, free=0, merges=["A3:D3", "A6:D6"]))
     worker.do("who", age_from=85)

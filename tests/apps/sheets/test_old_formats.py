@@ -81,11 +81,8 @@ def test_an_xls_form_goes_back_as_xls(worker):
     response = worker.post("download", recipient="街道民政办", old_format="on")
 
     assert response["Content-Disposition"].endswith(".xls")
-    assert xlrd.open_workbook(file_contents=response.content, logfile=io.StringIO())[0].row_values(2) == [
-        1,
-        "吴月娥",
-        "女",
-    ]
+    sheet = xlrd.open_workbook(file_contents=response.content, logfile=io.StringIO())[0]
+    assert sheet.row_values(2) == [1, "吴月娥", "女"]
 
 
 @pytest.mark.full

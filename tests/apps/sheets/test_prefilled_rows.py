@@ -44,7 +44,7 @@ def list_phones(desk: Desk) -> list[str]:
     return [row.split()[-2] for row in read_rows(desk.download())]
 
 
-def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
+def test_only_empty_cells_of_certainly_matched_rows_are_filled(worker):
     page = worker.upload(CHECK)
 
     for message in (
@@ -61,7 +61,7 @@ def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
     assert list_phones(worker) == ["13800000007", "13900000000", *"_______"]
 
 
-def test_her_answers_settle_the_questions(worker, roll):
+def test_workers_answers_resolve_unmatched_rows(worker, roll):
     worker.upload(CHECK)
     answers = {"row_6": roll["gu"].uuid, "row_8": roll["shen91"].uuid, "row_7": "nobody", "cell_5_4": "查无此人"}
 
@@ -115,7 +115,8 @@ def test_a_blank_form_with_people_on_a_hidden_sheet_is_not_kept(worker, tmp_path
     (tmp_path / "form.xlsx").write_bytes(build_sheet("党员名册", "序号 姓名"))
     book = openpyxl.load_workbook(tmp_path / "form.xlsx")
     hidden_sheet = book.create_sheet("去年")
-    hidden_sheet["A1"], hidden_sheet["A2"], hidden_sheet.sheet_state = *cells, "hidden"
+    hidden_sheet["A1"], hidden_sheet["A2"] = cells
+    hidden_sheet.sheet_state = "hidden"
     book.save(tmp_path / "form.xlsx")
 
     worker.upload((tmp_path / "form.xlsx").read_bytes())
@@ -126,9 +127,8 @@ def test_a_blank_form_with_people_on_a_hidden_sheet_is_not_kept(worker, tmp_path
 
 def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker, world):
     worker.upload(build_sheet("核对表", "姓名 身份证号 是否低保 性别", "沈桂英 990101193503080124 _ _", "周德明 _ _ _"))
-    restricted_viewer = replace(
-        world.worker, grants=tuple(grant for grant in world.worker.grants if grant.verb != SENSITIVE)
-    )
+    grants = tuple(grant for grant in world.worker.grants if grant.verb != SENSITIVE)
+    restricted_viewer = replace(world.worker, grants=grants)
 
     open_form = open_stored_form_file(
         Fill.objects.get(), restricted_viewer, timezone.now(), worker.client.cookies[encryption.COOKIE].value

@@ -40,13 +40,12 @@ def build_slot(heading: str, number: int = 1, **more) -> Slot:
         ("姓名 电话 电话", "name phone -"),
     ],
 )
-def test_headings_of_other_people_get_nothing_of_hers(catalogue, heads, expected):
+def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, heads, expected):
     def find(heading: str) -> str:
         return getattr(facts.find_fact_by_heading(heading, catalogue), "key", "")
 
-    sources = headings.propose_data_sources_for_fields(
-        [build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find
-    )
+    slots = [build_slot(heading, number) for number, heading in enumerate(heads.split(), 1)]
+    sources = headings.propose_data_sources_for_fields(slots, find)
     assert " ".join(source.removeprefix("fact:") or "-" for source in sources.values()) == expected
 
 
@@ -88,7 +87,8 @@ def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, head
 )
 def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, expected):
     conditions = labels.parse_title_conditions(title, labels.build_condition_vocabulary(catalogue), ["百果街道"])
-    assert (None if conditions is None else " ".join(map(str, conditions))) == expected
+    conditions_text = None if conditions is None else " ".join(map(str, conditions))
+    assert conditions_text == expected
 
 
 @pytest.mark.parametrize(
@@ -107,9 +107,12 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
         ("农业户口人数", ("hukou_area:rural", False)),
     ],
 )
-def test_labels_of_counts(catalogue, label, expected):
+def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
     parsed_label = labels.parse_count_table_label(label, labels.build_condition_vocabulary(catalogue))
-    assert (parsed_label and (" ".join(map(str, parsed_label.conditions)), parsed_label.households)) == expected
+    summary = None
+    if parsed_label is not None:
+        summary = (" ".join(map(str, parsed_label.conditions)), parsed_label.households)
+    assert summary == expected
 
 
 @pytest.mark.parametrize(
@@ -128,7 +131,7 @@ def test_labels_of_counts(catalogue, label, expected):
         (None, {"choices": ("是", "否")}, (None, False)),
     ],
 )
-def test_spellings(value, column, expected):
+def test_value_is_spelled_as_the_column_asks(value, column, expected):
     spelling = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
     assert (spelling.value, spelling.asks) == expected
 
@@ -147,14 +150,15 @@ def test_spellings(value, column, expected):
         ("", "06-18 06-18", "08-03"),
     ],
 )
-def test_the_day_to_count_to_on_3_august(named, last, expected):
+def test_reference_date_proposed_on_3_august(named, last, expected):
     """`last` is the day that the last fill counted to, and the day it was done."""
 
     def read(text: str) -> date:
         return date.fromisoformat(f"2026-{text}")
 
     previous = tuple(map(read, last.split())) or None
-    assert propose_reference_date(read(named) if named else None, previous, date(2026, 8, 3)) == read(expected)
+    named_day = read(named) if named else None
+    assert propose_reference_date(named_day, previous, date(2026, 8, 3)) == read(expected)
 
 
 def test_an_age_finds_its_band_among_choices_without_a_unit():

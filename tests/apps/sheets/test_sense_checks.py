@@ -135,7 +135,10 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
     page = worker.upload(build_sheet("残疾人名单", headings, note=JUNE))
 
     assert read_rows(worker.download()) == [row]
-    assert guess in page if guess else "无法确定" not in page
+    if guess:
+        assert guess in page
+    else:
+        assert "无法确定" not in page
     assert "无法确定" not in worker.read()
 
 

@@ -33,10 +33,11 @@ def build_document() -> bytes:
 
 
 def read_values(data: bytes) -> list[str]:
-    return [cell.text.strip() for row in docx.Document(io.BytesIO(data)).tables[0].rows for cell in row.cells[1::2]]
+    table = docx.Document(io.BytesIO(data)).tables[0]
+    return [cell.text.strip() for row in table.rows for cell in row.cells[1::2]]
 
 
-def test_namesakes_are_asked_and_the_agent_gets_nothing_of_hers(worker, roll):
+def test_namesakes_are_asked_about_and_the_agents_fields_stay_empty(worker, roll):
     assert "请先选择居民" in worker.upload(build_document(), "申请表.docx")
     assert "可能是以下居民" in read_text(worker.post("person", name="沈桂英"))
     assert "民族：1 行在档案中未登记" in worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)

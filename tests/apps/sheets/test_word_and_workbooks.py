@@ -90,7 +90,7 @@ def test_members_without_a_line_go_onto_a_further_copy(worker):
     assert members == [["周德明 户主 男 85", "吴月娥 配偶 女 83"], ["周建华 子 男 56"]]
 
 
-def test_a_relation_to_the_head_does_not_pass_for_one_to_the_applicant(worker):
+def test_relation_to_the_head_is_not_written_as_relation_to_the_applicant(worker):
     table = ["申请人 _ 性别 _", "姓名 与申请人关系 性别 年龄", "_ _ _ _", "_ _ _ _"]
     worker.upload(build_document("困难家庭申请表", table, JUNE), "表.docx")
     worker.do("person", name="吴月娥")

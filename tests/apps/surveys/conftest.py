@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()

@@ -42,7 +42,7 @@ LONG = (
 )
 
 
-def homes(each: int) -> None:
+def create_households(count: int) -> None:
     """Create `count` doors in each of the two communities, with a household behind every door."""
     for community in Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]):
         building = Place.objects.create(
@@ -63,18 +63,18 @@ def homes(each: int) -> None:
                 name_key=f"9{number}",
                 parent=building,
             )
-            for number in range(1, each + 1)
+            for number in range(1, count + 1)
         ]
         Place.objects.bulk_create(doors)
         Household.objects.bulk_create([Household(door=door) for door in doors])
 
 
-def made(world: World, **more: object) -> Survey:
+def prepare_street_survey(world: World, **more: object) -> Survey:
     """A survey of the street with one question of each kind, in preparation."""
-    return prepared(world.street, world.clerk, **more)
+    return prepare_survey(world.street, world.clerk, **more)
 
 
-def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS, **more: object) -> Survey:
+def prepare_survey(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS, **more: object) -> Survey:
     """A survey of a place, in preparation."""
     today = to_local_date(NOON)
     plan = SurveyPlan(
@@ -92,14 +92,14 @@ def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS
     return survey
 
 
-def drawn(world: World, total: int, **more: object) -> Survey:
+def open_street_survey(world: World, total: int, **more: object) -> Survey:
     """An open survey of the street, with a sample drawn on the second day."""
-    return asked_of(world.street, world.clerk, total, **more)
+    return open_sampled_survey(world.street, world.clerk, total, **more)
 
 
-def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
+def open_sampled_survey(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     """An open survey of a place, with a sample drawn on the second day."""
-    survey = prepared(place, by, **more)
+    survey = prepare_survey(place, by, **more)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
@@ -107,25 +107,26 @@ def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     return lifecycle.open_survey(number=number, by=by, now=later(days=1))
 
 
-def codes(survey: Survey) -> list[str]:
+def list_invitation_codes(survey: Survey) -> list[str]:
     """The codes of its invitations, in the order they were drawn."""
     return [get_invitation_code(invitation) for invitation in Invitation.objects.filter(survey=survey).order_by("pk")]
 
 
-def few(place: Place, by: Viewer) -> Survey:
+def publish_small_survey(place: Place, by: Viewer) -> Survey:
     """A second survey, answered by twelve households, closed and published."""
-    return lifecycle.publish_survey_results(number=closed(place, by).thread.number, by=by, now=later(days=4))
+    survey = close_small_survey(place, by)
+    return lifecycle.publish_survey_results(number=survey.thread.number, by=by, now=later(days=4))
 
 
-def closed(place: Place, by: Viewer) -> Survey:
+def close_small_survey(place: Place, by: Viewer) -> Survey:
     """A second survey, answered by twelve households and closed, but not yet published."""
-    survey = prepared(place, by)
+    survey = prepare_survey(place, by)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="又一句", total=12, fixed=False, by=by, now=NOON)
     sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
     lifecycle.open_survey(number=number, by=by, now=later(days=1))
 
-    for code in codes(survey):
+    for code in list_invitation_codes(survey):
         filled_form = FilledForm("60-74", {"q1": [1]})
         answers.record_survey_answer(
             number=number, code=code, filled=filled_form, door="web", by=ANONYMOUS, now=later(days=2)
@@ -134,10 +135,10 @@ def closed(place: Place, by: Viewer) -> Survey:
     return lifecycle.close_survey(number=number, by=by, now=later(days=3))
 
 
-def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
+def publish_answered_survey(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     """A survey that every drawn household and twelve passers-by answered, closed and published."""
-    homes(total)
-    survey = asked_of(place, by, total, open_door=True, **more)
+    create_households(total)
+    survey = open_sampled_survey(place, by, total, open_door=True, **more)
     number = survey.thread.number
 
     ages = rules.list_age_groups(18, 120)
@@ -148,7 +149,7 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
         within=place.path, rows=figures, starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
     )
 
-    for turn, code in enumerate([*codes(survey), *[""] * 12]):
+    for turn, code in enumerate([*list_invitation_codes(survey), *[""] * 12]):
         filled_form = FilledForm(
             age=ages[turn * turn % 4],
             values={

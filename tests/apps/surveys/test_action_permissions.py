@@ -16,7 +16,7 @@ RUNNER = "survey.run"
 RECORDER = "voice.record"
 
 
-def plan(s: Scene) -> lifecycle.SurveyPlan:
+def build_plan(s: Scene) -> lifecycle.SurveyPlan:
     return lifecycle.SurveyPlan("您需要什么", "定明年先办什么", s.world.gh, s.today, s.today + timedelta(days=14))
 
 
@@ -42,10 +42,10 @@ def plan(s: Scene) -> lifecycle.SurveyPlan:
         lifecycle.publish_survey_results: RUNNER,
     }
 )
-def test_a_survey(s: Scene) -> None:
-    number = s.do(lifecycle.create_survey, plan=plan(s), by=s.secretary).thread.number
+def test_who_may_act_on_a_survey(s: Scene) -> None:
+    number = s.do(lifecycle.create_survey, plan=build_plan(s), by=s.secretary).thread.number
     do = partial(s.do, number=number, by=s.secretary)
-    do(editing.update_survey_plan, plan=replace(plan(s), title="您最需要什么"))
+    do(editing.update_survey_plan, plan=replace(build_plan(s), title="您最需要什么"))
 
     for label in ("还想对社区说些什么？", "哪里不方便？"):
         lifecycle.add_survey_question(number=number, asked=Question("", "text", label), by=s.secretary)
@@ -88,12 +88,10 @@ def test_a_survey(s: Scene) -> None:
         yearly.prepare_yearly_survey: "survey.run at street",
     }
 )
-def test_whole_populations(s: Scene) -> None:
+def test_who_may_invite_all_households_set_figures_and_prepare_the_yearly_survey(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
-    do(
-        sampling.invite_all_households,
-        number=lifecycle.create_survey(plan=plan(s), by=s.secretary, now=s.now).thread.number,
-    )
+    number = lifecycle.create_survey(plan=build_plan(s), by=s.secretary, now=s.now).thread.number
+    do(sampling.invite_all_households, number=number)
     do(population.set_population_figures, within=s.world.gh.path, rows="GH 户 300", starts_on=s.today, source="普查")
     for _new_then_known in range(2):
         do(yearly.prepare_yearly_survey, by=s.clerk)

@@ -19,14 +19,14 @@ from mulin.core.questions import AGREE, MANY, Question, parse_question_answer
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
-from tests.world import World, build, later
+from tests.world import World, build_world, later
 
-QUESTIONS = {one.kind: one for one in reversed(surveys.QUESTIONS)}
+QUESTIONS = {question.kind: question for question in reversed(surveys.QUESTIONS)}
 FILLED = FilledForm("60-74", {"q1": [1]})
 
 
 @pytest.mark.parametrize(
-    ("kind", "typed", "read"),
+    ("kind", "typed", "expected"),
     [
         ("number", "１２", [12]),
         ("number", "二十三", [23]),
@@ -46,12 +46,12 @@ FILLED = FilledForm("60-74", {"q1": [1]})
         ("rank", "1 - 3 - 2", [1, 3, 2]),
     ],
 )
-def test_what_people_write_is_understood(kind: str, typed: str, read: list[int]) -> None:
-    assert parse_question_answer(QUESTIONS[kind], typed) == read
+def test_what_people_write_is_understood(kind: str, typed: str, expected: list[int]) -> None:
+    assert parse_question_answer(QUESTIONS[kind], typed) == expected
 
 
 @pytest.mark.parametrize(
-    ("kind", "typed", "said"),
+    ("kind", "typed", "message"),
     [
         ("number", "七八顿", "请填写整数"),
         ("number", "3，4", "请填写整数"),
@@ -68,18 +68,20 @@ def test_what_people_write_is_understood(kind: str, typed: str, read: list[int])
         ("scale", "0", "1 至 5"),
     ],
 )
-def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -> None:
-    with pytest.raises(Refusal, match=said):
+def test_invalid_answer_is_refused_with_a_helpful_message(kind: str, typed: str, message: str) -> None:
+    with pytest.raises(Refusal, match=message):
         parse_question_answer(QUESTIONS[kind], typed)
 
 
 @pytest.mark.parametrize(
-    ("typed", "read"),
+    ("typed", "expected"),
     [("13", [1, 3]), ("1 2", [1, 2]), ("12.", [12]), ("12。", [12]), ("十二", [12]), (["12"], [12]), ("11", [11])],
 )
-def test_ticks_in_one_go_where_some_options_have_two_digits(typed: str | list[str], read: list[int]) -> None:
+def test_run_together_ticks_are_parsed_where_some_options_have_two_digits(
+    typed: str | list[str], expected: list[int]
+) -> None:
     question = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
-    assert parse_question_answer(question, typed) == read
+    assert parse_question_answer(question, typed) == expected
 
 
 def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
@@ -95,18 +97,18 @@ def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "said"), [("114", "第 3 位“4”无效"), ("1o2", "第 2 位“o”无效"), ("11", "共 3 条观点，已输入 2 位")]
+    ("typed", "message"), [("114", "第 3 位“4”无效"), ("1o2", "第 2 位“o”无效"), ("11", "共 3 条观点，已输入 2 位")]
 )
-def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, said: str) -> None:
-    with pytest.raises(Refusal, match=said):
+def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, message: str) -> None:
+    with pytest.raises(Refusal, match=message):
         parse_question_answer(Question("q1", AGREE, "同意不同意", tuple("甲乙丙")), typed)
 
 
 @pytest.fixture
 def survey(world: World, monkeypatch: pytest.MonkeyPatch) -> Survey:
-    surveys.homes(6)
+    surveys.create_households(6)
     monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=2))
-    return surveys.drawn(world, 6)
+    return surveys.open_street_survey(world, 6)
 
 
 def test_a_wrong_code_keeps_what_was_typed(survey: Survey) -> None:
@@ -120,11 +122,11 @@ def test_a_wrong_code_keeps_what_was_typed(survey: Survey) -> None:
 
 
 def test_a_code_of_another_survey_is_told_apart(world: World, survey: Survey) -> None:
-    other_survey = surveys.prepared(world.street, world.clerk)
+    other_survey = surveys.prepare_survey(world.street, world.clerk)
     Survey.objects.filter(pk=other_survey.pk).update(state="open")
     other_survey.thread.public = True
     other_survey.thread.save()
-    code = surveys.codes(survey)[0]
+    code = surveys.list_invitation_codes(survey)[0]
     with pytest.raises(Refusal, match="另一份问卷"):
         answers.record_survey_answer(
             number=other_survey.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
@@ -135,7 +137,7 @@ def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
     Survey.objects.filter(pk=survey.pk).update(closes_on=to_local_date(later()) + timedelta(days=1))
     page = Client().post(
         f"/survey/{survey.thread.number}/answer/",
-        {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": "说得晚了"},
+        {"code": surveys.list_invitation_codes(survey)[0], "age": "2", "q1": "1", "q7": "说得晚了"},
     )
 
     assert page.status_code == 422
@@ -144,17 +146,17 @@ def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
 
 
 def test_the_same_form_pressed_twice_is_one_answer(survey: Survey) -> None:
-    fields = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "key": "pressed-twice"}
+    fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "2", "q1": "1", "key": "pressed-twice"}
     for _press in range(2):
         assert Client().post(f"/survey/{survey.thread.number}/answer/", fields).status_code == 302
 
     assert SurveyAnswer.objects.count() == 1
 
 
-def test_a_stack_is_typed_with_numbers_alone_and_resumes(world: World, survey: Survey) -> None:
+def test_paper_batch_is_typed_with_numbers_alone_and_can_be_resumed(world: World, survey: Survey) -> None:
     client = signed_in("office-1", "office", world.street)
     address = f"/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
-    first_code, second_code, *_rest = surveys.codes(survey)
+    first_code, second_code, *_rest = surveys.list_invitation_codes(survey)
     fields = {"door": "paper", "age": "３", "q1": "1", "q2": "1、3", "q3": "五", "q4": "两顿", "q5": "2 1 3", "q6": "2"}
 
     assert client.post(address, fields | {"code": first_code}).status_code == 302
@@ -171,14 +173,14 @@ def test_an_order_is_picked_place_by_place_on_a_phone(survey: Survey) -> None:
 
     assert "第 1 题选“吃饭”的请作答" in page, "on a screen options have no numbers"
 
-    fields = {"code": surveys.codes(survey)[0], "age": "3", "q5_0": "3", "q5_1": "", "q5_2": "1"}
+    fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "3", "q5_0": "3", "q5_1": "", "q5_2": "1"}
     assert "序号重复" in Client().post(url, {**fields, "q5_1": "3"}).content.decode()
     assert Client().post(url, fields).status_code == 302
     assert SurveyAnswer.objects.get().values == '{"q5":[3,1]}'
 
 
-def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World, survey: Survey) -> None:
-    code = surveys.codes(survey)[0]
+def test_answer_can_be_replaced_by_phone_but_not_on_the_web(world: World, survey: Survey) -> None:
+    code = surveys.list_invitation_codes(survey)[0]
     answer_url = f"/survey/{survey.thread.number}/answer/"
     web_fields = {"code": code, "age": "3", "q1": "1"}
 
@@ -197,10 +199,10 @@ def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World,
 
 @pytest.mark.django_db(transaction=True)
 def test_one_code_at_the_same_moment_counts_once() -> None:
-    world = build()
-    surveys.homes(6)
-    survey = surveys.drawn(world, 6)
-    code = surveys.codes(survey)[0]
+    world = build_world()
+    surveys.create_households(6)
+    survey = surveys.open_street_survey(world, 6)
+    code = surveys.list_invitation_codes(survey)[0]
     outcomes = []
 
     def press() -> None:
@@ -227,7 +229,7 @@ def test_one_code_at_the_same_moment_counts_once() -> None:
 def test_a_form_sent_again_does_not_clear_the_count_of_wrong_codes(survey: Survey) -> None:
     url = f"/survey/{survey.thread.number}/answer/"
     client = Client()
-    accepted_fields = {"code": surveys.codes(survey)[0], "age": "3", "q1": "1", "key": "a" * 32}
+    accepted_fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "3", "q1": "1", "key": "a" * 32}
     wrong_fields = {**accepted_fields, "code": "AAAA-AAAA", "key": "b" * 32}
 
     assert client.post(url, accepted_fields).status_code == 302

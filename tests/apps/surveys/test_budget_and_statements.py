@@ -19,15 +19,21 @@ from mulin.core.people.models import Household
 from mulin.core.publications import priorities
 from mulin.core.questions import Question
 from mulin.core.refusals import Refusal
-from tests.apps.surveys.surveys import LONG, asked_of, codes, homes, prepared
+from tests.apps.surveys.surveys import (
+    LONG,
+    create_households,
+    list_invitation_codes,
+    open_sampled_survey,
+    prepare_survey,
+)
 from tests.browsers import signed_in
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.world import NOON, World, later
 
-BUDGET, AGREE = (replace(one, key=f"q{n}") for n, one in enumerate(LONG, 1))
+BUDGET, AGREE = (replace(question, key=f"q{number}") for number, question in enumerate(LONG, 1))
 
 
-def give(survey: Survey, code: str, *, typed: bool, **fields: object) -> None:
+def submit_answer(survey: Survey, code: str, *, typed: bool, **fields: object) -> None:
     data = {"code": code, "age": "1", "door": "paper", **fields}
     form = AnswerForm(data, survey=survey, questions=list_survey_questions(survey), typed=typed)
 
@@ -43,7 +49,7 @@ def give(survey: Survey, code: str, *, typed: bool, **fields: object) -> None:
     )
 
 
-def publish(survey: Survey, world: World) -> Survey:
+def close_and_publish(survey: Survey, world: World) -> Survey:
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     return lifecycle.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
@@ -68,29 +74,31 @@ def test_statements_lose_the_numbers_they_were_pasted_with() -> None:
     assert form.build_question().options == ("晚上也开", "涨 1 元")
 
 
-def test_a_budget_needs_its_voters_first(world: World) -> None:
+def test_budget_survey_cannot_open_before_the_sample_is_drawn(world: World) -> None:
     with pytest.raises(Refusal, match="请先抽样"):
-        lifecycle.open_survey(number=prepared(world.street, world.clerk, LONG).thread.number, by=world.clerk, now=NOON)
+        lifecycle.open_survey(
+            number=prepare_survey(world.street, world.clerk, LONG).thread.number, by=world.clerk, now=NOON
+        )
 
 
-def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
-    homes(20)
-    survey = asked_of(world.street, world.clerk, 40, questions=LONG)
+def test_phone_and_paper_answers_reach_the_published_result(world: World) -> None:
+    create_households(20)
+    survey = open_sampled_survey(world.street, world.clerk, 40, questions=LONG)
     address = f"/survey/{survey.thread.number}/"
 
     assert all("按票数从多到少确定" in Client().get(address + suffix).text for suffix in ("", "answer/"))
 
-    for turn, code in enumerate(codes(survey)[:40]):
+    for turn, code in enumerate(list_invitation_codes(survey)[:40]):
         if turn < 25:
-            give(survey, code, typed=False, q1=["1"], q2_1="1", q2_2="1")
+            submit_answer(survey, code, typed=False, q1=["1"], q2_1="1", q2_2="1")
         else:
-            give(survey, code, typed=True, q1="23", q2="1 2")
+            submit_answer(survey, code, typed=True, q1="23", q2="1 2")
 
     assert priorities.list_budget_results(survey.thread.number, ANONYMOUS) == []
 
-    survey = publish(survey, world)
+    survey = close_and_publish(survey, world)
     page = Client().get(address).text
-    poster_text = "".join(text_of(Client().get(address + "results.pdf").content).split())
+    poster_text = "".join(extract_pdf_text(Client().get(address + "results.pdf").content).split())
     assert "再多 11 票即可入选。如用结余办理，还差 3 元" in page
     assert "再多11票" in poster_text
 
@@ -100,83 +108,73 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
 
     assert "按年龄" not in page
     assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.build_results_csv_rows(survey)]
-    assert [row.ticks for row in priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0].rows] == [
-        25,
-        15,
-        15,
-    ]
+    budget = priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0]
+    assert [row.ticks for row in budget.rows] == [25, 15, 15]
 
 
 @pytest.mark.parametrize(("rule", "chosen"), [("ticks", ("1", "2")), ("shares", ("1", "3"))])
 def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[str, ...]) -> None:
     question = replace(BUDGET, costs=(400, 400, 300), rule=rule)
-    counted_answers = [results.CountedAnswer("", "", "", {"q1": [1, 2]}, weight=1)] * 18 + [
-        results.CountedAnswer("", "", "", {"q1": [3]}, weight=9)
-    ] * 12
+    light_answer = results.CountedAnswer("", "", "", {"q1": [1, 2]}, weight=1)
+    heavy_answer = results.CountedAnswer("", "", "", {"q1": [3]}, weight=9)
+    counted_answers = [light_answer] * 18 + [heavy_answer] * 12
 
-    assert (
-        budget_results.parse_budget_outcome(
-            question, results.tabulate_question(question, counted_answers, {}, weighted=True)["budget"]
-        ).chosen
-        == chosen
-    )
+    table = results.tabulate_question(question, counted_answers, {}, weighted=True)
+    assert budget_results.parse_budget_outcome(question, table["budget"]).chosen == chosen
     assert "budget" not in results.tabulate_question(question, counted_answers, {}, weighted=False)
 
 
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
     question = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
     counted_answers = [results.CountedAnswer("", "", "", {"q1": ticks}) for ticks in [[1, 2]] * 18 + [[3, 4]] * 12]
-    outcome = budget_results.parse_budget_outcome(
-        question, results.tabulate_question(question, counted_answers, {}, weighted=True)["budget"]
-    )
+    table = results.tabulate_question(question, counted_answers, {}, weighted=True)
+    outcome = budget_results.parse_budget_outcome(question, table["budget"])
 
-    assert [
-        row.name for row in priorities.build_budget_result("", question.options, outcome).rows if "足够办理" in row.why
-    ] == ["丁"]
+    rows = priorities.build_budget_result("", question.options, outcome).rows
+    assert [row.name for row in rows if "足够办理" in row.why] == ["丁"]
 
 
 @pytest.mark.parametrize("rule", ["ticks", "shares"])
-def test_a_few_ticks_count_and_cannot_be_worked_out(rule: str) -> None:
+def test_rare_ticks_cannot_be_derived_from_the_results(rule: str) -> None:
     question: Question = replace(BUDGET, rule=rule)
-    rows = [[1]] * 20 + [[1, 3]] * 14
-    found = [
-        results.tabulate_question(
-            question, [results.CountedAnswer("", "", "", {"q1": row}) for row in rows + more], {}, weighted=True
-        )
-        for more in ([[2]] * 3 + [[1]], [[2]] * 4)
-    ]
+    common_ballots = [[1]] * 20 + [[1, 3]] * 14
 
-    assert found[0] == found[1]
+    tables = []
+    for rare_ballots in ([[2]] * 3 + [[1]], [[2]] * 4):
+        counted_answers = [results.CountedAnswer("", "", "", {"q1": ticks}) for ticks in common_ballots + rare_ballots]
+        tables.append(results.tabulate_question(question, counted_answers, {}, weighted=True))
+
+    assert tables[0] == tables[1]
 
 
-def test_at_a_talk_on_paper(world: World) -> None:
+def test_statements_answered_on_paper_at_a_talk_are_published_without_weights(world: World) -> None:
     population.set_population_figures(
         within="BG/", rows="GH 户 300", starts_on=NOON.date(), source="普查", by=world.clerk, now=NOON
     )
-    survey = prepared(world.gh, world.clerk, [AGREE])
+    survey = prepare_survey(world.gh, world.clerk, [AGREE])
     number = survey.thread.number
     survey = lifecycle.open_survey(number=number, by=world.clerk, now=NOON)
     office = signed_in("office-1", "office", world.street)
     sheets = office.post(f"/desk/survey/{number}/forms/", {"what": "counter", "place": "BG/GH/", "copies": "十二"})
 
-    assert text_of(sheets.content).count("停车该收费") == 12
+    assert extract_pdf_text(sheets.content).count("停车该收费") == 12
 
     incomplete_form = AnswerForm({"q1": "1"}, survey=survey, questions=list_survey_questions(survey), typed=True)
     assert "共 2 条观点，已输入 1 位" in incomplete_form.errors["q1"][0]
 
-    for turn, code in enumerate(codes(survey)):
-        give(survey, code, typed=True, q1="10" if turn else "21")
+    for turn, code in enumerate(list_invitation_codes(survey)):
+        submit_answer(survey, code, typed=True, q1="10" if turn else "21")
 
-    publish(survey, world)
-    poster_text = text_of(Client().get(f"/survey/{number}/results.pdf").content)
+    close_and_publish(survey, world)
+    poster_text = extract_pdf_text(Client().get(f"/survey/{number}/results.pdf").content)
     assert poster_text.index("普遍同意") < poster_text.index("楼道不停车") < poster_text.index("作答人数过少")
     assert "%" not in poster_text, "the one who disagreed is not given away"
     assert "普查" not in poster_text, "nothing was weighted"
 
 
 def test_a_whole_community_is_asked_without_waiting_for_the_night(world: World) -> None:
-    homes(4)
-    survey = prepared(world.gh, world.clerk, LONG)
+    create_households(4)
+    survey = prepare_survey(world.gh, world.clerk, LONG)
     signed_in("office-1", "office", world.street).post(f"/desk/survey/{survey.thread.number}/sample/", {"what": "all"})
     lifecycle.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
 

@@ -26,7 +26,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def office(world: World) -> Client:
-    surveys.homes(4)
+    surveys.create_households(4)
     return signed_in("office-1", "office", world.street)
 
 
@@ -65,23 +65,18 @@ def test_a_new_survey_is_led_from_its_first_question_to_the_fieldwork(office: Cl
 
 
 def test_a_question_is_deleted_only_after_its_page_has_named_it(world: World, office: Client) -> None:
-    url = f"/desk/survey/{surveys.made(world).thread.number}/"
+    url = f"/desk/survey/{surveys.prepare_street_survey(world).thread.number}/"
 
     assert "删除“家里最需要什么" in office.get(f"{url}?do=remove&question=q1").text
     assert office.get(f"{url}?do=remove&question=q99")["Location"] == url
 
     office.post(f"{url}?do=remove&question=q1")
-    assert [one.key for one in survey_queries.list_survey_questions(Survey.objects.get())] == [
-        "q2",
-        "q3",
-        "q4",
-        "q5",
-        "q7",
-    ]
+    questions = survey_queries.list_survey_questions(Survey.objects.get())
+    assert [question.key for question in questions] == ["q2", "q3", "q4", "q5", "q7"]
 
 
 def test_a_worker_is_offered_nothing_that_only_its_leader_may_do(world: World, office: Client) -> None:
-    url = f"/desk/survey/{surveys.drawn(world, 8).thread.number}/"
+    url = f"/desk/survey/{surveys.open_street_survey(world, 8).thread.number}/"
     worker = signed_in("gh-worker", "worker", world.gh)
 
     assert "?do=" not in worker.get(url).text.partition("<main")[2]
@@ -89,7 +84,7 @@ def test_a_worker_is_offered_nothing_that_only_its_leader_may_do(world: World, o
 
 
 def test_a_door_is_marked_with_one_press_and_the_list_keeps_its_filter(world: World, office: Client) -> None:
-    survey = surveys.drawn(world, 8)
+    survey = surveys.open_street_survey(world, 8)
     url = f"/desk/survey/{survey.thread.number}/doors/"
     button_url = re.findall(r'formaction="([^"]+result=away)"', office.get(url).text)[0].replace("&amp;", "&")
 
@@ -109,11 +104,16 @@ def test_a_door_is_marked_with_one_press_and_the_list_keeps_its_filter(world: Wo
 
 
 def test_a_comment_becomes_a_request_only_with_consent(world: World, office: Client) -> None:
-    survey = surveys.drawn(world, 8)
+    survey = surveys.open_street_survey(world, 8)
     number = survey.thread.number
     filled_form = FilledForm("60-74", {"q1": [2]}, {"q7": "想有个食堂"})
     answers.record_survey_answer(
-        number=number, code=surveys.codes(survey)[0], filled=filled_form, door="web", by=ANONYMOUS, now=later(days=2)
+        number=number,
+        code=surveys.list_invitation_codes(survey)[0],
+        filled=filled_form,
+        door="web",
+        by=ANONYMOUS,
+        now=later(days=2),
     )
     url = f"/desk/survey/{number}/words/"
     convert_url = url + re.findall(r'href="(\?do=carry[^"]+)"', office.get(url).text)[0].replace("&amp;", "&")

@@ -28,14 +28,15 @@ def office(world: World) -> Client:
 
 
 def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, office: Client) -> None:
-    survey = surveys.made(world)
+    survey = surveys.prepare_street_survey(world)
     url = f"/desk/survey/{survey.thread.number}/"
     today = to_local_date(timezone.now())
 
     assert "请先修改日期" in office.post(f"{url}do/open/", follow=True).content.decode()
 
     form = office.get(f"{url}change/").context["form"]
-    fields = {name: form[name].value() for name in form.fields} | {"named": "", "open_door": "", "title": " 您要什么"}
+    fields = {name: form[name].value() for name in form.fields}
+    fields |= {"named": "", "open_door": "", "title": " 您要什么"}
     reversed_days = {**fields, "opens_on": today, "closes_on": today - timedelta(days=1)}
     assert "不能早于" in office.post(f"{url}change/", reversed_days).content.decode()
     assert office.post(f"{url}change/", {**fields, "opens_on": today, "closes_on": today}).status_code == 302
@@ -45,8 +46,8 @@ def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, 
     assert (survey.state, survey.title, survey.thread.title) == ("open", "您要什么", "您要什么")
 
 
-def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, office: Client) -> None:
-    survey = surveys.made(world)
+def test_question_moves_up_but_not_before_the_one_it_depends_on(world: World, office: Client) -> None:
+    survey = surveys.prepare_street_survey(world)
     url = f"/desk/survey/{survey.thread.number}/do/earlier/"
 
     assert office.post(url, {"question": "q1"}).status_code == 404
@@ -67,9 +68,9 @@ def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, of
     ]
 
 
-def test_people_get_some_days_more_and_never_fewer(world: World, office: Client) -> None:
-    surveys.homes(2)
-    survey = surveys.drawn(world, 2)
+def test_deadline_can_be_extended_but_not_shortened(world: World, office: Client) -> None:
+    surveys.create_households(2)
+    survey = surveys.open_street_survey(world, 2)
     url = f"/desk/survey/{survey.thread.number}/change/"
     old_deadline = survey.closes_on
 
@@ -82,9 +83,9 @@ def test_people_get_some_days_more_and_never_fewer(world: World, office: Client)
     assert "延长至" in Client().get("/register/").content.decode()
 
 
-def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client) -> None:
-    surveys.homes(2)
-    survey = surveys.drawn(world, 2)
+def test_typos_can_be_corrected_in_an_open_survey(world: World, office: Client) -> None:
+    surveys.create_households(2)
+    survey = surveys.open_street_survey(world, 2)
     url = f"/desk/survey/{survey.thread.number}/change/"
     fields = {"question": "q1", "text0": "家里最须要什么？", "text1": "吃饭", "text2": "看病", "text3": "有人说话"}
 
@@ -95,11 +96,11 @@ def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client
     assert survey_queries.list_survey_questions(survey)[0].label == "家里最须要什么？"
 
 
-def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
-    surveys.homes(4)
-    survey = surveys.drawn(world, 4)
+def test_doors_not_yet_visited_are_listed_first(world: World) -> None:
+    surveys.create_households(4)
+    survey = surveys.open_street_survey(world, 4)
     number = survey.thread.number
-    (first_code, *_more) = surveys.codes(survey)
+    (first_code, *_more) = surveys.list_invitation_codes(survey)
     filled_form = FilledForm("60-74", {"q1": [1]})
     answers.record_survey_answer(
         number=number, code=first_code, filled=filled_form, door="web", by=ANONYMOUS, now=later(days=2)
@@ -117,9 +118,9 @@ def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
     lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
 
 
-def test_who_draws_on_the_day_of_the_announcement_is_told_to_come_back(world: World, office: Client) -> None:
-    surveys.homes(4)
-    url = f"/desk/survey/{surveys.made(world).thread.number}/sample/"
+def test_sample_cannot_be_drawn_on_the_day_of_the_announcement(world: World, office: Client) -> None:
+    surveys.create_households(4)
+    url = f"/desk/survey/{surveys.prepare_street_survey(world).thread.number}/sample/"
 
     assert "先公布" in office.post(url, {"what": "draw"}, follow=True).content.decode()
     assert "已登记的" in office.get(url).content.decode()

@@ -20,23 +20,24 @@ from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World
 
-ASKED = (
+QUESTIONS = (
     Question("q1", "one", "?", options=("甲", "乙", "丙", "丁")),
     Question("q2", "one", "?", options=("近", "远", "说不准"), when="q1", among=(1, 4)),
     Question("q3", "many", "?", options=("菜场", "药店", "公园"), most=3),
 )
 AGES = ("18-34", "35-59", "60-74", "75+")
 PLACES = ("A/", "B/", "C/")
-GROUPS = {"age": lambda one: one.age, "place": lambda one: one.place}
+GROUPS = {"age": lambda answer: answer.age, "place": lambda answer: answer.place}
 
 
-def answered(seed: int) -> list[CountedAnswer]:
+def generate_answers(seed: int) -> list[CountedAnswer]:
     """A few hundred answers of equal weight, some of them rare."""
     rng = random.Random(seed)  # noqa: S311 - repeatable
     counted_answers = []
     for _ in range(rng.randint(40, 260)):
         first_choice = rng.choices((1, 2, 3, 4), (50, 30, 6, 5))[0]
-        values = {"q1": [first_choice], "q3": sorted(rng.sample((1, 2, 3), rng.choices((1, 2, 3), (6, 3, 1))[0]))}
+        tick_count = rng.choices((1, 2, 3), (6, 3, 1))[0]
+        values = {"q1": [first_choice], "q3": sorted(rng.sample((1, 2, 3), tick_count))}
         if first_choice in {1, 4}:
             values["q2"] = [rng.choices((1, 2, 3), (8, 4, 1))[0]]
         age = rng.choices(AGES, (30, 40, 12, 5))[0]
@@ -47,86 +48,100 @@ def answered(seed: int) -> list[CountedAnswer]:
 
 
 class Attack:
-    """All that is said, as equations over the true cells option × age × place × (second question)."""
+    """The published figures as linear equations over the true cells.
 
-    def __init__(self, given: list[CountedAnswer], published: list[dict]) -> None:
+    A cell is (choice in q1, choice in q2 or 0 if not asked, age, place). `position` and `axis` are indexes into it.
+    """
+
+    def __init__(self, counted_answers: list[CountedAnswer], published: list[dict]) -> None:
         self.cells = [
-            (one, two, age, place)
-            for one in (1, 2, 3, 4)
-            for two in ((1, 2, 3) if one in {1, 4} else (0,))
+            (first_choice, second_choice, age, place)
+            for first_choice in (1, 2, 3, 4)
+            for second_choice in ((1, 2, 3) if first_choice in {1, 4} else (0,))
             for age in AGES
             for place in PLACES
         ]
-        self.published = {plain["key"]: plain for plain in published}
+        self.published = {question["key"]: question for question in published}
         self.left: list[list[int]] = []
         self.right: list[int] = []
-        self.truth = [
-            sum((one.values["q1"][0], (one.values.get("q2") or [0])[0], one.age, one.place) == cell for one in given)
-            for cell in self.cells
-        ]
-        self.say(lambda _cell: True, len(given))
-        for key, position in (("q1", 0), ("q2", 1)):
-            self.read(self.published[key], position)
 
-    def say(self, which, count: int) -> None:
-        self.left.append([int(which(cell)) for cell in self.cells])
+        answer_cells = [self.get_cell(answer) for answer in counted_answers]
+        self.truth = [answer_cells.count(cell) for cell in self.cells]
+
+        self.add_equation(lambda _cell: True, len(counted_answers))
+        for key, position in (("q1", 0), ("q2", 1)):
+            self.read_question(self.published[key], position)
+
+    @staticmethod
+    def get_cell(answer: CountedAnswer) -> tuple[int, int, str, str]:
+        second_choices = answer.values.get("q2") or [0]
+        return answer.values["q1"][0], second_choices[0], answer.age, answer.place
+
+    def add_equation(self, includes, count: int) -> None:
+        self.left.append([int(includes(cell)) for cell in self.cells])
         self.right.append(count)
 
-    def read(self, plain: dict, position: int) -> None:
-        if plain["n"] < 0:
+    def read_question(self, question: dict, position: int) -> None:
+        if question["n"] < 0:
             return
-        self.say(lambda cell: cell[position] > 0, plain["n"])
-        for number, row in enumerate(plain["rows"], 1):
+
+        self.add_equation(lambda cell: cell[position] > 0, question["n"])
+        for number, row in enumerate(question["rows"], 1):
             if row["count"] >= 0:
-                self.say(lambda cell, number=number: cell[position] == number, row["count"])
-        for by, table in plain["by"].items():
-            self.read_table(table, 2 if by == "age" else 3, position)
+                self.add_equation(lambda cell, number=number: cell[position] == number, row["count"])
+
+        for grouping, table in question["by"].items():
+            self.read_table(table, 2 if grouping == "age" else 3, position)
 
     def read_table(self, table: dict, axis: int, position: int) -> None:
-        named = {name for name in table["groups"] if name != results.MERGED_GROUP}
-        for place, (group, n) in enumerate(zip(table["groups"], table["n"], strict=True)):
-            inside = {
-                cell
-                for cell in self.cells
-                if cell[position] and (cell[axis] == group if group in named else cell[axis] not in named)
-            }
-            self.say(inside.__contains__, n)
+        named_groups = {name for name in table["groups"] if name != results.MERGED_GROUP}
+        answered_cells = [cell for cell in self.cells if cell[position]]
+
+        for column, (group, group_size) in enumerate(zip(table["groups"], table["n"], strict=True)):
+            if group in named_groups:
+                group_cells = {cell for cell in answered_cells if cell[axis] == group}
+            else:
+                group_cells = {cell for cell in answered_cells if cell[axis] not in named_groups}
+            self.add_equation(group_cells.__contains__, group_size)
+
             for label, line in zip(table["labels"], table["cells"], strict=True):
-                if line[place] >= 0:  # weights are equal: a share of a known number is a count
-                    number = ASKED[position].options.index(label) + 1
-                    chose = {cell for cell in inside if cell[position] == number}
-                    self.say(chose.__contains__, round(line[place] * n / 1000))
+                if line[column] >= 0:  # weights are equal: a share of a known number is a count
+                    number = QUESTIONS[position].options.index(label) + 1
+                    option_cells = {cell for cell in group_cells if cell[position] == number}
+                    self.add_equation(option_cells.__contains__, round(line[column] * group_size / 1000))
 
-    def range_of(self, which) -> tuple[float, float]:
-        goal = np.array([int(which(cell)) for cell in self.cells], dtype=float)
-        ends = [sign * linprog(sign * goal, A_eq=self.left, b_eq=self.right, bounds=(0, None)).fun for sign in (1, -1)]
-        return ends[0], ends[1]
+    def compute_range(self, includes) -> tuple[float, float]:
+        """The smallest and largest sum of these cells that the equations allow."""
+        goal = np.array([int(includes(cell)) for cell in self.cells], dtype=float)
+        least = linprog(goal, A_eq=self.left, b_eq=self.right, bounds=(0, None)).fun
+        most = -linprog(-goal, A_eq=self.left, b_eq=self.right, bounds=(0, None)).fun
+        return least, most
 
-    def small(self) -> Iterator[tuple[object, int]]:
-        """Every cell of the tables in which a few stand, and how many."""
+    def iterate_small_counts(self) -> Iterator[tuple[object, int]]:
+        """Each count of the tables that is too small to show: a test for its cells, and its true value."""
         for position in (0, 1):
-            for number in range(1, len(ASKED[position].options) + 1):
+            for number in range(1, len(QUESTIONS[position].options) + 1):
                 for axis, names in ((0, ("",)), (2, AGES), (3, PLACES)):
                     for name in names:
 
-                        def which(cell, position=position, number=number, axis=axis, name=name) -> bool:
+                        def includes(cell, position=position, number=number, axis=axis, name=name) -> bool:
                             return cell[position] == number and (not axis or cell[axis] == name)
 
-                        count = sum(n for cell, n in zip(self.cells, self.truth, strict=True) if which(cell))
+                        count = sum(size for cell, size in zip(self.cells, self.truth, strict=True) if includes(cell))
                         if 0 < count < MIN_CELL_SIZE:
-                            yield which, count
+                            yield includes, count
 
 
 @pytest.mark.parametrize("seed", range(24))
-def test_no_few_can_be_worked_out_by_subtraction(seed: int) -> None:
-    counted_answers = answered(seed)
-    attack = Attack(counted_answers, results.tabulate_all_questions(ASKED, counted_answers, GROUPS, weighted=True))
+def test_small_counts_cannot_be_derived_by_subtraction(seed: int) -> None:
+    counted_answers = generate_answers(seed)
+    attack = Attack(counted_answers, results.tabulate_all_questions(QUESTIONS, counted_answers, GROUPS, weighted=True))
 
     assert np.array_equal(np.array(attack.left) @ np.array(attack.truth), attack.right), "what is said is true"
 
     checked_count = 0
-    for includes, count in attack.small():
-        least, most = attack.range_of(includes)
+    for includes, count in attack.iterate_small_counts():
+        least, most = attack.compute_range(includes)
         assert least - 1e-6 <= count <= most + 1e-6
         assert most - least >= 1 - 1e-6, f"{count} can be worked out"
         checked_count += 1
@@ -134,14 +149,14 @@ def test_no_few_can_be_worked_out_by_subtraction(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(24))
-def test_of_several_neither_the_few_who_chose_nor_the_few_who_did_not(seed: int) -> None:
-    counted_answers = answered(seed)
-    tabulation = results.tabulate_question(ASKED[2], counted_answers, GROUPS, weighted=True)
+def test_multiple_choice_hides_small_counts_of_both_choosers_and_non_choosers(seed: int) -> None:
+    counted_answers = generate_answers(seed)
+    tabulation = results.tabulate_question(QUESTIONS[2], counted_answers, GROUPS, weighted=True)
     for grouping, table in tabulation["by"].items():
         sizes = table["n"]
         merged_groups = results.merge_small_groups([GROUPS[grouping](answer) for answer in counted_answers])
         for label, line in zip(table["labels"], table["cells"], strict=True):
-            number = ASKED[2].options.index(label) + 1
+            number = QUESTIONS[2].options.index(label) + 1
             counts = [
                 sum(
                     number in answer.values["q3"] and name == group
@@ -174,12 +189,12 @@ def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
         for age, size in sizes.items()
         for index in range(size)
     ]
-    table = results.tabulate_question(ASKED[2], counted_answers, GROUPS, weighted=True)["by"]["age"]
+    table = results.tabulate_question(QUESTIONS[2], counted_answers, GROUPS, weighted=True)["by"]["age"]
 
     assert table["cells"][table["labels"].index("菜场")] == [-1, -1, -1]
 
 
-def test_numbers_say_nobodys_extreme() -> None:
+def test_extreme_numbers_are_hidden_in_bands() -> None:
     question = Question("q1", "number", "?")
     numbers = [2] * 14 + [3] * 16 + [5] * 4 + [6] * 9 + [57]
     counted_answers = [CountedAnswer("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
@@ -190,7 +205,7 @@ def test_numbers_say_nobodys_extreme() -> None:
 
 
 def test_the_file_holds_what_the_page_holds(world: World) -> None:
-    survey: Survey = surveys.finished(world.street, world.clerk, 60)
+    survey: Survey = surveys.publish_answered_survey(world.street, world.clerk, 60)
     client = signed_in("office-1", "office", world.street)
     content = client.get(f"/desk/survey/{survey.thread.number}/answers.csv").content
 
@@ -224,8 +239,8 @@ def test_the_file_holds_what_the_page_holds(world: World) -> None:
     assert "q1 选“吃饭”时作答" in codebook
 
 
-def test_before_it_is_published_and_for_others_there_is_no_file(world: World) -> None:
-    survey = surveys.finished(world.street, world.clerk, 60)
+def test_export_is_only_for_published_surveys_and_those_who_run_them(world: World) -> None:
+    survey = surveys.publish_answered_survey(world.street, world.clerk, 60)
     for name in ("answers.csv", "codebook.md"):
         address = f"/desk/survey/{survey.thread.number}/{name}"
         assert signed_in("gh-worker", "worker", world.gh).get(address).status_code == 404

@@ -23,9 +23,9 @@ from tests.world import World
 
 @pytest.mark.once
 @pytest.mark.parametrize("paper", ["", "large"])
-def test_forms_of_the_drawn_households(world: World, paper: str) -> None:
-    surveys.homes(20)
-    survey = surveys.drawn(world, 24)
+def test_forms_of_the_drawn_households_are_printed_uncached(world: World, paper: str) -> None:
+    surveys.create_households(20)
+    survey = surveys.open_street_survey(world, 24)
     client = signed_in("gh-worker", "worker", world.gh)
     response = client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
 
@@ -38,15 +38,18 @@ def test_forms_of_the_drawn_households(world: World, paper: str) -> None:
 def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
     world: World, paper: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    surveys.homes(3)
-    survey = surveys.drawn(world, 6)
+    surveys.create_households(3)
+    survey = surveys.open_street_survey(world, 6)
     first_invitation = sampling_frame.list_sample_invitations(world.worker, survey)[0]
     Invitation.objects.filter(pk=first_invitation.pk).update(outcome="answered")
     printed_forms: list[Any] = []
     original_sheet = typeset.sheet
-    monkeypatch.setattr(
-        typeset, "sheet", lambda name, pieces: printed_forms.extend(pieces) or original_sheet(name, pieces)
-    )
+
+    def record_sheet(name, pieces):
+        printed_forms.extend(pieces)
+        return original_sheet(name, pieces)
+
+    monkeypatch.setattr(typeset, "sheet", record_sheet)
     client = signed_in("gh-worker", "worker", world.gh)
     client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
     waiting_invitations = sampling_frame.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
@@ -60,8 +63,8 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
 
 
 def test_a_form_for_whoever_comes_to_the_counter_belongs_to_that_counters_community(world: World) -> None:
-    surveys.homes(20)
-    survey = surveys.drawn(world, 24)
+    surveys.create_households(20)
+    survey = surveys.open_street_survey(world, 24)
     client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/survey/{survey.thread.number}/forms/"
 
@@ -75,8 +78,13 @@ def test_the_published_results_for_the_wall_are_bars_one_question_below_the_othe
 ) -> None:
     pieces: list[Any] = []
     original_sheet = typeset.sheet
-    monkeypatch.setattr(typeset, "sheet", lambda name, piece: pieces.append(piece) or original_sheet(name, piece))
-    survey = surveys.finished(world.street, world.clerk, 20)
+
+    def record_sheet(name, piece):
+        pieces.append(piece)
+        return original_sheet(name, piece)
+
+    monkeypatch.setattr(typeset, "sheet", record_sheet)
+    survey = surveys.publish_answered_survey(world.street, world.clerk, 20)
     response = signed_in("gh-worker", "worker", world.gh).get(f"/survey/{survey.thread.number}/results.pdf")
 
     assert response.content.startswith(b"%PDF-")
@@ -90,7 +98,7 @@ def test_the_published_results_for_the_wall_are_bars_one_question_below_the_othe
     assert bars == [(label, bar.value, bar.says) for question in question_results for label, bar in question.bars]
 
 
-def photographed_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
+def photograph_first_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
     """The first page as a phone sees it: 150 dots an inch, a little turned."""
     source = '#set page(width: auto, height: auto, margin: 0pt)\n#image("form.pdf", page: 1)'
     (folder / "main.typ").write_text(source, encoding="utf-8")
@@ -109,12 +117,12 @@ def photographed_page(pdf: bytes, folder: Path, *, turned: float) -> bytes:
 def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(
     world: World, paper: str, turned: float, tmp_path: Path
 ) -> None:
-    surveys.homes(4)
-    survey = surveys.drawn(world, 4)
+    surveys.create_households(4)
+    survey = surveys.open_street_survey(world, 4)
     number = survey.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     pdf = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content
-    photo = photographed_page(pdf, tmp_path, turned=turned)
+    photo = photograph_first_page(pdf, tmp_path, turned=turned)
     first_invitation = sampling_frame.list_sample_invitations(world.worker, survey).first()
 
     assert qr_reading.read_qr_codes(photo) == [

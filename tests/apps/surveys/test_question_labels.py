@@ -16,7 +16,7 @@ from mulin.core.questions import Question, parse_stored_question, require_valid_
 from mulin.core.refusals import Refusal
 
 
-def scale(low: str, high: str) -> Question:
+def build_scale_question(low: str, high: str) -> Question:
     form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
     assert form.is_valid()
 
@@ -27,7 +27,7 @@ def scale(low: str, high: str) -> Question:
 
 @pytest.mark.parametrize("typed", [False, True])
 def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
-    question = scale("太贵了", "很合适")
+    question = build_scale_question("太贵了", "很合适")
     field = str(AnswerForm(survey=Survey(), questions=[question], typed=typed)[question.key].as_field_group())
 
     assert field.index("1 太贵了") < field.index("5 很合适")
@@ -36,20 +36,17 @@ def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
 
 
 def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
-    assert scale("", "").steps == ["1 很不好", "2", "3", "4", "5 很好"]
-    assert "ends" not in scale("", "").to_stored_dict()
+    assert build_scale_question("", "").steps == ["1 很不好", "2", "3", "4", "5 很好"]
+    assert "ends" not in build_scale_question("", "").to_stored_dict()
 
     for low, high in (("太贵了", ""), ("好", "好")):
         with pytest.raises(Refusal, match="请分别填写"):
-            scale(low, high)
+            build_scale_question(low, high)
 
 
 def test_only_the_yearly_questions_are_translated() -> None:
     stored_questions = json.dumps([question.to_stored_dict() for question in yearly.QUESTIONS])
     with translation.override("en"):
-        assert all(
-            text.isascii()
-            for question in list_localized_questions(Survey(questions=stored_questions, yearly=1))
-            for text in question.texts
-        )
+        yearly_questions = list_localized_questions(Survey(questions=stored_questions, yearly=1))
+        assert all(text.isascii() for question in yearly_questions for text in question.texts)
         assert list_localized_questions(Survey(questions=stored_questions)) == list(yearly.QUESTIONS)

@@ -25,18 +25,18 @@ from tests.world import World, later
 
 @pytest.fixture
 @prebuilt
-def done(world: World) -> Survey:
-    return surveys.finished(world.street, world.clerk, 60)
+def published_survey(world: World) -> Survey:
+    return surveys.publish_answered_survey(world.street, world.clerk, 60)
 
 
-def test_what_is_published_is_what_the_register_quotes(done: Survey) -> None:
+def test_what_is_published_is_what_the_register_quotes(published_survey: Survey) -> None:
     quoted = json.loads(Entry.objects.get(verb="survey_published").payload)
-    assert quoted["digest"] == compute_text_sha256(done.results)
-    assert quoted["n"] == done.published_results["n"] == 60
+    assert quoted["digest"] == compute_text_sha256(published_survey.results)
+    assert quoted["n"] == published_survey.published_results["n"] == 60
 
 
-def test_those_who_came_by_themselves_stand_apart_and_have_no_interval(done: Survey) -> None:
-    results = done.published_results
+def test_self_selected_answers_are_reported_separately_without_an_interval(published_survey: Survey) -> None:
+    results = published_survey.published_results
 
     assert (results["n"], results["apart"]) == (60, 12)
     assert not [row for question in results["others"] for row in question["rows"] if "points" in row]
@@ -46,28 +46,28 @@ def test_those_who_came_by_themselves_stand_apart_and_have_no_interval(done: Sur
     assert all(row["low"] <= row["permille"] <= row["high"] for row in first_question["rows"])
 
 
-def test_everybody_reads_the_results_and_nobody_the_words(done: Survey) -> None:
-    page = Client().get(f"/survey/{done.thread.number}/").content.decode()
+def test_results_are_public_but_comments_are_not(published_survey: Survey) -> None:
+    page = Client().get(f"/survey/{published_survey.thread.number}/").content.decode()
     assert "个百分点" in page
     assert "想有个食堂" not in page
 
 
 def test_too_few_answers_are_not_worked_out(world: World) -> None:
-    surveys.homes(10)
-    survey = surveys.drawn(world, 8)
+    surveys.create_households(10)
+    survey = surveys.open_street_survey(world, 8)
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     with pytest.raises(Refusal, match="不足 10 份"):
         lifecycle.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
 
 @pytest.mark.parametrize(
-    ("band", "said"), [("≤5", "5 次及以下"), ("6-10", "6 到 10 次"), ("≥19", "19 次及以上"), ("0", "0 次")]
+    ("band", "expected"), [("≤5", "5 次及以下"), ("6-10", "6 到 10 次"), ("≥19", "19 次及以上"), ("0", "0 次")]
 )
-def test_a_band_of_numbers_reads_as_one_says_it(band: str, said: str) -> None:
-    assert result_queries.format_number_band(band, "次") == said
+def test_number_band_is_formatted_in_everyday_words(band: str, expected: str) -> None:
+    assert result_queries.format_number_band(band, "次") == expected
 
 
-def test_doubt_is_said_in_plain_words() -> None:
+def test_margin_of_error_is_described_in_plain_words() -> None:
     reliable_row = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
     assert result_queries.describe_margin_of_error(reliable_row) == "误差 ±6 个百分点"
     assert (
@@ -78,8 +78,8 @@ def test_doubt_is_said_in_plain_words() -> None:
     assert not result_queries.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
 
 
-def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(done: Survey) -> None:
-    results = done.published_results
+def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(published_survey: Survey) -> None:
+    results = published_survey.published_results
     results["questions"][0]["by"] = {
         "age": {
             "groups": ["18-34", "35-59", "75+"],
@@ -88,19 +88,18 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(don
             "cells": [[-1, 610, 0], [-1, 390, -1], [-1, 0, -1]],
         }
     }
-    done.results = json.dumps(results)
-    cross = result_queries.list_question_results(done)[0].crosses[0]
+    published_survey.results = json.dumps(results)
+    cross = result_queries.list_question_results(published_survey)[0].crosses[0]
 
     assert cross.heads == [("35 到 59 岁", 30)]
     assert cross.rows == [("吃饭", [(61, "35 到 59 岁")]), ("看病", [(39, "35 到 59 岁")])]
     assert cross.less
 
 
-def test_a_few_are_never_shown_in_a_question() -> None:
+def test_small_counts_are_hidden_in_a_question() -> None:
     question = Question("q1", "one", "?", options=("甲", "乙", "丙"))
-    counted_answers = [
-        CountedAnswer("A/", "A", "18-34", {"q1": [1 if n < 40 else 2 if n < 52 else 3]}, 1_000_000) for n in range(55)
-    ]
+    choices = [1] * 40 + [2] * 12 + [3] * 3
+    counted_answers = [CountedAnswer("A/", "A", "18-34", {"q1": [choice]}, 1_000_000) for choice in choices]
     tabulation = survey_results.tabulate_question(question, counted_answers, {}, weighted=True)
 
     assert [row["count"] for row in tabulation["rows"]] == [40, -1, -1]
@@ -117,7 +116,7 @@ def test_base_weights_follow_the_strata() -> None:
     assert unseen == [993_334, 993_334, 980_000, 980_000]
 
 
-def test_where_people_are_counted_an_answer_stands_for_those_she_was_picked_among() -> None:
+def test_person_survey_weights_an_answer_by_the_households_adults() -> None:
     counted_answers = [CountedAnswer("A/", "all", "18-34", {}, adults=adults) for adults in (1, 3)]
     weights, unseen = survey_results.compute_answer_weights(
         counted_answers, survey_results.PopulationTotals({}, {"all": 4})
@@ -128,13 +127,13 @@ def test_where_people_are_counted_an_answer_stands_for_those_she_was_picked_amon
 
 
 @pytest.mark.parametrize(
-    ("counting", "said", "ages"),
+    ("counting", "unit_note", "ages"),
     [("household", "百分比均为户数占比", 0), ("person", "百分比均为人数占比", 4)],
 )
 def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
-    world: World, counting: str, said: str, ages: int
+    world: World, counting: str, unit_note: str, ages: int
 ) -> None:
-    survey = surveys.finished(world.street, world.clerk, 60, counting=counting)
+    survey = surveys.publish_answered_survey(world.street, world.clerk, 60, counting=counting)
 
     assert len({figure.age for figure in list_population_figures(survey) if figure.age}) == ages
     assert {figure.counting for figure in list_population_figures(survey)} == {counting}
@@ -148,23 +147,22 @@ def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
     for figure in list_population_figures(survey):
         population_by_place[figure.place_path] += figure.count
     for place, count in population_by_place.items():
-        assert (
-            abs(weight_by_place[place] / sum(weight_by_place.values()) - count / sum(population_by_place.values()))
-            < 1e-3
-        )
+        weighted_share = weight_by_place[place] / sum(weight_by_place.values())
+        population_share = count / sum(population_by_place.values())
+        assert abs(weighted_share - population_share) < 1e-3
     assert (max(answer.adults for answer in counted_answers) > 1) is (counting == "person")
 
     page = Client().get(f"/survey/{survey.thread.number}/").content.decode()
-    assert said in page
+    assert unit_note in page
     assert f"名单共 {sum(survey.frame_counts.values())} 户" in page
 
 
-def test_a_person_survey_asks_how_many_she_was_picked_among(world: World) -> None:
-    surveys.homes(20)
-    survey = surveys.drawn(world, 24, counting="person")
+def test_person_survey_asks_for_the_number_of_adults(world: World) -> None:
+    surveys.create_households(20)
+    survey = surveys.open_street_survey(world, 24, counting="person")
     Survey.objects.filter(pk=survey.pk).update(closes_on="2099-01-01")
     address = f"/survey/{survey.thread.number}/answer/"
-    code = surveys.codes(survey)[0]
+    code = surveys.list_invitation_codes(survey)[0]
 
     assert "下一个过生日的成员" in Client().get(address).content.decode()
 

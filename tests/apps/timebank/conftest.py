@@ -8,17 +8,17 @@ from mulin.apps.timebank.actions import (
     claims,
 )
 from mulin.apps.timebank.models import Holder
-from tests.apps.timebank.test_earning import confirmed
-from tests.world import World, build, later
+from tests.apps.timebank.test_earning import create_confirmed_help
+from tests.world import World, build_world, later
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
 def card(world: World) -> Holder:
     """李志强 holds two hours."""
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     return Holder.objects.get(person=world.li)

@@ -27,8 +27,8 @@ from mulin.apps.timebank.desk import accounts as desk
 from mulin.apps.timebank.models import Help, Holder, Posting, Skill
 from mulin.core.people.models import Person
 from tests.actions.permission_lines import Step
-from tests.actions.scenarios import Scene, resident, who_may
-from tests.world import _viewer
+from tests.actions.scenarios import Scene, build_resident_viewer, who_may
+from tests.world import _create_viewer
 
 KEEPER = "hours.keep"
 KEEPER_OR_HELPER = "hours.keep or helper"
@@ -58,16 +58,18 @@ def plan_for_tomorrow(s: Scene, helper: Person | None = None, served: Person | N
     return helping.HelpPlan("visit", helper or s.world.li, served or s.world.wang, starts, starts + timedelta(hours=2))
 
 
-def confirmed_help(s: Scene, **people: Person) -> Help:
+def create_confirmed_help(s: Scene, **people: Person) -> Help:
     plan = plan_for_tomorrow(s, **people)
     help_session = helping.schedule_help_session(plan=plan, place_path=s.world.gh.path, by=s.worker, now=s.now)
     s.now = plan.ends
-    helping.record_help_given(row=help_session, began=plan.starts, ended=plan.ends, by=resident(plan.helper), now=s.now)
-    return helping.confirm_help(row=help_session, by=resident(plan.recipient), now=s.now)
+    helping.record_help_given(
+        row=help_session, began=plan.starts, ended=plan.ends, by=build_resident_viewer(plan.helper), now=s.now
+    )
+    return helping.confirm_help(row=help_session, by=build_resident_viewer(plan.recipient), now=s.now)
 
 
-def earn(s: Scene, **people: Person) -> Help:
-    return claims.approve_help(row=confirmed_help(s, **people), by=s.colleague, now=s.now)
+def earn_hours(s: Scene, **people: Person) -> Help:
+    return claims.approve_help(row=create_confirmed_help(s, **people), by=s.colleague, now=s.now)
 
 
 @who_may(
@@ -86,17 +88,15 @@ def earn(s: Scene, **people: Person) -> Help:
         rule_sets.adopt_time_bank_rule_pack: "rules.set anywhere",
     }
 )
-def test_asking_and_helping(s: Scene) -> None:
+def test_who_may_ask_for_and_give_help(s: Scene) -> None:
     name_the_parties(s)
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     li = s.world.li
     path = s.world.gh.path
 
-    do(
-        helping.cancel_help,
-        row=do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False),
-    )
+    help_request = do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False)
+    do(helping.cancel_help, row=help_request)
 
     plan = plan_for_tomorrow(s)
     help_session = do(helping.schedule_help_session, plan=plan, place_path=path)
@@ -129,13 +129,13 @@ def test_asking_and_helping(s: Scene) -> None:
         certificates.issue_hours_certificate: KEEPER_OR_HELPER,
     }
 )
-def test_deciding_on_claims(s: Scene) -> None:
+def test_who_may_decide_on_claims(s: Scene) -> None:
     name_the_parties(s)
     s.party("approver", s.colleague)
     do = partial(s.do, by=s.colleague)
 
-    first_help = do(claims.approve_help, row=confirmed_help(s))
-    second_help = confirmed_help(s)
+    first_help = do(claims.approve_help, row=create_confirmed_help(s))
+    second_help = create_confirmed_help(s)
     do(claims.approve_help_batch, uuids=[second_help.uuid], succeeded=lambda refused: not refused)
     s.wait(days=1)
     do(certificates.issue_hours_certificate, person=s.world.li, year=first_help.ended.year)
@@ -149,18 +149,19 @@ def test_deciding_on_claims(s: Scene) -> None:
         by=s.secretary,
     )
 
-    s.party("right helper", right_helper := s.person("赵义工"))
+    right_helper = s.person("赵义工")
+    s.party("right helper", right_helper)
     do(corrections.correct_help_people, row=first_help, helper=right_helper, recipient=s.world.wang)
 
-    objected_help = objections.object_to_help(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
+    objected_help = objections.object_to_help(row=create_confirmed_help(s), objection="no", by=s.worker, now=s.now)
     objected_help.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
     objected_help.save()
     shorter_times = {"began": objected_help.began, "ended": objected_help.ended - timedelta(minutes=30)}
     do(corrections.correct_help_times, row=objected_help, **shorter_times, allowed=f"{NEITHER_SIDE} or recorder")
 
-    do(claims.reject_help, row=confirmed_help(s), reason="没有去")
+    do(claims.reject_help, row=create_confirmed_help(s), reason="没有去")
 
-    held_help = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
+    held_help = earn_hours(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
     assert held_help.state == Help.State.HELD
     do(claims.review_help_on_hold, row=held_help, accept=True, by=s.secretary)
 
@@ -179,11 +180,11 @@ def test_deciding_on_claims(s: Scene) -> None:
         account_closure.close_time_bank_card: KEEPER,
     }
 )
-def test_a_card(s: Scene) -> None:
+def test_who_may_act_on_a_card(s: Scene) -> None:
     name_the_parties(s)
     do = partial(s.do, by=s.worker)
     li = s.world.li
-    first_help = earn(s)
+    first_help = earn_hours(s)
     card = Holder.objects.get(person=li)
 
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
@@ -193,7 +194,8 @@ def test_a_card(s: Scene) -> None:
     do(transfers.reverse_ledger_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
 
     gift = {"person": li, "kind": "gift", "minutes": 10, "to": s.person("李小强"), "relation": "child"}
-    do(applications.approve_card_application, row=do(applications.create_card_application, **gift), by=s.colleague)
+    gift_application = do(applications.create_card_application, **gift)
+    do(applications.approve_card_application, row=gift_application, by=s.colleague)
     closing_application = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
     do(applications.decline_card_application, row=closing_application, why="还在用", by=s.colleague)
 
@@ -202,10 +204,11 @@ def test_a_card(s: Scene) -> None:
         row=first_help, began=first_help.began, ended=first_help.ended - timedelta(hours=1), by=s.secretary, now=s.now
     )
     claims.reject_help(row=first_help, reason="没有去", by=s.colleague, now=s.now)
-    earn(s)
+    earn_hours(s)
     do(transfers.repay_time_bank_debt, holder=card)
 
-    helping.cancel_help(row=do(redemptions.redeem_hours, holder=card, minutes=30), by=s.worker, now=s.now)
+    redemption = do(redemptions.redeem_hours, holder=card, minutes=30)
+    helping.cancel_help(row=redemption, by=s.worker, now=s.now)
     do(account_closure.close_time_bank_card, row=card)
 
 
@@ -217,21 +220,26 @@ def test_a_card(s: Scene) -> None:
         settlements.post_settlement_to_ledger: "hours.keep at street but not drawer or keeper or other keeper",
     }
 )
-def test_clearing_between_communities(s: Scene) -> None:
-    earn(s, helper=s.person("外村的义工", s.world.yx))
+def test_who_may_settle_between_communities(s: Scene) -> None:
+    earn_hours(s, helper=s.person("外村的义工", s.world.yx))
     s.party("keeper", s.worker)
-    s.do(settlements.discard_settlement, row=s.do(settlements.create_settlement, by=s.clerk), by=s.clerk)
+    draft = s.do(settlements.create_settlement, by=s.clerk)
+    s.do(settlements.discard_settlement, row=draft, by=s.clerk)
 
     settlement = settlements.create_settlement(by=s.party("drawer", s.clerk), now=s.now)
-    other_keeper = s.party("other keeper", _viewer("yx-keeper", "worker", s.world.yx, None))
+    other_keeper = s.party("other keeper", _create_viewer("yx-keeper", "worker", s.world.yx, None))
     settlements.sign_settlement(row=settlement, path=s.world.yx.path, by=other_keeper, now=s.now)
     s.do(settlements.sign_settlement, row=settlement, path=s.world.gh.path, by=s.worker)
-    s.do(settlements.post_settlement_to_ledger, row=settlement, by=_viewer("office-2", "office", s.world.street, None))
+    s.do(
+        settlements.post_settlement_to_ledger,
+        row=settlement,
+        by=_create_viewer("office-2", "office", s.world.street, None),
+    )
 
 
 @who_may({past_help.record_past_help: KEEPER})
-def test_hours_entered_afterwards(s: Scene) -> None:
-    earn(s)
+def test_who_may_record_past_help(s: Scene) -> None:
+    earn_hours(s)
     began = s.wait(days=1)
     past = past_help.PastHelp(
         service="activity", helpers=[s.person("老周")], began=began, ended=s.wait(hours=1), place_path=s.world.gh.path

@@ -30,8 +30,14 @@ from mulin.apps.timebank.queries.rules import find_rules_end_date
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.core.people import actions as people
 from mulin.core.refusals import Refusal
-from tests.apps.timebank.test_card_uses import balance, card  # noqa: F401
-from tests.apps.timebank.test_earning import as_resident, confirmed, findings, third, world  # noqa: F401
+from tests.apps.timebank.test_card_uses import card, get_balance  # noqa: F401
+from tests.apps.timebank.test_earning import (  # noqa: F401
+    as_resident,
+    create_confirmed_help,
+    create_third_worker,
+    list_findings,
+    world,
+)
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -53,7 +59,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
         application = applications.approve_card_application(row=application, by=world.colleague, now=NOW)
 
     wang_account = Holder.objects.get(person=world.wang).account
-    assert [balance(wang_account), balance(ledger_store.POOL)] == [60, 30]
+    assert [get_balance(wang_account), get_balance(ledger_store.POOL)] == [60, 30]
 
     second_application = applications.create_card_application(**arguments, minutes=31, by=as_resident(world.wang))
     with pytest.raises(Refusal, match="仅剩 30 分钟"):
@@ -65,7 +71,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
     page = Client().get("/hours/?year=2026").content.decode()
     assert "1\u00a0小时 30\u00a0分钟" in page
     assert "王桂芳" not in page
-    assert not findings()
+    assert not list_findings()
 
 
 def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world: World, card: Holder) -> None:  # noqa: F811
@@ -79,7 +85,7 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
     application = applications.create_card_application(**arguments, to=world.wang, relation="parent")
     applications.approve_card_application(row=application, by=world.worker, now=NOW)
 
-    assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [80, 40]
+    assert [get_balance(card.account), get_balance(Holder.objects.get(person=world.wang).account)] == [80, 40]
 
     for _ in range(applications.MOST_OPEN):
         applications.create_card_application(**arguments, to=world.wang, relation="parent")
@@ -88,7 +94,7 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
         applications.create_card_application(**arguments, to=world.wang, relation="parent")
 
 
-def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Holder) -> None:  # noqa: F811
+def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  # noqa: F811
     plan = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=1), from_card=True)
     help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
     ended = help_session.planned_until
@@ -98,7 +104,7 @@ def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Ho
     help_session = claims.approve_help(row=help_session, by=world.colleague, now=ended)
     wang_account = Holder.objects.get(person=world.wang).account
 
-    assert [balance(card.account), balance(wang_account), balance(ledger_store.ISSUE)] == [60, 60, -120], (
+    assert [get_balance(card.account), get_balance(wang_account), get_balance(ledger_store.ISSUE)] == [60, 60, -120], (
         "nothing new came into being"
     )
     assert "接受邻居服务" in build_card_statement(card.account).lines[0].what
@@ -106,11 +112,11 @@ def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Ho
     claims.correct_help_times(
         row=help_session, began=help_session.began, ended=ended - timedelta(minutes=30), by=world.worker, now=ended
     )
-    assert [balance(card.account), balance(wang_account)] == [120, 0]
-    assert not findings()
+    assert [get_balance(card.account), get_balance(wang_account)] == [120, 0]
+    assert not list_findings()
 
 
-def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder) -> None:  # noqa: F811
+def test_recipient_with_too_few_hours_is_helped_with_newly_issued_hours(world: World, card: Holder) -> None:  # noqa: F811
     plan = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=3), from_card=True)
     help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
     ended = help_session.planned_until
@@ -120,7 +126,7 @@ def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder
     with pytest.raises(Refusal, match="最多可用 2 小时"):
         claims.approve_help(row=help_session, by=world.colleague, now=ended)
     assert claims.approve_help(row=help_session, by=world.colleague, now=ended, issue_new_hours=True).from_card is False
-    assert balance(card.account) == 120
+    assert get_balance(card.account) == 120
 
 
 def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(world: World, card: Holder) -> None:  # noqa: F811
@@ -138,7 +144,7 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
         applications.approve_card_application(row=application, by=world.worker, now=NOW)
 
     applications.approve_card_application(row=application, by=world.colleague, now=NOW)
-    assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
+    assert [get_balance(card.account), get_balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
     assert Account.objects.get(pk=card.account).status == "closed"
 
     with pytest.raises(Refusal, match="已注销"):
@@ -146,20 +152,19 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
 
     with pytest.raises(Http404):
         applications.create_card_application(**{**arguments, "by": as_resident(world.li)})
-    assert not findings()
+    assert not list_findings()
 
 
 def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
     monkeypatch.setattr(account_closure, "_compute_heir_remaining_minute_limit", lambda heir, now: 50)
 
-    assert account_closure.close_time_bank_card(
+    heir_and_pool_minutes = account_closure.close_time_bank_card(
         row=card, by=world.worker, now=NOW, heir=world.wang, relation="parent"
-    ) == (
-        50,
-        70,
     )
-    assert balance(ledger_store.POOL) == 70
-    assert not findings()
+
+    assert heir_and_pool_minutes == (50, 70)
+    assert get_balance(ledger_store.POOL) == 70
+    assert not list_findings()
 
 
 def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_off(world: World, card: Holder) -> None:  # noqa: F811
@@ -176,7 +181,7 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
 
     assert not any(line.undo for line in build_card_statement(card.account).lines)
-    assert [balance(card.account), build_card_statement(wang_card.account).owed] == [120, 90]
+    assert [get_balance(card.account), build_card_statement(wang_card.account).owed] == [120, 90]
 
     with pytest.raises(Refusal, match="尚欠 1 小时 30 分钟"):
         account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW)
@@ -194,7 +199,7 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
         transfers.reverse_ledger_posting(
             holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW
         )
-    assert not findings()
+    assert not list_findings()
 
 
 def test_communities_settle_what_they_gave_each_other(world: World, card: Holder) -> None:  # noqa: F811
@@ -219,7 +224,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
 
     settlements.sign_settlement(row=settlement, path=world.gh.path, by=world.worker, now=NOW)
     settlements.sign_settlement(row=settlement, path=world.yx.path, by=world.stranger, now=NOW)
-    second_clerk = replace(third(world), grants=world.clerk.grants)
+    second_clerk = replace(create_third_worker(world), grants=world.clerk.grants)
     for _ in range(2):
         settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
     assert not any(community.open for community in community_balances.compute_community_balances())
@@ -228,7 +233,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
     with pytest.raises(Refusal, match="不能作废"):
         settlements.discard_settlement(row=settlement, by=second_clerk, now=NOW)
     assert Clearing.objects.count() == 1
-    assert not findings()
+    assert not list_findings()
 
 
 def test_rules_on_trial_say_when_they_end(world: World) -> None:  # noqa: F811
@@ -263,5 +268,5 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     applications.approve_card_application(
         row=applications.create_card_application(**arguments, minutes=120), by=world.colleague, now=much_later
     )
-    assert [balance(card.account), compute_expired_minutes(card.account, much_later)] == [0, 0]
-    assert not findings()
+    assert [get_balance(card.account), compute_expired_minutes(card.account, much_later)] == [0, 0]
+    assert not list_findings()

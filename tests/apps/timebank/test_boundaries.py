@@ -13,14 +13,14 @@ from mulin.apps.timebank.queries import community_balances, totals
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.people.models import Person
 from mulin.core.records import figures, retention
-from tests.apps.care.town import person, tasks
+from tests.apps.care.town import add_neighbour, list_tasks_of_kind
 from tests.boundary_values import day, moment, refusal_of
 from tests.world import NOON, World
 
 pytestmark = pytest.mark.django_db
 
 
-def plan(world: World, starts: str, minutes: int, helper: Person | None = None, **more: object) -> Help:
+def schedule_help(world: World, starts: str, minutes: int, helper: Person | None = None, **more: object) -> Help:
     helper = helper or world.li
     begins = moment(starts)
     recipient = world.li if helper == world.wang else world.wang
@@ -30,23 +30,23 @@ def plan(world: World, starts: str, minutes: int, helper: Person | None = None, 
     return helping.schedule_help_session(plan=help_plan, place_path=world.gh.path, by=world.worker, now=NOON, **more)
 
 
-def credit(world: World, row: Help, *, early: int = 0, late: int = 0) -> Help:
-    began = row.planned_from - timedelta(minutes=early)
-    ended = row.planned_until + timedelta(minutes=late)
-    helping.record_help_given(row=row, began=began, ended=ended, signed=True, by=world.worker, now=ended)
-    return claims.approve_help(row=row, by=world.clerk, now=ended)
+def credit_help(world: World, help_session: Help, *, early: int = 0, late: int = 0) -> Help:
+    began = help_session.planned_from - timedelta(minutes=early)
+    ended = help_session.planned_until + timedelta(minutes=late)
+    helping.record_help_given(row=help_session, began=began, ended=ended, signed=True, by=world.worker, now=ended)
+    return claims.approve_help(row=help_session, by=world.clerk, now=ended)
 
 
-def due_days(world: World, kind: str, now: str) -> list[str]:
-    return [str(task.due) for task in tasks(world.colleague, kind, moment(now))]
+def list_due_days(world: World, kind: str, now: str) -> list[str]:
+    return [str(task.due) for task in list_tasks_of_kind(world.colleague, kind, moment(now))]
 
 
 def test_help_is_planned_from_now_on_for_at_most_twelve_hours(world: World) -> None:
-    assert "开始时间已过" in refusal_of(plan, world, "2026-03-02 11:59", 60)
-    assert "结束时间不能早于开始时间" in refusal_of(plan, world, "2026-03-02 12:00", 0)
-    assert "最长 12 小时" in refusal_of(plan, world, "2026-03-02 12:00", 721)
-    assert refusal_of(plan, world, "2026-03-02 12:00", 720) == ""
-    assert refusal_of(plan, world, "2026-03-03 00:00", 1) == ""
+    assert "开始时间已过" in refusal_of(schedule_help, world, "2026-03-02 11:59", 60)
+    assert "结束时间不能早于开始时间" in refusal_of(schedule_help, world, "2026-03-02 12:00", 0)
+    assert "最长 12 小时" in refusal_of(schedule_help, world, "2026-03-02 12:00", 721)
+    assert refusal_of(schedule_help, world, "2026-03-02 12:00", 720) == ""
+    assert refusal_of(schedule_help, world, "2026-03-03 00:00", 1) == ""
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_help_is_planned_from_now_on_for_at_most_twelve_hours(world: World) -> N
         ("10:00", "20:01", "服务尚未结束，请在结束后登记。"),
     ],
 )
-def test_real_times_touch_the_plan_and_are_over(began: str, ended: str, refusal: str) -> None:
+def test_recorded_times_must_overlap_the_plan_and_lie_in_the_past(began: str, ended: str, refusal: str) -> None:
     help_session = Help(planned_from=moment("2026-03-03 09:00"), planned_until=moment("2026-03-03 11:00"))
     times = (moment(f"2026-03-03 {clock_time}") for clock_time in (began, ended, "20:00"))
     assert refusal_of(helping.validate_help_times, help_session, *times) == refusal
@@ -78,9 +78,9 @@ def test_help_counts_on_the_day_somebody_left_and_not_after() -> None:
 
 
 def test_a_quarter_of_an_hour_before_and_after_the_plan_counts(world: World) -> None:
-    assert credit(world, plan(world, "2026-03-03 09:00", 60), early=14, late=15).minutes == 89
-    assert credit(world, plan(world, "2026-03-04 09:00", 60), early=16, late=16).minutes == 90
-    assert credit(world, plan(world, "2026-03-05 09:00", 60), late=-20).minutes == 40
+    assert credit_help(world, schedule_help(world, "2026-03-03 09:00", 60), early=14, late=15).minutes == 89
+    assert credit_help(world, schedule_help(world, "2026-03-04 09:00", 60), early=16, late=16).minutes == 90
+    assert credit_help(world, schedule_help(world, "2026-03-05 09:00", 60), late=-20).minutes == 40
 
     card = build_card_statement(Holder.objects.get().account)
     assert [(line.minutes, line.balance) for line in card.lines] == [(40, 219), (90, 179), (89, 89)]
@@ -95,14 +95,14 @@ def test_ten_requests_are_open_at_once_and_each_is_due_in_a_week(world: World) -
 
     assert refused == [False] * 10 + [True]
     assert refusal_of(helping.request_or_offer_help, is_offer=True, now=NOON, **arguments) == ""
-    assert due_days(world, "hours.asked", "2026-03-03 08:00") == ["2026-03-10"] * 10
+    assert list_due_days(world, "hours.asked", "2026-03-03 08:00") == ["2026-03-10"] * 10
 
 
 def test_an_appointment_is_asked_about_and_can_be_objected_to_once_it_is_over(world: World) -> None:
-    help_session = plan(world, "2026-03-03 09:00", 120)
+    help_session = schedule_help(world, "2026-03-03 09:00", 120)
     times = ("2026-03-03 11:00", "2026-03-03 11:01")
 
-    assert [due_days(world, "hours.record", now) for now in times] == [[], ["2026-03-17"]]
+    assert [list_due_days(world, "hours.record", now) for now in times] == [[], ["2026-03-17"]]
     assert [objections.can_object_to_help(help_session, moment(now)) for now in times] == [False, True]
 
 
@@ -126,21 +126,25 @@ def test_a_card_covers_its_balance_less_what_is_promised(world: World, card: Hol
 
 def test_no_more_is_planned_or_paid_than_was_redeemed(world: World, card: Holder) -> None:
     redemption = redemptions.redeem_hours(holder=card, minutes=50, by=world.worker, now=moment("2026-03-05"))
-    assert "只兑换了 50 分钟" in refusal_of(plan, world, "2026-03-06 09:00", 51, world.wang, row=redemption)
-    assert credit(world, plan(world, "2026-03-06 09:00", 50, world.wang, row=redemption), late=10).minutes == 50
+    assert "只兑换了 50 分钟" in refusal_of(schedule_help, world, "2026-03-06 09:00", 51, world.wang, row=redemption)
+    assert (
+        credit_help(world, schedule_help(world, "2026-03-06 09:00", 50, world.wang, row=redemption), late=10).minutes
+        == 50
+    )
 
 
-def test_what_is_held_lapses_after_thirty_days(world: World, card: Holder) -> None:
-    assert credit(world, plan(world, "2026-03-05 09:00", 60, world.wang)).state == "held"
+def test_help_on_hold_lapses_after_thirty_days(world: World, card: Holder) -> None:
+    assert credit_help(world, schedule_help(world, "2026-03-05 09:00", 60, world.wang)).state == "held"
 
-    assert [
+    rejected_counts = [
         claims.reject_expired_help_on_hold(now=moment(now)) for now in ("2026-04-04 10:00", "2026-04-04 10:01")
-    ] == [0, 1]
+    ]
+    assert rejected_counts == [0, 1]
 
 
 def test_help_belongs_to_the_year_in_which_it_began(world: World) -> None:
     for starts, minutes in (("2026-06-01 09:00", 10), ("2026-12-31 23:40", 20), ("2027-01-01 00:00", 40)):
-        credit(world, plan(world, starts, minutes))
+        credit_help(world, schedule_help(world, starts, minutes))
 
     proofs = [
         certificates.issue_hours_certificate(
@@ -162,15 +166,15 @@ def test_the_pool_is_summed_from_new_year_to_new_year(world: World, card: Holder
             holder=card, minutes=minutes, key=f"gift-{minutes}", by=world.worker, now=moment(now)
         )
 
-    assert (totals.compute_public_pool_yearly_totals(2027), totals.get_public_pool_balance()) == (
-        totals.PoolYear(6, 0, 0, None),
-        15,
-    )
+    assert totals.compute_public_pool_yearly_totals(2027) == totals.PoolYear(6, 0, 0, None)
+    assert totals.get_public_pool_balance() == 15
 
 
 def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) -> None:
     for number in range(10):
-        credit(world, plan(world, f"2026-03-{10 + number} 09:00", 65, person(world, f"邻居{number}")))
+        credit_help(
+            world, schedule_help(world, f"2026-03-{10 + number} 09:00", 65, add_neighbour(world, f"邻居{number}"))
+        )
 
     hours = [
         figures.find_quotable_figure("hours").ask("BG/GH/", day("2026-03-10"), day(last_day))
@@ -185,9 +189,9 @@ def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) 
 
 
 def test_only_help_across_a_border_is_owed_between_communities(world: World, card: Holder) -> None:
-    visitor = person(world, "周守书", community="YX")
+    visitor = add_neighbour(world, "周守书", community="YX")
     for starts, minutes in (("2026-03-05 09:00", 30), ("2026-03-06 09:00", 45)):
-        credit(world, plan(world, starts, minutes, visitor))
+        credit_help(world, schedule_help(world, starts, minutes, visitor))
 
     balances = {
         community.path: (community.gave, community.got, community.open)
@@ -198,8 +202,8 @@ def test_only_help_across_a_border_is_owed_between_communities(world: World, car
 
 
 def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_before(world: World) -> None:
-    def choose(first: str, last: str = "2026-06-30") -> str:
-        days = {"starts_on": day(first), "ends_on": day(last)}
+    def choose(first_day: str, last_day: str = "2026-06-30") -> str:
+        days = {"starts_on": day(first_day), "ends_on": day(last_day)}
         return refusal_of(
             rule_sets.adopt_time_bank_rule_pack, pack="nanjing", by=world.clerk, now=moment("2026-03-02 07:00"), **days
         )
@@ -215,12 +219,13 @@ def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_b
     assert list(map(str, ends)) == ["2026-03-02", "2026-06-29", "2026-06-30"]
 
 
-def test_the_words_of_a_request_go_184_days_after_it_was_decided(world: World) -> None:
+def test_request_text_is_deleted_184_days_after_the_decision(world: World) -> None:
     fields = {"state": "refused", "service": "visit", "asked_at": NOON, "decided_at": moment("2026-03-02 12:00")}
     Help.objects.create(served=world.wang, words="陪我说说话", **fields)
     category = retention.find_retention_category("timebank.words")
 
-    assert [
+    deleted_counts = [
         retention.delete_expired_batch(category, now=moment(now)) for now in ("2026-09-02 12:00", "2026-09-02 12:01")
-    ] == [0, 1]
+    ]
+    assert deleted_counts == [0, 1]
     assert Help.objects.get().words == ""

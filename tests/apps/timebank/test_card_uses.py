@@ -27,7 +27,13 @@ from mulin.core.publications.news import NewsPeriod
 from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain
 from mulin.core.refusals import Refusal
-from tests.apps.timebank.test_earning import as_resident, confirmed, findings, third, world  # noqa: F401
+from tests.apps.timebank.test_earning import (  # noqa: F401
+    as_resident,
+    create_confirmed_help,
+    create_third_worker,
+    list_findings,
+    world,
+)
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
@@ -37,11 +43,11 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def card(world: World) -> Holder:  # noqa: F811
     """Li holds two hours."""
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     return Holder.objects.select_related("person").get(person=world.li)
 
 
-def balance(number: int) -> int:
+def get_balance(number: int) -> int:
     return Account.objects.get(pk=number).posted
 
 
@@ -54,7 +60,7 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
 
     transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
 
-    assert [balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
+    assert [get_balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
         "redeemed hours stay until she is helped"
     )
 
@@ -65,7 +71,7 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
         transfers.donate_minutes_to_public_pool(
             holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief"
         )
-    assert not findings()
+    assert not list_findings()
 
 
 def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, card: Holder) -> None:  # noqa: F811
@@ -76,16 +82,16 @@ def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, c
     accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
     account_closure.close_time_bank_card(row=card, by=world.worker, now=later(days=4))
 
-    assert (balance(card.account), balance(ledger_store.POOL)) == (0, 120)
+    assert (get_balance(card.account), get_balance(ledger_store.POOL)) == (0, 120)
 
     with pytest.raises(Refusal, match="已注销"):
-        claims.approve_help(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
+        claims.approve_help(row=create_confirmed_help(world, 1, 200), by=world.colleague, now=later(days=20))
 
     with pytest.raises(Http404):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.stranger, now=later(days=4))
 
 
-def test_nobody_opens_a_card_for_who_has_died(world: World) -> None:  # noqa: F811
+def test_no_card_is_opened_for_a_deceased_resident(world: World) -> None:  # noqa: F811
     Person.objects.filter(pk=world.wang.pk).update(left_on=NOON.date())
     desk = signed_in("gh-worker", "worker", world.gh)
     address = reverse("timebank:account", args=[world.wang.uuid])
@@ -115,7 +121,7 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
     assert world.li.name not in page
 
     help_session = Help.objects.get()
-    claims.approve_help(row=confirmed(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
+    claims.approve_help(row=create_confirmed_help(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
     assert (
         "真实有效。开具后又有时长入账" in Client().get("/hours/proof/", {"number": certificate.number}).content.decode()
     )
@@ -142,7 +148,7 @@ def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatc
     )
 
 
-def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, card: Holder) -> None:  # noqa: F811
+def test_erasing_a_holder_keeps_the_ledger_intact_and_anonymous(world: World, card: Holder) -> None:  # noqa: F811
     certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
     store = next(candidate for candidate in personal_data.list_personal_data_stores() if candidate.name == "timebank")
 
@@ -154,11 +160,11 @@ def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, ca
     assert not Holder.objects.exists()
     assert not Proof.objects.exists()
     assert Help.objects.get().helper is None
-    assert balance(card.account) == 120
-    assert not findings()
+    assert get_balance(card.account) == 120
+    assert not list_findings()
 
 
-def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: World, card: Holder) -> None:  # noqa: F811
+def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world: World, card: Holder) -> None:  # noqa: F811
     anchoring.anchor_latest_ledger_hash()
     assert Chain.objects.get(name="hours").seq == Posting.objects.count()
     checksum = record_daily_checksum(NOON.date(), now=later(days=3))
@@ -171,11 +177,8 @@ def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: 
     )
     assert last_posting.hash[:16] in Client().get(f"/hours/?row={last_posting.number}").content.decode()
 
-    assert last_posting.hash[:16] in "".join(
-        text
-        for piece in news.build_timebank_stories(NewsPeriod(world.street.path, NOON, later(days=9)))
-        for text in piece.text
-    )
+    stories = news.build_timebank_stories(NewsPeriod(world.street.path, NOON, later(days=9)))
+    assert last_posting.hash[:16] in "".join(text for story in stories for text in story.text)
 
     update_sql = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"
     with pytest.raises(DatabaseError), transaction.atomic():
@@ -185,15 +188,15 @@ def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: 
 
     appendonly.remove_append_only_triggers()
     connection.cursor().execute(update_sql)
-    assert "内容被改动过" in "".join(findings())
+    assert "内容被改动过" in "".join(list_findings())
 
     appendonly.install_append_only_triggers()
     assert not appendonly.list_missing_triggers()
 
 
-def test_what_was_held_and_forgotten_does_not_count(world: World, card: Holder) -> None:  # noqa: F811
+def test_expired_help_on_hold_is_not_credited(world: World, card: Holder) -> None:  # noqa: F811
     world.li, world.wang = world.wang, world.li
-    help_session = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+    help_session = claims.approve_help(row=create_confirmed_help(world, 1, 60), by=world.colleague, now=later(days=4))
 
     assert claims.reject_expired_help_on_hold(now=later(days=20)) == 0
     assert claims.reject_expired_help_on_hold(now=later(days=35)) == 1
@@ -203,10 +206,10 @@ def test_what_was_held_and_forgotten_does_not_count(world: World, card: Holder) 
         "refused",
         0,
     )
-    assert not findings()
+    assert not list_findings()
 
 
-def test_whom_the_worker_means(world: World, card: Holder) -> None:  # noqa: F811
+def test_person_is_resolved_by_card_number_name_or_door(world: World, card: Holder) -> None:  # noqa: F811
     assert resolve_person_or_card(str(card.account), world.worker) == world.li
     assert (
         resolve_person_or_card("李志强", world.worker)
@@ -234,7 +237,7 @@ def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # n
     assert [step for step in checks._verify_each_day_has_rules() if not isinstance(step, int)] == []
 
 
-def test_a_team_has_a_sum_and_nobody_in_it_a_figure(world: World, card: Holder) -> None:  # noqa: F811
+def test_team_has_a_total_but_no_figures_for_its_members(world: World, card: Holder) -> None:  # noqa: F811
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     for person in (world.li, world.wang):
         groups.add_group_member(group=team, person=person, by=world.clerk, now=NOON)

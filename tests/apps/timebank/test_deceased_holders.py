@@ -15,8 +15,14 @@ from mulin.apps.timebank.models import Account, Application, Help, Holder, Posti
 from mulin.core.access.models import Login
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import by_card
-from tests.apps.timebank.test_earning import confirmed, findings, planned, third, world  # noqa: F401
+from tests.apps.care.town import sign_in_by_card
+from tests.apps.timebank.test_earning import (  # noqa: F401
+    create_confirmed_help,
+    create_planned_help,
+    create_third_worker,
+    list_findings,
+    world,
+)
 from tests.browsers import signed_in
 from tests.world import World, later
 
@@ -30,12 +36,12 @@ class Town:
     def __init__(self, world: World, clock: list[datetime]) -> None:  # noqa: F811
         self.world = world
         self.clock = clock
-        claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+        claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
         self.card = Holder.objects.select_related("person").get(person=world.li)
-        self.phone = by_card(world.li)
-        self.late = confirmed(world, 1, 60)  # given before he died, not approved yet
-        self.ahead = planned(world, 1, 24 * 8)
-        self.slip = planned(world, 1, 24 * 6)
+        self.phone = sign_in_by_card(world.li)
+        self.late = create_confirmed_help(world, 1, 60)  # given before he died, not approved yet
+        self.ahead = create_planned_help(world, 1, 24 * 8)
+        self.slip = create_planned_help(world, 1, 24 * 6)
         clock[0] = later(days=7)  # the desk hears of it two days later
         response = self.desk.post(
             reverse("people:left", args=[world.li.uuid]), {"on": f"{DIED:%Y-%m-%d}", "based_on": ""}
@@ -66,25 +72,27 @@ def town(world: World, monkeypatch: pytest.MonkeyPatch) -> Town:  # noqa: F811
     return Town(world, clock)
 
 
-def _said(client: Client, address: str, data: dict[str, object]) -> str:
+def _post_refused_form(client: Client, address: str, data: dict[str, object]) -> str:
     response = client.post(address, {"key": "k", "hours": 1, "minutes": 0, **data})
     assert response.status_code == 422
     return response.content.decode()
 
 
-def test_nobody_uses_it_any_more(town: Town) -> None:
+def test_deceased_holders_card_cannot_be_used(town: Town) -> None:
     posting_count = Posting.objects.count()
     wang = town.world.wang
     for action in ("donate", "redeem", "gift", "grant"):
         extra_fields = {"to": wang.name, "relation": "spouse"} if action == "gift" else {}
         address = reverse("timebank:use_desk", args=[town.world.li.uuid, action])
-        assert "卡不能继续使用" in _said(town.desk, address, extra_fields), action
+        assert "卡不能继续使用" in _post_refused_form(town.desk, address, extra_fields), action
         extra_fields = {"to": str(town.card.account), "relation": "spouse"} if action == "gift" else {}
-        assert "卡不能继续使用" in _said(town.phone, reverse("timebank:use", args=[action]), extra_fields), action
+        assert "卡不能继续使用" in _post_refused_form(
+            town.phone, reverse("timebank:use", args=[action]), extra_fields
+        ), action
 
     request_fields = {"side": "ask", "service": "visit"}
 
-    assert "已不在此居住" in _said(town.phone, reverse("timebank:mine"), request_fields)
+    assert "已不在此居住" in _post_refused_form(town.phone, reverse("timebank:mine"), request_fields)
 
     page = town.desk.get(reverse("timebank:account", args=[town.world.li.uuid])).content.decode()
     assert "代持卡人办理" not in page
@@ -92,7 +100,7 @@ def test_nobody_uses_it_any_more(town: Town) -> None:
     assert (Posting.objects.count(), Application.objects.count(), town.balance()) == (posting_count, 0, 120)
 
 
-def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
+def test_deceased_holder_cannot_receive_hours_or_be_scheduled(town: Town) -> None:
     world = town.world  # noqa: F811
     with pytest.raises(Refusal, match="对方已不在此居住"):
         applications.create_card_application(
@@ -113,9 +121,8 @@ def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
     assert planned_from
 
     times = {"day": f"{planned_from:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
-    assert "已不在此居住，此后的服务不能登记" in _said(
-        town.desk, reverse("timebank:help", args=[town.slip.uuid]), times
-    )
+    url = reverse("timebank:help", args=[town.slip.uuid])
+    assert "已不在此居住，此后的服务不能登记" in _post_refused_form(town.desk, url, times)
 
     states = [Help.objects.get(pk=help_session.pk).state for help_session in (town.late, town.slip, town.ahead)]
     assert states == ["confirmed", "planned", "dropped"], "what was still ahead is dropped"
@@ -138,7 +145,7 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     assert "还有 1 次服务待确认或审核" in early_response.content.decode()
     assert town.balance() == 120
 
-    claims.approve_help(row=town.late, by=third(world), now=DIED)
+    claims.approve_help(row=town.late, by=create_third_worker(world), now=DIED)
     assert town.balance() == 180
     assert colleague.post(application_url, {"do": "agree"}).status_code == 302
 
@@ -149,11 +156,13 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     page = town.desk.get(reverse("timebank:account", args=[world.li.uuid]))
     assert "已注销" in page.content.decode()
     assert "恢复使用" not in page.content.decode()
-    assert "卡不能继续使用" in _said(town.desk, reverse("timebank:account", args=[world.li.uuid]), {"do": "thaw"})
-    assert not findings()
+    assert "卡不能继续使用" in _post_refused_form(
+        town.desk, reverse("timebank:account", args=[world.li.uuid]), {"do": "thaw"}
+    )
+    assert not list_findings()
 
 
-def test_what_is_read_of_it_can_still_be_read(town: Town) -> None:
+def test_deceased_holders_card_can_still_be_viewed_and_printed(town: Town) -> None:
     li = town.world.li
 
     for name in ("account", "account_pdf", "card_pdf"):
@@ -168,7 +177,7 @@ def test_what_is_read_of_it_can_still_be_read(town: Town) -> None:
     assert search_response.url == reverse("timebank:account", args=[li.uuid])  # type: ignore[attr-defined]
 
 
-def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
+def test_heir_who_has_left_gets_nothing(town: Town) -> None:
     Person.objects.filter(pk=town.world.wang.pk).update(left_on=DIED.date())
     town.world.wang.refresh_from_db()
     with pytest.raises(Refusal, match="对方已不在此居住"):
@@ -182,6 +191,6 @@ def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
             now=DIED,
         )
 
-    claims.approve_help(row=town.late, by=third(town.world), now=DIED)
+    claims.approve_help(row=town.late, by=create_third_worker(town.world), now=DIED)
 
     assert account_closure.close_time_bank_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)

@@ -12,7 +12,7 @@ from mulin.apps.timebank.models import Account, Clearing, Help, Holder
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Membership
-from tests.apps.timebank.test_earning import confirmed, planned
+from tests.apps.timebank.test_earning import create_confirmed_help, create_planned_help
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button
 from tests.world import World, later
@@ -25,18 +25,19 @@ def _days_later(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(timezone, "now", lambda: later(days=3))
 
 
-def next_step(client: Client, address: str) -> str:
+def read_next_step(client: Client, address: str) -> str:
     button = read_filled_button(client.get(address).text)
     return button[0] if button else ""
 
 
 def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(world: World) -> None:
-    address = reverse("timebank:help", args=[planned(world).uuid])
-    worker, colleague = (signed_in(name, "worker", world.gh) for name in ("gh-worker", "gh-colleague"))
+    address = reverse("timebank:help", args=[create_planned_help(world).uuid])
+    worker = signed_in("gh-worker", "worker", world.gh)
+    colleague = signed_in("gh-colleague", "worker", world.gh)
     times = worker.get(address, {"do": "next"}).context["form"].initial
 
     assert worker.post(address, {"do": "given", "signed": "yes", **times}).status_code == 302
-    assert (next_step(worker, address), next_step(colleague, address)) == ("", "审核通过")
+    assert (read_next_step(worker, address), read_next_step(colleague, address)) == ("", "审核通过")
     assert worker.get(address, {"do": "next"}).url == address
     assert 'name="do" value="approve"' in colleague.get(address, {"do": "next"}).text
 
@@ -45,7 +46,7 @@ def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(wor
 
 
 def test_the_list_follows_its_search(world: World) -> None:
-    confirmed(world)
+    create_confirmed_help(world)
     worker = signed_in("gh-worker", "worker", world.gh)
     assert [len(worker.get("/desk/hours/", {"q": name}).context["page"]) for name in ("王桂芳", "孙")] == [1, 0]
 
@@ -89,10 +90,10 @@ def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(worl
     city = signed_in("gh-worker", "worker", world.gh)
     village = signed_in("yx-worker", "worker", world.yx)
 
-    assert (next_step(city, address), next_step(office, address)) == ("核对签字", "")
+    assert (read_next_step(city, address), read_next_step(office, address)) == ("核对签字", "")
     assert city.post(address, {"do": "sign", "path": "BG/YX/"}).status_code == 422
     assert city.post(address, {"do": "discard"}).status_code == 404
 
     city.post(address, {"do": "sign", "path": "BG/GH/"})
     village.post(reverse("timebank:clearings"), {"do": "sign", "row": settlement.uuid, "path": "BG/YX/"})
-    assert (next_step(city, address), next_step(office, address)) == ("", "结清")
+    assert (read_next_step(city, address), read_next_step(office, address)) == ("", "结清")

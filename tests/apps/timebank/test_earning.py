@@ -21,9 +21,9 @@ from mulin.core import events
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import helps, needs, paired
+from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need
 from tests.browsers import signed_in
-from tests.world import NOON, World, _viewer, build, later
+from tests.world import NOON, World, _create_viewer, build_world, later
 
 pytestmark = pytest.mark.django_db
 State = Help.State
@@ -31,25 +31,25 @@ State = Help.State
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
 def as_resident(person: Person) -> Viewer:
     return Viewer(ref=f"login:{uuid.uuid4()}", name=person.name, person=str(person.uuid))
 
 
-def third(world: World) -> Viewer:
-    return _viewer("gh-third", "worker", world.gh, None)
+def create_third_worker(world: World) -> Viewer:
+    return _create_viewer("gh-third", "worker", world.gh, None)
 
 
-def planned(world: World, hours: int = 2, start: int = 24) -> Help:
+def create_planned_help(world: World, hours: int = 2, start: int = 24) -> Help:
     plan = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
     return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
-def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
+def create_confirmed_help(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
     """Given as it was planned, or so many minutes `early`."""
-    help_session = planned(world, hours, start)
+    help_session = create_planned_help(world, hours, start)
 
     assert help_session.planned_from
 
@@ -59,13 +59,13 @@ def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> 
     return helping.confirm_help(row=help_session, by=as_resident(world.wang), now=ended)
 
 
-def findings() -> list[str]:
+def list_findings() -> list[str]:
     steps = [*checks._verify_ledger(), *checks._verify_each_day_has_rules(), *checks._verify_credited_help()]
     return [step.what for step in steps if not isinstance(step, int)]
 
 
 def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> None:
-    help_session = confirmed(world)
+    help_session = create_confirmed_help(world)
 
     assert help_session.state == State.CONFIRMED
 
@@ -78,17 +78,17 @@ def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> No
 
     approved_again = claims.approve_help(row=help_session, by=world.worker, now=later(hours=31))
     assert (approved_again.approver, Account.objects.get(pk=ledger_store.ISSUE).posted) == (help_session.approver, -120)
-    assert not findings()
+    assert not list_findings()
 
 
-def test_a_pile_is_approved_at_once_and_each_is_judged_for_itself(world: World) -> None:
-    valid_help = confirmed(world)
-    overlapping_help = confirmed(world, 1, 26, early=30)
-    full_day_help = confirmed(world, 8, 48)
-    unrecorded_help = planned(world, 1, 90)
-    own_help = planned(world, 1, 72)
+def test_batch_approval_judges_each_help_separately(world: World) -> None:
+    valid_help = create_confirmed_help(world)
+    overlapping_help = create_confirmed_help(world, 1, 26, early=30)
+    full_day_help = create_confirmed_help(world, 8, 48)
+    unrecorded_help = create_planned_help(world, 1, 90)
+    own_help = create_planned_help(world, 1, 72)
     approval_time = later(days=4)
-    over_limit_help = confirmed(world, 1, 57)
+    over_limit_help = create_confirmed_help(world, 1, 57)
     batch = [
         help_session.uuid
         for help_session in (valid_help, overlapping_help, full_day_help, over_limit_help, unrecorded_help, own_help)
@@ -122,11 +122,11 @@ def test_a_pile_is_approved_at_once_and_each_is_judged_for_itself(world: World) 
         "confirmed",
     ]
     assert len(claims.approve_help_batch(uuids=batch, by=world.colleague, now=approval_time)) == 3
-    assert not findings()
+    assert not list_findings()
 
 
 def test_nobody_who_had_a_part_approves(world: World) -> None:
-    help_session = planned(world)
+    help_session = create_planned_help(world)
     helping.record_help_given(
         row=help_session,
         began=help_session.planned_from,
@@ -147,7 +147,9 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
             claims.approve_help(row=help_session, by=outsider, now=later(days=3))
 
     assert not Holder.objects.exists()
-    assert claims.approve_help(row=help_session, by=third(world), now=later(days=3)).state == State.CREDITED
+    assert (
+        claims.approve_help(row=help_session, by=create_third_worker(world), now=later(days=3)).state == State.CREDITED
+    )
 
 
 def test_help_that_is_over_cannot_be_booked(world: World) -> None:
@@ -160,12 +162,12 @@ def test_help_that_is_over_cannot_be_booked(world: World) -> None:
         )
 
 
-def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
-    help_session = planned(world)
+def test_helper_cannot_be_scheduled_twice_at_the_same_time(world: World) -> None:
+    help_session = create_planned_help(world)
     with pytest.raises(Refusal, match="李志强在 3月3日 12:00 至 14:00 已有服务安排"):
-        planned(world, 1, 25)
+        create_planned_help(world, 1, 25)
 
-    planned(world, 1, 26)
+    create_planned_help(world, 1, 26)
 
     assert help_session.planned_from
     assert help_session.planned_until
@@ -190,32 +192,32 @@ def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
 
 
 def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -> None:
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     visits.plan_visit(pair=pair, starts_at=later(hours=24), minutes=60, service="company", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="已有服务安排"):
-        planned(world)
+        create_planned_help(world)
 
-    planned(world, 1, 30)
+    create_planned_help(world, 1, 30)
     with pytest.raises(Refusal, match="已有服务安排"):
         visits.plan_visit(
             pair=pair, starts_at=later(hours=30), minutes=30, service="company", by=world.worker, now=NOON
         )
 
 
-def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_day_without_rules_is_reported_when_help_is_scheduled(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     day = later(days=2).date()
     rule_sets.adopt_time_bank_rule_pack(
         pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON
     )
-    planned(world, start=24 * 5)
+    create_planned_help(world, start=24 * 5)
     with pytest.raises(Refusal, match="3月8日尚无适用的时长规则"):
-        planned(world, start=24 * 6)
+        create_planned_help(world, start=24 * 6)
 
-    needs(world.wang, world.worker)
-    helps(world.li, world.worker)
-    (pair,) = paired(world)
+    record_need(world.wang, world.worker)
+    enlist_as_helper(world.li, world.worker)
+    (pair,) = pair_everybody(world)
     monkeypatch.setattr(timezone, "now", lambda: NOON)
     fields = {"minutes": 30, "service": "company"}
     address = f"/desk/care/pairs/{pair.uuid}/"
@@ -226,16 +228,16 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
         assert ("3月8日尚无适用的时长规则" in page) == warned
 
 
-def test_what_she_asked_for_is_what_is_arranged(world: World) -> None:
+def test_scheduling_takes_over_the_matching_open_request(world: World) -> None:
     help_request = helping.request_or_offer_help(
         person=world.wang, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
-    assert planned(world) == help_request
-    assert planned(world, start=30) != help_request
+    assert create_planned_help(world) == help_request
+    assert create_planned_help(world, start=30) != help_request
 
 
-def test_times_that_cannot_be_are_refused_when_they_are_typed(world: World) -> None:
-    help_session = planned(world)
+def test_impossible_times_are_refused_when_recorded_or_corrected(world: World) -> None:
+    help_session = create_planned_help(world)
     now = later(days=4)
     planned_from = help_session.planned_from
     planned_until = help_session.planned_until
@@ -275,13 +277,13 @@ def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: 
     with pytest.raises(Refusal, match="其他同事"):
         claims.approve_help(row=help_session, by=world.worker, now=later(days=1))
 
-    help_session = claims.approve_help(row=help_session, by=third(world), now=later(days=1))
+    help_session = claims.approve_help(row=help_session, by=create_third_worker(world), now=later(days=1))
 
     assert help_session.minutes == 75, "an hour was planned, a quarter more is grace"
 
 
 def test_a_slip_entered_twice_counts_once(world: World) -> None:
-    help_session = planned(world)
+    help_session = create_planned_help(world)
     began = help_session.planned_from
     ended = help_session.planned_until
     for viewer in (world.worker, world.colleague, world.worker):
@@ -300,25 +302,25 @@ def test_a_slip_entered_twice_counts_once(world: World) -> None:
     assert build_card_statement(Holder.objects.get().account).balance == 120
 
 
-def test_the_ledger_says_in_words_why_not(world: World) -> None:
-    claims.approve_help(row=confirmed(world, 8), by=world.colleague, now=later(days=2))
+def test_ledger_refusals_state_their_reason(world: World) -> None:
+    claims.approve_help(row=create_confirmed_help(world, 8), by=world.colleague, now=later(days=2))
     with pytest.raises(Refusal, match="每天最多计 8 小时，当天已计 8 小时"):
-        claims.approve_help(row=confirmed(world, 1, 33), by=world.colleague, now=later(days=2))
+        claims.approve_help(row=create_confirmed_help(world, 1, 33), by=world.colleague, now=later(days=2))
 
-    overlapping_help = confirmed(world, 2, 51, early=30)
-    claims.approve_help(row=confirmed(world, 2, 49), by=world.colleague, now=later(days=3))
+    overlapping_help = create_confirmed_help(world, 2, 51, early=30)
+    claims.approve_help(row=create_confirmed_help(world, 2, 49), by=world.colleague, now=later(days=3))
     with pytest.raises(Refusal, match="同一时段"):
         claims.approve_help(row=overlapping_help, by=world.colleague, now=later(days=3))
 
     with pytest.raises(Refusal, match="已超过 31 天"):
-        claims.approve_help(row=confirmed(world, 1, 80), by=world.colleague, now=later(days=60))
-    assert not findings()
+        claims.approve_help(row=create_confirmed_help(world, 1, 80), by=world.colleague, now=later(days=60))
+    assert not list_findings()
 
 
-def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+def test_mutual_help_is_held_for_review(world: World) -> None:
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     world.li, world.wang = world.wang, world.li
-    help_session = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
+    help_session = claims.approve_help(row=create_confirmed_help(world, 1, 60), by=world.colleague, now=later(days=4))
     account = Holder.objects.get(person=world.li).account
 
     assert (help_session.state, help_session.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
@@ -327,13 +329,15 @@ def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
         with pytest.raises(Refusal, match="其他同事"):
             claims.review_help_on_hold(row=help_session, accept=True, by=involved, now=later(days=5))
 
-    help_session = claims.review_help_on_hold(row=help_session, accept=True, by=third(world), now=later(days=5))
+    help_session = claims.review_help_on_hold(
+        row=help_session, accept=True, by=create_third_worker(world), now=later(days=5)
+    )
     assert (help_session.state, build_card_statement(account).balance) == (State.CREDITED, 60)
-    assert not findings()
+    assert not list_findings()
 
 
-def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
-    help_session = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+def test_corrected_help_is_reversed_in_full_and_credited_again(world: World) -> None:
+    help_session = claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     account = Holder.objects.get().account
     began = help_session.began + timedelta(hours=1)
     help_session = claims.correct_help_times(
@@ -345,10 +349,10 @@ def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
     helping.confirm_help(row=help_session, by=as_resident(world.wang), now=later(days=3))
     claims.approve_help(row=help_session, by=world.colleague, now=later(days=3))
     assert [line.minutes for line in build_card_statement(account).lines] == [60, -120, 120]
-    assert not findings()
+    assert not list_findings()
 
 
-def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
+def test_street_adopts_its_own_figures_and_names_the_deciding_meeting(world: World) -> None:
     day = later(days=10).date()
     own_figures = {"day_cap": 60, "expiry_days": 2 * 365}
     with pytest.raises(Refusal, match="依据的会议"):
@@ -367,10 +371,10 @@ def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None
     assert "1500 小时" in summary.note  # what was not typed is Nanjing's
 
     with pytest.raises(Refusal, match="每天最多计 1 小时"):
-        claims.approve_help(row=confirmed(world, start=24 * 11), by=world.colleague, now=later(days=12))
+        claims.approve_help(row=create_confirmed_help(world, start=24 * 11), by=world.colleague, now=later(days=12))
 
 
-def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: World) -> None:
+def test_rule_packs_leave_no_gap_and_apply_from_their_start_day(world: World) -> None:
     day = later(days=10).date()
     rule_sets.adopt_time_bank_rule_pack(
         pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
@@ -390,22 +394,26 @@ def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: Wo
             pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON
         )
 
-    long_help = confirmed(world, 3, 24 * 11)
+    long_help = create_confirmed_help(world, 3, 24 * 11)
 
-    assert claims.approve_help(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
+    assert (
+        claims.approve_help(
+            row=create_confirmed_help(world, 2, 24 * 12), by=world.colleague, now=later(days=15)
+        ).minutes
+        == 120
+    )
 
     with pytest.raises(Refusal, match="每天最多计 2 小时"):
         claims.approve_help(row=long_help, by=world.colleague, now=later(days=15))
 
 
-def test_a_pile_says_what_went_to_review(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_batch_approval_reports_how_many_went_to_review(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(timezone, "now", lambda: later(days=4))
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     world.li, world.wang = world.wang, world.li
-    batch = [str(confirmed(world, 1, start).uuid) for start in (60, 70)]
-    page = (
-        signed_in("gh-colleague", "worker", world.gh).post("/desk/hours/", {"row": batch}, follow=True).content.decode()
-    )
+    batch = [str(create_confirmed_help(world, 1, start).uuid) for start in (60, 70)]
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    page = colleague.post("/desk/hours/", {"row": batch}, follow=True).content.decode()
 
     assert "2 条须由其他同事复核" in page
     assert "审核通过并入账" not in page

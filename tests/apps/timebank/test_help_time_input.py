@@ -13,7 +13,7 @@ from mulin.apps.timebank.forms.helps import HelpTimesForm
     ("starts", "ends", "hours"),
     [("20:00", "06:00", 10), ("20:00", "00:00", 4), ("9:00", "11:00", 2), ("10:00", "09:00", -1), ("9:00", "9:00", 0)],
 )
-def test_a_night_ends_on_the_next_morning_and_a_slip_stays_one(starts: str, ends: str, hours: int) -> None:
+def test_overnight_help_ends_next_morning_but_mistyped_times_do_not(starts: str, ends: str, hours: int) -> None:
     form = HelpTimesForm({"day": "2026-12-31", "starts": starts, "ends": ends})
     assert form.is_valid()
 

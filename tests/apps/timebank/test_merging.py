@@ -12,83 +12,83 @@ from mulin.core.groups import actions as groups
 from mulin.core.people.actions import merge_people, unmerge_people
 from mulin.core.people.models import Merge, Person
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import person
-from tests.apps.timebank.test_earning import confirmed, findings, world  # noqa: F401
-from tests.core.people.test_merging import everything
+from tests.apps.care.town import add_neighbour
+from tests.apps.timebank.test_earning import create_confirmed_help, list_findings, world  # noqa: F401
+from tests.core.people.test_merging import dump_tables
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
 LEDGER = {"timebank.Account", "timebank.Posting", "timebank.Head"}
 
 
-def earned(world: World, start: int = 24) -> int:  # noqa: F811
-    claims.approve_help(row=confirmed(world, start=start), by=world.colleague, now=later(days=3))
+def earn_hours(world: World, start: int = 24) -> int:  # noqa: F811
+    claims.approve_help(row=create_confirmed_help(world, start=start), by=world.colleague, now=later(days=3))
     return Holder.objects.get(person=world.li).account
 
 
-def balance(account: int) -> int:
+def get_balance(account: int) -> int:
     return Account.objects.get(pk=account).posted
 
 
-def merge(world: World, keep: Person, other: Person) -> None:  # noqa: F811
+def merge_records(world: World, keep: Person, other: Person) -> None:  # noqa: F811
     merge_people(keep=keep, other=other, by=world.worker, now=later(days=4))
 
 
-def apart(world: World) -> None:  # noqa: F811
+def undo_merge(world: World) -> None:  # noqa: F811
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(days=6))
 
 
-def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
-    first_account = earned(world)
-    duplicate = person(world, "李大爷")
+def test_merging_moves_the_hours_and_undoing_returns_them(world: World) -> None:  # noqa: F811
+    first_account = earn_hours(world)
+    duplicate = add_neighbour(world, "李大爷")
     li = world.li
     world.li = duplicate
-    second_account = earned(world, start=30)
-    rows_before = {name: rows for name, rows in everything().items() if name not in LEDGER}
-    merge(world, li, duplicate)
+    second_account = earn_hours(world, start=30)
+    rows_before = {name: rows for name, rows in dump_tables().items() if name not in LEDGER}
+    merge_records(world, li, duplicate)
 
-    assert [balance(first_account), balance(second_account)] == [240, 0]
+    assert [get_balance(first_account), get_balance(second_account)] == [240, 0]
     assert "另一张卡" in build_card_statement(first_account).lines[0].what
-    assert not findings()
+    assert not list_findings()
 
-    apart(world)
-    assert [balance(first_account), balance(second_account)] == [120, 120]
-    assert {name: rows for name, rows in everything().items() if name not in LEDGER} == rows_before
+    undo_merge(world)
+    assert [get_balance(first_account), get_balance(second_account)] == [120, 120]
+    assert {name: rows for name, rows in dump_tables().items() if name not in LEDGER} == rows_before
 
-    merge(world, li, duplicate)
+    merge_records(world, li, duplicate)
     transfers.donate_minutes_to_public_pool(
         holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d"
     )
-    apart(world)
-    assert [balance(first_account), balance(second_account)] == [0, 40]
-    assert not findings()
+    undo_merge(world)
+    assert [get_balance(first_account), get_balance(second_account)] == [0, 40]
+    assert not list_findings()
 
 
-def test_a_card_of_the_second_record_alone_goes_over(world: World) -> None:  # noqa: F811
-    account = earned(world)
-    duplicate = person(world, "李大爷")
+def test_card_moves_to_the_kept_record_if_only_the_other_has_one(world: World) -> None:  # noqa: F811
+    account = earn_hours(world)
+    duplicate = add_neighbour(world, "李大爷")
     posting_count = Posting.objects.count()
-    merge(world, duplicate, world.li)
+    merge_records(world, duplicate, world.li)
 
     assert Holder.objects.get(person=duplicate).account == account
     assert Posting.objects.count() == posting_count
 
-    apart(world)
+    undo_merge(world)
     assert Holder.objects.get(person=world.li).account == account
 
 
-def test_whoever_helped_the_other_is_another(world: World) -> None:  # noqa: F811
-    earned(world)
+def test_records_with_help_between_them_cannot_be_merged(world: World) -> None:  # noqa: F811
+    earn_hours(world)
     with pytest.raises(Refusal, match="两份档案之间有服务记录"):
-        merge(world, world.li, world.wang)
+        merge_records(world, world.li, world.wang)
 
 
 def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:  # noqa: F811
-    earned(world)
+    earn_hours(world)
     li = world.li
-    world.li = person(world, "李大爷")
-    earned(world, start=30)
-    merge(world, li, world.li)
+    world.li = add_neighbour(world, "李大爷")
+    earn_hours(world, start=30)
+    merge_records(world, li, world.li)
     proof = certificates.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
 
     assert (proof.times, proof.minutes) == (2, 240)
@@ -97,10 +97,10 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
 def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> None:  # noqa: F811
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
-    earned(world)
+    earn_hours(world)
     li = world.li
-    world.li = person(world, "李大爷")
-    earned(world, start=30)
-    merge(world, li, world.li)
+    world.li = add_neighbour(world, "李大爷")
+    earn_hours(world, start=30)
+    merge_records(world, li, world.li)
 
     assert totals.compute_team_totals(2026, [team]) == [(team, 1, totals.HoursTotal(2, 240, 1))]

@@ -9,29 +9,28 @@ from mulin.apps.timebank.actions import claims
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.people.models import Purpose
 from mulin.core.publications.news import NewsPeriod
-from tests.apps.timebank.test_earning import confirmed
-from tests.world import NOON, build, later
+from tests.apps.timebank.test_earning import create_confirmed_help
+from tests.world import NOON, build_world, later
 
 
-def told(street: str) -> str:
-    return "".join(
-        text for piece in news.build_timebank_stories(NewsPeriod(street, NOON, later(days=9))) for text in piece.text
-    )
+def read_news_text(street: str) -> str:
+    stories = news.build_timebank_stories(NewsPeriod(street, NOON, later(days=9)))
+    return "".join(text for story in stories for text in story.text)
 
 
 @pytest.mark.django_db
 def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
-    world = build()
+    world = build_world()
 
-    assert told(world.street.path) == ""
+    assert read_news_text(world.street.path) == ""
 
-    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
-    assert "共2小时" in told(world.street.path) or "新增2小时" in told(world.street.path)
-    assert "李志强" not in told(world.street.path)
+    claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
+    assert "共2小时" in read_news_text(world.street.path) or "新增2小时" in read_news_text(world.street.path)
+    assert "李志强" not in read_news_text(world.street.path)
 
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
-    assert "感谢李志强，" in told(world.street.path)
-    assert "王桂芳" not in told(world.street.path)
+    assert "感谢李志强，" in read_news_text(world.street.path)
+    assert "王桂芳" not in read_news_text(world.street.path)
 
     withdraw_consent(person=world.li, purpose=Purpose.NEWS, by=world.worker, now=later(hours=32))
-    assert "李志强" not in told(world.street.path)
+    assert "李志强" not in read_news_text(world.street.path)

@@ -22,8 +22,14 @@ from mulin.apps.timebank.models import Help, Holder
 from mulin.apps.timebank.queries.person_lookup import find_person_id_by_card
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import by_card, news, person, seen_by, tasks
-from tests.apps.timebank.test_earning import findings
+from tests.apps.care.town import (
+    add_neighbour,
+    build_card_viewer,
+    list_tasks_of_kind,
+    read_pending_news,
+    sign_in_by_card,
+)
+from tests.apps.timebank.test_earning import list_findings
 from tests.browsers import signed_in
 from tests.world import World, later
 
@@ -33,81 +39,85 @@ OVER = later(days=4, hours=1)
 
 
 @pytest.fixture
-def booked(world: World, card: Holder) -> Help:
+def booked_help(world: World, card: Holder) -> Help:
     """李志强 redeems an hour, and 钱师傅 is to cut his hair."""
     application = applications.create_card_application(
-        person=world.li, kind="redeem", minutes=60, service="hair", by=seen_by(world.li), now=NOW
+        person=world.li, kind="redeem", minutes=60, service="hair", by=build_card_viewer(world.li), now=NOW
     )
     applications.approve_card_application(row=application, by=world.worker, now=NOW)
-    plan = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
+    plan = HelpPlan("hair", add_neighbour(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
     return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
 
 
-def give(world: World, row: Help) -> Help:
+def record_signed_help(world: World, help_session: Help) -> Help:
     return helping.record_help_given(
-        row=row, began=row.planned_from, ended=OVER, signed=True, by=world.worker, now=OVER
+        row=help_session, began=help_session.planned_from, ended=OVER, signed=True, by=world.worker, now=OVER
     )
 
 
-def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booked: Help) -> None:
-    assert "钱师傅将于" in news(world.li)
+def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booked_help: Help) -> None:
+    assert "钱师傅将于" in read_pending_news(world.li)
     assert accounts.get_account_balance(card.account) == 120
 
     with pytest.raises(Refusal, match="最多可用 1 小时"):
         redemptions.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
 
-    claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
+    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=OVER)
     assert [accounts.get_account_balance(holder.account) for holder in Holder.objects.all()] == [60, 60]
-    assert not findings()
+    assert not list_findings()
 
 
 @pytest.mark.parametrize("dies", [False, True])
-def test_when_nobody_gives_it_the_hours_stay(world: World, card: Holder, booked: Help, *, dies: bool) -> None:
+def test_hours_stay_on_the_card_when_the_help_falls_through(
+    world: World, card: Holder, booked_help: Help, *, dies: bool
+) -> None:
     if dies:
-        record_departure(person=booked.helper, by=world.worker, now=NOW)
+        record_departure(person=booked_help.helper, by=world.worker, now=NOW)
     else:
-        helping.cancel_help(row=booked, by=seen_by(booked.helper), now=NOW)
+        helping.cancel_help(row=booked_help, by=build_card_viewer(booked_help.helper), now=NOW)
 
-    assert "会另行安排" in news(world.li)
-    assert tasks(world.worker, "hours.asked")
+    assert "会另行安排" in read_pending_news(world.li)
+    assert list_tasks_of_kind(world.worker, "hours.asked")
 
-    helping.cancel_help(row=booked, by=world.worker, now=NOW)
-    assert "未能安排" in news(world.li)
+    helping.cancel_help(row=booked_help, by=world.worker, now=NOW)
+    assert "未能安排" in read_pending_news(world.li)
     assert redemptions.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
 
 
 @pytest.mark.parametrize("counts", [False, True])
-def test_an_objection_after_payment_gives_her_hours_back(
-    world: World, card: Holder, booked: Help, *, counts: bool
+def test_objection_after_payment_returns_the_hours(
+    world: World, card: Holder, booked_help: Help, *, counts: bool
 ) -> None:
-    claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
-    objections.object_to_help(row=booked, objection="no", by=seen_by(world.li), now=OVER)
+    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=OVER)
+    objections.object_to_help(row=booked_help, objection="no", by=build_card_viewer(world.li), now=OVER)
     for involved in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="其他同事"):
-            objections.answer_help_objection(row=booked, counts=True, why="没有错", by=involved, now=OVER)
+            objections.answer_help_objection(row=booked_help, counts=True, why="没有错", by=involved, now=OVER)
 
-    objections.answer_help_objection(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
+    objections.answer_help_objection(row=booked_help, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
 
     assert accounts.get_account_balance(card.account) == 120
-    assert all("两边都问过了" in news(party) for party in (world.li, booked.helper))
-    assert tasks(world.colleague, "hours.approve" if counts else "hours.asked")
-    assert not findings()
+    assert all("两边都问过了" in read_pending_news(party) for party in (world.li, booked_help.helper))
+    assert list_tasks_of_kind(world.colleague, "hours.approve" if counts else "hours.asked")
+    assert not list_findings()
 
 
-def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: Holder, booked: Help) -> None:
-    url = reverse("timebank:own_help", args=[give(world, booked).uuid])
-    by_card(world.li).post(url, {"do": "object", "objection": "other", "words": "只待了半个钟头"})
-    helper_page = by_card(booked.helper).get(url).content.decode()
+def test_objection_blocks_approval_until_the_times_are_corrected(world: World, card: Holder, booked_help: Help) -> None:
+    url = reverse("timebank:own_help", args=[record_signed_help(world, booked_help).uuid])
+    sign_in_by_card(world.li).post(url, {"do": "object", "objection": "other", "words": "只待了半个钟头"})
+    helper_page = sign_in_by_card(booked_help.helper).get(url).content.decode()
 
     assert "服务情况与记录不符" in helper_page
     assert "半个钟头" not in helper_page
 
     with pytest.raises(Refusal, match="已提出异议"):
-        claims.approve_help(row=booked, by=world.colleague, now=OVER)
+        claims.approve_help(row=booked_help, by=world.colleague, now=OVER)
 
-    corrections.correct_help_times(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
-    helping.confirm_help(row=booked, by=seen_by(world.li), now=OVER)
-    claims.approve_help(row=booked, by=world.colleague, now=OVER)
+    corrections.correct_help_times(
+        row=booked_help, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER
+    )
+    helping.confirm_help(row=booked_help, by=build_card_viewer(world.li), now=OVER)
+    claims.approve_help(row=booked_help, by=world.colleague, now=OVER)
     assert accounts.get_account_balance(card.account) == 90
 
 
@@ -127,30 +137,32 @@ def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, car
     assert "已挂失" in response.content.decode()
 
 
-def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(world: World, booked: Help) -> None:
-    record_departure(person=booked.helper, by=world.worker, now=NOW)
+def test_helper_wrongly_entered_as_dead_is_told_that_the_appointment_is_cancelled(
+    world: World, booked_help: Help
+) -> None:
+    record_departure(person=booked_help.helper, by=world.worker, now=NOW)
     other_plan = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
     helping.schedule_help_session(
-        plan=other_plan, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
+        plan=other_plan, row=Help.objects.get(pk=booked_help.pk), place_path=world.gh.path, by=world.worker, now=NOW
     )
     messages: list[str] = []
-    undo_departure(person=booked.helper, by=world.worker, now=NOW, report=messages.append)
+    undo_departure(person=booked_help.helper, by=world.worker, now=NOW, report=messages.append)
 
-    assert "“理发”已取消" in news(booked.helper)
+    assert "“理发”已取消" in read_pending_news(booked_help.helper)
     assert messages == ["本人原定提供的“理发”服务未恢复：已另作安排或时间已过。"]
 
 
-def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, booked: Help) -> None:
-    appointment_query = Help.objects.filter(pk=booked.pk).values(
+def test_undoing_a_departure_restores_an_appointment_that_nobody_took_over(world: World, booked_help: Help) -> None:
+    appointment_query = Help.objects.filter(pk=booked_help.pk).values(
         "state", "helper", "planned_at", "planned_from", "planned_until"
     )
     original_appointment = appointment_query.get()
-    record_departure(person=booked.helper, by=world.worker, now=NOW)
-    undo_departure(person=booked.helper, by=world.worker, now=NOW)
+    record_departure(person=booked_help.helper, by=world.worker, now=NOW)
+    undo_departure(person=booked_help.helper, by=world.worker, now=NOW)
 
     assert appointment_query.get() == original_appointment
-    assert "已取消" not in news(booked.helper)
-    assert "会另行安排" not in news(world.li)
+    assert "已取消" not in read_pending_news(booked_help.helper)
+    assert "会另行安排" not in read_pending_news(world.li)
 
 
 def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder) -> None:
@@ -160,35 +172,36 @@ def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder)
     )
     plan = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
 
-    assert (
-        helping.schedule_help_session(plan=plan, row=offer, place_path=world.gh.path, by=world.worker, now=NOW)
-        == redemption
+    help_session = helping.schedule_help_session(
+        plan=plan, row=offer, place_path=world.gh.path, by=world.worker, now=NOW
     )
-    assert not tasks(world.worker, "hours.asked")
+
+    assert help_session == redemption
+    assert not list_tasks_of_kind(world.worker, "hours.asked")
 
 
-def test_changing_the_time_starts_from_the_agreed_one_and_leaves_the_people(world: World, booked: Help) -> None:
+def test_changing_the_time_starts_from_the_agreed_one_and_leaves_the_people(world: World, booked_help: Help) -> None:
     desk = signed_in("gh-worker", "worker", world.gh)
-    form = desk.get(reverse("timebank:plan"), {"for": booked.uuid}).context["form"]
+    form = desk.get(reverse("timebank:plan"), {"for": booked_help.uuid}).context["form"]
 
     assert form.initial["day"] == OVER.date()
     assert [name for name, field in form.fields.items() if field.disabled] == ["helper", "served"]
 
 
-def test_the_question_who_is_meant_lets_a_retyped_name_through(world: World, booked: Help) -> None:
+def test_namesake_question_does_not_block_a_retyped_name(world: World, booked_help: Help) -> None:
     desk = signed_in("office-1", "office", world.street)
-    url = reverse("timebank:help", args=[give(world, booked).uuid])
+    url = reverse("timebank:help", args=[record_signed_help(world, booked_help).uuid])
     fields = {"do": "people", "served": "李志强"}
     for _namesake in range(2):
-        person(world, "孙师傅")
+        add_neighbour(world, "孙师傅")
 
     assert "required" not in str(desk.post(url, fields | {"helper": "孙师傅"}).context["form"]["helper_is"])
 
     desk.post(url, fields | {"helper": "王桂芳"})
-    assert Help.objects.get(pk=booked.pk).helper == world.wang
+    assert Help.objects.get(pk=booked_help.pk).helper == world.wang
 
 
-def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holder) -> None:
+def test_card_is_not_closed_after_a_mistaken_death(world: World, card: Holder) -> None:
     record_departure(person=world.li, by=world.worker, now=NOW)
     closing = applications.create_card_application(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
     undo_departure(person=world.li, by=world.worker, now=NOW)
@@ -197,8 +210,8 @@ def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holde
     assert accounts.get_account_balance(card.account) == 120
 
 
-def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder, booked: Help) -> None:
-    as_holder = {"by": seen_by(world.li), "now": NOW}
+def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder, booked_help: Help) -> None:
+    as_holder = {"by": build_card_viewer(world.li), "now": NOW}
     gift = applications.create_card_application(
         person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **as_holder
     )
@@ -211,7 +224,7 @@ def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder,
     for _twice in range(2):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=60, key="the-rest", **as_holder)
 
-    claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
+    claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=OVER)
 
     assert accounts.get_account_balance(card.account) == 0
-    assert not findings()
+    assert not list_findings()

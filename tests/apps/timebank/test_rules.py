@@ -57,23 +57,20 @@ def test_sums_add_up_round_down_to_hours_and_show_from_ten_helpers() -> None:
 
 def test_no_group_of_fewer_than_ten_is_found_by_subtraction() -> None:
     def shown(**helpers: int) -> str:
-        return "".join(
-            sorted(filter_publishable_totals({name: HoursTotal(1, 60, count) for name, count in helpers.items()}))
-        )
+        totals_by_group = {name: HoursTotal(1, 60, count) for name, count in helpers.items()}
+        return "".join(sorted(filter_publishable_totals(totals_by_group)))
 
     assert [shown(a=10, b=11), shown(a=10, b=11, c=1), shown(a=12, b=11, c=9)] == ["ab", "b", "a"]
     assert [shown(a=10, b=5, c=5), shown(a=10, b=5, c=4)] == ["a", ""]
 
 
-def test_what_is_open_between_communities_and_who_owes_whom() -> None:
+def test_open_balances_are_turned_into_debts_between_communities() -> None:
     assert CommunityBalance("BG/GH/", "", gave=300, got=120, settled=50).open == 130
     assert compute_debts_from_balances({"a": 100, "b": 21, "c": -70, "d": -51}) == [
         ("c", "a", 70),
         ("d", "a", 30),
         ("d", "b", 21),
     ]
-    assert [
-        compute_debts_from_balances({"a": 1, "b": -1}),
-        compute_debts_from_balances({"a": 0}),
-        compute_debts_from_balances({}),
-    ] == [[("b", "a", 1)], [], []]
+    assert compute_debts_from_balances({"a": 1, "b": -1}) == [("b", "a", 1)]
+    assert compute_debts_from_balances({"a": 0}) == []
+    assert compute_debts_from_balances({}) == []

@@ -11,21 +11,23 @@ from mulin.apps.timebank.actions import accounts, claims, helping, settlements, 
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, Posting
 from mulin.core.refusals import Refusal
-from tests.apps.care.town import seen_by, tasks
-from tests.apps.timebank.test_earning import findings, planned, third
+from tests.apps.care.town import build_card_viewer, list_tasks_of_kind
+from tests.apps.timebank.test_earning import create_planned_help, create_third_worker, list_findings
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
 NOW = later(days=3)
 
 
-def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world: World) -> None:
+def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World) -> None:
     plan = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
     help_session = helping.schedule_help_session(
-        plan=plan, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON
+        plan=plan, row=create_planned_help(world), place_path=world.gh.path, by=world.colleague, now=NOON
     )
-    helping.record_help_given(row=help_session, began=plan.starts, ended=plan.ends, by=seen_by(world.li), now=NOW)
-    helping.confirm_help(row=help_session, by=seen_by(world.wang), now=NOW)
+    helping.record_help_given(
+        row=help_session, began=plan.starts, ended=plan.ends, by=build_card_viewer(world.li), now=NOW
+    )
+    helping.confirm_help(row=help_session, by=build_card_viewer(world.wang), now=NOW)
 
     for arranger in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="安排"):
@@ -53,13 +55,15 @@ def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> Non
 def test_each_community_signs_its_own_line(world: World) -> None:
     Help.objects.update(home_path=world.yx.path)
     settlement = settlements.create_settlement(by=world.clerk, now=NOW)
-    second_clerk = replace(third(world), grants=world.clerk.grants)
+    second_clerk = replace(create_third_worker(world), grants=world.clerk.grants)
     all_grants = world.worker.grants + world.stranger.grants + world.clerk.grants
     signer = replace(world.worker, grants=all_grants)
     drawer = replace(world.clerk, grants=all_grants)
     settlements.sign_settlement(row=settlement, path=world.gh.path, by=signer, now=NOW)
 
-    assert [len(tasks(viewer, "hours.clearing")) for viewer in (world.worker, world.stranger, second_clerk)] == [
+    assert [
+        len(list_tasks_of_kind(viewer, "hours.clearing")) for viewer in (world.worker, world.stranger, second_clerk)
+    ] == [
         0,
         1,
         1,
@@ -78,4 +82,4 @@ def test_each_community_signs_its_own_line(world: World) -> None:
         with pytest.raises(Refusal, match="其他同事"):
             settlements.post_settlement_to_ledger(row=settlement, by=viewer, now=NOW)
     assert settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW).agreed_at
-    assert not findings()
+    assert not list_findings()

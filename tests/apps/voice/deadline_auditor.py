@@ -132,9 +132,8 @@ class Days:
 
         if matter.phase == "promised":
             nearest_day = min(promise.day for promise in self.open(number))
-            assert matter.due_at.astimezone(ZONE) == datetime.combine(
-                nearest_day + timedelta(days=1), datetime.min.time(), ZONE
-            )
+            deadline = datetime.combine(nearest_day + timedelta(days=1), datetime.min.time(), ZONE)
+            assert matter.due_at.astimezone(ZONE) == deadline
 
     def _late(self, now: datetime) -> None:
         today = now.astimezone(ZONE).date()

@@ -27,7 +27,7 @@ from mulin.core.notifications.models import Wish
 from mulin.core.places.models import Place
 from mulin.operations.import_commands import message_import
 from tests.apps.surveys import surveys
-from tests.apps.voice.open311.conftest import INSIDE, square, token
+from tests.apps.voice.open311.conftest import INSIDE, build_square, create_api_token
 from tests.apps.voice.wechat import fake_wechat
 from tests.browsers import signed_in
 from tests.browsing import Page
@@ -132,7 +132,9 @@ class PastedChat(Line):
         text = f"{name}:\n{words}" if name else words
         preview = self.send(self.client, self.address, {"community": "BG/GH/", "text": text})
         fields = dict(lxml.html.fromstring(preview.said).xpath("//main//form")[0].form_values())
-        return self.send(self.client, self.address, fields | {"take0": "on"}) if "name0" in preview.said else preview
+        if "name0" not in preview.said:
+            return preview
+        return self.send(self.client, self.address, fields | {"take0": "on"})
 
 
 class Stack(Line):
@@ -254,11 +256,13 @@ class FreeWords(Door):
     longest = "2000"
 
     def prepare(self) -> None:
-        surveys.homes(12)
-        self.survey = surveys.drawn(self.world, 24, named=True)
+        surveys.create_households(12)
+        self.survey = surveys.open_street_survey(self.world, 24, named=True)
         Survey.objects.update(closes_on=timezone.localdate() + timedelta(days=3))
         self.codes = [
-            code for code, path in zip(surveys.codes(self.survey), self.paths(), strict=True) if "/GH/" in path
+            code
+            for code, path in zip(surveys.list_invitation_codes(self.survey), self.paths(), strict=True)
+            if "/GH/" in path
         ]
         self.worker = signed_in("gh-worker", "worker", self.world.gh)
 
@@ -320,9 +324,9 @@ class Program(Door):
     gives_back = False
 
     def prepare(self) -> None:
-        Place.objects.filter(pk=self.world.street.pk).update(shape=square(121.1, 31.1, 0.04))
-        Place.objects.filter(pk=self.world.gh.pk).update(shape=square(121.1, 31.1, 0.01))
-        self.key = token(ApiKey.Scope.POST)
+        Place.objects.filter(pk=self.world.street.pk).update(shape=build_square(121.1, 31.1, 0.04))
+        Place.objects.filter(pk=self.world.gh.pk).update(shape=build_square(121.1, 31.1, 0.01))
+        self.key = create_api_token(ApiKey.Scope.POST)
         self.posts = 0
 
     def say(self, words: str, name: str = "") -> Answer:
@@ -359,7 +363,7 @@ DOORS: tuple[type[Door], ...] = (
 )  # fmt: skip
 
 
-def callers(source: Path) -> set[str]:
+def find_recording_modules(source: Path) -> set[str]:
     """The modules that record a voice, except those of demo and bench."""
     paths = {path.relative_to(source) for path in source.rglob("*.py") if CALLS.search(path.read_text("utf-8"))}
     return {".".join(path.with_suffix("").parts) for path in paths if not {"demo", "bench"} & {*path.parts}}

@@ -8,25 +8,34 @@ from mulin.apps.voice.rules import matter
 from mulin.core.records.writing import EntryData
 
 
-def march(text: str) -> datetime:
+def build_march_moment(text: str) -> datetime:
     """A local day and time in Shanghai, such as `02T12:00`."""
     return datetime.fromisoformat(f"2026-03-{text}+08:00").astimezone(UTC)
 
 
-def step(state, verb: str, at: str = "03T12:00", **fact):
+def apply_entry(state, verb: str, at: str = "03T12:00", **fact):
     payload = {name: value.isoformat() if isinstance(value, datetime) else value for name, value in fact.items()}
-    return matter.apply_matter_entry(state, EntryData(verb, "system", "", march(at), payload))
+    return matter.apply_matter_entry(state, EntryData(verb, "system", "", build_march_moment(at), payload))
 
 
-def opened(**more):
+def build_opened_state(**more):
     """Heard on the 2nd at noon and due by the end of the 9th."""
     fact = {"title": "灯", "class": "ordinary", "holder": "物业", "level": 0, "voices": ["a"], "category": "shared"}
-    return step(None, "opened", "02T12:00", due=march("10T00:00"), clock_start=march("02T12:00"), **fact | more)
+    return apply_entry(
+        None,
+        "opened",
+        "02T12:00",
+        due=build_march_moment("10T00:00"),
+        clock_start=build_march_moment("02T12:00"),
+        **fact | more,
+    )
 
 
-def promised(*days: int, clock: str = "nearest"):
+def build_promised_state(*days: int, clock: str = "nearest"):
     """One promise for each day of March, named after that day."""
-    state = opened()
+    state = build_opened_state()
     for day in days:
-        state = step(state, "promised", id=str(day), owner="物业", what="修", due=f"2026-03-{day:02}", clock=clock)
+        state = apply_entry(
+            state, "promised", id=str(day), owner="物业", what="修", due=f"2026-03-{day:02}", clock=clock
+        )
     return state

@@ -11,7 +11,7 @@ from lxml import html
 
 from mulin.apps.voice.actions import finishing, matters
 from mulin.apps.voice.actions.photos import Photo
-from tests.world import World, photo
+from tests.world import World, build_jpeg
 
 WORDS = "楼上老刘家天天半夜剁肉"
 TITLE = "3 幢夜间噪声"
@@ -28,7 +28,8 @@ class Phone:
 
     def _show(self, response: Any, url: str) -> None:
         self.status = response.status_code
-        self.url = (response.redirect_chain[-1][0] if response.redirect_chain else url).partition("#")[0]
+        final_url = response.redirect_chain[-1][0] if response.redirect_chain else url
+        self.url = final_url.partition("#")[0]
         self.source = response.text
         self.page = html.fromstring(self.source).find(".//main")
 
@@ -64,7 +65,7 @@ class Phone:
         del self.client.cookies[settings.SESSION_COOKIE_NAME]
 
 
-def accept(world: World, number: str) -> None:
+def accept_and_assign(world: World, number: str) -> None:
     matters.open_matter(
         number=number,
         title=TITLE,
@@ -77,7 +78,7 @@ def accept(world: World, number: str) -> None:
     matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=timezone.now())
 
 
-def finish(world: World, number: str) -> None:
+def finish_with_photo(world: World, number: str) -> None:
     finishing.finish_matter(
-        number=number, text="已上门劝说", photos=[Photo(photo())], by=world.unit, now=timezone.now()
+        number=number, text="已上门劝说", photos=[Photo(build_jpeg())], by=world.unit, now=timezone.now()
     )

@@ -59,7 +59,7 @@ from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
-from tests.world import photo
+from tests.world import build_jpeg
 
 OWN = "voice.record or speaker or slip"
 OPENER = "matter.open"
@@ -78,20 +78,20 @@ UNCHECKED = {
 }
 
 
-def record(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Receipt:
+def record_voice(s: Scene, speaker: Person | None = None, by: Viewer | None = None) -> Receipt:
     fields = {"words": "楼道的灯坏了", "channel": "counter", "place": s.world.door}
     return intake.record_voice(speaker=Speaker(person=speaker or s.world.wang), by=by or s.worker, now=s.now, **fields)
 
 
-def record_at(s: Scene, place: Place) -> str:
+def record_voice_at(s: Scene, place: Place) -> str:
     return intake.record_voice(words="路灯坏了", channel="counter", place=place, **s.system).voice.thread.number
 
 
-def hear(s: Scene, speaker: Person | None = None) -> str:
+def record_voice_with_parties(s: Scene, speaker: Person | None = None) -> str:
     """Record a voice and return its number; the parties `speaker` and `slip` become its speaker and its slip's
     holder.
     """
-    number = record(s, speaker).voice.thread.number
+    number = record_voice(s, speaker).voice.thread.number
     s.party("speaker", speaker or s.world.wang)
     s.party("slip", Viewer(slips=frozenset({number})))
     return number
@@ -99,7 +99,7 @@ def hear(s: Scene, speaker: Person | None = None) -> str:
 
 def open_matter(s: Scene, speaker: Person | None = None) -> str:
     """The number of a new matter that the property unit has to answer."""
-    number = hear(s, speaker)
+    number = record_voice_with_parties(s, speaker)
     s.party("unit", s.world.unit)
     matters.open_matter(number=number, ask=s.world.property, by=s.worker, now=s.now, **WORDING)
     return number
@@ -130,11 +130,11 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
         tickets.mark_ticket_replied: OPENER,
     }
 )
-def test_a_voice(s: Scene) -> None:
+def test_who_may_act_on_a_voice(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     s.party("recorder", s.worker)
 
-    number = hear(s)
+    number = record_voice_with_parties(s)
     do(intake.add_voice_supplement, number=number, words="是三楼的灯")
     do(intake.set_voice_publication_consent, number=number, public=True)
     do(speaker_actions.run_action_on_own_voice, number=number, what="hide", text="")
@@ -144,23 +144,29 @@ def test_a_voice(s: Scene) -> None:
     do(receipts.issue_receipts_for_printing, numbers=[number], succeeded=bool)
     do(intake.withdraw_voice, number=number)
 
-    do(speaker_corrections.reassign_voice_speaker, number=hear(s), person=s.world.li)
-    do(intake.answer_voice_directly, number=hear(s), text="明天就换")
-    do(intake.refer_voice_elsewhere, number=hear(s), where="供电所")
-    do(imported.close_imported_voice, voice=record(s).voice, state=Voice.State.ANSWERED, reply="换好了")
-    do(location.transfer_voice_to_community, number=hear(s), community=s.world.yx, text="是银杏里的楼")
-    do(voiding.void_mistaken_voice, number=hear(s))
+    do(speaker_corrections.reassign_voice_speaker, number=record_voice_with_parties(s), person=s.world.li)
+    do(intake.answer_voice_directly, number=record_voice_with_parties(s), text="明天就换")
+    do(intake.refer_voice_elsewhere, number=record_voice_with_parties(s), where="供电所")
+    do(imported.close_imported_voice, voice=record_voice(s).voice, state=Voice.State.ANSWERED, reply="换好了")
+    do(
+        location.transfer_voice_to_community,
+        number=record_voice_with_parties(s),
+        community=s.world.yx,
+        text="是银杏里的楼",
+    )
+    do(voiding.void_mistaken_voice, number=record_voice_with_parties(s))
 
-    ticket_number = do(
+    ticket_voice = do(
         tickets.record_hotline_ticket, ticket=tickets.HotlineTicket("DH01"), words="井盖响", community=s.world.gh
-    ).thread.number
+    )
+    ticket_number = ticket_voice.thread.number
     do(tickets.correct_hotline_ticket, number=ticket_number, ticket=tickets.HotlineTicket("DH02"))
     do(tickets.save_ticket_reply, number=ticket_number, text="已修好")
     do(tickets.mark_ticket_replied, number=ticket_number)
 
-    mistyped_number = hear(s)
+    mistyped_number = record_voice_with_parties(s)
     Voice.objects.filter(thread__number=mistyped_number).update(slip_printed_at=None)
-    do(voiding.replace_mistyped_voice, number=mistyped_number, record=lambda: record(s))
+    do(voiding.replace_mistyped_voice, number=mistyped_number, record=lambda: record_voice(s))
 
     (sheet,) = do(paper_forms.create_coded_paper_forms, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
     do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: mistyped_number)
@@ -178,9 +184,9 @@ def test_a_voice(s: Scene) -> None:
         emergency_phones.set_emergency_phones: "places.edit",
     }
 )
-def test_urgency_and_later_words(s: Scene) -> None:
+def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    number = hear(s)
+    number = record_voice_with_parties(s)
     do(attention.raise_voice_urgency, number=number)
     do(attention.record_danger_attended, number=number)
     do(attention.lower_voice_urgency, number=number)
@@ -208,9 +214,9 @@ def test_urgency_and_later_words(s: Scene) -> None:
         matter_merging.unmerge_matter: OPENER,
     }
 )
-def test_opening_and_joining(s: Scene) -> None:
+def test_who_may_open_link_and_merge_matters(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    number = hear(s)
+    number = record_voice_with_parties(s)
     matter = do(matters.open_matter, number=number, **WORDING)
     version = Matter.objects.get().version
     do(matters.edit_matter_text, number=number, title="楼道的灯", description="不亮", based_on=version)
@@ -218,7 +224,7 @@ def test_opening_and_joining(s: Scene) -> None:
     s.party("unit", s.world.unit)
     do(categories.recategorise_matter, number=number, category="other", reason="分错了")
 
-    second_number = hear(s, s.world.li)
+    second_number = record_voice_with_parties(s, s.world.li)
     do(linking.lock_voices_to_link_together, matter.thread.voice, together=[second_number])
     do(linking.link_voice_to_matter, voice=second_number, matter=number)
     do(linking.unlink_voice_from_matter, voice=second_number, matter=number, reason="不是一件事")
@@ -228,11 +234,11 @@ def test_opening_and_joining(s: Scene) -> None:
     do(matter_merging.unmerge_matter, number=second_number, reason="并错了")
 
     # Between two communities, the permission is needed in both.
-    remote_number = record_at(s, s.world.yx)
+    remote_number = record_voice_at(s, s.world.yx)
     matters.open_matter(number=remote_number, by=s.clerk, now=s.now, **WORDING)
     cross_community = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
     do(matter_merging.merge_matters, number=remote_number, into=number, **cross_community)
-    do(linking.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **cross_community)
+    do(linking.link_voice_to_matter, voice=record_voice_at(s, s.world.yx), matter=number, **cross_community)
 
 
 @who_may(
@@ -261,7 +267,7 @@ def test_opening_and_joining(s: Scene) -> None:
         reminders.end_matter_supervision: "matter.steer",
     }
 )
-def test_answering(s: Scene) -> None:
+def test_who_may_answer_a_matter(s: Scene) -> None:
     number = open_matter(s)
     unit = s.world.unit
     day = s.today + timedelta(days=3)
@@ -278,12 +284,8 @@ def test_answering(s: Scene) -> None:
     do(deadlines.pause_matter_clock, reason=next(iter(deadlines.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
     do(deadlines.resume_matter_clock, by=s.worker)
 
-    s.do(
-        matters.record_call_outcome,
-        request=do(unit_actions.request_call_to_reporting_resident, text="几楼？"),
-        outcome="三楼",
-        by=s.worker,
-    )
+    call_request = do(unit_actions.request_call_to_reporting_resident, text="几楼？")
+    s.do(matters.record_call_outcome, request=call_request, outcome="三楼", by=s.worker)
 
     do(unit_actions.set_next_milestone, text="先买灯", due=day)
     do(unit_actions.make_commitment, what="换灯", due=day)
@@ -300,7 +302,7 @@ def test_answering(s: Scene) -> None:
         unit_actions.deliver_commitment,
         commitment=Commitment.objects.get().uuid,
         text="换了",
-        photos=[photos.Photo(photo())],
+        photos=[photos.Photo(build_jpeg())],
     )
     do(unit_actions.reply_to_evaluation, text="再坏请告诉我们")
 
@@ -313,18 +315,18 @@ def test_answering(s: Scene) -> None:
         locked.save_and_notify()
     first_promise = {"number": shared_number, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
     do(unit_actions.propose_commitment_date, **first_promise, due=day + timedelta(days=2), text="灯没到")
-    do(unit_actions.deliver_commitment, **first_promise, text="换了", photos=[photos.Photo(photo())])
+    do(unit_actions.deliver_commitment, **first_promise, text="换了", photos=[photos.Photo(build_jpeg())])
 
     do(finishing.finish_matter, number=open_matter(s), text="换了", photos=[], without_photo=True)
     do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
 
-    do(unit_actions.decline_matter, number=(returned_number := open_matter(s)), reason="不是我们的灯")
+    returned_number = open_matter(s)
+    do(unit_actions.decline_matter, number=returned_number, reason="不是我们的灯")
     do(matters.assign_matter_to_unit, number=returned_number, unit=s.world.property, allowed="matter.steer", by=s.clerk)
     unit_actions.accept_matter(number=returned_number, by=unit, now=s.now)
 
-    matters.assign_matter_to_unit(
-        number=(referred_number := open_matter(s)), unit=s.world.committee, by=s.clerk, now=s.now
-    )
+    referred_number = open_matter(s)
+    matters.assign_matter_to_unit(number=referred_number, unit=s.world.committee, by=s.clerk, now=s.now)
     do(referrals.refer_matter_outside, number=referred_number, where="区城管局", due=day, by=s.worker)
 
     do(unit_actions.propose_matter_handover, number=returned_number, unit=s.world.water, text="是水管")
@@ -350,8 +352,8 @@ def test_answering(s: Scene) -> None:
         second_thoughts.undo_own_evaluation: "speaker or slip",
     }
 )
-def test_judging(s: Scene) -> None:
-    other_number = hear(s, s.world.li)
+def test_who_may_evaluate_a_matter(s: Scene) -> None:
+    other_number = record_voice_with_parties(s, s.world.li)
     number = open_matter(s)
     callback = s.world.callback
     linking.link_voice_to_matter(voice=other_number, matter=number, by=s.worker, now=s.now)
@@ -361,7 +363,8 @@ def test_judging(s: Scene) -> None:
 
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
-    s.party("unit's officer", officer := s.person("物业经理"))
+    officer = s.person("物业经理")
+    s.party("unit's officer", officer)
     appoint_to_office(group=s.world.property, title="经理", person=officer, starts_on=date(2024, 1, 1), **s.system)
 
     do = partial(s.do, by=callback)
@@ -397,9 +400,9 @@ def test_judging(s: Scene) -> None:
         categories.activate_classifier_version: "system.run anywhere",
     }
 )
-def test_petitions_and_local_rules(s: Scene) -> None:
+def test_who_may_handle_petitions_and_set_local_rules(s: Scene) -> None:
     do = partial(s.do, by=s.clerk)
-    number = hear(s)
+    number = record_voice_with_parties(s)
     do(petitions.receive_petition, number=number, by=s.worker)
     do(petitions.recuse_petition_staff, number=number, aside=[s.party("concerned", s.colleague).ref])
     do(petitions.issue_petition_letter, number=number, verb=petition.ACCEPTED, allowed="matter.steer but not concerned")
@@ -416,10 +419,8 @@ def test_petitions_and_local_rules(s: Scene) -> None:
     )
     do(rules.set_minimum_sample_size, least=5, **validity)
 
-    do(
-        routes.end_assignment_route,
-        route=do(routes.add_assignment_route, place=s.world.gh, category="shared", unit=s.world.water, **validity),
-    )
+    route = do(routes.add_assignment_route, place=s.world.gh, category="shared", unit=s.world.water, **validity)
+    do(routes.end_assignment_route, route=route)
 
     do(categories.create_or_reword_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
@@ -439,13 +440,13 @@ def test_petitions_and_local_rules(s: Scene) -> None:
         assistance.remove_assisting_unit: OPENER,
     }
 )
-def test_correcting(s: Scene) -> None:
-    number = hear(s)
+def test_who_may_correct_voices_and_matters(s: Scene) -> None:
+    number = record_voice_with_parties(s)
     do = partial(s.do, number=number, reason="记错了", by=s.worker)
     intake.answer_voice_directly(number=number, text="周三换", by=s.worker, now=s.now)
     do(voice_corrections.correct_voice_ending, text="周四换")
     do(voice_corrections.correct_voice_phone, phone="13800000002")
-    do(voice_corrections.correct_voice_photos, photos=[photos.Photo(photo())])
+    do(voice_corrections.correct_voice_photos, photos=[photos.Photo(build_jpeg())])
 
     number = open_matter(s)
     do = partial(s.do, number=number, by=s.worker)

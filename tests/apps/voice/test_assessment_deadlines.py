@@ -22,81 +22,91 @@ from mulin.core.notifications import backends, delivery
 from mulin.core.notifications.models import Notification, Wish
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import (
+    build_slip_holder,
+    is_register_intact,
+    open_sample_matter,
+    promise_and_deliver,
+    record_sample_voice,
+)
 from tests.browsers import signed_in
-from tests.pending_notifications import ring, waiting_for
+from tests.pending_notifications import deliver_pending_notifications, list_pending_texts
 from tests.world import NOON, World, later
 
 WINDOW_ENDS = end_of_day(date(2026, 3, 9))
 LATEST = end_of_day(date(2026, 6, 7))
 SECOND = timedelta(seconds=1)
-STILL = "您反映的“3 幢楼道灯不亮”，{}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
+STILL_OPEN_NOTICE = "您反映的“3 幢楼道灯不亮”，{}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
 
 
 def report_done(world: World, speaker: Speaker | None = None, *, also: Speaker | None = None) -> list[Receipt]:
     """Let the unit report on 2 March that the matter of one or two speakers is done."""
-    slips = [heard(world, speaker=one) for one in (speaker or Speaker(person=world.wang), also) if one]
+    speakers = [speaker or Speaker(person=world.wang)]
+    if also:
+        speakers.append(also)
+
+    slips = [record_sample_voice(world, speaker=each_speaker) for each_speaker in speakers]
     number = slips[0].voice.thread.number
-    opened(world, number)
+    open_sample_matter(world, number)
     for slip in slips[1:]:
         linking.link_voice_to_matter(
             voice=slip.voice.thread.number, matter=number, reason="同一件", by=world.worker, now=later(hours=1)
         )
 
-    delivered(world, number)
+    promise_and_deliver(world, number)
     return slips
 
 
-def close() -> None:
+def close_evaluation_window() -> None:
     assert evaluations.close_evaluation_windows(now=WINDOW_ENDS) == 1
 
 
-def assess(slip: Receipt, now: datetime, *, solved: bool = True) -> Matter:
+def record_assessment(slip: Receipt, now: datetime, *, solved: bool = True) -> Matter:
     answers = {"heard": True, "solved": solved, "satisfied": 5 if solved else 1, "how": "slip"}
-    return evaluations.record_evaluation(voice=slip.voice.thread.number, by=holder_of(slip), now=now, **answers)
+    return evaluations.record_evaluation(voice=slip.voice.thread.number, by=build_slip_holder(slip), now=now, **answers)
 
 
-def assert_say_ends(slip: Receipt, ends: datetime) -> None:
+def assert_assessment_period_ends(slip: Receipt, ends: datetime) -> None:
     """Check that page and action agree on the speaker's last second, and that an answer given then counts."""
     assert [build_speaker_page(slip.voice, now=moment).may_judge for moment in (ends - SECOND, ends)] == [True, False]
 
     with pytest.raises(Refusal, match="现在还不能评价"):
-        assess(slip, ends)
+        record_assessment(slip, ends)
 
-    matter = assess(slip, ends - SECOND)
+    matter = record_assessment(slip, ends - SECOND)
     assert (matter.phase, matter.outcome, matter.closed_at) == ("closed", "solved", WINDOW_ENDS)
-    assert clean()
+    assert is_register_intact()
 
 
-def test_who_was_told_at_once_has_only_the_window(world):
+def test_speaker_told_at_once_has_only_the_regular_window(world):
     (slip,) = report_done(world)
-    ring(world.wang, later(hours=4))
-    close()
+    deliver_pending_notifications(world.wang, later(hours=4))
+    close_evaluation_window()
 
-    assert ["仍可评价" in text for text in waiting_for(world.wang, WINDOW_ENDS)] == [False]
+    assert ["仍可评价" in text for text in list_pending_texts(world.wang, WINDOW_ENDS)] == [False]
 
     with pytest.raises(Refusal, match="现在还不能评价"):
-        assess(slip, WINDOW_ENDS)
+        record_assessment(slip, WINDOW_ENDS)
 
 
-def test_who_was_rung_on_the_last_day_has_seven_days_from_then(world):
+def test_speaker_called_on_the_last_day_has_seven_days_from_the_call(world):
     (slip,) = report_done(world)
-    ring(world.wang, later(days=7))
-    close()
+    deliver_pending_notifications(world.wang, later(days=7))
+    close_evaluation_window()
 
-    assert ring(world.wang, later(days=9))[-1] == STILL.format("3月16日前")
+    assert deliver_pending_notifications(world.wang, later(days=9))[-1] == STILL_OPEN_NOTICE.format("3月16日前")
 
-    assert_say_ends(slip, end_of_day(date(2026, 3, 16)))
+    assert_assessment_period_ends(slip, end_of_day(date(2026, 3, 16)))
 
 
-def test_who_is_rung_after_the_case_closed_hears_that_she_may_still_assess(world):
+def test_speaker_called_after_the_matter_closed_may_still_assess(world):
     (slip,) = report_done(world)
-    close()
+    close_evaluation_window()
 
     assert Matter.objects.get().outcome == "unjudged"
-    assert ring(world.wang, later(days=15))[-1] == STILL.format("7天内")
+    assert deliver_pending_notifications(world.wang, later(days=15))[-1] == STILL_OPEN_NOTICE.format("7天内")
 
-    assert_say_ends(slip, end_of_day(date(2026, 3, 24)))
+    assert_assessment_period_ends(slip, end_of_day(date(2026, 3, 24)))
 
 
 def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
@@ -115,104 +125,103 @@ def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
     delivery.deliver_notifications(SimpleNamespace(now=lambda: later(hours=4), step=lambda **_at: nullcontext()))
     assert (refusals, Notification.objects.get(kind="voice.assessment").tries) == ([1], 1)
 
-    close()
-    assert_say_ends(slip, LATEST)
+    close_evaluation_window()
+    assert_assessment_period_ends(slip, LATEST)
 
 
 def test_a_message_that_lapsed_unheard_starts_nothing(world):
     (slip,) = report_done(world)
-    close()
+    close_evaluation_window()
     notifications.expire_stale_notifications(now=later(days=45))
 
-    assert waiting_for(world.wang, later(days=45)) == []
+    assert list_pending_texts(world.wang, later(days=45)) == []
 
-    assert_say_ends(slip, LATEST)
+    assert_assessment_period_ends(slip, LATEST)
 
 
-def test_an_anonymous_slip_keeps_its_say_for_ninety_days(world):
+def test_anonymous_speaker_may_assess_for_ninety_days(world):
     (slip,) = report_done(world, Speaker())
-    close()
+    close_evaluation_window()
 
     assert not Notification.objects.exists()
 
-    assert_say_ends(slip, LATEST)
+    assert_assessment_period_ends(slip, LATEST)
 
 
-def test_who_declined_in_a_follow_up_call_is_not_asked_again(world):
+def test_speaker_who_declined_in_a_follow_up_call_is_not_asked_again(world):
     (slip,) = report_done(world)
     evaluations.record_call_attempt(
         voice=slip.voice, declined=True, again_at=None, by=world.callback, now=later(days=5)
     )
-    close()
+    close_evaluation_window()
 
     assert not Notification.objects.filter(kind="voice.kept_say").exists()
     assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
 
 
-def test_her_answer_counts_in_the_minute_before_the_tick_closes_the_case(world):
+def test_answer_counts_in_the_minute_before_the_tick_closes_the_matter(world):
     (slip,) = report_done(world)
-    assert assess(slip, WINDOW_ENDS).outcome == "solved"
-    assert clean()
+    assert record_assessment(slip, WINDOW_ENDS).outcome == "solved"
+    assert is_register_intact()
 
 
-def test_two_voices_of_one_speaker_keep_one_say(world):
+def test_speaker_with_two_voices_assesses_once(world):
     first_slip, second_slip = report_done(world, also=Speaker(person=world.wang))
-    close()
+    close_evaluation_window()
 
     assert Notification.objects.filter(kind="voice.kept_say").count() == 1
 
-    assess(second_slip, later(days=10))
-    assert not any("仍可评价" in text for text in waiting_for(world.wang, later(days=10)))
+    record_assessment(second_slip, later(days=10))
+    assert not any("仍可评价" in text for text in list_pending_texts(world.wang, later(days=10)))
 
     with pytest.raises(Refusal, match="每人只能评价一次"):
-        assess(first_slip, later(days=10), solved=False)
+        record_assessment(first_slip, later(days=10), solved=False)
 
 
-def test_her_late_no_reopens_what_a_neighbour_called_solved(world):
+def test_late_rejection_reopens_a_matter_that_a_neighbour_called_solved(world):
     wang_slip, li_slip = report_done(world, also=Speaker(person=world.li))
-    assess(li_slip, later(days=1))
-    close()
+    record_assessment(li_slip, later(days=1))
+    close_evaluation_window()
 
     assert Matter.objects.get().outcome == "solved"
     assert [notification.person for notification in Notification.objects.filter(kind="voice.kept_say")] == [world.wang]
 
-    matter = assess(wang_slip, later(days=12), solved=False)
+    matter = record_assessment(wang_slip, later(days=12), solved=False)
     first_round = matter.rounds.get(number=1)
     assert (matter.phase, matter.level, first_round.result, first_round.judged) == ("open", 1, "not_solved", 2)
 
-    assert [
-        "told_late" in json.loads(notification.payload)
-        for notification in Entry.objects.filter(verb="judged").order_by("seq")
-    ] == [
-        False,
-        True,
-    ]
-    assert clean()
+    entries = Entry.objects.filter(verb="judged").order_by("seq")
+    assert ["told_late" in json.loads(entry.payload) for entry in entries] == [False, True]
+    assert is_register_intact()
 
 
-def test_nobody_is_told_that_she_may_assess_once_the_case_is_open_again(world):
+def test_invitation_to_assess_is_withdrawn_when_the_matter_reopens(world):
     _wang_slip, li_slip = report_done(world, also=Speaker(person=world.li))
-    close()
-    assess(li_slip, later(days=10), solved=False)
+    close_evaluation_window()
+    record_assessment(li_slip, later(days=10), solved=False)
 
-    assert not any("仍可评价" in text for text in waiting_for(world.wang, later(days=10)))
+    assert not any("仍可评价" in text for text in list_pending_texts(world.wang, later(days=10)))
 
 
-def test_an_explanation_asks_her_to_assess_too(world):
-    slip = heard(world)
-    opened(world, number := slip.voice.thread.number)
+def test_explanation_also_invites_the_speaker_to_assess(world):
+    slip = record_sample_voice(world)
+    number = slip.voice.thread.number
+    open_sample_matter(world, number)
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="没有电线", ground="没钱", by=world.unit, now=later(hours=2)
     )
 
-    assert "答复无法办理。没有电线。依据：没钱。请问您是否接受？期待您的评价。" in ring(world.wang, later(hours=3))[-1]
+    assert (
+        "答复无法办理。没有电线。依据：没钱。请问您是否接受？期待您的评价。"
+        in deliver_pending_notifications(world.wang, later(hours=3))[-1]
+    )
 
-    close()
+    close_evaluation_window()
     assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
 
 
-@pytest.mark.parametrize(("solved", "after"), [(True, (1, 1, 0)), (False, (0, 1, 0))])
-def test_the_rates_follow_a_late_answer_but_an_ended_month_stays(world, solved, after):
+@pytest.mark.parametrize(("solved", "expected_counts"), [(True, (1, 1, 0)), (False, (0, 1, 0))])
+def test_the_rates_follow_a_late_answer_but_an_ended_month_stays(world, solved, expected_counts):
     def count(until):
         scope = RateScope((202603,), until=until)
         overall_rates = compute_performance_rates(scope, now=later(days=70), least=1)
@@ -222,17 +231,17 @@ def test_the_rates_follow_a_late_answer_but_an_ended_month_stays(world, solved, 
         return [(rate.good, rate.n, rate.silent) for rate in overall_rates[1:]]
 
     (slip,) = report_done(world)
-    close()
+    close_evaluation_window()
     assert count(None) == [(0, 0, 1)] * 2
 
-    assess(slip, later(days=40), solved=solved)
-    assert count(None) == count(end_of_day(date(2026, 4, 30))) == [after] * 2
+    record_assessment(slip, later(days=40), solved=solved)
+    assert count(None) == count(end_of_day(date(2026, 4, 30))) == [expected_counts] * 2
     assert count(end_of_day(date(2026, 3, 31))) == [(0, 0, 1)] * 2
 
 
-def test_she_assesses_on_her_slip_after_the_case_closed(world, time_machine):
+def test_speaker_assesses_by_slip_after_the_matter_closed(world, time_machine):
     (slip,) = report_done(world, Speaker())
-    close()
+    close_evaluation_window()
     time_machine.move_to(later(days=20))
     number = slip.voice.thread.number
     browser = Client()
@@ -247,9 +256,9 @@ def test_she_assesses_on_her_slip_after_the_case_closed(world, time_machine):
     assert "评价有变动，已重新统计。" in page
 
 
-def test_the_worker_who_reaches_her_records_her_answer(world, time_machine):
+def test_worker_records_a_late_assessment_by_phone(world, time_machine):
     (slip,) = report_done(world)
-    close()
+    close_evaluation_window()
     time_machine.move_to(later(days=10))
     worker = signed_in("gh-colleague", "worker", world.gh)
     number = slip.voice.thread.number

@@ -11,16 +11,16 @@ import mulin
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.records import checks
-from tests.apps.voice.intake_channels import DOORS, Door, SignedIn, Stack, Web, callers
-from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.apps.voice.intake_channels import DOORS, Door, SignedIn, Stack, Web, find_recording_modules
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.world import World
 
 EMOJI = "🏮👵🏽‍🦳🇨🇳"
-NUMBER = "138 0000 1234"
+PHONE_NUMBER = "138 0000 1234"
 LONG = "楼道灯不亮" * 10_000
 BROKEN = "\x00楼道灯\ud83d坏了\x00"
-MANY = 6
-BOUND = 4
+FLOOD_SIZE = 6
+SENDER_LIMIT = 4
 
 
 @pytest.fixture(params=DOORS, ids=lambda kind: kind.__name__)
@@ -29,12 +29,12 @@ def door(request: pytest.FixtureRequest, world: World, tmp_path: Path) -> Door:
     return prepared_door
 
 
-def test_every_channel_and_whatever_writes_a_voice_down_has_its_row() -> None:
+def test_every_channel_and_recording_module_has_a_door() -> None:
     assert {kind.channel for kind in DOORS} == {*Channel}
-    assert {kind.module for kind in DOORS} == callers(Path(mulin.__file__).parent)
+    assert {kind.module for kind in DOORS} == find_recording_modules(Path(mulin.__file__).parent)
 
 
-def test_fifty_thousand_characters(door: Door) -> None:
+def test_fifty_thousand_characters_are_refused_and_given_back(door: Door) -> None:
     answer = door.say(LONG)
 
     assert not answer.taken
@@ -44,32 +44,32 @@ def test_fifty_thousand_characters(door: Door) -> None:
     assert Voice.objects.count() == 0
 
 
-def test_emoji_alone(door: Door) -> None:
+def test_emoji_alone_are_accepted(door: Door) -> None:
     assert door.say(EMOJI).taken
     assert Voice.objects.get().words.text == door.lead + EMOJI
 
 
-def test_a_telephone_number_where_the_name_belongs(door: Door) -> None:
+def test_phone_number_in_the_name_field_is_queried_or_stored_as_a_phone(door: Door) -> None:
     """A person is asked again; from a program or a file, the number is stored as the phone number."""
     if not door.has_name:
         assert 'name="name"' not in door.say("").said, "nobody asks for it, so nobody can type it"
         return
 
-    answer = door.say("楼道灯坏了", NUMBER)
+    answer = door.say("楼道灯坏了", PHONE_NUMBER)
 
     assert answer.taken is not door.asks_back
 
     if door.asks_back:
         assert "像是电话号码" in answer.said
         assert "楼道灯坏了" in answer.said
-        assert f'value="{NUMBER}"' in answer.said
+        assert f'value="{PHONE_NUMBER}"' in answer.said
         return
 
     voice = Voice.objects.get()
-    assert (voice.speaker_name, voice.speaker_phone) == ("", NUMBER)
+    assert (voice.speaker_name, voice.speaker_phone) == ("", PHONE_NUMBER)
 
 
-def test_signs_that_no_database_keeps(door: Door) -> None:
+def test_unstorable_characters_are_dropped(door: Door) -> None:
     """The words around them, and the name, are still recorded."""
     answer = door.say(BROKEN, "王\x00阿姨" if door.has_name else "")
 
@@ -81,14 +81,14 @@ def test_signs_that_no_database_keeps(door: Door) -> None:
         assert (voice.speaker.name if voice.speaker else voice.speaker_name) == "王阿姨"
 
 
-def test_a_flood_is_held_by_its_sender_and_is_one_heap(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
     """A thousand in a minute, at the size of a test; staff who record for others are never limited."""
     if door.bound:
-        monkeypatch.setattr(door.bound, BOUND)
+        monkeypatch.setattr(door.bound, SENDER_LIMIT)
 
-    sent_count = 40 if isinstance(door, Stack) else MANY
+    sent_count = 40 if isinstance(door, Stack) else FLOOD_SIZE
     answers = [door.say("楼下垃圾站太臭了") for _ in range(sent_count)]
-    accepted_count = BOUND if door.bound else sent_count
+    accepted_count = SENDER_LIMIT if door.bound else sent_count
 
     assert [answer.taken for answer in answers] == [True] * accepted_count + [False] * (sent_count - accepted_count)
     assert all(door.refused in answer.said for answer in answers[accepted_count:])
@@ -98,16 +98,13 @@ def test_a_flood_is_held_by_its_sender_and_is_one_heap(door: Door, monkeypatch: 
         if "textarea" in answer.said
     )
 
-    assert list(
-        voices.collapse_identical_voices(voices.list_unhandled_voices(door.world.worker)).values_list("same", flat=True)
-    ) == [accepted_count]
+    collapsed_voices = voices.collapse_identical_voices(voices.list_unhandled_voices(door.world.worker))
+    assert list(collapsed_voices.values_list("same", flat=True)) == [accepted_count]
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_whom_her_card_let_in_is_not_asked_who_she_is_and_sees_what_is_alike_at_home(
-    world: World, tmp_path: Path
-) -> None:
-    opened(world, heard(world, "三楼的楼道灯不亮").voice.thread.number)
+def test_signed_in_resident_is_greeted_by_name_and_sees_similar_matters_at_home(world: World, tmp_path: Path) -> None:
+    open_sample_matter(world, record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number)
     door = SignedIn(world, tmp_path)
     page = door.client.get("/say/").content.decode()
 
@@ -115,10 +112,8 @@ def test_whom_her_card_let_in_is_not_asked_who_she_is_and_sees_what_is_alike_at_
     assert 'name="community"' not in page
     assert "已有人反映过" in door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
 
-    assert (
-        "已有人反映过"
-        not in Web(world, tmp_path).client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
-    )
+    anonymous_client = Web(world, tmp_path).client
+    assert "已有人反映过" not in anonymous_client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
 
     assert door.say("楼道灯还是不亮").taken
     assert Voice.objects.latest("pk").place == world.door

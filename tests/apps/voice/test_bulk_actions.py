@@ -18,7 +18,7 @@ from tests.browsers import signed_in
 from tests.world import World
 
 pytestmark = pytest.mark.django_db
-PILE = "/desk/voices/"
+VOICES = "/desk/voices/"
 MATTERS = "/desk/matters/"
 
 
@@ -27,51 +27,49 @@ def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def say(world: World, *words: str, **more: Any) -> list[str]:
+def record_voices(world: World, *words: str, **more: Any) -> list[str]:
     fields = {"by": world.worker, "now": timezone.now(), "channel": "counter", "place": world.door, **more}
     return [intake.record_voice(words=text, **fields).voice.thread.number for text in words]
 
 
-def opened(world: World, *titles: str) -> list[str]:
-    numbers = say(world, *titles)
+def open_matters(world: World, *titles: str) -> list[str]:
+    numbers = record_voices(world, *titles)
     wording = {"description": "坏了", "category": "shared", "klass": "ordinary"}
     for number, title in zip(numbers, titles, strict=True):
         matters.open_matter(number=number, title=title, by=world.worker, now=timezone.now(), **wording)  # type: ignore[arg-type]
     return numbers
 
 
-def waiting() -> list[str]:
+def list_waiting_numbers() -> list[str]:
     return list(Voice.objects.filter(state="waiting").order_by("pk").values_list("thread__number", flat=True))
 
 
-def test_a_ticked_heap_is_answered_whole_and_the_sentence_is_kept(world: World, worker: Client) -> None:
-    first, duplicate, other, last = say(world, "停水了", "停水了", "没有水", "灯不亮")
-    ticked_numbers = re.findall(
-        r'name="n" value="([^"]+)"', worker.get(PILE, {"n": [first, other], "do": "answer"}).text
-    )
+def test_ticked_identical_voices_are_answered_together_and_the_sentence_is_saved(world: World, worker: Client) -> None:
+    first, duplicate, other, last = record_voices(world, "停水了", "停水了", "没有水", "灯不亮")
+    form_page = worker.get(VOICES, {"n": [first, other], "do": "answer"}).text
+    ticked_numbers = re.findall(r'name="n" value="([^"]+)"', form_page)
     assert ticked_numbers == [first, duplicate, other]
 
     stranger = signed_in("yx-worker", "worker", world.yx)
-    assert "请先勾选" in stranger.post(f"{PILE}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True).text
+    assert "请先勾选" in stranger.post(f"{VOICES}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True).text
 
     response = worker.post(
-        f"{PILE}?do=answer&from=sort%3Ddue", {"n": ticked_numbers, "text": "下午来水。", "keep": "on"}
+        f"{VOICES}?do=answer&from=sort%3Ddue", {"n": ticked_numbers, "text": "下午来水。", "keep": "on"}
     )
-    assert (response["Location"], waiting()) == (f"{PILE}?sort=due_at", [last])
+    assert (response["Location"], list_waiting_numbers()) == (f"{VOICES}?sort=due_at", [last])
 
     assert 'value="下午来水。"' in worker.get(f"/desk/voice/{last}/?do=answer").text
     assert "下午来水" not in stranger.get("/desk/sentences/").text
 
     worker.post(f"/desk/voice/{last}/answer/", {"sentence": "下午来水。", "text": "灯也修。"})
-    assert (
-        build_speaker_page(Voice.objects.get(thread__number=last), now=timezone.now()).answer == "下午来水。\n灯也修。"
-    )
+    speaker_page = build_speaker_page(Voice.objects.get(thread__number=last), now=timezone.now())
+    assert speaker_page.answer == "下午来水。\n灯也修。"
     assert "下午来水" not in worker.post("/desk/sentences/", {"drop": "下午来水。"}, follow=True).text
 
 
 def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker: Client) -> None:
-    first, second, *rest = say(world, "楼道灯坏了三天", "晚上看不见", "太黑", "摔了一跤", category="safety")
-    page = worker.get(PILE, {"n": [second, first], "do": "open"}, follow=True)
+    first, second, *rest = record_voices(world, "楼道灯坏了三天", "晚上看不见", "太黑", "摔了一跤", category="safety")
+    page = worker.get(VOICES, {"n": [second, first], "do": "open"}, follow=True)
     form = page.context["form"]
     action = f"/desk/voice/{first}/open/?together={second}"
 
@@ -79,15 +77,15 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
 
     fields = {name: form[name].value() for name in ("category", "klass", "together")}
     worker.post(action, {**fields, "title": "楼道照明维修", "ask": world.property.uuid})
-    assert worker.post(f"{PILE}?do=join", {"n": rest, "number": second, "reason": "同一件"}).status_code == 422
+    assert worker.post(f"{VOICES}?do=join", {"n": rest, "number": second, "reason": "同一件"}).status_code == 422
 
-    worker.post(f"{PILE}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
+    worker.post(f"{VOICES}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
     assert Matter.objects.values_list("voice_count", "category", "phase").get() == (4, "safety", "asked")
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, worker: Client) -> None:
-    numbers = opened(world, "灯", "门", "窗")
+    numbers = open_matters(world, "灯", "门", "窗")
     fields = {"n": numbers, "unit": world.property.uuid}
     worker.post(f"{MATTERS}?do=ask", {**fields, "n": numbers[-1:]})
     worker.post(f"/desk/matter/{numbers[-1]}/accept/")
@@ -106,7 +104,7 @@ def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, wor
 
 
 def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) -> None:
-    matter_b, matter_a, matter_c = opened(world, "b", "a", "c")
+    matter_b, matter_a, matter_c = open_matters(world, "b", "a", "c")
 
     for sort, order in (
         ("title", [matter_a, matter_b, matter_c]),
@@ -115,22 +113,26 @@ def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) 
     ):
         assert [row.key for row in worker.get(MATTERS, {"sort": sort}).context["table_rows"]] == order
 
-    voice_y, voice_x, voice_z = say(world, "y", "x😀𠮷\n\t#[" + "很长" * 400, "z")
+    voice_y, voice_x, voice_z = record_voices(world, "y", "x😀𠮷\n\t#[" + "很长" * 400, "z")
     for sort, order in (("words", [voice_x, voice_y, voice_z]), ("-number", [voice_z, voice_x, voice_y])):
-        assert [row.key for row in worker.get(PILE, {"sort": sort}).context["table_rows"]] == order
+        assert [row.key for row in worker.get(VOICES, {"sort": sort}).context["table_rows"]] == order
 
-    for url, ticked_number, other_number in ((MATTERS, matter_a, matter_b), (PILE, voice_x, voice_y)):
+    for url, ticked_number, other_number in ((MATTERS, matter_a, matter_b), (VOICES, voice_x, voice_y)):
         csv_text = worker.get(url, {"n": ticked_number, "save": "csv"}).content.decode()
         assert (ticked_number in csv_text, other_number in csv_text) == (True, False)
         assert worker.get(url, {"n": ticked_number, "do": "print"}).content.startswith(b"%PDF")
 
-    (unprinted_number,) = say(world, "w", with_slip=False)
-    assert worker.get(PILE, {"n": [voice_x, unprinted_number], "do": "slips"}).context["to_print"] == [unprinted_number]
+    (unprinted_number,) = record_voices(world, "w", with_slip=False)
+    assert worker.get(VOICES, {"n": [voice_x, unprinted_number], "do": "slips"}).context["to_print"] == [
+        unprinted_number
+    ]
 
 
 @pytest.mark.parametrize(
-    ("named", "code"),
+    ("hotline_category", "code"),
     [("环境卫生", "clean"), ("物业管理", "property"), ("噪音扰民", "noise"), ("投诉", ""), ("咨询", "")],
 )
-def test_the_category_of_a_hotline_is_read_where_one_of_ours_fits(world: World, named: str, code: str) -> None:
-    assert match_hotline_category(named) == code
+def test_the_category_of_a_hotline_is_read_where_one_of_ours_fits(
+    world: World, hotline_category: str, code: str
+) -> None:
+    assert match_hotline_category(hotline_category) == code

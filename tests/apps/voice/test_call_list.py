@@ -11,18 +11,22 @@ from django.utils import timezone
 from mulin.apps.voice.actions import linking, unit_actions
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
 from tests.browsers import signed_in
-from tests.project.homes import Town, settle
-from tests.world import photo
+from tests.project.homes import Town, populate_town
+from tests.world import build_jpeg
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def town() -> Town:
-    town = settle()
+    town = populate_town()
     now = timezone.now()
     linking.link_voice_to_matter(voice=town.second, matter=town.first, reason="同一件", by=town.world.worker, now=now)
-    delivery = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [unit_actions.Photo(photo())]}
+    delivery = {
+        "commitment": Commitment.objects.get().uuid,
+        "text": "换了",
+        "photos": [unit_actions.Photo(build_jpeg())],
+    }
     unit_actions.deliver_commitment(number=town.first, by=town.world.unit, now=now, **delivery)
     return town
 
@@ -32,47 +36,51 @@ def caller(town: Town) -> Client:
     return signed_in("callback", "callback", town.world.street)
 
 
-def listed(caller: Client) -> list[tuple[str, int | None]]:
+def list_calls(caller: Client) -> list[tuple[str, int | None]]:
     return [(voice.thread.number, voice.tries) for voice in caller.get("/desk/calls/").context["page"]]
 
 
-def rung(caller: Client, number: str, how: str = "later", hours: int = 0, key: str = "") -> int:
+def post_call_attempt(caller: Client, number: str, outcome: str = "later", hours: int = 0, key: str = "") -> int:
     again_at = f"{timezone.localtime() + timedelta(hours=hours):%Y-%m-%dT%H:%M}" if hours else ""
-    return caller.post(f"/desk/judge/{number}/", {"rung": how, "rung-again_at": again_at, "rung-key": key}).status_code
+    return caller.post(
+        f"/desk/judge/{number}/", {"rung": outcome, "rung-again_at": again_at, "rung-key": key}
+    ).status_code
 
 
-def test_the_number_stands_with_the_questions(town: Town, caller: Client) -> None:
+def test_phone_number_is_shown_with_the_questions(town: Town, caller: Client) -> None:
     page = caller.post(f"/desk/phone/{town.first}/").text
     assert page.index("tel:00000001001") < page.index("本人不愿评价") < page.index("这件事解决了吗")
 
 
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:
-    assert [rung(caller, town.first, key="a" * 32) for _press in range(2)] == [302, 302]
-    assert listed(caller) == [(town.second, None), (town.first, 1)]
+    assert [post_call_attempt(caller, town.first, key="a" * 32) for _press in range(2)] == [302, 302]
+    assert list_calls(caller) == [(town.second, None), (town.first, 1)]
 
-    rung(caller, town.second, "declined")
-    assert listed(caller) == [(town.first, 1), (town.second, 1)]
+    post_call_attempt(caller, town.second, "declined")
+    assert list_calls(caller) == [(town.first, 1), (town.second, 1)]
 
-    rung(caller, town.second, hours=2)  # the speaker agreed to a later call after all
-    assert listed(caller) == [(town.first, 1), (town.second, 2)]
+    post_call_attempt(caller, town.second, hours=2)  # the speaker agreed to a later call after all
+    assert list_calls(caller) == [(town.first, 1), (town.second, 2)]
 
     time_machine.move_to((timezone.now() + timedelta(hours=3)).timestamp())
-    assert listed(signed_in("callback", "callback", town.world.street)) == [(town.second, 2), (town.first, 1)]
+    assert list_calls(signed_in("callback", "callback", town.world.street)) == [(town.second, 2), (town.first, 1)]
     assert not Evaluation.objects.exists()
 
 
-def test_another_call_lies_before_the_last_day(town: Town, caller: Client) -> None:
-    assert rung(caller, town.first, hours=-2) == rung(caller, town.first, hours=24 * 60) == 422
-    assert listed(caller) == [(town.first, None), (town.second, None)]
+def test_callback_outside_the_assessment_period_is_refused(town: Town, caller: Client) -> None:
+    assert (
+        post_call_attempt(caller, town.first, hours=-2) == post_call_attempt(caller, town.first, hours=24 * 60) == 422
+    )
+    assert list_calls(caller) == [(town.first, None), (town.second, None)]
 
 
-def test_the_next_round_counts_anew(town: Town, caller: Client) -> None:
-    rung(caller, town.first, "declined")
+def test_attempts_are_counted_per_round(town: Town, caller: Client) -> None:
+    post_call_attempt(caller, town.first, "declined")
     Matter.objects.update(round=2)
-    assert listed(caller) == [(town.first, None), (town.second, None)]
+    assert list_calls(caller) == [(town.first, None), (town.second, None)]
 
 
-def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town: Town, caller: Client) -> None:
+def test_calling_in_turn_opens_the_next_number_and_lists_each_outcome(town: Town, caller: Client) -> None:
     assert caller.get("/desk/calls/").context["first"].thread.number == town.first
     assert 'name="back" value="next"' in caller.post(f"/desk/phone/{town.first}/", {"back": "next"}).text
 
@@ -93,7 +101,7 @@ def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town:
 
 
 def test_a_call_for_a_unit_waits_on_today_and_has_the_number_beside_its_form() -> None:
-    town = settle()
+    town = populate_town()
     call = unit_actions.request_call_to_reporting_resident(
         number=town.first, text="几点在家", by=town.world.unit, now=timezone.now()
     )

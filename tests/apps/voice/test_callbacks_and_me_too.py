@@ -17,8 +17,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
-from tests.apps.care.town import by_card
-from tests.apps.voice.test_matter_workflow import delivered, heard, opened
+from tests.apps.care.town import sign_in_by_card
+from tests.apps.voice.test_matter_workflow import open_sample_matter, promise_and_deliver, record_sample_voice
 from tests.browsers import signed_in
 from tests.markup import compact_markup
 from tests.world import NOON, World
@@ -26,41 +26,41 @@ from tests.world import NOON, World
 pytestmark = pytest.mark.django_db
 
 
-def line(world: World, **more: str) -> dict[str, str]:
+def build_intake_fields(world: World, **more: str) -> dict[str, str]:
     day = to_local_date(timezone.now()).isoformat()
     fields = {"community": world.gh.path, "heard_on": day, "channel": "phone", "key": uuid4().hex}
     return {**fields, "door": "", "name": "", "words": "楼道灯不亮", "phone": "", **more}
 
 
-def test_who_rings_up_leaves_her_number_and_is_rung_back(world: World) -> None:
+def test_caller_leaves_a_number_and_is_called_back(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
 
-    assert client.post("/desk/say/", line(world, phone="晚上打")).status_code == 422
-    assert client.post("/desk/say/", line(world, phone="00000007777")).status_code == 302
+    assert client.post("/desk/say/", build_intake_fields(world, phone="晚上打")).status_code == 422
+    assert client.post("/desk/say/", build_intake_fields(world, phone="00000007777")).status_code == 302
 
     anonymous_voice = Voice.objects.get()
     assert (anonymous_voice.speaker, anonymous_voice.telephone) == (None, "00000007777")
 
-    client.post("/desk/say/", line(world, name="新来的小赵", phone="00000008888"))
+    client.post("/desk/say/", build_intake_fields(world, name="新来的小赵", phone="00000008888"))
     newcomer_voice = Voice.objects.latest("pk")
     # The number is stored on the person.
     assert (newcomer_voice.speaker.phone, newcomer_voice.speaker_phone) == ("00000008888", "")
 
-    opened(world, anonymous_voice.thread.number)
+    open_sample_matter(world, anonymous_voice.thread.number)
     unit_actions.accept_matter(number=anonymous_voice.thread.number, by=world.unit, now=timezone.now())
     assert {notification.way for notification in Notification.objects.filter(number=anonymous_voice.thread.number)} == {
         Channel.CALL
     }
 
 
-def test_another_number_than_the_registered_one_is_rung_about_these_words(world: World) -> None:
+def test_phone_given_with_a_voice_is_used_for_that_voice_only(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     at_home = {"door": "3-201", "name": world.wang.name}
-    client.post("/desk/say/", line(world, **at_home, phone="0000 0001 001"))
+    client.post("/desk/say/", build_intake_fields(world, **at_home, phone="0000 0001 001"))
 
     assert Voice.objects.get().speaker_phone == "", "it is the registered one, written otherwise"
 
-    client.post("/desk/say/", line(world, **at_home, phone="00000009999"))
+    client.post("/desk/say/", build_intake_fields(world, **at_home, phone="00000009999"))
     voice = Voice.objects.latest("pk")
     assert (voice.speaker, voice.telephone) == (world.wang, "00000009999")
 
@@ -69,8 +69,8 @@ def test_another_number_than_the_registered_one_is_rung_about_these_words(world:
 
 
 def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     client = Client()
     join_url = f"/say/?about={number}"
 
@@ -89,12 +89,12 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_stranger_is_warned_before_either_me_too_takes_her_say(world: World) -> None:
-    number = heard(world, "三楼的楼道灯坏了").voice.thread.number
-    opened(world, number, title="三楼的楼道灯不亮")
+def test_stranger_is_warned_that_joining_gives_no_right_to_assess(world: World) -> None:
+    number = record_sample_voice(world, "三楼的楼道灯坏了").voice.thread.number
+    open_sample_matter(world, number, title="三楼的楼道灯不亮")
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
     fields = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
-    for key, client, warned in (("stranger", Client(), True), ("card", by_card(world.li), False)):
+    for key, client, warned in (("stranger", Client(), True), ("card", sign_in_by_card(world.li), False)):
         assert ("只能关注进展，不能评价" in client.get(f"/say/?about={number}").text) is warned
         page = client.post("/say/", {**fields, "key": key}, follow=True).text
         assert ("我也遇到了，合并办理" in page, "只能关注进展，不能评价" in page) == (True, warned)
@@ -103,12 +103,12 @@ def test_a_stranger_is_warned_before_either_me_too_takes_her_say(world: World) -
         assert voice.links.get().judges is not warned
 
 
-def test_what_cannot_join_is_heard_all_the_same(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_voice_that_cannot_join_is_still_recorded(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     fields = {"words": "我也遇到了同样的问题。", "kind": "complaint"}
     Client().post(f"/say/?about={number}", {**fields, "community": world.yx.pk, "key": "elsewhere"})
-    delivered(world, number)
+    promise_and_deliver(world, number)
 
     assert "我也遇到了，一起反映" not in Client().get(f"/t/{number}/").content.decode()
 
@@ -134,12 +134,12 @@ def test_neighbours_behind_one_address_are_all_heard(world: World, monkeypatch: 
     assert other_statuses == [302] * 4 + [422] * 2
 
 
-def test_merging_and_taking_out_are_chosen_not_typed(world: World) -> None:
+def test_merge_and_unlink_forms_offer_numbers_to_choose(world: World) -> None:
     first_number, second_number = (
-        heard(world, words).voice.thread.number for words in ("三楼的楼道灯不亮", "楼道灯还是不亮")
+        record_sample_voice(world, words).voice.thread.number for words in ("三楼的楼道灯不亮", "楼道灯还是不亮")
     )
-    opened(world, first_number, title="三楼的楼道灯不亮")
-    opened(world, second_number, title="楼道灯不亮")
+    open_sample_matter(world, first_number, title="三楼的楼道灯不亮")
+    open_sample_matter(world, second_number, title="楼道灯不亮")
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get(f"/desk/matter/{second_number}/?do=merge").content.decode()
 
@@ -150,7 +150,7 @@ def test_merging_and_taking_out_are_chosen_not_typed(world: World) -> None:
     assert client.post(merge_url, {"into": first_number, "number": "", "reason": "同一盏灯"}).status_code == 302
     assert Matter.objects.get(thread__number=first_number).voice_count == 2
 
-    extra_number = heard(world, "单元门关不上").voice.thread.number
+    extra_number = record_sample_voice(world, "单元门关不上").voice.thread.number
     linking.link_voice_to_matter(voice=extra_number, matter=first_number, by=world.worker, now=timezone.now())
     assert (
         f'name="number" value="{extra_number}"'
@@ -169,14 +169,13 @@ def test_merging_and_taking_out_are_chosen_not_typed(world: World) -> None:
 
 
 def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> None:
-    number = heard(world, "三楼的楼道灯坏了").voice.thread.number
-    opened(world, number, title="三楼的楼道灯不亮")
+    number = record_sample_voice(world, "三楼的楼道灯坏了").voice.thread.number
+    open_sample_matter(world, number, title="三楼的楼道灯不亮")
     for _ in range(120):
         intake.record_voice(by=Viewer(), now=NOON, words="楼道灯不亮", channel="web", place=world.gh, with_slip=False)
 
-    keeper.replace_snapshot(
-        build_full_similarity_index(to_local_date(NOON))
-    )  # so many are read in the background otherwise
+    # Otherwise so many voices would be indexed in the background.
+    keeper.replace_snapshot(build_full_similarity_index(to_local_date(NOON)))
     similar_items = find_similar_items("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
 
     assert [similar.number for similar in similar_items] == [number]

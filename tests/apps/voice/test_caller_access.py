@@ -57,26 +57,27 @@ def numbers(world: World) -> Numbers:
     return numbers_by_stage
 
 
-def caller_of(world: World) -> Client:
+def sign_in_caller(world: World) -> Client:
     return signed_in("callback", "callback", world.street)
 
 
-def seen(viewer: Viewer) -> set[str]:
+def list_visible_numbers(viewer: Viewer) -> set[str]:
     """The numbers of the voices that the viewer sees; lists and single rows must agree."""
     listed_numbers = set(
         gate.filter_visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True)
     )
-    assert listed_numbers == {
+    readable_numbers = {
         voice.thread.number for voice in Voice.objects.all() if gate.has_permission(viewer, "read", voice)
     }
+    assert listed_numbers == readable_numbers
 
     return listed_numbers
 
 
 def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbers: Numbers) -> None:
-    caller = caller_of(world)
-    assert seen(world.callback) == {numbers.first, numbers.second}
-    assert seen(Viewer(ref="login:elsewhere", grants=(Grant("voice.judge", world.yx.path),))) == set()
+    caller = sign_in_caller(world)
+    assert list_visible_numbers(world.callback) == {numbers.first, numbers.second}
+    assert list_visible_numbers(Viewer(ref="login:elsewhere", grants=(Grant("voice.judge", world.yx.path),))) == set()
 
     forbidden_paths = ["/desk/voices/", "/desk/voices/?save=csv", "/desk/matters/", f"/desk/matter/{numbers.running}/"]
     for number in (numbers.waiting, numbers.running):
@@ -85,9 +86,8 @@ def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbe
         assert caller.post(f"/desk/judge/{number}/", SOLVED).status_code == 404
 
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert {
-        path: (worker.get(path).status_code, caller.get(path).status_code) for path in forbidden_paths
-    } == dict.fromkeys(forbidden_paths, (200, 404))
+    statuses = {path: (worker.get(path).status_code, caller.get(path).status_code) for path in forbidden_paths}
+    assert statuses == dict.fromkeys(forbidden_paths, (200, 404))
 
     searches = [f"/search/?q={words}" for words in ("存折", "漏雨", "00000002000", numbers.waiting)]
     assert "被儿子拿走" in worker.get(searches[0]).text
@@ -101,34 +101,35 @@ def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbe
     assert "待受理诉求" not in today_page
 
 
-def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbers: Numbers, time_machine) -> None:
-    caller = caller_of(world)
+def test_caller_sees_a_speaker_until_the_follow_up_is_over(world: World, numbers: Numbers, time_machine) -> None:
+    caller = sign_in_caller(world)
     page = caller.post(f"/desk/phone/{numbers.first}/").text
     assert "tel:00000002002" in page
     assert "台阶缺了一角" in page
     assert caller.post(f"/desk/judge/{numbers.first}/", SOLVED).status_code == 302
 
     time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
-    caller = caller_of(world)
+    caller = sign_in_caller(world)
     assert "非本人评价，删除" in caller.get(f"/desk/judge/{numbers.first}/").text  # the round is still open
     for _press in range(2):
         assert caller.post(f"/desk/judge/{numbers.second}/", {**SOLVED, "key": "k" * 32}).status_code == 302
     assert Evaluation.objects.count() == 2
-    assert seen(world.callback) == {numbers.second}  # the matter is closed, but the caller recorded this one today
+    # The matter is closed, but the caller recorded this one today.
+    assert list_visible_numbers(world.callback) == {numbers.second}
 
     time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
-    assert seen(world.callback) == set()
-    assert caller_of(world).post(f"/desk/phone/{numbers.second}/").status_code == 404
+    assert list_visible_numbers(world.callback) == set()
+    assert sign_in_caller(world).post(f"/desk/phone/{numbers.second}/").status_code == 404
 
 
 def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: World, numbers: Numbers) -> None:
-    caller = caller_of(world)
+    caller = sign_in_caller(world)
     holder = Viewer(slips=frozenset({numbers.first}))
     evaluations.record_evaluation(
         voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now()
     )
 
-    assert seen(world.callback) == {numbers.second}
+    assert list_visible_numbers(world.callback) == {numbers.second}
     assert caller.get(f"/desk/judge/{numbers.first}/").status_code == 404
 
     for path in (f"/desk/phone/{numbers.first}/", f"/desk/judge/{numbers.first}/"):
@@ -137,8 +138,8 @@ def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: Wor
         assert [word for word in ("孙待评", "00000002002", "缺了一角") if word in page] == []
 
 
-def test_she_deletes_a_follow_up_on_a_page_of_its_own(world: World, numbers: Numbers) -> None:
-    caller = caller_of(world)
+def test_caller_deletes_a_follow_up_on_a_confirmation_page(world: World, numbers: Numbers) -> None:
+    caller = sign_in_caller(world)
     address = f"/desk/judge/{numbers.first}/"
 
     assert caller.post(address, SOLVED).status_code == 302

@@ -19,7 +19,7 @@ from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_matter_workflow import clean, heard, opened
+from tests.apps.voice.test_matter_workflow import is_register_intact, open_sample_matter, record_sample_voice
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
@@ -28,13 +28,13 @@ STEWARD = Viewer(ref="login:steward", grants=(Grant("system.run", ""),))
 
 
 @pytest.fixture(autouse=True)
-def _fresh() -> Iterator[None]:
+def _empty_cache() -> Iterator[None]:
     cache.clear()
     yield
     cache.clear()
 
 
-def learn(now: datetime = NOON) -> None:
+def run_training_job(now: datetime = NOON) -> None:
     jobs.enqueue_job(classifier_training.JOB_NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
 
@@ -44,7 +44,7 @@ def learn(now: datetime = NOON) -> None:
     assert (job.state, job.failure) == ("done", "")
 
 
-def lesson(world: World, count: int = 24) -> list[Matter]:
+def create_training_matters(world: World, count: int = 24) -> list[Matter]:
     """Matters that this street files in its own way: what is said of cats is culture here."""
     examples = [("猫在车库里叫", "culture"), ("河边的树倒了", "green"), ("电梯里按键不灵", "shared")]
     opened_matters = []
@@ -53,7 +53,7 @@ def lesson(world: World, count: int = 24) -> list[Matter]:
             by=world.worker, now=NOON, words=f"{words}，第{index}回", channel="counter", place=world.gh, with_slip=False
         )
         opened_matters.append(
-            opened(world, slip.voice.thread.number, title=f"{words}{index}", category=category, ask=None)
+            open_sample_matter(world, slip.voice.thread.number, title=f"{words}{index}", category=category, ask=None)
         )
     return opened_matters
 
@@ -72,7 +72,7 @@ def test_a_new_installation_knows_the_usual_ones_and_their_words(world: World) -
 def test_the_form_shows_three_with_their_words_and_says_how_certain_the_first_is(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    number = heard(world, "停车位总被电动车占着").voice.thread.number
+    number = record_sample_voice(world, "停车位总被电动车占着").voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
 
@@ -93,8 +93,8 @@ def test_the_form_shows_three_with_their_words_and_says_how_certain_the_first_is
 
 
 def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number, suggested="shared")
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number, suggested="shared")
 
     assert Decision.objects.get().kind == "accepted"
 
@@ -116,20 +116,19 @@ def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> 
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "已修改类别：楼道与公共设施 → 物业服务" in page
 
-    assert [example.label for example in classifier_training.iter_training_examples({"property", "shared"})] == [
-        "property"
-    ]
-    assert clean()
+    examples = classifier_training.iter_training_examples({"property", "shared"})
+    assert [example.label for example in examples] == ["property"]
+    assert is_register_intact()
 
 
 def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(world: World) -> None:
-    learn()
+    run_training_job()
 
     assert not Learnt.objects.exists(), "nothing to learn from"
     assert category_queries.suggest_categories("车库里有猫在叫")[0].code != "culture"
 
-    lesson(world)
-    learn()
+    create_training_matters(world)
+    run_training_job()
     first_version = Learnt.objects.get()
     assert (first_version.version, first_version.examples, first_version.in_use, first_version.measured) == (
         1,
@@ -139,11 +138,11 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
     )
     assert category_queries.suggest_categories("车库里有猫在叫")[0].code == "culture"
 
-    learn()
+    run_training_job()
     assert Learnt.objects.count() == 1, "nobody decided anything since"
 
-    lesson(world, 3)
-    learn(later(days=1))
+    create_training_matters(world, 3)
+    run_training_job(later(days=1))
     first_version.refresh_from_db()
     second_version = Learnt.objects.get(version=2)
     assert (first_version.in_use, second_version.in_use, bool(first_version.data)) == (False, True, True)
@@ -152,8 +151,8 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
         categories.activate_classifier_version(version=1, by=world.clerk, now=later(days=2))
 
     categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=2))
-    lesson(world, 3)
-    learn(later(days=3))
+    create_training_matters(world, 3)
+    run_training_job(later(days=3))
     assert Learnt.objects.get(in_use=True).version == 1, "the steward's choice holds"
 
     categories.activate_classifier_version(version=3, by=STEWARD, now=later(days=4))
@@ -161,12 +160,12 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
 
 
 def test_words_that_are_erased_go_from_every_version_the_next_night(world: World) -> None:
-    training_matters = lesson(world)
-    learn()
-    lesson(world, 3)
-    learn(later(days=1))
+    training_matters = create_training_matters(world)
+    run_training_job()
+    create_training_matters(world, 3)
+    run_training_job(later(days=1))
     intake.withdraw_voice(number=training_matters[0].thread.number, by=world.worker, now=later(days=2), forget=True)
-    learn(later(days=3))
+    run_training_job(later(days=3))
     erased_versions = Learnt.objects.filter(forgotten_at__isnull=False).order_by("version")
 
     assert [(version.version, bytes(version.data), version.examples) for version in erased_versions] == [
@@ -186,15 +185,15 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
     with pytest.raises(Refusal, match="已删除"):
         categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=4))
 
-    learn(later(days=4))
+    run_training_job(later(days=4))
     assert Learnt.objects.count() == 3
 
 
-def test_old_versions_lose_their_bytes_not_their_figures(world: World) -> None:
-    lesson(world)
+def test_old_versions_lose_their_model_data_but_keep_their_figures(world: World) -> None:
+    create_training_matters(world)
     for day in range(classifier_training.VERSIONS_KEPT + 3):
-        lesson(world, 1)
-        learn(later(days=day))
+        create_training_matters(world, 1)
+        run_training_job(later(days=day))
     versions = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
 
     assert [version for version, forgotten_at in versions if forgotten_at is None] == [3, 4, 5, 6, 7, 8]
@@ -205,19 +204,18 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
         monkeypatch.setattr(f"mulin.engines.text.{module}.MIN_EXAMPLES_TO_MEASURE", 20)
 
     padding = "，已经说过好几回了，请社区早点来看一看，老人孩子都不方便，等你们的回音，谢谢大家帮忙。"
-    for matter in lesson(world):
+    for matter in create_training_matters(world):
         words = matter.thread.voice.words
         words.text += padding
         words.save()
 
-    learn()
+    run_training_job()
     classifier = Learnt.objects.get()
     confusion_matrix = classifier_training.parse_confusion_matrix(classifier)
 
     assert classifier.measured == sum(confusion_matrix.values()) == 24
-    assert classifier.right == round(
-        1000 * sum(n for (truth, said), n in confusion_matrix.items() if truth == said) / 24
-    )
+    right_count = sum(count for (truth, prediction), count in confusion_matrix.items() if truth == prediction)
+    assert classifier.right == round(1000 * right_count / 24)
 
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
     assert classifier.right_share in page
@@ -227,8 +225,8 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
 
 
 def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readable(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number, category="culture")
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number, category="culture")
     arguments = {"code": "pets", "name": "猫狗", "name_en": "Pets", "words": "猫、狗，遛狗", "order": 5, "now": NOON}
     with pytest.raises(Http404):
         categories.create_or_reword_category(by=world.worker, **arguments)
@@ -260,7 +258,7 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
     assert Category.objects.filter(code="culture").count() == 2
 
 
-def test_pages_of_the_office(world: World) -> None:
+def test_category_pages_validate_input_and_are_only_for_the_office(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
 
     assert office.post("/desk/categories/new/", {"code": "pets", "name": "猫狗", "order": 3}).status_code == 302

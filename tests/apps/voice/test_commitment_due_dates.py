@@ -22,25 +22,25 @@ from mulin.core.records import checks
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 FENCE = "先把断凳围起来"
 BED = "重砌花坛"
-PHOTO = Photo(photo())
+PHOTO = Photo(build_jpeg())
 
 
-def on(days: int) -> date:
+def get_day(days: int) -> date:
     """The day that lies `days` after 2 March 2026, when the matter opens."""
     return date(2026, 3, 2) + timedelta(days=days)
 
 
 @pytest.fixture
 def number(world: World) -> str:
-    return opened_at(world, NOON)
+    return open_matter_at(world, NOON)
 
 
-def opened_at(world: World, now: datetime) -> str:
+def open_matter_at(world: World, now: datetime) -> str:
     receipt = intake.record_voice(
         by=world.worker, now=now, words="花坛塌了，长凳也断了", channel="counter", place=world.door
     )
@@ -59,29 +59,33 @@ def opened_at(world: World, now: datetime) -> str:
 
 
 @pytest.fixture
-def two(world: World, number: str) -> str:
+def two_promises(world: World, number: str) -> str:
     """The number of a matter with two promises: a fence by tomorrow, a new flower bed in forty days."""
-    promise(world, number, FENCE, 1)
-    promise(world, number, BED, 40)
+    make_promise(world, number, FENCE, 1)
+    make_promise(world, number, BED, 40)
     return number
 
 
-def promise(world: World, number: str, what: str, days: int, at: datetime = NOON) -> Matter:
-    return unit_actions.make_commitment(number=number, what=what, due=on(days), by=world.unit, now=at)
+def make_promise(world: World, number: str, what: str, days: int, at: datetime = NOON) -> Matter:
+    return unit_actions.make_commitment(number=number, what=what, due=get_day(days), by=world.unit, now=at)
 
 
-def ask(world: World, number: str, days: int, at: datetime = NOON, what: str = "") -> Matter:
+def propose_day(world: World, number: str, days: int, at: datetime = NOON, what: str = "") -> Matter:
     commitment_uuid = Commitment.objects.get(what=what).uuid if what else None
     return unit_actions.propose_commitment_date(
-        number=number, due=on(days), text="砖没有到", by=world.unit, now=at, commitment=commitment_uuid
+        number=number, due=get_day(days), text="砖没有到", by=world.unit, now=at, commitment=commitment_uuid
     )
 
 
-def agree(world: World, number: str, at: datetime = NOON, *, yes: bool = True, which: UUID | None = None) -> Matter:
-    return matters.decide_extension_request(number=number, agreed=yes, by=world.worker, now=at, commitment=which)
+def decide_extension(
+    world: World, number: str, at: datetime = NOON, *, agreed: bool = True, commitment_uuid: UUID | None = None
+) -> Matter:
+    return matters.decide_extension_request(
+        number=number, agreed=agreed, by=world.worker, now=at, commitment=commitment_uuid
+    )
 
 
-def due() -> dict[str, date]:
+def read_due_days() -> dict[str, date]:
     return dict(Commitment.objects.values_list("what", "due_on"))
 
 
@@ -89,73 +93,75 @@ def is_late(number: str, now: datetime) -> bool:
     return Matter.objects.filter(build_state_condition("late", now), thread__number=number).exists()
 
 
-def test_a_later_day_for_one_promise_moves_no_other(world: World, two: str) -> None:
-    ask(world, two, 55)
-    agree(world, two)
+def test_a_later_day_for_one_promise_moves_no_other(world: World, two_promises: str) -> None:
+    propose_day(world, two_promises, 55)
+    decide_extension(world, two_promises)
 
-    assert due() == {FENCE: on(1), BED: on(55)}
+    assert read_due_days() == {FENCE: get_day(1), BED: get_day(55)}
     assert not list(checks.run_integrity_checks())
 
 
-def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None:
-    assert to_deadline_day(Matter.objects.get().due_at) == on(1)
-    assert is_late(two, later(days=2))
+def test_nearest_open_promise_sets_the_deadline(world: World, two_promises: str) -> None:
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(1)
+    assert is_late(two_promises, later(days=2))
     assert deadlines.escalate_overdue_matters(now=later(days=3)) == 1
 
     fence = Commitment.objects.get(what=FENCE).uuid
     unit_actions.deliver_commitment(
-        number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3)
+        number=two_promises, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3)
     )
-    assert not is_late(two, later(days=3))
-    assert to_deadline_day(Matter.objects.get().due_at) == on(40)
+    assert not is_late(two_promises, later(days=3))
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(40)
     assert not list(checks.run_integrity_checks())
 
 
-def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed(world: World, two: str) -> None:
-    ask(world, two, 20)
+def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed(
+    world: World, two_promises: str
+) -> None:
+    propose_day(world, two_promises, 20)
 
-    assert due()[BED] == on(20)
+    assert read_due_days()[BED] == get_day(20)
 
-    ask(world, two, 45)
-    assert due()[BED] == on(20)
+    propose_day(world, two_promises, 45)
+    assert read_due_days()[BED] == get_day(20)
 
     with pytest.raises(Refusal, match="不能审核自己的延期申请"):
         matters.decide_extension_request(
-            number=two, agreed=True, by=replace(world.unit, grants=world.worker.grants), now=NOON
+            number=two_promises, agreed=True, by=replace(world.unit, grants=world.worker.grants), now=NOON
         )
 
-    agree(world, two, yes=False)
-    assert due()[BED] == on(20)
+    decide_extension(world, two_promises, agreed=False)
+    assert read_due_days()[BED] == get_day(20)
     assert Matter.objects.get().proposal is None
 
 
-def test_the_same_promise_said_again_is_another_day_for_it(world: World, number: str) -> None:
-    promise(world, number, "换灯", 3)
-    promise(world, number, " 换 灯", 40, later(days=5))
+def test_repeating_a_promise_asks_for_a_new_due_day(world: World, number: str) -> None:
+    make_promise(world, number, "换灯", 3)
+    make_promise(world, number, " 换 灯", 40, later(days=5))
 
-    assert due() == {"换灯": on(3)}
+    assert read_due_days() == {"换灯": get_day(3)}
     assert is_late(number, later(days=5))
 
-    agree(world, number, later(days=6))
-    assert due() == {"换灯": on(40)}
+    decide_extension(world, number, later(days=6))
+    assert read_due_days() == {"换灯": get_day(40)}
     assert not is_late(number, later(days=6))
 
 
 def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: World, number: str) -> None:
-    promise(world, number, BED, 100)
+    make_promise(world, number, BED, 100)
     commitment = Commitment.objects.get()
 
-    assert (commitment.due_on, commitment.wanted_on) == (on(60), on(100))
+    assert (commitment.due_on, commitment.wanted_on) == (get_day(60), get_day(100))
     assert is_late(number, later(days=61))
 
-    agree(world, number, later(days=62))
-    assert to_deadline_day(Matter.objects.get().due_at) == on(100)
+    decide_extension(world, number, later(days=62))
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(100)
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: World, number: str) -> None:
     def plan(text: str, days: int, at: datetime) -> None:
-        unit_actions.set_next_milestone(number=number, text=text, due=on(days), by=world.unit, now=at)
+        unit_actions.set_next_milestone(number=number, text=text, due=get_day(days), by=world.unit, now=at)
 
     plan("定方案", 10, NOON)
     plan("招标", 20, later(days=9))
@@ -164,58 +170,66 @@ def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: 
     plan("再招一次", 50, later(days=25))
     assert is_late(number, later(days=25))
 
-    agree(world, number, later(days=26))
+    decide_extension(world, number, later(days=26))
     assert not is_late(number, later(days=26))
 
-    promise(world, number, BED, 90, later(days=55))
+    make_promise(world, number, BED, 90, later(days=55))
     assert is_late(number, later(days=55))
 
-    agree(world, number, later(days=56))
-    assert due() == {BED: on(90)}
+    decide_extension(world, number, later(days=56))
+    assert read_due_days() == {BED: get_day(90)}
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number: str) -> None:
-    unit_actions.set_next_milestone(number=number, text="等规划", due=on(900), by=world.unit, now=NOON)
+    unit_actions.set_next_milestone(number=number, text="等规划", due=get_day(900), by=world.unit, now=NOON)
     assert is_late(number, later(days=61))
 
-    agree(world, number, later(days=61))
-    assert to_deadline_day(Matter.objects.get().due_at) == on(900)
+    decide_extension(world, number, later(days=61))
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(900)
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(world: World, two: str) -> None:
-    deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=world.worker, now=NOON)
+def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(world: World, two_promises: str) -> None:
+    deadlines.pause_matter_clock(
+        number=two_promises, reason="season", until=get_day(9), text="", by=world.worker, now=NOON
+    )
 
-    assert due() == {FENCE: on(11), BED: on(50)}
+    assert read_due_days() == {FENCE: get_day(11), BED: get_day(50)}
 
     fence = Commitment.objects.get(what=FENCE).uuid
     unit_actions.deliver_commitment(
-        number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=1)
+        number=two_promises, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=1)
     )
-    deadlines.resume_matter_clock(number=two, by=world.worker, now=later(days=5))
-    assert due()[BED] == on(45)
-    assert to_deadline_day(Matter.objects.get().due_at) == on(45)
+    deadlines.resume_matter_clock(number=two_promises, by=world.worker, now=later(days=5))
+    assert read_due_days()[BED] == get_day(45)
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(45)
     assert not list(checks.run_integrity_checks())
 
 
-def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
+def test_another_units_promise_is_not_moved(world: World, two_promises: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
-    publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(70), world.clerk.ref, NOON))
+    publish_event(
+        ResolutionInForce("R", duty, two_promises, str(world.water.uuid), "接水管", get_day(70), world.clerk.ref, NOON)
+    )
     with pytest.raises(Refusal, match="该承诺由自来水营业所作出"):
         unit_actions.propose_commitment_date(
-            number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
+            number=two_promises, due=get_day(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
         )
 
-    unit_actions.propose_commitment_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
-    agree(world, two, which=UUID(duty))
+    unit_actions.propose_commitment_date(
+        number=two_promises, due=get_day(80), text="缺管子", by=world.water_unit, now=NOON
+    )
+    decide_extension(world, two_promises, commitment_uuid=UUID(duty))
 
-    assert due() == {FENCE: on(1), BED: on(40), "接水管": on(80)}
+    assert read_due_days() == {FENCE: get_day(1), BED: get_day(40), "接水管": get_day(80)}
 
 
-def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> None:
+def test_a_unit_is_late_by_what_it_promised_itself(world: World, two_promises: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
-    publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(50), world.clerk.ref, NOON))
+    publish_event(
+        ResolutionInForce("R", duty, two_promises, str(world.water.uuid), "接水管", get_day(50), world.clerk.ref, NOON)
+    )
     now = later(days=3)
     holder_units = (world.property.pk,)
     other_units = (world.water.pk,)
@@ -224,24 +238,24 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
 
     column = build_matter_list_columns(now)[-1]
     assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder_units, other_units)] == [
-        on(1),
-        on(50),
+        get_day(1),
+        get_day(50),
     ]
     assert count_unit_matters(other_units, now=later(days=51))["late"] == 1
 
 
 @pytest.mark.parametrize(
-    ("day", "said"), [(date(2026, 3, 1), "3月1日已过"), (date(2099, 1, 1), "2099年1月1日超出范围")]
+    ("day", "message"), [(date(2026, 3, 1), "3月1日已过"), (date(2099, 1, 1), "2099年1月1日超出范围")]
 )
-def test_yesterday_and_2099_are_refused_with_what_to_write(world: World, number: str, day: date, said: str) -> None:
-    with pytest.raises(Refusal, match=said):
+def test_yesterday_and_2099_are_refused_with_what_to_write(world: World, number: str, day: date, message: str) -> None:
+    with pytest.raises(Refusal, match=message):
         unit_actions.make_commitment(number=number, what="换灯", due=day, by=world.unit, now=NOON)
     assert not Commitment.objects.exists()
 
 
 def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     start = datetime(2026, 12, 10, 4, tzinfo=UTC)
-    number = opened_at(world, start)
+    number = open_matter_at(world, start)
     monkeypatch.setattr("django.utils.timezone.now", lambda: start + timedelta(days=5))
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 12, 12), by=world.unit, now=start)
     unit_actions.propose_commitment_date(
@@ -299,14 +313,14 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
 ) -> None:
     with monkeypatch.context() as earlier:
         earlier.setattr("mulin.apps.voice.actions.commitments.NEAREST", {})
-        promise(world, number, FENCE, 1)
-        promise(world, number, BED, 40)
-    assert to_deadline_day(Matter.objects.get().due_at) == on(40)
+        make_promise(world, number, FENCE, 1)
+        make_promise(world, number, BED, 40)
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(40)
 
     deadlines.escalate_overdue_matters(now=later(days=1))
     assert not is_late(number, later(days=1))
     assert deadlines.escalate_overdue_matters(now=later(days=4)) == 1
-    assert to_deadline_day(Matter.objects.get().due_at) == on(1)
+    assert to_deadline_day(Matter.objects.get().due_at) == get_day(1)
     assert not list(checks.run_integrity_checks())
 
 
@@ -340,50 +354,56 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
     assert to_deadline_day(current_state.due) == date(2026, 3, 3)
 
 
-def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: World, number: str) -> None:
-    unit_actions.set_next_milestone(number=number, text="定方案", due=on(50), by=world.unit, now=NOON)
-    matter = unit_actions.set_next_milestone(number=number, text="招标", due=on(99), by=world.unit, now=later(days=49))
+def test_successive_milestones_cannot_postpone_the_result_for_ever(world: World, number: str) -> None:
+    unit_actions.set_next_milestone(number=number, text="定方案", due=get_day(50), by=world.unit, now=NOON)
+    matter = unit_actions.set_next_milestone(
+        number=number, text="招标", due=get_day(99), by=world.unit, now=later(days=49)
+    )
 
-    assert (to_deadline_day(matter.due_at), matter.proposal) == (on(60), on(99))
+    assert (to_deadline_day(matter.due_at), matter.proposal) == (get_day(60), get_day(99))
 
-    promise(world, number, FENCE, 59, later(days=55))
-    promise(world, number, BED, 110, later(days=58))
-    assert Commitment.objects.values_list("due_on", "wanted_on").get(what=BED) == (on(60), on(110))
+    make_promise(world, number, FENCE, 59, later(days=55))
+    make_promise(world, number, BED, 110, later(days=58))
+    assert Commitment.objects.values_list("due_on", "wanted_on").get(what=BED) == (get_day(60), get_day(110))
     assert not list(checks.run_integrity_checks())
 
 
-def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str) -> None:
-    unit_actions.set_next_milestone(number=number, text="定方案", due=on(10), by=world.unit, now=NOON)
+def test_same_promise_in_other_punctuation_counts_as_a_postponement(world: World, number: str) -> None:
+    unit_actions.set_next_milestone(number=number, text="定方案", due=get_day(10), by=world.unit, now=NOON)
     matter = unit_actions.set_next_milestone(
-        number=number, text="定方案。", due=on(20), by=world.unit, now=later(days=9)
+        number=number, text="定方案。", due=get_day(20), by=world.unit, now=later(days=9)
     )
 
-    assert (to_deadline_day(matter.due_at), matter.proposal) == (on(10), on(20))
+    assert (to_deadline_day(matter.due_at), matter.proposal) == (get_day(10), get_day(20))
 
-    promise(world, number, BED, 12, later(days=9))
-    promise(world, number, f"{BED}！", 30, later(days=11))
-    assert Commitment.objects.values_list("due_on", "wanted_on").get() == (on(12), on(30))
+    make_promise(world, number, BED, 12, later(days=9))
+    make_promise(world, number, f"{BED}！", 30, later(days=11))
+    assert Commitment.objects.values_list("due_on", "wanted_on").get() == (get_day(12), get_day(30))
 
 
-def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two: str) -> None:
+def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two_promises: str) -> None:
     worker_of_unit = replace(world.worker, groups=world.unit.groups)
     with pytest.raises(Refusal, match="不能自行挂起"):
-        deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=worker_of_unit, now=NOON)
+        deadlines.pause_matter_clock(
+            number=two_promises, reason="season", until=get_day(9), text="", by=worker_of_unit, now=NOON
+        )
 
 
-def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: str) -> None:
-    def merge(away: str, home: str) -> Matter:
-        return matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
+def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two_promises: str) -> None:
+    def merge(source: str, target: str) -> Matter:
+        return matter_merging.merge_matters(
+            number=source, into=target, by=world.worker, now=later(days=5), reason="同一件"
+        )
 
-    fresh_number = opened_at(world, later(days=4))
-    promised_number = opened_at(world, later(days=4))
-    promise(world, promised_number, "换长凳", 20, later(days=4))
-    sooner_number = opened_at(world, later(days=4))
-    promise(world, sooner_number, "换长凳", 9, later(days=4))
+    fresh_number = open_matter_at(world, later(days=4))
+    promised_number = open_matter_at(world, later(days=4))
+    make_promise(world, promised_number, "换长凳", 20, later(days=4))
+    sooner_number = open_matter_at(world, later(days=4))
+    make_promise(world, sooner_number, "换长凳", 9, later(days=4))
 
-    for source, target in ((two, fresh_number), (sooner_number, promised_number)):
+    for source, target in ((two_promises, fresh_number), (sooner_number, promised_number)):
         with pytest.raises(Refusal, match="请改为将"):
             merge(source, target)
 
-    merge(fresh_number, two)
-    assert is_late(two, later(days=5))
+    merge(fresh_number, two_promises)
+    assert is_late(two_promises, later(days=5))

@@ -19,7 +19,7 @@ from mulin.core.records import checks, fragment_cache
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 WORDS = "灯坏了三天了"
@@ -27,10 +27,10 @@ WORDS = "灯坏了三天了"
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def said(world: World, speaker: Person, *, public: bool) -> Voice:
+def record_voice(world: World, speaker: Person, *, public: bool) -> Voice:
     return intake.record_voice(
         by=world.worker,
         now=timezone.now(),
@@ -42,7 +42,7 @@ def said(world: World, speaker: Person, *, public: bool) -> Voice:
     ).voice
 
 
-def opened(world: World, voice: Voice) -> list[str]:
+def open_matter_and_list_quotes(world: World, voice: Voice) -> list[str]:
     matter = matters.open_matter(
         number=voice.thread.number,
         title="楼道灯",
@@ -56,11 +56,11 @@ def opened(world: World, voice: Voice) -> list[str]:
     return [quote.text for quote in build_matter_page(matter, now=timezone.now()).quotes]
 
 
-def test_words_agreed_to_on_a_slip_go_when_she_says_no_at_the_counter(world: World) -> None:
-    voice = said(world, world.wang, public=True)
-    other_voice = said(world, world.li, public=True)
+def test_public_words_are_removed_when_consent_is_withdrawn_at_the_counter(world: World) -> None:
+    voice = record_voice(world, world.wang, public=True)
+    other_voice = record_voice(world, world.li, public=True)
 
-    assert opened(world, voice) == [WORDS]
+    assert open_matter_and_list_quotes(world, voice) == [WORDS]
 
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
     page = build_matter_page(voice.links.get().matter, now=timezone.now())
@@ -74,12 +74,10 @@ def test_words_agreed_to_on_a_slip_go_when_she_says_no_at_the_counter(world: Wor
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_page_that_is_kept_for_others_lets_her_words_go_at_once(
-    world: World, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_withdrawn_words_leave_a_cached_page_at_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
-    voice = said(world, world.wang, public=True)
-    opened(world, voice)
+    voice = record_voice(world, world.wang, public=True)
+    open_matter_and_list_quotes(world, voice)
     url = f"/t/{voice.thread.number}/"
 
     assert [WORDS in Client().get(url).content.decode() for _again in range(2)] == [True, True]
@@ -89,20 +87,19 @@ def test_a_page_that_is_kept_for_others_lets_her_words_go_at_once(
 
 
 def test_a_page_says_the_same_whoever_opened_it_first(world: World) -> None:
-    public_voice = said(world, world.wang, public=True)
-    private_voice = said(world, world.li, public=False)
-    opened(world, public_voice)
+    public_voice = record_voice(world, world.wang, public=True)
+    private_voice = record_voice(world, world.li, public=False)
+    open_matter_and_list_quotes(world, public_voice)
     matter = public_voice.links.get().matter
-    page = build_matter_page(
-        matter, now=timezone.now(), voices=[private_voice] * MAX_VOICES_SHOWN
-    )  # as many as the desk reads
+    # As many voices as the desk loads.
+    page = build_matter_page(matter, now=timezone.now(), voices=[private_voice] * MAX_VOICES_SHOWN)
 
     assert [quote.text for quote in page.quotes] == [WORDS]
 
 
-def test_a_no_for_one_number_leaves_the_others(world: World) -> None:
-    first_voice = said(world, world.wang, public=True)
-    second_voice = said(world, world.wang, public=True)
+def test_withdrawing_consent_for_one_voice_leaves_the_others_public(world: World) -> None:
+    first_voice = record_voice(world, world.wang, public=True)
+    second_voice = record_voice(world, world.wang, public=True)
     people.withdraw_consent(
         person=world.wang, purpose="words", subject=first_voice.thread.number, by=world.worker, now=timezone.now()
     )
@@ -110,8 +107,8 @@ def test_a_no_for_one_number_leaves_the_others(world: World) -> None:
     assert list(Voice.objects.filter(words_public=True)) == [second_voice]
 
 
-def test_a_no_to_something_else_leaves_the_words(world: World) -> None:
-    said(world, world.wang, public=True)
+def test_withdrawing_another_consent_leaves_the_words_public(world: World) -> None:
+    record_voice(world, world.wang, public=True)
     people.withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=timezone.now())
     assert Voice.objects.get().words_public
 
@@ -121,9 +118,9 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
     Person.objects.filter(pk=world.wang.pk).update(birth_year=now.year - 10)
     world.wang.refresh_from_db()
     with pytest.raises(Refusal):
-        said(world, world.wang, public=True)
+        record_voice(world, world.wang, public=True)
 
-    voice = said(world, world.wang, public=False)
+    voice = record_voice(world, world.wang, public=False)
     with pytest.raises(Refusal):
         intake.set_voice_publication_consent(number=voice.thread.number, public=True, by=world.worker, now=now)
 
@@ -134,13 +131,14 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
         person=world.wang, purpose="words", wording="可以", given_by=world.li, by=world.worker, now=now
     )
 
-    assert intake.set_voice_publication_consent(
+    updated_voice = intake.set_voice_publication_consent(
         number=voice.thread.number, public=True, by=world.worker, now=timezone.now()
-    ).words_public
+    )
+    assert updated_voice.words_public
 
 
-def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
-    voice = said(world, world.wang, public=False)
+def test_phone_number_is_hidden_after_contact_consent_is_withdrawn(world: World) -> None:
+    voice = record_voice(world, world.wang, public=False)
     worker = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/phone/{voice.thread.number}/"
 
@@ -157,8 +155,8 @@ def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
     assert Look.objects.count() == look_count
 
 
-def test_who_deals_with_a_voice_that_waits_can_ring_her_and_come_back(world: World) -> None:
-    voice = said(world, world.wang, public=False)
+def test_worker_can_call_the_speaker_of_a_waiting_voice_and_return_to_it(world: World) -> None:
+    voice = record_voice(world, world.wang, public=False)
     worker = signed_in("gh-worker", "worker", world.gh)
     voice_url = f"/desk/voice/{voice.thread.number}/"
     call_form_action = f'action="/desk/phone/{voice.thread.number}/"'
@@ -175,7 +173,7 @@ def test_who_deals_with_a_voice_that_waits_can_ring_her_and_come_back(world: Wor
     assert "/desk/phone/" not in worker.get(f"/desk/voice/{anonymous_voice.thread.number}/").content.decode()
 
 
-def test_the_story_on_her_own_slip_speaks_to_her(world: World) -> None:
+def test_history_on_the_slip_addresses_the_speaker_as_you(world: World) -> None:
     slip = intake.record_voice(by=Viewer(), now=timezone.now(), words=WORDS, channel="web", place=world.door)
     number = slip.voice.thread.number
     intake.add_voice_supplement(number=number, words="在三楼", by=Viewer(slips=frozenset({number})), now=timezone.now())

@@ -13,13 +13,13 @@ from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.access.models import Look
 from mulin.core.records.models import Attachment
-from tests.apps.voice.test_corrections import finish, open_matter, record_report
+from tests.apps.voice.test_corrections import open_matter, record_report, report_result
 from tests.browsers import signed_in
 from tests.browsing import Page
-from tests.world import NOON, World, photo
+from tests.world import NOON, World, build_jpeg
 
 
-def as_worker(world: World, name: str = "gh-worker") -> Client:
+def sign_in_worker(world: World, name: str = "gh-worker") -> Client:
     return signed_in(name, "worker", world.gh)
 
 
@@ -27,7 +27,7 @@ def read_hidden_fields(page: str) -> dict[str, str]:
     return dict(re.findall(r'<input type="hidden" name="(do|part|based_on|key|unit)" value="([^"]*)"', page))
 
 
-def send(client: Client, url: str, **typed: object) -> str:
+def submit_form(client: Client, url: str, **typed: object) -> str:
     response = client.post(url, read_hidden_fields(client.get(url).text) | typed, follow=True)
     assert response.status_code == 200, re.findall(r'class="errorlist.*?</ul>', response.text)
     return response.text
@@ -35,18 +35,18 @@ def send(client: Client, url: str, **typed: object) -> str:
 
 def test_a_worker_finds_the_urgency_under_one_entry(world: World) -> None:
     url = f"/desk/matter/{open_matter(world)}/"
-    worker = as_worker(world)
+    worker = sign_in_worker(world)
     assert f'href="{url}?do=correct"' in worker.get(url).text
 
-    page = send(worker, f"{url}?do=correct", klass="danger", reason="瓷砖要掉了")
+    page = submit_form(worker, f"{url}?do=correct", klass="danger", reason="瓷砖要掉了")
     assert Matter.objects.get().klass == "danger"
     assert "原因：瓷砖要掉了" in page
 
 
 def test_only_staff_read_the_wrong_result_and_the_reason(world: World, client: Client) -> None:
     number = open_matter(world)
-    finish(world, number)
-    unit_page = send(
+    report_result(world, number)
+    unit_page = submit_form(
         signed_in("unit-gh-property", None, world.gh),
         f"/unit/matter/{number}/?do=correct",
         how="replace",
@@ -54,7 +54,7 @@ def test_only_staff_read_the_wrong_result_and_the_reason(world: World, client: C
         reason="抄串了行",
     )
 
-    staff_page = as_worker(world).get(f"/desk/matter/{number}/").text
+    staff_page = sign_in_worker(world).get(f"/desk/matter/{number}/").text
     assert "更正前：水管修好了" in staff_page
     assert "原因：抄串了行" in staff_page
     assert "抄串了行" not in unit_page
@@ -68,9 +68,9 @@ def test_a_stale_form_keeps_its_text_and_is_refused(world: World) -> None:
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
     url = f"/desk/voice/{number}/?do=correct"
-    colleague = as_worker(world, "gh-colleague")
+    colleague = sign_in_worker(world, "gh-colleague")
     stale_fields = read_hidden_fields(colleague.get(url).text)
-    page = send(as_worker(world), url, how="replace", text="周四", reason="看错了")
+    page = submit_form(sign_in_worker(world), url, how="replace", text="周四", reason="看错了")
     assert "更正前：周三" in page
 
     response = colleague.post(url, stale_fields | {"how": "replace", "text": "周五", "reason": "也看错了"})
@@ -82,8 +82,8 @@ def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(w
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
     url = f"/desk/voice/{number}/?do=correct"
-    stale_page = Page(as_worker(world, "gh-colleague"), url)
-    send(as_worker(world), url, how="replace", text="周四", reason="看错了")
+    stale_page = Page(sign_in_worker(world, "gh-colleague"), url)
+    submit_form(sign_in_worker(world), url, how="replace", text="周四", reason="看错了")
 
     assert "改为“周四”，您填写的是“周五”" in stale_page.send(text="周五", reason="也看错了").text
     assert "当前内容：周四" in stale_page.send(how="back", reason="不该答复").text
@@ -92,8 +92,8 @@ def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(w
 
 def test_the_former_phone_is_shown_to_staff_and_the_look_is_logged(world: World) -> None:
     url = f"/desk/voice/{record_report(world)}/?do=correct&part=phone"
-    worker = as_worker(world)
-    assert "更正前：138****0001" in send(worker, url, phone="13800000002", reason="听错了")
+    worker = sign_in_worker(world)
+    assert "更正前：138****0001" in submit_form(worker, url, phone="13800000002", reason="听错了")
 
     looks = Look.objects.count()
     assert "历史号码：13800000001" in worker.get(url).text
@@ -103,40 +103,40 @@ def test_the_former_phone_is_shown_to_staff_and_the_look_is_logged(world: World)
 @pytest.fixture
 def resident(world: World, client: Client) -> Client:
     fields = {"words": "灯坏了", "community": world.gh.pk, "kind": "complaint", "phone": "13800000001", "key": "k"}
-    client.post("/say/", fields | {"photos": SimpleUploadedFile("a.jpg", photo())})
+    client.post("/say/", fields | {"photos": SimpleUploadedFile("a.jpg", build_jpeg())})
     return client
 
 
-def test_she_changes_her_phone_from_her_receipt(resident: Client) -> None:
+def test_resident_changes_the_phone_number_from_the_receipt(resident: Client) -> None:
     number = Voice.objects.get().thread.number
     url = f"/slip/{number}/phone/"
     assert url in resident.get(f"/said/{number}/").text
     assert url in resident.get(f"/slip/{number}/").text
     assert "原因" not in resident.get(url).text
 
-    send(resident, url, phone="13800000002")
+    submit_form(resident, url, phone="13800000002")
     assert Voice.objects.get().telephone == "13800000002"
     assert Client().get(url).status_code == 404
 
 
-def test_her_removed_photo_is_served_only_to_staff(world: World, resident: Client) -> None:
+def test_photo_removed_by_the_resident_is_served_only_to_staff(world: World, resident: Client) -> None:
     url = f"/slip/{Voice.objects.get().thread.number}/"
     photo_uuid = Attachment.objects.get().uuid
     assert f"{url}photos/" in resident.get(url).text
-    assert str(photo_uuid) not in send(resident, f"{url}photos/", remove=str(photo_uuid))
+    assert str(photo_uuid) not in submit_form(resident, f"{url}photos/", remove=str(photo_uuid))
 
     assert resident.get(f"/say/photo/{photo_uuid}/").status_code == 404
-    assert as_worker(world).get(f"/say/photo/{photo_uuid}/").status_code == 200
+    assert sign_in_worker(world).get(f"/say/photo/{photo_uuid}/").status_code == 200
 
 
 def test_an_assisting_unit_reports_from_its_own_page(world: World, client: Client) -> None:
-    number = open_matter(world, photos=(Photo(photo()),))
+    number = open_matter(world, photos=(Photo(build_jpeg()),))
     water = signed_in("unit-water", None, world.street)
     assert water.get(f"/unit/matter/{number}/").status_code == 404
 
-    send(as_worker(world), f"/desk/matter/{number}/?do=assist", unit=str(world.water.uuid), text="查水管")
+    submit_form(sign_in_worker(world), f"/desk/matter/{number}/?do=assist", unit=str(world.water.uuid), text="查水管")
     assert number in water.get("/unit/").text
     assert "本单位协办" in water.get(f"/unit/matter/{number}/").text
 
-    send(water, f"/unit/matter/{number}/?do=assist_report", text="水管不漏", done="on")
+    submit_form(water, f"/unit/matter/{number}/?do=assist_report", text="水管不漏", done="on")
     assert re.search(r"协办单位</dt>\s*<dd>\s*自来水营业所\s*<span[^>]*>协办完成", client.get(f"/t/{number}/").text)

@@ -39,7 +39,7 @@ from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import checks, tasks
 from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.refusals import Changed, Refusal
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 SEVEN_DAYS = end_of_day(date(2026, 3, 9))
 
@@ -65,9 +65,9 @@ def open_matter(world: World, klass: str = "ordinary", photos: tuple[Photo, ...]
     return number
 
 
-def finish(world: World, number: str, hours: int = 1) -> None:
+def report_result(world: World, number: str, hours: int = 1) -> None:
     finishing.finish_matter(
-        number=number, text="水管修好了", photos=[Photo(photo())], by=world.unit, now=later(hours=hours)
+        number=number, text="水管修好了", photos=[Photo(build_jpeg())], by=world.unit, now=later(hours=hours)
     )
 
 
@@ -92,7 +92,7 @@ def assert_verifies() -> None:
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_replaced_answer_is_what_she_reads(world: World) -> None:
+def test_speaker_reads_the_replaced_answer(world: World) -> None:
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三来办", by=world.worker, now=later(hours=1))
     voice = voice_corrections.correct_voice_ending(
@@ -118,7 +118,7 @@ def test_a_wrong_referral_goes_back_to_waiting(world: World) -> None:
     assert_verifies()
 
 
-def test_an_answer_that_was_taken_back_leaves_her_receipt(world: World) -> None:
+def test_answer_that_was_taken_back_disappears_from_the_receipt(world: World) -> None:
     number = record_report(world)
     intake.answer_voice_directly(number=number, text="周三来办", by=world.worker, now=later(hours=1))
     voice = voice_corrections.correct_voice_ending(
@@ -150,7 +150,7 @@ def test_staff_must_give_a_reason(world: World) -> None:
 @pytest.mark.parametrize("heard", [False, True])
 def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool) -> None:
     number = open_matter(world)
-    finish(world, number)
+    report_result(world, number)
     if heard:
         ring_speaker(world, number, 2)
     matter = matter_corrections.take_back_unit_result(
@@ -171,7 +171,7 @@ def test_a_result_can_be_reported_again_after_it_was_taken_back(world: World) ->
     number = open_matter(world)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=NOON)
     for nth in range(2):
-        finish(world, number, hours=2 * nth + 1)
+        report_result(world, number, hours=2 * nth + 1)
         matter = matter_corrections.take_back_unit_result(
             number=number, report=f"delivered_{nth}", reason="报错", by=world.worker, now=later(hours=2 * nth + 2)
         )
@@ -204,7 +204,7 @@ def test_cannot_be_done_taken_back_revives_commitment_and_pause(world: World) ->
 
 def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(world: World) -> None:
     number = open_matter(world)
-    finish(world, number)
+    report_result(world, number)
     Notification.objects.update(done_at=later(days=1), outcome=Notification.Outcome.LAPSED)
     evaluations.close_evaluation_windows(now=later(days=20))
     ring_speaker(world, number, 20 * 24 + 1)
@@ -221,7 +221,7 @@ def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(world: World, 
     number = open_matter(world)
     if promised:
         unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 9), by=world.unit, now=NOON)
-    finish(world, number)
+    report_result(world, number)
     matter_corrections.take_back_unit_result(
         number=number, report="delivered_0", reason="报错", by=world.unit, now=later(hours=2)
     )
@@ -232,9 +232,9 @@ def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(world: World, 
     assert decks == (["桂花新村物业承诺3月9日前办好"] if promised else [])
 
 
-def test_a_verdict_cannot_be_escaped(world: World) -> None:
+def test_result_cannot_be_taken_back_after_it_was_evaluated(world: World) -> None:
     number = open_matter(world)
-    finish(world, number)
+    report_result(world, number)
     evaluations.record_evaluation(
         voice=number,
         heard=True,
@@ -252,14 +252,14 @@ def test_a_verdict_cannot_be_escaped(world: World) -> None:
 
 def test_a_corrected_result_replaces_text_and_photo(world: World, client: Client) -> None:
     number = open_matter(world)
-    finish(world, number)
+    report_result(world, number)
     wrong_photo = Attachment.objects.get()
     matter_corrections.correct_unit_report(
         number=number,
         report="delivered_0",
         text="灯换好了",
         remove=[wrong_photo.sha256],
-        photos=[Photo(photo("red"))],
+        photos=[Photo(build_jpeg("red"))],
         reason="贴错了",
         by=world.unit,
         now=later(hours=2),
@@ -303,7 +303,7 @@ def test_lowered_urgency_keeps_having_been_late(world: World, hours: int, *, was
     )
     assert matter.due_at == SEVEN_DAYS
 
-    finish(world, number, hours=4)
+    report_result(world, number, hours=4)
     assert Round.objects.get().answer_due == (NOON + timedelta(hours=2) if was_late else SEVEN_DAYS)
     assert Matter.objects.filter(match_matter_flag("was_late", world.worker, later(hours=5))).exists() == was_late
     assert ("更正前已逾期" in read_public_history()) == was_late
@@ -312,7 +312,7 @@ def test_lowered_urgency_keeps_having_been_late(world: World, hours: int, *, was
 
 def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
     number = open_matter(world)
-    finish(world, number)
+    report_result(world, number)
     ring_speaker(world, number, 2)
     assert read_pending(number) == ""
 
@@ -328,12 +328,12 @@ def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
     assert_verifies()
 
 
-def test_her_replaced_photo_is_kept_from_the_unit_until_erased(world: World) -> None:
-    number = open_matter(world, photos=(Photo(photo()),))
+def test_replaced_photo_is_hidden_from_the_unit_until_it_is_erased(world: World) -> None:
+    number = open_matter(world, photos=(Photo(build_jpeg()),))
     wrong_photo = Attachment.objects.get()
     slip = Viewer(slips=frozenset({number}))
     voice_corrections.correct_voice_photos(
-        number=number, remove=[str(wrong_photo.uuid)], photos=[Photo(photo("red"))], by=slip, now=later(hours=1)
+        number=number, remove=[str(wrong_photo.uuid)], photos=[Photo(build_jpeg("red"))], by=slip, now=later(hours=1)
     )
 
     supplements = load_locations_and_supplements(Matter.objects.get(), staff=False).added
@@ -359,7 +359,7 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
     assert list_task_names(world.water_unit) == ["voice.assist"]
     assert list_unit_matters((world.water.pk,)).count() == 1
     with pytest.raises(Http404):
-        finishing.finish_matter(number=number, text="好了", photos=[Photo(photo())], by=world.water_unit, now=NOON)
+        finishing.finish_matter(number=number, text="好了", photos=[Photo(build_jpeg())], by=world.water_unit, now=NOON)
 
     matter = assistance.report_assistance(text="水管不漏", by=world.water_unit, **arguments)
     assert (matter.phase, matter.holder, matter.due_at) == ("asked", world.property, SEVEN_DAYS)

@@ -18,8 +18,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
-from tests.child_processes import nursery
-from tests.world import NOON, World, build
+from tests.child_processes import start_nursery
+from tests.world import NOON, World, build_world
 
 NUMBER = re.compile(r"[A-Z]{2}-\d{4}-\d{6}-\d")
 
@@ -33,11 +33,11 @@ def write(_word: str) -> None:
         sys.stdout.flush()
 
 
-def kill(times: int, home: Path) -> None:
+def check_killed_writers(times: int, home: Path) -> None:
     """Kill a writer `times` times in the middle of its work, then check that every acknowledged voice is stored."""
-    build()
+    build_world()
     acknowledged_numbers: list[str] = []
-    with nursery("apps.voice.test_crashes_and_concurrency", "write", home) as cradle:
+    with start_nursery("apps.voice.test_crashes_and_concurrency", "write", home) as cradle:
         for index in range(times):
             output_lines = cradle.killed_after("", 1 + index % 3, pause=0.0017 * (index % 23))
             acknowledged_numbers += [
@@ -54,22 +54,22 @@ def kill(times: int, home: Path) -> None:
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.full
 def test_kill_minus_nine_loses_nothing_acknowledged(tmp_path: Path) -> None:
-    kill(30, tmp_path)
+    check_killed_writers(30, tmp_path)
 
 
 @pytest.mark.soak
 @pytest.mark.django_db(transaction=True)
-def test_a_thousand_kills(tmp_path: Path) -> None:
-    kill(1000, tmp_path)
+def test_a_thousand_kills_lose_nothing_acknowledged(tmp_path: Path) -> None:
+    check_killed_writers(1000, tmp_path)
 
 
 @pytest.fixture
 def crowd(transactional_db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.mark.django_db(transaction=True)
-def test_forty_at_once_and_the_same_button_pressed_eight_times(crowd: World) -> None:
+def test_concurrent_voices_are_all_recorded_and_repeated_presses_count_once(crowd: World) -> None:
     """Forty different voices and eight presses of one form, all in parallel: 41 voices, one number each, one chain."""
     failures: list[BaseException] = []
 

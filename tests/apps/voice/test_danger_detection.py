@@ -62,7 +62,7 @@ def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: i
         ("", None),
     ],
 )
-def test_kind_of_danger(text: str, kind: str | None) -> None:
+def test_kind_of_danger_is_detected(text: str, kind: str | None) -> None:
     assert detect_danger(text) == kind
 
 

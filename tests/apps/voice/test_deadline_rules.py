@@ -11,7 +11,7 @@ from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.core.dates import to_deadline_day
 from mulin.core.records.workdays import WorkingCalendar
-from tests.apps.voice.matter_states import march
+from tests.apps.voice.matter_states import build_march_moment
 
 HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})
 
@@ -28,20 +28,21 @@ HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})
         ("06T12:00", TimeAllowance(working_days=1), "10T00:00"),
     ],
 )
-def test_when_a_clock_runs_out(start, allowance, end):
-    assert deadlines.add_time_allowance(march(start), allowance, HOLIDAY) == march(end)
+def test_allowance_is_added_to_the_start(start, allowance, end):
+    assert deadlines.add_time_allowance(build_march_moment(start), allowance, HOLIDAY) == build_march_moment(end)
 
 
 def test_a_midnight_belongs_to_the_day_it_ends():
-    assert [to_deadline_day(march(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
+    assert [to_deadline_day(build_march_moment(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
 
 
-def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_ends():
-    assert [deadlines.count_pause_days(march("03T00:30"), date(2026, 3, day)) for day in (3, 5)] == [1, 3]
-    assert [deadlines.count_elapsed_pause_days(march("03T00:30"), march(at)) for at in ("03T23:59", "04T00:00")] == [
-        0,
-        1,
+def test_pause_counts_its_first_and_last_day_but_not_the_day_it_is_broken_off():
+    assert [deadlines.count_pause_days(build_march_moment("03T00:30"), date(2026, 3, day)) for day in (3, 5)] == [1, 3]
+    elapsed_days = [
+        deadlines.count_elapsed_pause_days(build_march_moment("03T00:30"), build_march_moment(end))
+        for end in ("03T23:59", "04T00:00")
     ]
+    assert elapsed_days == [0, 1]
 
 
 @pytest.mark.parametrize(
@@ -53,14 +54,17 @@ def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_
     ],
 )
 def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end, working, paused, resumed):
-    at = march("03T12:00")
+    paused_at = build_march_moment("03T12:00")
 
-    assert deadlines.extend_deadline_for_pause(march(end), at=at, until=date(2026, 3, 9), working=working) == march(
-        paused
+    paused_deadline = deadlines.extend_deadline_for_pause(
+        build_march_moment(end), at=paused_at, until=date(2026, 3, 9), working=working
     )
-    assert deadlines.compute_resumed_deadline(march(end), paused_at=at, at=march("06T09:00"), working=working) == march(
-        resumed
+    assert paused_deadline == build_march_moment(paused)
+
+    resumed_deadline = deadlines.compute_resumed_deadline(
+        build_march_moment(end), paused_at=paused_at, at=build_march_moment("06T09:00"), working=working
     )
+    assert resumed_deadline == build_march_moment(resumed)
 
 
 @pytest.mark.parametrize(
@@ -68,7 +72,9 @@ def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end
     [("15T00:00", "12T00:00", "10T00:00", "13T00:00"), ("05T18:00", "03T12:00", "03T09:30", "05T15:30")],
 )
 def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, was, now, expected):
-    assert deadlines.shift_deadline_to_new_start(march(end), was=march(was), now=march(now)) == march(expected)
+    assert deadlines.shift_deadline_to_new_start(
+        build_march_moment(end), was=build_march_moment(was), now=build_march_moment(now)
+    ) == build_march_moment(expected)
 
 
 @pytest.mark.parametrize(
@@ -83,12 +89,17 @@ def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, 
     ],
 )
 def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, now, nearness):
-    assert deadlines.classify_deadline(march("12T00:00"), start=march(start), now=march(now)) == nearness
-    assert deadlines.classify_deadline(None, start=march(start), now=march(now)) == "none"
+    assert (
+        deadlines.classify_deadline(
+            build_march_moment("12T00:00"), start=build_march_moment(start), now=build_march_moment(now)
+        )
+        == nearness
+    )
+    assert deadlines.classify_deadline(None, start=build_march_moment(start), now=build_march_moment(now)) == "none"
 
 
 @pytest.mark.parametrize(
-    ("told", "now", "wanted"),
+    ("steps_told", "now", "expected"),
     [
         (0, "02T23:59:59", False),
         (0, "03T00:00", True),
@@ -98,9 +109,14 @@ def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, 
         (3, "31T00:00", False),
     ],
 )
-def test_each_step_up_hears_after_its_own_hours(told, now, wanted):
-    assert deadlines.is_escalation_due(march("02T00:00"), told, (24, 72, 168), now=march(now)) is wanted
-    assert not deadlines.is_escalation_due(None, told, (24, 72, 168), now=march(now))
+def test_each_escalation_step_is_due_after_its_own_hours(steps_told, now, expected):
+    assert (
+        deadlines.is_escalation_due(
+            build_march_moment("02T00:00"), steps_told, (24, 72, 168), now=build_march_moment(now)
+        )
+        is expected
+    )
+    assert not deadlines.is_escalation_due(None, steps_told, (24, 72, 168), now=build_march_moment(now))
 
 
 @pytest.mark.parametrize(
@@ -116,15 +132,14 @@ def test_each_step_up_hears_after_its_own_hours(told, now, wanted):
     ],
 )
 def test_more_than_half_of_those_who_judged_call_it_solved(judged, window_over, verdict):
-    said = {speaker: mark == "y" for speaker, mark in zip("abcd", judged, strict=False)}
-    assert (
-        rounds.compute_joint_evaluation_verdict("abcd", said | {"did not speak": True}, window_over=window_over)
-        == verdict
-    )
+    solved_by_speaker = {speaker: mark == "y" for speaker, mark in zip("abcd", judged, strict=False)}
+    solved_by_speaker["did not speak"] = True
+
+    assert rounds.compute_joint_evaluation_verdict("abcd", solved_by_speaker, window_over=window_over) == verdict
 
 
 def test_a_month_runs_from_local_midnight_to_local_midnight():
-    assert (Month(202603).start, Month(202602).end) == (march("01T00:00"), march("01T00:00"))
+    assert (Month(202603).start, Month(202602).end) == (build_march_moment("01T00:00"), build_march_moment("01T00:00"))
     assert [Month(number).following for number in (202611, 202612)] == [202612, 202701]
     assert Month(202601, "BG/").compared == (Month(202512, "BG/"), Month(202501, "BG/"))
 

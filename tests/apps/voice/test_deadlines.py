@@ -27,11 +27,11 @@ from mulin.core.records.holidays import NOTICES
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 FIRST = datetime(1986, 1, 1, tzinfo=UTC)
 moments = st.integers(0, 42 * 365 * 24 * 60).map(lambda minute: FIRST + timedelta(minutes=minute))
-KNOWN = WorkingCalendar({day: works for notice in NOTICES for day, works, _name in notice.days()})
+CALENDAR = WorkingCalendar({day: works for notice in NOTICES for day, works, _name in notice.days()})
 
 
 def is_midnight(moment: datetime) -> bool:
@@ -49,10 +49,10 @@ def test_a_due_day_ends_at_local_midnight_whatever_the_zone_did_that_year(start:
 
 @given(start=moments, days=st.integers(1, 40))
 def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days: int) -> None:
-    end = deadlines_rules.add_time_allowance(start, TimeAllowance(working_days=days), KNOWN)
+    end = deadlines_rules.add_time_allowance(start, TimeAllowance(working_days=days), CALENDAR)
     assert is_midnight(end)
-    assert KNOWN.is_working_day(to_deadline_day(end))
-    assert KNOWN.count_working_days(to_local_date(start) + timedelta(days=1), to_deadline_day(end)) == days
+    assert CALENDAR.is_working_day(to_deadline_day(end))
+    assert CALENDAR.count_working_days(to_local_date(start) + timedelta(days=1), to_deadline_day(end)) == days
     assert end >= deadlines_rules.add_time_allowance(start, TimeAllowance(days=days))
 
 
@@ -65,10 +65,10 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
     resumed_at = min(paused_at + timedelta(minutes=early), end_of_day(until))
     for allowance, working in (
         (TimeAllowance(days=7), None),
-        (TimeAllowance(working_days=5), KNOWN),
+        (TimeAllowance(working_days=5), CALENDAR),
         (TimeAllowance(hours=24), None),
     ):
-        end = deadlines_rules.add_time_allowance(start, allowance, KNOWN)
+        end = deadlines_rules.add_time_allowance(start, allowance, CALENDAR)
         paused_deadline = deadlines_rules.extend_deadline_for_pause(end, at=paused_at, until=until, working=working)
         resumed_deadline = deadlines_rules.compute_resumed_deadline(
             end, paused_at=paused_at, at=resumed_at, working=working
@@ -82,10 +82,9 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
             )
 
 
-def opened(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
-    number = intake.record_voice(
-        by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door
-    ).voice.thread.number
+def open_matter(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
+    receipt = intake.record_voice(by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door)
+    number = receipt.voice.thread.number
     matters.open_matter(
         number=number,
         title="楼道灯不亮",
@@ -99,32 +98,41 @@ def opened(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
     return number
 
 
-def get(number: str) -> Matter:
+def load_matter(number: str) -> Matter:
     return Matter.objects.select_related("thread", "holder").get(thread__number=number)
 
 
-FIVE = ResponseClassValues("一般的事", "ordinary", 0, 0, 5, 10, 24, 48, 72)
+FIVE_WORKING_DAYS = ResponseClassValues("一般的事", "ordinary", 0, 0, 5, 10, 24, 48, 72)
 
 
 def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: World) -> None:
-    old_number = opened(world)
+    old_number = open_matter(world)
     add_response_class_version(
-        code="ordinary", version=FIVE, starts_on=date(2026, 3, 3), source="区里的通知", by=world.clerk, now=NOON
+        code="ordinary",
+        version=FIVE_WORKING_DAYS,
+        starts_on=date(2026, 3, 3),
+        source="区里的通知",
+        by=world.clerk,
+        now=NOON,
     )
-    same_day_number = opened(world)
-    new_number = opened(world, now=later(days=1))
+    same_day_number = open_matter(world)
+    new_number = open_matter(world, now=later(days=1))
 
-    assert to_deadline_day(get(old_number).due_at) == to_deadline_day(get(same_day_number).due_at) == date(2026, 3, 9)
-    assert to_deadline_day(get(new_number).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
     assert (
-        response_classes.describe_response_class(get(old_number)).source
+        to_deadline_day(load_matter(old_number).due_at)
+        == to_deadline_day(load_matter(same_day_number).due_at)
+        == date(2026, 3, 9)
+    )
+    assert to_deadline_day(load_matter(new_number).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
+    assert (
+        response_classes.describe_response_class(load_matter(old_number)).source
         == ResponseClass.objects.get(code="ordinary", ends_on__isnull=False).source
     )
 
     unit_actions.explain_why_matter_unsolvable(
         number=old_number, text="办不了", ground="没钱", by=world.unit, now=later(days=2)
     )
-    voice = get(old_number).links.get().voice
+    voice = load_matter(old_number).links.get().voice
     evaluations.record_evaluation(
         voice=voice.thread.number,
         heard=True,
@@ -134,14 +142,21 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
         by=world.callback,
         now=later(days=2),
     )
-    assert get(old_number).round == 2
-    assert to_deadline_day(get(old_number).due_at) == date(2026, 3, 11)  # seven days as when it was opened, not five
+    assert load_matter(old_number).round == 2
+    assert to_deadline_day(load_matter(old_number).due_at) == date(
+        2026, 3, 11
+    )  # seven days as when it was opened, not five
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
     add_response_class_version(
-        code="ordinary", version=FIVE, starts_on=date(2026, 4, 1), source="区里的通知", by=world.clerk, now=NOON
+        code="ordinary",
+        version=FIVE_WORKING_DAYS,
+        starts_on=date(2026, 4, 1),
+        source="区里的通知",
+        by=world.clerk,
+        now=NOON,
     )
     versions = ResponseClass.objects.filter(code="ordinary").order_by("starts_on")
 
@@ -149,9 +164,9 @@ def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
 
 
 def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> None:
-    number = opened(world)
+    number = open_matter(world)
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), by=world.unit, now=NOON)
-    lines = load_thread_entries(get(number).thread)
+    lines = load_thread_entries(load_matter(number).thread)
     deck_on_the_day, deck_after = (
         news_text.write_matter_story(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck
         for day in (5, 6)
@@ -163,7 +178,9 @@ def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> 
 
 def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
     def change(**more: object) -> ResponseClassValues:
-        return ResponseClassValues(**{**{name: getattr(FIVE, name) for name in FIVE.__dataclass_fields__}, **more})
+        return ResponseClassValues(
+            **{**{name: getattr(FIVE_WORKING_DAYS, name) for name in FIVE_WORKING_DAYS.__dataclass_fields__}, **more}
+        )
 
     def put(version: ResponseClassValues, day: date = date(2026, 4, 1), source: str = "通知", by=world.clerk) -> None:
         add_response_class_version(code="ordinary", version=version, starts_on=day, source=source, by=by, now=NOON)
@@ -179,24 +196,24 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
             put(invalid_version)
 
     with pytest.raises(Refusal):
-        put(FIVE, source=" ")
+        put(FIVE_WORKING_DAYS, source=" ")
     with pytest.raises(Refusal, match="今天"):
-        put(FIVE, day=date(2026, 3, 1))
+        put(FIVE_WORKING_DAYS, day=date(2026, 3, 1))
     with pytest.raises(Http404):
-        put(FIVE, by=world.worker)
+        put(FIVE_WORKING_DAYS, by=world.worker)
 
-    put(FIVE)
+    put(FIVE_WORKING_DAYS)
     with pytest.raises(Refusal, match="2026-04-01"):
-        put(FIVE)
+        put(FIVE_WORKING_DAYS)
 
 
 def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
     old_receipt = intake.record_voice(by=world.worker, now=NOON, words="早说了", channel="counter", place=world.door)
-    number = opened(world, now=later(days=2, hours=5))
+    number = open_matter(world, now=later(days=2, hours=5))
     linking.link_voice_to_matter(
         voice=old_receipt.voice.thread.number, matter=number, by=world.worker, now=later(days=3)
     )
-    end = get(number).due_at
+    end = load_matter(number).due_at
 
     assert is_midnight(end)
     assert to_deadline_day(end) == date(2026, 3, 9)
@@ -204,7 +221,7 @@ def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
 
 
 def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(world: World) -> None:
-    number = opened(world, "utility")
+    number = open_matter(world, "utility")
 
     assert ResponseClass.objects.get(code="utility").pause_days == 7
 
@@ -216,10 +233,10 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="出差", by=world.worker, now=NOON
     )
-    assert get(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
+    assert load_matter(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
 
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
-    assert get(number).due_at == later(days=3)
+    assert load_matter(number).due_at == later(days=3)
 
     with pytest.raises(Refusal, match="剩余 5 天"):
         deadlines.pause_matter_clock(
@@ -237,29 +254,29 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=7)
         )
-    assert get(number).paused_until is None
+    assert load_matter(number).paused_until is None
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
-    number = opened(world)
+    number = open_matter(world)
     deadlines.pause_matter_clock(
         number=number, reason="season", until=date(2026, 3, 20), text="", by=world.worker, now=NOON
     )
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
 
-    assert to_deadline_day(get(number).due_at) == date(2026, 3, 25)
+    assert to_deadline_day(load_matter(number).due_at) == date(2026, 3, 25)
     assert not list(checks.run_integrity_checks())
 
 
-def told(number: str) -> list[str]:
-    return [line.what for line in build_thread_history(get(number).thread) if line.verb == "late_told"]
+def list_escalations(number: str) -> list[str]:
+    return [line.what for line in build_thread_history(load_matter(number).thread) if line.verb == "late_told"]
 
 
-def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
-    number = opened(world)
-    end = get(number).due_at
+def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: World) -> None:
+    number = open_matter(world)
+    end = load_matter(number).due_at
 
     assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=23, minutes=59)) == 0
     assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 1
@@ -267,40 +284,40 @@ def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
 
     after_a_week = end + timedelta(days=7)
     assert [deadlines.escalate_overdue_matters(now=after_a_week) for _ in range(4)] == [1, 1, 0, 0]
-    assert told(number) == [
+    assert list_escalations(number) == [
         "已逾期，已上报桂花新村居委会",
         "已逾期，已上报街道办事处",
         "已逾期，已上报街道办事处领导班子",
     ]
-    assert get(number).holder == world.property  # escalating does not change who is responsible
+    assert load_matter(number).holder == world.property  # escalating does not change who is responsible
 
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
-    assert (get(number).told, get(number).due_at) == (3, end), "a promise alone does not end being late"
-    assert "超过期限（3月9日）后才作出承诺" in [line.what for line in build_thread_history(get(number).thread)]
+    assert (load_matter(number).told, load_matter(number).due_at) == (3, end), "a promise alone does not end being late"
+    assert "超过期限（3月9日）后才作出承诺" in [line.what for line in build_thread_history(load_matter(number).thread)]
 
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=after_a_week)
-    assert get(number).told == 0
+    assert load_matter(number).told == 0
     assert deadlines.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
-    assert len(told(number)) == 4
+    assert len(list_escalations(number)) == 4
     assert not list(checks.run_integrity_checks())
 
 
-def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
-    number = opened(world, "danger")
+def test_dangerous_matter_is_escalated_the_minute_it_is_late(world: World) -> None:
+    number = open_matter(world, "danger")
     assert deadlines.escalate_overdue_matters(now=later(hours=1, minutes=59)) == 0
     assert deadlines.escalate_overdue_matters(now=later(hours=2)) == 1
-    assert told(number) == ["已逾期，已上报桂花新村居委会"]
+    assert list_escalations(number) == ["已逾期，已上报桂花新村居委会"]
 
 
 @pytest.mark.parametrize("done", [True, False])
-def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(world: World, *, done: bool) -> None:
-    number = opened(world)
+def test_result_can_be_evaluated_for_seven_days_and_reopened_for_ninety_more(world: World, *, done: bool) -> None:
+    number = open_matter(world)
     as_unit = {"by": world.unit, "now": NOON}
     if done:
         unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), **as_unit)
-        promise = get(number).commitments.get().uuid
+        promise = load_matter(number).commitments.get().uuid
         unit_actions.deliver_commitment(
-            number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **as_unit
+            number=number, commitment=promise, text="修好了", photos=[Photo(build_jpeg())], **as_unit
         )
     else:
         unit_actions.explain_why_matter_unsolvable(number=number, text="办不了", ground="没钱", **as_unit)
@@ -310,10 +327,9 @@ def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(wo
     second = timedelta(seconds=1)
 
     assert [evaluations.close_evaluation_windows(now=moment) for moment in (end - second, end)] == [0, 1]
-    assert [can_report_recurrence(get(number), now=moment) for moment in (last_moment, last_moment + second)] == [
-        True,
-        False,
-    ]
+    assert [
+        can_report_recurrence(load_matter(number), now=moment) for moment in (last_moment, last_moment + second)
+    ] == [True, False]
 
     recurrence = {"voice": number, "text": "又坏了", "by": world.worker}
     with pytest.raises(Refusal, match="超过 90 天"):

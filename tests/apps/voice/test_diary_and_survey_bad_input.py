@@ -19,8 +19,10 @@ LONG = "灯不亮" * 16_667
 SMILES = "🙂👍🏽🏮"
 
 
-@pytest.mark.parametrize(("text", "status", "kept"), [(LONG, 422, 0), (SMILES, 200, 1)])
-def test_the_diary_of_a_phone(world: World, text: str, status: int, kept: int) -> None:
+@pytest.mark.parametrize(("text", "status", "stored_count"), [(LONG, 422, 0), (SMILES, 200, 1)])
+def test_diary_entry_from_a_phone_refuses_long_text_and_accepts_emoji(
+    world: World, text: str, status: int, stored_count: int
+) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     owner = str(Login.objects.get(username="gh-worker").uuid)
     now = timezone.now().isoformat()
@@ -28,18 +30,20 @@ def test_the_diary_of_a_phone(world: World, text: str, status: int, kept: int) -
     response = client.post("/desk/diary/send/", fields | {"heard_at": now, "written_at": now, "text": text})
 
     assert response.status_code == status
-    assert [entry.text for entry in DiaryEntry.objects.all()] == [text] * kept
+    assert [entry.text for entry in DiaryEntry.objects.all()] == [text] * stored_count
     assert status == 200 or "20000" in response.json()["error"]  # the draft stays on the phone, with this sentence
 
 
-@pytest.mark.parametrize(("text", "status", "kept"), [(LONG, 422, 0), (SMILES, 302, 1)])
-def test_the_free_words_of_a_survey(world: World, text: str, status: int, kept: int) -> None:
-    surveys.homes(4)
-    survey = surveys.drawn(world, 4)
+@pytest.mark.parametrize(("text", "status", "stored_count"), [(LONG, 422, 0), (SMILES, 302, 1)])
+def test_survey_comment_refuses_long_text_and_accepts_emoji(
+    world: World, text: str, status: int, stored_count: int
+) -> None:
+    surveys.create_households(4)
+    survey = surveys.open_street_survey(world, 4)
     Survey.objects.update(closes_on=timezone.localdate() + timedelta(days=3))
-    fields = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": text}
+    fields = {"code": surveys.list_invitation_codes(survey)[0], "age": "2", "q1": "1", "q7": text}
     page = Client().post(f"/survey/{survey.thread.number}/answer/", fields)
 
     assert page.status_code == status
-    assert [comment.text for comment in SurveyWords.objects.all()] == [text] * kept
+    assert [comment.text for comment in SurveyWords.objects.all()] == [text] * stored_count
     assert status == 302 or text in page.content.decode(), "what was typed is kept"

@@ -28,8 +28,8 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
 from tests.apps.press import test_articles as articles
 from tests.apps.surveys import surveys
-from tests.apps.voice.test_matter_workflow import heard
-from tests.apps.voice.test_paper_forms import delivered
+from tests.apps.voice.test_matter_workflow import record_sample_voice
+from tests.apps.voice.test_paper_forms import create_delivered_matter
 from tests.browsers import signed_in
 from tests.world import World, later
 
@@ -47,15 +47,15 @@ class Typing(NamedTuple):
     typed: dict[str, str]
 
 
-def worker(world: World, page: str, **typed: str) -> Typing:
+def type_as_worker(world: World, page: str, **typed: str) -> Typing:
     return Typing(signed_in("gh-worker", "worker", world.gh), page, typed)
 
 
-def secretary(world: World, page: str, **typed: str) -> Typing:
+def type_as_secretary(world: World, page: str, **typed: str) -> Typing:
     return Typing(signed_in("gh-worker", "secretary", world.gh), page, typed)
 
 
-def meeting(world: World, *, called: bool = False) -> str:
+def create_meeting(world: World, *, called: bool = False) -> str:
     new_meeting = meetings.create_meeting(kind=Meeting.Kind.TALK, title="停车", place=world.gh, by=SYSTEM, now=later())
     number: str = new_meeting.thread.number
     if called:
@@ -66,24 +66,24 @@ def meeting(world: World, *, called: bool = False) -> str:
     return number
 
 
-def held(world: World) -> str:
-    number = meeting(world, called=True)
+def create_closed_meeting(world: World) -> str:
+    number = create_meeting(world, called=True)
     meetings.close_meeting(number=number, summary="定了换灯。", by=SYSTEM, now=later(hours=2))
     return number
 
 
-def agenda(world: World) -> str:
-    number = meeting(world)
+def create_meeting_with_agenda(world: World) -> str:
+    number = create_meeting(world)
     meetings.add_agenda_item(number=number, title="停车", by=SYSTEM, now=later())
     return number
 
 
-def say(world: World) -> Typing:
+def type_voice(world: World) -> Typing:
     return Typing(Client(), "/say/", {"community": str(world.gh.pk), "words": "灯不亮", "kind": "complaint"})
 
 
-def judge(world: World) -> Typing:
-    number = delivered(world)
+def type_evaluation(world: World) -> Typing:
+    number = create_delivered_matter(world)
     client = Client()
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [number]
@@ -92,71 +92,81 @@ def judge(world: World) -> Typing:
     return Typing(client, "/slip/", {"text": "亮多了", "heard": "yes", "satisfied": "5"})
 
 
-def entry(world: World) -> Typing:
+def type_diary_addition(world: World) -> Typing:
     now = timezone.now()
     note = DiaryInput(text="灯不亮", community=world.gh, heard_at=now, written_at=now)
     diary_entry = entries.save_diary_entry(note=note, by=world.worker, now=now)
-    return worker(world, f"/desk/diary/{diary_entry.uuid}/?do=add", text="又去看了一趟")
+    return type_as_worker(world, f"/desk/diary/{diary_entry.uuid}/?do=add", text="又去看了一趟")
 
 
-def sheet(world: World) -> Typing:
+def type_paper_form(world: World) -> Typing:
     [paper_form] = paper_forms.create_coded_paper_forms(
         form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later()
     )
-    return worker(world, f"/desk/paper/{paper_form.code}/", words="石阶松了")
+    return type_as_worker(world, f"/desk/paper/{paper_form.code}/", words="石阶松了")
 
 
-def survey(world: World) -> str:
-    surveys.homes(6)
-    number: str = surveys.drawn(world, 6).thread.number
+def create_survey(world: World) -> str:
+    surveys.create_households(6)
+    number: str = surveys.open_street_survey(world, 6).thread.number
     return number
 
 
-def answered(world: World) -> Typing:
-    number = survey(world)
-    return Typing(Client(), f"/survey/{number}/answer/", {"code": code(number), "age": "2", "q1": "1"})
+def type_survey_answer(world: World) -> Typing:
+    number = create_survey(world)
+    return Typing(Client(), f"/survey/{number}/answer/", {"code": get_first_code(number), "age": "2", "q1": "1"})
 
 
-def code(number: str) -> str:
-    return surveys.codes(surveys.Survey.objects.get(thread__number=number))[0]
+def get_first_code(number: str) -> str:
+    return surveys.list_invitation_codes(surveys.Survey.objects.get(thread__number=number))[0]
 
 
-def stacked(world: World) -> Typing:
-    number = survey(world)
+def type_paper_answer(world: World) -> Typing:
+    number = create_survey(world)
     page = f"/desk/survey/{number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
-    return Typing(signed_in("office-1", "office", world.street), page, {"code": code(number), "age": "3", "q1": "1"})
+    return Typing(
+        signed_in("office-1", "office", world.street), page, {"code": get_first_code(number), "age": "3", "q1": "1"}
+    )
 
 
 CASES: dict[str, Callable[[World], Typing]] = {
-    "{{ say_draft }}": say,
-    "judge-{{ number }}": judge,
-    "hers-{number}": lambda world: worker(
-        world, f"/desk/hers/{heard(world, now=later()).voice.thread.number}/", what="more", text="夜里更暗"
+    "{{ say_draft }}": type_voice,
+    "judge-{{ number }}": type_evaluation,
+    "hers-{number}": lambda world: type_as_worker(
+        world,
+        f"/desk/hers/{record_sample_voice(world, now=later()).voice.thread.number}/",
+        what="more",
+        text="夜里更暗",
     ),
-    "{{ line_draft }}": lambda world: worker(world, "/desk/say/", words="石阶松了"),
-    "open-{self.number}": lambda world: worker(
-        world, f"/desk/voice/{heard(world).voice.thread.number}/?do=open", category="shared", **TITLE
+    "{{ line_draft }}": lambda world: type_as_worker(world, "/desk/say/", words="石阶松了"),
+    "open-{self.number}": lambda world: type_as_worker(
+        world, f"/desk/voice/{record_sample_voice(world).voice.thread.number}/?do=open", category="shared", **TITLE
     ),
-    "sheet-{{ sheet.code }}": sheet,
-    "diary-add-{entry.uuid}": entry,
+    "sheet-{{ sheet.code }}": type_paper_form,
+    "diary-add-{entry.uuid}": type_diary_addition,
     "unit-say": lambda world: Typing(signed_in("unit-gh-property", None, world.gh), "/unit/say/", {"text": "井盖松了"}),
-    "survey-{{ survey.thread.number }}": answered,
-    "survey-stack-{{ survey.thread.number }}": stacked,
-    "meeting-{number}": lambda world: secretary(
-        world, f"/desk/meetings/{meeting(world)}/call/", starts_at="2026-03-06T19:00", room="二楼"
+    "survey-{{ survey.thread.number }}": type_survey_answer,
+    "survey-stack-{{ survey.thread.number }}": type_paper_answer,
+    "meeting-{number}": lambda world: type_as_secretary(
+        world, f"/desk/meetings/{create_meeting(world)}/call/", starts_at="2026-03-06T19:00", room="二楼"
     ),
-    "material-{number}-{order}": lambda world: secretary(
-        world, f"/desk/meetings/{agenda(world)}/items/1/material/", text="两家的报价"
+    "material-{number}-{order}": lambda world: type_as_secretary(
+        world, f"/desk/meetings/{create_meeting_with_agenda(world)}/items/1/material/", text="两家的报价"
     ),
-    "minutes-{number}": lambda world: secretary(
-        world, f"/desk/meetings/{held(world)}/?do=minutes", text="说了路灯，定了换灯。"
+    "minutes-{number}": lambda world: type_as_secretary(
+        world, f"/desk/meetings/{create_closed_meeting(world)}/?do=minutes", text="说了路灯，定了换灯。"
     ),
-    "article-new": lambda world: worker(world, "/desk/press/new/", title="楼道灯亮了", text="换好了。", place="BG/GH/"),
-    "article-{number}": lambda world: worker(
-        world, f"/desk/press/{articles.begun(world).thread.number}/?do=edit", text="昨天换好了。"
+    "article-new": lambda world: type_as_worker(
+        world, "/desk/press/new/", title="楼道灯亮了", text="换好了。", place="BG/GH/"
     ),
-    "correct-{number}": lambda world: secretary(
-        world, f"/desk/press/{articles.out(world).thread.number}/correct/", text="前天换好了。", correction="是前天"
+    "article-{number}": lambda world: type_as_worker(
+        world, f"/desk/press/{articles.create_draft(world).thread.number}/?do=edit", text="昨天换好了。"
+    ),
+    "correct-{number}": lambda world: type_as_secretary(
+        world,
+        f"/desk/press/{articles.publish_article(world).thread.number}/correct/",
+        text="前天换好了。",
+        correction="是前天",
     ),
     "{{ draft }}": lambda _world: Typing(
         Client(), "/gallery/", {"words": "灯", "door": "3-201", "about": "repair", "answer": "yes"}
@@ -214,7 +224,9 @@ def test_every_draft_has_a_case() -> None:
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("draft", sorted(CASES))
-def test_what_arrived_is_forgotten(world: World, draft: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_draft_is_cleared_only_after_the_form_was_accepted(
+    world: World, draft: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     cache.clear()
     if "survey" in draft or "meeting" in draft:
         monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=2))

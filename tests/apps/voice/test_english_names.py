@@ -19,13 +19,13 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import parse_entry_rows
 from tests.browsers import signed_in
 from tests.pages.samples import WORLD
-from tests.portal.api.sample_data import matter
+from tests.portal.api.sample_data import create_matter
 from tests.world import NOON, World
 
 UNIT = "桂花新村物业"
 UNIT_EN = "Guihua Property"
 PLACE_EN = "Guihua Community"
-WHO = {"gh-worker": "worker", "office-1": "office"}
+ROLES = {"gh-worker": "worker", "office-1": "office"}
 
 
 @pytest.fixture
@@ -33,15 +33,15 @@ def number(world: World) -> str:
     cache.clear()
     update_group(group=world.property, name=UNIT, name_en=UNIT_EN, by=SYSTEM, now=NOON)
     rename_place(place=world.gh, name=world.gh.name, name_en=PLACE_EN, by=SYSTEM, now=NOON)
-    return matter(world, "楼道灯")
+    return create_matter(world, "楼道灯")
 
 
-def english(client: Client) -> Client:
+def switch_to_english(client: Client) -> Client:
     client.cookies["language"] = "en"
     return client
 
 
-def test_the_story_in_english_and_what_is_hashed_in_chinese(number: str) -> None:
+def test_history_is_shown_in_english_but_hashed_in_chinese(number: str) -> None:
     thread = Thread.objects.get(number=number)
     with override("en"):
         assert any(UNIT_EN in line.what for line in build_thread_history(thread))
@@ -70,7 +70,7 @@ def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
 
 
 @pytest.mark.parametrize(
-    ("who", "address"),
+    ("username", "address"),
     [
         (None, "/t/{number}/"),
         (None, "/t/{number}/large/"),
@@ -83,18 +83,24 @@ def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
         ("office-1", "/desk/routes/"),
     ],
 )
-def test_no_chinese_name_of_it_is_left(world: World, number: str, who: str | None, address: str) -> None:
-    browser = signed_in(who, WHO[who], world.gh if who == "gh-worker" else world.street) if who else Client()
+def test_english_pages_show_no_chinese_name_of_the_unit_or_place(
+    world: World, number: str, username: str | None, address: str
+) -> None:
+    if username:
+        place = world.gh if username == "gh-worker" else world.street
+        browser = signed_in(username, ROLES[username], place)
+    else:
+        browser = Client()
 
-    page = english(browser).get(address.format(number=number))
+    page = switch_to_english(browser).get(address.format(number=number))
     text = page.content.decode()
 
     assert page.status_code == 200
     assert not re.findall(f"{UNIT}|{world.gh.name}", text)
 
 
-def test_the_table_has_both(world: World, number: str) -> None:
-    browser = english(signed_in("gh-worker", "worker", world.gh))
+def test_csv_export_has_both_names(world: World, number: str) -> None:
+    browser = switch_to_english(signed_in("gh-worker", "worker", world.gh))
     text = b"".join(browser.get("/desk/matters.csv")).decode("utf-8-sig")
     [row] = csv.DictReader(io.StringIO(text))
 
@@ -103,7 +109,7 @@ def test_the_table_has_both(world: World, number: str) -> None:
     assert (row["place_name"], row["place_name_en"]) == (world.gh.name, PLACE_EN)
 
 
-def test_an_answer_has_both(number: str) -> None:
+def test_api_has_both_names(number: str) -> None:
     api_matter = Client().get(f"/api/v1/matters/{number}").json()
     assert (api_matter["holder"], api_matter["holder_en"]) == (UNIT, UNIT_EN)
     assert (api_matter["place_name_en"], api_matter["promises"][0]["owner_en"]) == (PLACE_EN, UNIT_EN)

@@ -17,11 +17,11 @@ from mulin.apps.voice.group_posts import build_group_chat_posts
 from mulin.apps.voice.models import Commitment, Matter, Route
 from mulin.core.groups.models import Group
 from mulin.core.notifications.models import Notification
-from tests.apps.voice.test_finishing import finish, list_verbs, promise
-from tests.apps.voice.test_matter_workflow import clean, heard, opened
-from tests.apps.voice.test_relayed_answers import asked
+from tests.apps.voice.test_finishing import finish_as_unit, list_verbs, promise_as_unit
+from tests.apps.voice.test_matter_workflow import is_register_intact, open_sample_matter, record_sample_voice
+from tests.apps.voice.test_relayed_answers import create_assigned_matter
 from tests.browsers import signed_in
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 
 @dataclass
@@ -70,33 +70,33 @@ def start_as_worker(world: World) -> Finger:
     return worker
 
 
-def judge(world: World, voice: str, *, solved: bool) -> Matter:
+def record_evaluation(world: World, voice: str, *, solved: bool) -> Matter:
     answers = {"heard": True, "solved": solved, "satisfied": 3}
     return evaluations.record_evaluation(voice=voice, **answers, how="phone", by=world.callback, now=later(hours=6))
 
 
 @pytest.mark.parametrize("promises", [(), ("换灯",), ("换灯", "修扶手")])
 def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ...]) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     for promise_text in promises:
-        promise(world, number, promise_text)
+        promise_as_unit(world, number, promise_text)
     unit = start_as_unit(world)
 
     unit.follow(number)
-    unit.fill("photos", SimpleUploadedFile("after.jpg", photo()))
+    unit.fill("photos", SimpleUploadedFile("after.jpg", build_jpeg()))
     unit.fill("text", "已更换灯泡")
     unit.press("办结")
 
     assert (unit.presses, Matter.objects.get().phase) == (4, "done")
     assert Commitment.objects.count() == len(promises)
     assert ("签收" in unit.main.xpath("string(.//*[@class='progress'])")) == bool(promises)
-    clean()
+    is_register_intact()
 
 
 def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
-    number = asked(world)
-    finish(world, number)
-    judge(world, number, solved=False)
+    number = create_assigned_matter(world)
+    finish_as_unit(world, number)
+    record_evaluation(world, number, solved=False)
     unit = start_as_unit(world)
 
     unit.follow(number)
@@ -108,11 +108,11 @@ def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
     assert (matter.phase, matter.round, matter.holder) == ("done", 2, world.committee)
     assert Commitment.with_unpromised.get(round=2).owner == world.property
     assert signed_in("unit-water", None, world.gh).get(f"/unit/matter/{number}/").status_code == 404
-    clean()
+    is_register_intact()
 
 
 def test_a_worker_enters_the_units_report_with_who_said_so(world: World) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     worker = start_as_worker(world)
     worker.open(f"/desk/matter/{number}/?do=deliver")
 
@@ -127,7 +127,7 @@ def test_a_worker_enters_the_units_report_with_who_said_so(world: World) -> None
 
 
 def test_a_worker_need_not_say_who_reported_work_of_today(world: World) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     worker = start_as_worker(world)
     worker.open(f"/desk/matter/{number}/?do=deliver")
 
@@ -140,7 +140,7 @@ def test_a_worker_need_not_say_who_reported_work_of_today(world: World) -> None:
 
 
 def test_an_earlier_hour_of_today_needs_somebody_who_said_so(world: World, time_machine) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     time_machine.move_to("2026-03-03 15:00 +0800")
     typed = {"without_photo": "on", "text": "已更换灯泡", "told_by": "", "told_at": "2026-03-03 09:00"}
 
@@ -153,7 +153,7 @@ def test_an_earlier_hour_of_today_needs_somebody_who_said_so(world: World, time_
 def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
     route = {"place": world.gh, "place_path": world.gh.path, "category": "shared", "source": "物业合同"}
     Route.objects.create(**route, unit=world.property, starts_on=NOON.date(), set_by="system", set_at=NOON)
-    number = heard(world, "我是王桂芳，电话13800001111，3幢201门口的楼道灯又不亮了").voice.thread.number
+    number = record_sample_voice(world, "我是王桂芳，电话13800001111，3幢201门口的楼道灯又不亮了").voice.thread.number
     worker = start_as_worker(world)
 
     worker.follow(number)
@@ -167,7 +167,9 @@ def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
 
 
 def test_no_title_is_guessed_for_a_long_letter(world: World) -> None:
-    number = heard(world, "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。").voice.thread.number
+    number = record_sample_voice(
+        world, "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。"
+    ).voice.thread.number
     worker = start_as_worker(world)
 
     worker.follow(number)
@@ -176,7 +178,7 @@ def test_no_title_is_guessed_for_a_long_letter(world: World) -> None:
 
 
 def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
-    number = heard(world, "12幢楼道里煤气味很重").voice.thread.number
+    number = record_sample_voice(world, "12幢楼道里煤气味很重").voice.thread.number
     worker = start_as_worker(world)
 
     worker.open(f"/desk/voice/{number}/?do=open")
@@ -186,7 +188,7 @@ def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
 
 
 def test_the_title_of_a_personal_matter_names_no_building(world: World) -> None:
-    number = heard(world, "3幢的独居老人张阿婆想申请低保和送餐").voice.thread.number
+    number = record_sample_voice(world, "3幢的独居老人张阿婆想申请低保和送餐").voice.thread.number
     worker = start_as_worker(world)
 
     worker.follow(number)
@@ -195,7 +197,7 @@ def test_the_title_of_a_personal_matter_names_no_building(world: World) -> None:
 
 
 def test_before_any_unit_exists_the_page_says_what_comes_first(world: World) -> None:
-    number = heard(world).voice.thread.number
+    number = record_sample_voice(world).voice.thread.number
     Group.objects.update(ended_on=NOON.date())
     worker = start_as_worker(world)
 
@@ -205,7 +207,7 @@ def test_before_any_unit_exists_the_page_says_what_comes_first(world: World) -> 
 
 
 def test_with_a_committee_but_no_office_a_report_is_accepted_and_assigned(world: World) -> None:
-    number = heard(world).voice.thread.number
+    number = record_sample_voice(world).voice.thread.number
     Group.objects.filter(pk=world.office.pk).update(ended_on=NOON.date())
     worker = start_as_worker(world)
 
@@ -218,10 +220,10 @@ def test_with_a_committee_but_no_office_a_report_is_accepted_and_assigned(world:
 
 @pytest.mark.parametrize("description", ["", "楼道灯不亮"], ids=["none", "stored_by_an_earlier_version"])
 def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: World, description: str) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number, title="楼道灯不亮", description=description)
-    finish(world, number)
-    matter = judge(world, number, solved=True)
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number, title="楼道灯不亮", description=description)
+    finish_as_unit(world, number)
+    matter = record_evaluation(world, number, solved=True)
     passer_by = Finger(Client())
 
     passer_by.open(f"/t/{number}/")
@@ -232,16 +234,16 @@ def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: Wor
 
 
 @pytest.mark.parametrize("solved", [True, False])
-def test_nobody_is_told_what_she_has_just_said(world: World, *, solved: bool) -> None:
-    first_number = asked(world)
-    second_number = heard(world, speaker=Speaker(person=world.li)).voice.thread.number
+def test_speaker_is_not_notified_of_a_verdict_just_given(world: World, *, solved: bool) -> None:
+    first_number = create_assigned_matter(world)
+    second_number = record_sample_voice(world, speaker=Speaker(person=world.li)).voice.thread.number
     linking.link_voice_to_matter(
         voice=second_number, matter=first_number, reason="同一件", by=world.worker, now=later(hours=2)
     )
-    finish(world, first_number)
-    judge(world, first_number, solved=solved)
+    finish_as_unit(world, first_number)
+    record_evaluation(world, first_number, solved=solved)
 
-    judge(world, second_number, solved=solved)
+    record_evaluation(world, second_number, solved=solved)
 
     assert list(Notification.objects.filter(about=first_number, done_at=None).values_list("number", flat=True)) == [
         first_number

@@ -11,13 +11,13 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake
 from mulin.core.i18n.language import format_short_date
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 
 
 def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
-    world = build()
+    world = build_world()
     now = timezone.now()
     heard_at = now - timedelta(days=3)
     receipt = intake.record_voice(
@@ -35,7 +35,6 @@ def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     response = worker.post(f"/desk/voice/{number}/open/", fields, follow=True)
     assert response.context["timeline"][-1].at == heard_at
 
-    assert worker.get(f"/t/{number}/large/").context["matter_page"].steps[0].note == format_short_date(
-        timezone.localdate(heard_at)
-    )
+    large_page = worker.get(f"/t/{number}/large/").context["matter_page"]
+    assert large_page.steps[0].note == format_short_date(timezone.localdate(heard_at))
     assert ">补充内容<" not in worker.get(f"/desk/matter/{number}/?do=reply").text

@@ -19,17 +19,17 @@ from mulin.core.dates import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice import matter_states
-from tests.apps.voice.test_matter_workflow import clean
-from tests.apps.voice.test_relayed_answers import asked
+from tests.apps.voice.test_matter_workflow import is_register_intact
+from tests.apps.voice.test_relayed_answers import create_assigned_matter
 from tests.world import World, later
 
 
-def finish(world: World, number: str, **changes) -> Matter:
+def finish_as_unit(world: World, number: str, **changes) -> Matter:
     arguments = {"text": "已更换灯泡", "photos": [], "without_photo": True, "by": world.unit, "now": later(hours=5)}
     return finishing.finish_matter(number=number, **arguments | changes)
 
 
-def promise(world: World, number: str, what: str, days: int = 3) -> None:
+def promise_as_unit(world: World, number: str, what: str, days: int = 3) -> None:
     due = to_local_date(later(days=days))
     unit_actions.make_commitment(number=number, what=what, due=due, by=world.unit, now=later(hours=2))
 
@@ -39,9 +39,9 @@ def list_verbs(number: str) -> list[str]:
 
 
 def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
 
-    matter = finish(world, number)
+    matter = finish_as_unit(world, number)
 
     assert matter.phase == "done"
     assert list_verbs(number) == ["heard", "slip_issued", "opened", "asked", "delivered"]
@@ -53,18 +53,18 @@ def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> Non
     figures = build_overview_figure_queries(day)
     assert [figures[name].rows.count() for name in ("delivered", "due", "on-time", "missed")] == [1, 1, 1, 0]
     assert Matter.objects.filter(match_matters_completed_between(day, day)).count() == 1
-    clean()
+    is_register_intact()
 
 
 def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
     unpromised_work = {"owner": "物业", "owner_name": "物业", "due": "2026-03-09"}
 
-    state = matter_states.step(
-        matter_states.opened(),
+    state = matter_states.apply_entry(
+        matter_states.build_opened_state(),
         "delivered",
         id="1",
         unpromised=unpromised_work,
-        window_ends=matter_states.march("11T00:00"),
+        window_ends=matter_states.build_march_moment("11T00:00"),
     )
 
     assert state.owners == {"物业"}
@@ -72,7 +72,7 @@ def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
 
 @pytest.mark.parametrize("state", ["paused", "planned", "handover", "extension"])
 def test_the_unit_finishes_whatever_is_pending(world: World, state: str) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     as_unit = {"number": number, "by": world.unit, "now": later(hours=2)}
     day = to_local_date(later(days=5))
     if state == "paused":
@@ -83,69 +83,73 @@ def test_the_unit_finishes_whatever_is_pending(world: World, state: str) -> None
         unit_actions.accept_matter(**as_unit)
         unit_actions.propose_matter_handover(**as_unit, unit=world.water, text="是水管")
     else:
-        promise(world, number, "换灯")
+        promise_as_unit(world, number, "换灯")
         unit_actions.propose_commitment_date(**as_unit, due=day, text="灯没到")
 
-    matter = finish(world, number)
+    matter = finish_as_unit(world, number)
 
     assert (matter.phase, matter.paused_until, matter.proposal) == ("done", None, None)
     assert (matter.handover, matter.milestone) == ("", "")
-    clean()
+    is_register_intact()
 
 
 def test_several_promises_are_finished_in_one_entry(world: World) -> None:
-    number = asked(world)
-    promise(world, number, "换灯")
-    promise(world, number, "修扶手")
+    number = create_assigned_matter(world)
+    promise_as_unit(world, number, "换灯")
+    promise_as_unit(world, number, "修扶手")
 
-    assert finish(world, number).phase == "done"
+    assert finish_as_unit(world, number).phase == "done"
     assert list_verbs(number).count("delivered") == 1
     assert Commitment.with_unpromised.filter(delivered_at=later(hours=5)).count() == 2
-    clean()
+    is_register_intact()
 
 
 def test_a_unit_does_not_finish_what_another_owes(world: World) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     with matter_transaction(number, None, by=world.worker, now=later(hours=2)) as locked:
         due = to_local_date(later(days=3))
         commitments.create_commitment(locked, name=str(uuid4()), owner=world.water, what="修水管", due=due)
         locked.save_and_notify()
 
-    assert finish(world, number).phase == "promised"
+    assert finish_as_unit(world, number).phase == "promised"
     with pytest.raises(Refusal, match="正在等待其他单位"):
-        finish(world, number)
-    clean()
+        finish_as_unit(world, number)
+    is_register_intact()
 
 
 def test_pressing_twice_finishes_once(world: World) -> None:
-    number = asked(world)
-    finish(world, number, key="k")
-    finish(world, number, key="k")
+    number = create_assigned_matter(world)
+    finish_as_unit(world, number, key="k")
+    finish_as_unit(world, number, key="k")
 
     with pytest.raises(Refusal, match="无需办结"):
-        finish(world, number)
+        finish_as_unit(world, number)
     assert list_verbs(number).count("delivered") == 1
 
 
 def test_work_entered_late_counts_from_the_day_it_was_done(world: World) -> None:
-    number = asked(world)
+    number = create_assigned_matter(world)
     deadline = Matter.objects.get().due_at
     done_at = deadline - timedelta(hours=8)
 
-    finish(world, number, by=world.worker, now=deadline + timedelta(hours=9), relayed=RelayedAnswer("duty", done_at))
+    finish_as_unit(
+        world, number, by=world.worker, now=deadline + timedelta(hours=9), relayed=RelayedAnswer("duty", done_at)
+    )
 
     assert Entry.objects.get(verb="delivered").on_behalf_of == f"unit:{world.property.uuid}"
     assert Commitment.with_unpromised.get().delivered_at == done_at
     assert Round.objects.get().answered_at == done_at
-    clean()
+    is_register_intact()
 
 
 def test_work_cannot_be_dated_before_the_report(world: World) -> None:
     with pytest.raises(Refusal, match="早于"):
-        finish(world, asked(world), by=world.worker, relayed=RelayedAnswer("duty", later(days=-3)))
+        finish_as_unit(
+            world, create_assigned_matter(world), by=world.worker, relayed=RelayedAnswer("duty", later(days=-3))
+        )
 
 
 def test_a_unit_cannot_date_its_own_report_back(world: World) -> None:
-    finish(world, asked(world), relayed=RelayedAnswer("duty", later(hours=2)))
+    finish_as_unit(world, create_assigned_matter(world), relayed=RelayedAnswer("duty", later(hours=2)))
 
     assert Commitment.with_unpromised.get().delivered_at == later(hours=5)

@@ -8,9 +8,15 @@ import pytest
 
 from mulin.apps.voice.actions import tickets
 from tests.apps.sheets.form_filling import Desk
-from tests.apps.voice.test_tickets import accept, deliver, judge, march, record
+from tests.apps.voice.test_tickets import (
+    accept_ticket,
+    build_march_time,
+    deliver_repair,
+    evaluate_by_slip,
+    record_ticket,
+)
 from tests.browsers import signed_in
-from tests.engines.workbook.forms import draw, open_sheet, show
+from tests.engines.workbook.forms import draw_workbook, open_sheet, read_sheet_lines
 from tests.world import NOON, World
 
 HEADS = (
@@ -23,22 +29,21 @@ DONE = "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：
 
 @pytest.fixture
 def desk(world: World) -> Desk:
-    first_number, second_number = (
-        accept(world, record(world, ticket, march(6))) for ticket in ("0260302000100017", "DH02")
-    )
-    deliver(world, first_number)
-    judge(first_number, solved=True, satisfied=5)
+    first_number = accept_ticket(world, record_ticket(world, "0260302000100017", build_march_time(6)))
+    second_number = accept_ticket(world, record_ticket(world, "DH02", build_march_time(6)))
+    deliver_repair(world, first_number)
+    evaluate_by_slip(first_number, solved=True, satisfied=5)
     tickets.save_ticket_reply(number=second_number, text="修" * 301, by=world.worker, now=NOON)
     return Desk(signed_in("gh-worker", "worker", world.gh))
 
 
 def test_a_blank_sheet_gets_the_tickets_of_a_period_and_a_long_reply_is_reported(desk: Desk) -> None:
-    desk.upload(draw(*HEADS, "#|||||||", "分管领导签字："))
+    desk.upload(draw_workbook(*HEADS, "#|||||||", "分管领导签字："))
 
     assert "E5 的内容有 301 个字" in desk.do("who", first_day="2026-03-01", day="2026-03-31")
 
     filled_file = desk.download()
-    assert show(filled_file, 4) == [
+    assert read_sheet_lines(filled_file, 4) == [
         f"1|0260302000100017|2026-03-05 00:00:00|2026-03-03 00:00:00|{DONE}|是|满意|gh-worker",
         "2|DH02|2026-03-05 00:00:00||||未评价|gh-worker",
         "分管领导签字：",
@@ -47,16 +52,16 @@ def test_a_blank_sheet_gets_the_tickets_of_a_period_and_a_long_reply_is_reported
 
 
 def test_the_hotlines_own_rows_are_filled_by_their_numbers(desk: Desk) -> None:
-    page = desk.upload(draw(*HEADS, "#1|DH99||||||", "#2|0260302000100017||||||"))
+    page = desk.upload(draw_workbook(*HEADS, "#1|DH99||||||", "#2|0260302000100017||||||"))
 
     assert "DH99：未找到记录" in page
-    assert show(desk.download(), 4) == [
+    assert read_sheet_lines(desk.download(), 4) == [
         "1|DH99",
         f"2|0260302000100017|2026-03-05 00:00:00|2026-03-03 00:00:00|{DONE}|是|满意|gh-worker",
     ]
 
 
-def test_other_headings_in_another_order(desk: Desk) -> None:
+def test_other_headings_in_another_order_are_filled(desk: Desk) -> None:
     heads = "#市民是否满意|办理情况说明|12345工单号|办理时限（天）|是否解决（自评）|办理结果（已解决/未解决）"
-    desk.upload(draw("工单反馈表", heads, "#||0260302000100017|||"))
-    assert show(desk.download(), 3) == [f"满意|{DONE}|0260302000100017"]
+    desk.upload(draw_workbook("工单反馈表", heads, "#||0260302000100017|||"))
+    assert read_sheet_lines(desk.download(), 3) == [f"满意|{DONE}|0260302000100017"]

@@ -22,17 +22,23 @@ from mulin.core.gate import Viewer
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import (
+    build_slip_holder,
+    is_register_intact,
+    open_sample_matter,
+    promise_and_deliver,
+    record_sample_voice,
+)
 from tests.browsers import signed_in
 from tests.markup import compact_markup
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 
 
-def split(world: World, number: str, moving: list[str], **more: object) -> Matter:
+def split_off_voices(world: World, number: str, moving_numbers: list[str], **more: object) -> Matter:
     arguments = {
-        "voices": moving,
+        "voices": moving_numbers,
         "title": "单元门关不上",
         "description": "一单元的门。",
         "category": "property",
@@ -45,30 +51,30 @@ def split(world: World, number: str, moving: list[str], **more: object) -> Matte
     return matter_merging.split_matter(number=number, **arguments)
 
 
-def three(world: World) -> tuple[str, str, str]:
+def open_matter_of_three_voices(world: World) -> tuple[str, str, str]:
     """A matter of three voices; the second was recorded first."""
-    second = heard(world, "门关不上").voice.thread.number
-    first = heard(world, now=later(hours=5), speaker=Speaker(person=world.li)).voice.thread.number
-    third = heard(world, "单元门坏了", now=later(hours=6), speaker=Speaker()).voice.thread.number
-    opened(world, first, now=later(hours=7))
+    second = record_sample_voice(world, "门关不上").voice.thread.number
+    first = record_sample_voice(world, now=later(hours=5), speaker=Speaker(person=world.li)).voice.thread.number
+    third = record_sample_voice(world, "单元门坏了", now=later(hours=6), speaker=Speaker()).voice.thread.number
+    open_sample_matter(world, first, now=later(hours=7))
     for number in (second, third):
         linking.link_voice_to_matter(voice=number, matter=first, by=world.worker, now=later(hours=8), reason="")
     return first, second, third
 
 
-def facts(number: str) -> tuple[object, ...]:
+def read_voice_facts(number: str) -> tuple[object, ...]:
     voice = Voice.objects.select_related("words").get(thread__number=number)
     return voice.words.text, voice.slip_mac, voice.recorded_at, voice.heard_at, voice.recorded_by
 
 
 def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(world: World) -> None:
-    first, second, third = three(world)
-    facts_before = [facts(number) for number in (first, second, third)]
+    first, second, third = open_matter_of_three_voices(world)
+    facts_before = [read_voice_facts(number) for number in (first, second, third)]
     shared_matter = Matter.objects.get(thread__number=first)
 
     assert shared_matter.clock_start == NOON, "the oldest voice governs"
 
-    new_matter = split(world, first, [second, third])
+    new_matter = split_off_voices(world, first, [second, third])
     old_matter = Matter.objects.get(thread__number=first)
     assert (new_matter.thread.number, new_matter.voice_count, new_matter.clock_start) == (second, 2, NOON)
     assert (old_matter.voice_count, old_matter.clock_start) == (1, later(hours=5))
@@ -76,17 +82,12 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
     assert shared_matter.due_at is not None
     assert old_matter.due_at >= shared_matter.due_at
 
-    assert [entry.verb for entry in Entry.objects.filter(thread=old_matter.thread).order_by("seq")][-3:] == [
-        "unlinked",
-        "unlinked",
-        "split",
-    ]
-    assert (
-        list(Entry.objects.filter(thread=new_matter.thread).order_by("seq").values_list("verb", flat=True))[-1]
-        == "opened"
-    )
-    assert [facts(number) for number in (first, second, third)] == facts_before
-    assert clean()
+    old_verbs = [entry.verb for entry in Entry.objects.filter(thread=old_matter.thread).order_by("seq")]
+    assert old_verbs[-3:] == ["unlinked", "unlinked", "split"]
+    new_verbs = list(Entry.objects.filter(thread=new_matter.thread).order_by("seq").values_list("verb", flat=True))
+    assert new_verbs[-1] == "opened"
+    assert [read_voice_facts(number) for number in (first, second, third)] == facts_before
+    assert is_register_intact()
 
     matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
     merged_matter = Matter.objects.get(thread__number=first)
@@ -94,37 +95,37 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
 
     matter_merging.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
     assert Matter.objects.get(thread__number=second).voice_count == 2
-    assert [facts(number) for number in (first, second, third)] == facts_before
-    assert clean()
+    assert [read_voice_facts(number) for number in (first, second, third)] == facts_before
+    assert is_register_intact()
 
 
-def test_what_cannot_be_split_off(world: World) -> None:
-    first, second, third = three(world)
+def test_invalid_splits_are_refused(world: World) -> None:
+    first, second, third = open_matter_of_three_voices(world)
     for moving_numbers, message in (
         ([], "请勾选"),
         ([first], "不能单独拆分"),
         ([first, second, third], "不能单独拆分"),
     ):
         with pytest.raises(Refusal, match=message):
-            split(world, first, moving_numbers)
+            split_off_voices(world, first, moving_numbers)
 
     with pytest.raises(Refusal, match="拆分原因"):
-        split(world, first, [second], reason=" ")
+        split_off_voices(world, first, [second], reason=" ")
 
     with pytest.raises(Http404):
-        split(world, first, [second], by=world.stranger)
+        split_off_voices(world, first, [second], by=world.stranger)
 
-    unrelated_number = heard(world, "另一条").voice.thread.number
+    unrelated_number = record_sample_voice(world, "另一条").voice.thread.number
     with pytest.raises(Refusal, match="不属于本事项"):
-        split(world, first, [unrelated_number])
+        split_off_voices(world, first, [unrelated_number])
     assert Matter.objects.count() == 1
-    assert clean()
+    assert is_register_intact()
 
 
-def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) -> None:
-    numbers = three(world)
+def test_split_off_matter_inherits_the_escalation_level(world: World) -> None:
+    numbers = open_matter_of_three_voices(world)
     first, second, _third = numbers
-    delivered(world, first, start=20)
+    promise_and_deliver(world, first, start=20)
     for number in numbers:
         by = Viewer(slips=frozenset({number}))
         evaluated_at = later(hours=30)
@@ -136,19 +137,19 @@ def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) ->
 
     assert matter.level > 0
 
-    new_matter = split(world, first, [second])
+    new_matter = split_off_voices(world, first, [second])
     assert (new_matter.level, new_matter.holder_id) == (matter.level, matter.holder_id)
-    assert clean()
+    assert is_register_intact()
 
 
 def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World) -> None:
-    source_slip = heard(world)
-    target_slip = heard(world, "二楼的灯", now=later(hours=1))
+    source_slip = record_sample_voice(world)
+    target_slip = record_sample_voice(world, "二楼的灯", now=later(hours=1))
     source_number = source_slip.voice.thread.number
     target_number = target_slip.voice.thread.number
-    opened(world, source_number, now=later(hours=2))
-    opened(world, target_number, now=later(hours=2))
-    facts_before = [facts(source_number), facts(target_number)]
+    open_sample_matter(world, source_number, now=later(hours=2))
+    open_sample_matter(world, target_number, now=later(hours=2))
+    facts_before = [read_voice_facts(source_number), read_voice_facts(target_number)]
     matter_merging.merge_matters(
         number=source_number, into=target_number, by=world.worker, now=later(hours=3), reason="同一盏灯"
     )
@@ -159,7 +160,7 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
     target_link = f'href="/desk/matter/{target_number}/"'
     assert target_link in worker.get(f"/desk/matter/{source_number}/").content.decode()
 
-    matter = delivered(world, target_number, start=4)
+    matter = promise_and_deliver(world, target_number, start=4)
     assert matter.phase == Phase.DONE
 
     unmerged_matter = matter_merging.unmerge_matter(
@@ -174,7 +175,7 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
         1,
         later(hours=1),
     )
-    assert [facts(source_number), facts(target_number)] == facts_before
+    assert [read_voice_facts(source_number), read_voice_facts(target_number)] == facts_before
 
     evaluations.record_evaluation(
         voice=target_number,
@@ -182,7 +183,7 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
         solved=True,
         satisfied=5,
         how="slip",
-        by=holder_of(target_slip),
+        by=build_slip_holder(target_slip),
         now=later(days=2),
     )
     assert Matter.objects.get(thread__number=target_number).outcome == "solved"
@@ -194,16 +195,16 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
             solved=True,
             satisfied=5,
             how="slip",
-            by=holder_of(source_slip),
+            by=build_slip_holder(source_slip),
             now=later(days=2),
         )
-    assert clean()
+    assert is_register_intact()
 
 
 def test_a_merge_never_puts_an_answer_off(world: World) -> None:
-    lamp, cable = (heard(world, words).voice.thread.number for words in ("灯不亮", "电线掉下来了"))
-    opened(world, lamp)
-    opened(world, cable, klass="danger")
+    lamp, cable = (record_sample_voice(world, words).voice.thread.number for words in ("灯不亮", "电线掉下来了"))
+    open_sample_matter(world, lamp)
+    open_sample_matter(world, cable, klass="danger")
     due = Matter.objects.get(thread__number=cable).due_at
     with pytest.raises(Refusal, match=f"请改为将 {lamp} 合并到本事项"):
         matter_merging.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
@@ -211,16 +212,19 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
 
     matter_merging.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
-    assert clean()
+    assert is_register_intact()
 
 
-def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
+def merge_two_lamps_by_mistake(world: World) -> tuple[list[Receipt], str, str]:
     """Two lamps taken for one: three spoke of the second, one of the first; the second is mended."""
-    slips = [heard(world, f"第{index}盏灯不亮", now=later(minutes=index), speaker=Speaker()) for index in range(4)]
+    slips = [
+        record_sample_voice(world, f"第{index}盏灯不亮", now=later(minutes=index), speaker=Speaker())
+        for index in range(4)
+    ]
     source_number = slips[0].voice.thread.number
     target_number = slips[1].voice.thread.number
-    opened(world, source_number, now=later(hours=1))
-    opened(world, target_number, now=later(hours=1))
+    open_sample_matter(world, source_number, now=later(hours=1))
+    open_sample_matter(world, target_number, now=later(hours=1))
     for slip in slips[2:]:
         linking.link_voice_to_matter(
             voice=slip.voice.thread.number, matter=target_number, by=world.worker, now=later(hours=1), reason=""
@@ -229,25 +233,25 @@ def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
     matter_merging.merge_matters(
         number=source_number, into=target_number, by=world.worker, now=later(hours=2), reason="同一盏灯"
     )
-    delivered(world, target_number, start=3)
+    promise_and_deliver(world, target_number, start=3)
     return slips, source_number, target_number
 
 
-def say(slip: Receipt, at: datetime, *, solved: bool) -> None:
+def record_evaluation(slip: Receipt, at: datetime, *, solved: bool) -> None:
     number = slip.voice.thread.number
     evaluations.record_evaluation(
         voice=number, heard=True, solved=solved, satisfied=4, how="slip", by=Viewer(slips=frozenset({number})), now=at
     )
 
 
-def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(world: World) -> None:
-    slips, source_number, target_number = wrongly_merged(world)
-    say(slips[0], later(days=1), solved=False)
+def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: World) -> None:
+    slips, source_number, target_number = merge_two_lamps_by_mistake(world)
+    record_evaluation(slips[0], later(days=1), solved=False)
     for slip in slips[1:3]:
-        say(slip, later(days=1), solved=True)
+        record_evaluation(slip, later(days=1), solved=True)
 
     with pytest.raises(Refusal, match="请取消合并"):
-        split(world, target_number, [slips[2].voice.thread.number])
+        split_off_voices(world, target_number, [slips[2].voice.thread.number])
 
     unmerged_matter = matter_merging.unmerge_matter(
         number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯"
@@ -269,30 +273,30 @@ def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(wo
     assert Matter.objects.get(thread__number=target_number).judged_count == 3, "undone, it counts as before"
 
     with pytest.raises(Refusal, match="本轮已评价"):
-        say(slips[0], later(days=2), solved=True)
+        record_evaluation(slips[0], later(days=2), solved=True)
 
     matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯")
-    say(slips[3], later(days=3), solved=False)
+    record_evaluation(slips[3], later(days=3), solved=False)
     target_matter.refresh_from_db()
     assert (target_matter.outcome, target_matter.judged_yes, target_matter.judged_count) == ("solved", 2, 3)
-    assert clean()
+    assert is_register_intact()
 
 
 @pytest.mark.parametrize(
-    ("said", "after"),
+    ("verdicts", "expected"),
     [
         ((True, None, None, None), ("closed", "unjudged", 0)),
         ((True, True, True, False), ("closed", "solved", 3)),
         ((True, True, False, None), ("open", "", 0)),
     ],
 )
-def test_what_was_closed_is_counted_again_without_those_who_left(
-    world: World, said: tuple[bool | None, ...], after: tuple[str, str, int]
+def test_closed_matter_is_recounted_after_unmerging(
+    world: World, verdicts: tuple[bool | None, ...], expected: tuple[str, str, int]
 ) -> None:
-    slips, source_number, target_number = wrongly_merged(world)
-    for slip, solved in zip(slips, said, strict=True):
+    slips, source_number, target_number = merge_two_lamps_by_mistake(world)
+    for slip, solved in zip(slips, verdicts, strict=True):
         if solved is not None:
-            say(slip, later(days=1), solved=solved)
+            record_evaluation(slip, later(days=1), solved=solved)
 
     evaluations.close_evaluation_windows(now=later(days=20))
 
@@ -300,15 +304,17 @@ def test_what_was_closed_is_counted_again_without_those_who_left(
 
     matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=21), reason="是两盏灯")
     target_matter = Matter.objects.get(thread__number=target_number)
-    assert (target_matter.phase, target_matter.outcome, target_matter.judged_count) == after
+    assert (target_matter.phase, target_matter.outcome, target_matter.judged_count) == expected
     assert Client().get(f"/t/{target_number}/").status_code == 200
-    assert clean()
+    assert is_register_intact()
 
 
 def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone(world: World) -> None:
-    source_number, target_number = (heard(world, f"第{index}盏灯").voice.thread.number for index in range(2))
+    source_number, target_number = (
+        record_sample_voice(world, f"第{index}盏灯").voice.thread.number for index in range(2)
+    )
     for number in (source_number, target_number):
-        opened(world, number)
+        open_sample_matter(world, number)
 
     unit_actions.accept_matter(number=source_number, by=world.unit, now=later(hours=1))
     day = to_local_date(later(days=3))
@@ -328,20 +334,20 @@ def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone
         number=source_number,
         commitment=promise.uuid,
         text="好了",
-        photos=[Photo(photo())],
+        photos=[Photo(build_jpeg())],
         by=world.unit,
         now=later(hours=4),
     )
     assert Matter.objects.get(thread__number=source_number).phase == Phase.DONE
-    assert clean()
+    assert is_register_intact()
 
 
-def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_its_end(world: World) -> None:
+def test_unlinked_voice_stays_out_and_chained_merges_are_undone_from_the_last(world: World) -> None:
     source_number, extra_number, target_number, final_number = (
-        heard(world, f"第{index}盏灯").voice.thread.number for index in range(4)
+        record_sample_voice(world, f"第{index}盏灯").voice.thread.number for index in range(4)
     )
     for number in (source_number, target_number, final_number):
-        opened(world, number)
+        open_sample_matter(world, number)
 
     linking.link_voice_to_matter(
         voice=extra_number, matter=source_number, by=world.worker, now=later(hours=2), reason=""
@@ -365,29 +371,22 @@ def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_
         Matter.objects.get(thread__number=number).voice_count for number in (source_number, target_number, final_number)
     ] == [1, 1, 1]
     assert Voice.objects.get(thread__number=extra_number).state == "waiting"
-    assert clean()
+    assert is_register_intact()
 
 
-def flood(world: World, count: int) -> list[str]:
-    return [
-        intake.record_voice(
-            by=Viewer(), now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.gh, with_slip=False
-        ).voice.thread.number
-        for _ in range(count)
-    ]
+def record_flood(world: World, count: int) -> list[str]:
+    arguments = {"now": NOON, "words": "楼下垃圾站太臭了", "channel": "web", "place": world.gh, "with_slip": False}
+    return [intake.record_voice(by=Viewer(), **arguments).voice.thread.number for _ in range(count)]
 
 
 def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world: World) -> None:
-    flood(world, 1000)
-    other_number = heard(world, "楼道灯不亮", now=later(minutes=1)).voice.thread.number
+    record_flood(world, 1000)
+    other_number = record_sample_voice(world, "楼道灯不亮", now=later(minutes=1)).voice.thread.number
     other_community_slip = intake.record_voice(
         by=world.clerk, now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.yx
     )
-    heaps = list(
-        voices.collapse_identical_voices(voices.list_unhandled_voices(world.worker)).values_list(
-            "thread__number", "same"
-        )
-    )
+    collapsed_voices = voices.collapse_identical_voices(voices.list_unhandled_voices(world.worker))
+    heaps = list(collapsed_voices.values_list("thread__number", "same"))
 
     assert [size for _number, size in heaps] == [1000, 1]
 
@@ -395,14 +394,13 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
     assert "相同诉求 1000 条" in page
     assert '待受理<i class="n">1001</i>' in page
 
-    first_number = heaps[0][0]
-    matter = opened(world, first_number, same=True)
+    first_number, _size = heaps[0]
+    matter = open_sample_matter(world, first_number, same=True)
     assert matter.voice_count == 1000
     assert Voice.objects.filter(state="linked").count() == 1000
 
-    assert set(
-        voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk)).values_list("same", flat=True)
-    ) == {1}
+    remaining_voices = voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk))
+    assert set(remaining_voices.values_list("same", flat=True)) == {1}
 
     other_community_slip.voice.refresh_from_db()
     assert other_community_slip.voice.state == "waiting", "the same words elsewhere are another thing"
@@ -412,19 +410,19 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
 
 def test_named_voices_are_opened_together(world: World) -> None:
     first_number, second_number, third_number = (
-        heard(world, f"第{index}盏灯不亮").voice.thread.number for index in range(3)
+        record_sample_voice(world, f"第{index}盏灯不亮").voice.thread.number for index in range(3)
     )
     with pytest.raises(Http404):
-        opened(world, first_number, together=[second_number, "GH-2026-999999-9"])
+        open_sample_matter(world, first_number, together=[second_number, "GH-2026-999999-9"])
     assert Voice.objects.get(thread__number=first_number).state == "waiting", "all or nothing"
-    assert opened(world, first_number, together=[second_number]).voice_count == 2
+    assert open_sample_matter(world, first_number, together=[second_number]).voice_count == 2
 
     with pytest.raises(Refusal, match="已处理"):
-        opened(world, third_number, together=[second_number])
-    assert clean()
+        open_sample_matter(world, third_number, together=[second_number])
+    assert is_register_intact()
 
 
-def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_is_kept(world: World) -> None:
+def test_sender_over_the_daily_limit_is_refused_without_losing_any_text(world: World) -> None:
     client = Client()
     words = "楼下垃圾站太臭了，天天如此"
     fields = {"community": world.gh.pk, "words": words, "kind": "complaint"}
@@ -437,7 +435,7 @@ def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_i
 
 
 @pytest.mark.parametrize(
-    ("given", "status", "said"),
+    ("fields", "status", "message"),
     [
         ({"words": "长" * 50_000}, 422, "最多 20000 个字，当前 50000 个字"),
         ({"words": "🏮👵🏽‍🦳🇨🇳"}, 302, ""),
@@ -446,27 +444,27 @@ def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_i
         ({"words": "灯坏了", "name": "3幢的老李"}, 302, ""),
     ],
 )
-def test_odd_input_gets_a_clear_answer(world: World, given: dict[str, str], status: int, said: str) -> None:
-    response = Client().post("/say/", {"community": world.gh.pk, "kind": "complaint", **given})
+def test_odd_input_gets_a_clear_answer(world: World, fields: dict[str, str], status: int, message: str) -> None:
+    response = Client().post("/say/", {"community": world.gh.pk, "kind": "complaint", **fields})
 
     assert response.status_code == status
-    assert said in response.content.decode()
+    assert message in response.content.decode()
     assert Voice.objects.count() == (status == 302)
     if status == 422:
-        assert given["words"][:20] in response.content.decode(), "what was typed is kept"
+        assert fields["words"][:20] in response.content.decode(), "what was typed is kept"
 
 
 def test_emoji_alone_are_kept_and_find_nothing(world: World) -> None:
-    slip = heard(world, "😀😀😀😀😀")
+    slip = record_sample_voice(world, "😀😀😀😀😀")
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{slip.voice.thread.number}/")
 
     assert page.status_code == 200
     assert "😀😀😀😀😀" in page.content.decode()
 
 
-def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_resident_links_an_own_voice_to_a_running_matter(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     client = Client()
     fields = {"community": world.gh.pk, "words": "楼道灯不亮，晚上不敢下楼，怕摔", "kind": "complaint", "key": "own"}
     page = client.post("/say/", fields, follow=True)
@@ -492,23 +490,23 @@ def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World)
     own_voice.refresh_from_db()
     assert own_voice.state == "linked"
     assert own_voice.links.get().reason == linking.SELF_LINK_REASON
-    assert clean()
+    assert is_register_intact()
 
 
-def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
-    local_slip = heard(world)
-    remote_slip = heard(world, place=world.yx, by=world.clerk)
+def test_joining_a_finished_matter_or_one_of_another_community_is_refused(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
+    local_slip = record_sample_voice(world)
+    remote_slip = record_sample_voice(world, place=world.yx, by=world.clerk)
     slip_holder = Viewer(slips=frozenset({local_slip.voice.thread.number, remote_slip.voice.thread.number}))
     with pytest.raises(Refusal, match="其他社区"):
         linking.link_own_voice_to_matter(
             voice=remote_slip.voice.thread.number, matter=number, by=slip_holder, now=later(hours=3)
         )
 
-    delivered(world, number)
+    promise_and_deliver(world, number)
     with pytest.raises(Refusal, match="已办好或已结案"):
         linking.link_own_voice_to_matter(
             voice=local_slip.voice.thread.number, matter=number, by=slip_holder, now=NOON + timedelta(days=1)
         )
-    assert clean()
+    assert is_register_intact()

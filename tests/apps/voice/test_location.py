@@ -14,8 +14,8 @@ from django.test import Client
 from mulin.apps.voice.models import Matter, Round, Voice
 from mulin.core.records import checks
 from mulin.core.records.models import Thread
-from tests.apps.voice.test_matter_workflow import heard, opened
-from tests.street_map import facility
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
+from tests.street_map import add_map_facility
 from tests.world import World
 
 pytestmark = pytest.mark.django_db
@@ -23,37 +23,37 @@ WORDS = "楼道灯不亮，二楼"
 DOOR = re.compile(r"[幢/\-\s]\s*201\b")
 
 
-def typed(world: World, words: str = WORDS) -> str:
+def fetch_similar_matters(world: World, words: str = WORDS) -> str:
     """The similar matters that a visitor is shown while typing."""
     response = Client().post("/say/alike/", {"community": world.gh.pk, "words": words})
     return response.content.decode()
 
 
-def test_a_matter_keeps_of_its_first_speakers_door_the_building(world: World) -> None:
-    number = heard(world, WORDS).voice.thread.number
-    opened(world, number)
+def test_matter_keeps_only_the_building_of_its_first_speakers_door(world: World) -> None:
+    number = record_sample_voice(world, WORDS).voice.thread.number
+    open_sample_matter(world, number)
     matter = Matter.objects.get(thread__number=number)
 
     assert matter.place == world.door.parent
     assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
     assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
 
-    page = typed(world)
+    page = fetch_similar_matters(world)
     assert number in page
     assert "桂花新村社区" in page
     assert not DOOR.search(page)
 
 
-def test_matters_of_an_earlier_version_leave_the_door(world: World) -> None:
-    number = heard(world, WORDS).voice.thread.number
-    opened(world, number)
-    voice_thread = heard(world, "水管漏水").voice.thread
+def test_migration_moves_old_matters_from_the_door_to_the_building(world: World) -> None:
+    number = record_sample_voice(world, WORDS).voice.thread.number
+    open_sample_matter(world, number)
+    voice_thread = record_sample_voice(world, "水管漏水").voice.thread
     matter_query = Matter.objects.filter(thread__number=number)
     matter_query.update(place=world.door, place_path=world.door.path)
     Round.objects.update(place_path=world.door.path)
     Thread.objects.filter(number=number).update(place_path=world.door.path)
 
-    assert not DOOR.search(typed(world))
+    assert not DOOR.search(fetch_similar_matters(world))
 
     migration = import_module("mulin.apps.voice.migrations.0017_matters_without_doors")
     for _again in range(2):
@@ -69,7 +69,7 @@ def test_matters_of_an_earlier_version_leave_the_door(world: World) -> None:
 
 
 def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> None:
-    bench = facility("rest", "香樟树下的长凳", 40)
+    bench = add_map_facility("rest", "香樟树下的长凳", 40)
     client = Client()
     report_url = f"/say/?at={bench.uuid}"
 

@@ -11,11 +11,11 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
 from tests.browsers import signed_in
-from tests.portal.api.sample_data import NAME, PHONE, WORDS, make, matter
+from tests.portal.api.sample_data import NAME, PHONE, WORDS, create_matter, create_sample_matters
 from tests.world import World
 
 
-def body(client: Client, path: str) -> bytes:
+def download(client: Client, path: str) -> bytes:
     response = client.get(path)
     assert response.status_code == 200
     assert "attachment" in response["Content-Disposition"]
@@ -24,44 +24,46 @@ def body(client: Client, path: str) -> bytes:
 
 
 def test_table_and_json_say_the_same_with_the_filters_of_the_page(world: World) -> None:
-    first, second, tree = make(world)
+    first, second, tree = create_sample_matters(world)
     worker = signed_in("gh-worker", "worker", world.gh)
-    table = body(worker, "/desk/matters.csv")
+    table = download(worker, "/desk/matters.csv")
 
     assert table.startswith(b"\xef\xbb\xbf")
 
     csv_rows = list(csv.DictReader(io.StringIO(table.decode("utf-8-sig"))))
-    json_rows = json.loads(body(worker, "/desk/matters.json"))
+    json_rows = json.loads(download(worker, "/desk/matters.json"))
     assert [row["number"] for row in csv_rows] == [row["number"] for row in json_rows] == [tree, second, first]
     assert [row["title"] for row in csv_rows][-1] == "'=1+1 楼道灯"  # a sheet that opens it counts nothing
     assert json_rows[-1]["title"] == "=1+1 楼道灯"
 
-    green_rows = json.loads(body(worker, "/desk/matters.json?category=green"))
+    green_rows = json.loads(download(worker, "/desk/matters.json?category=green"))
     assert [row["number"] for row in green_rows] == [tree]
-    assert json.loads(body(worker, "/desk/matters.json?q=no-such")) == []
+    assert json.loads(download(worker, "/desk/matters.json?q=no-such")) == []
     for private_text in (WORDS, NAME, PHONE):
         assert private_text.encode() not in table
 
 
-def test_only_ones_own_places(world: World) -> None:
-    make(world)
-    assert json.loads(body(signed_in("yx-worker", "worker", world.yx), "/desk/matters.json")) == []
-    assert len(json.loads(body(signed_in("office-1", "office", world.street), "/desk/matters.json"))) == 3
+def test_export_holds_only_the_viewers_places(world: World) -> None:
+    create_sample_matters(world)
+    assert json.loads(download(signed_in("yx-worker", "worker", world.yx), "/desk/matters.json")) == []
+    assert len(json.loads(download(signed_in("office-1", "office", world.street), "/desk/matters.json"))) == 3
     assert Client().get("/desk/matters.csv").status_code == 302
     assert signed_in("unit-water", None, world.street).get("/desk/matters.csv").status_code == 404
 
 
-def test_the_same_few_questions_for_any_number_of_rows(world: World) -> None:
-    make(world)
+def test_query_count_does_not_grow_with_the_rows(world: World) -> None:
+    create_sample_matters(world)
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    def asked() -> int:
+    def count_queries() -> int:
         with CaptureQueriesContext(connection) as queries:
-            body(worker, "/desk/matters.csv")
+            download(worker, "/desk/matters.csv")
         return len(queries)
 
-    body(worker, "/desk/matters.csv")
-    few = asked()
-    for n in range(5):
-        matter(world, f"再一件 {n}")
-    assert asked() == few
+    download(worker, "/desk/matters.csv")
+    queries_before = count_queries()
+
+    for index in range(5):
+        create_matter(world, f"再一件 {index}")
+
+    assert count_queries() == queries_before

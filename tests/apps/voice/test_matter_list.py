@@ -18,7 +18,7 @@ from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
 from tests.browsers import signed_in
 from tests.markup import compact_markup
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 LIST = "/desk/matters/"
@@ -32,9 +32,9 @@ def open_matter(world: World, title: str, at: datetime, unit: Group | None = Non
     return number
 
 
-def deliver(world: World, number: str, what: str, at: datetime) -> None:
+def deliver_promise(world: World, number: str, what: str, at: datetime) -> None:
     promise = Commitment.objects.get(what=what)
-    proof = [unit_actions.Photo(photo())]
+    proof = [unit_actions.Photo(build_jpeg())]
     unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=proof, by=world.unit, now=at
     )
@@ -56,8 +56,8 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
             number=solved_number, what=promise_text, due=date(2026, 3, 5), by=world.unit, now=NOON
         )
 
-    deliver(world, solved_number, "换灯", later(days=1))
-    deliver(world, solved_number, "修门", later(days=4))
+    deliver_promise(world, solved_number, "换灯", later(days=1))
+    deliver_promise(world, solved_number, "修门", later(days=4))
     answers = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
     evaluations.record_evaluation(voice=solved_number, by=world.callback, now=later(days=5), **answers)  # type: ignore[arg-type]
     open_matter(world, "d", timezone.now(), place=world.yx, by=world.stranger)
@@ -113,10 +113,13 @@ def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_
 
     assert [count for _label, count, _href in figures] == [0, 1, 1, 2]
 
-    download = re.search(r'href="([^"]+)" download>导出 1 件', compact_markup(office.get(figures[1][2]).text))
+    _label, _count, last_month_url = figures[1]
+    last_month_page = compact_markup(office.get(last_month_url).text)
+    download = re.search(r'href="([^"]+)" download>导出 1 件', last_month_page)
     assert download is not None
 
-    csv_text = office.get(LIST + html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)).text
+    csv_query = html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)
+    csv_text = office.get(LIST + csv_query).text
     assert [number in csv_text for number in (last_months_number, older_number, other_units_number)] == [
         True,
         False,

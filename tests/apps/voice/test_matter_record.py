@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
-from tests.apps.voice.test_matter_list import deliver, open_matter
+from tests.apps.voice.test_matter_list import deliver_promise, open_matter
 from tests.browsers import signed_in
 from tests.world import NOON, World
 
@@ -59,7 +59,7 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     assert read_buttons() == ("审核延期", "办结")
     assert "灯还没到" in colleague.get(f"{desk_url}?do=agree").text
 
-    deliver(world, number, "换灯", timezone.now())
+    deliver_promise(world, number, "换灯", timezone.now())
     assert read_button(signed_in("office-1", "office", world.street), desk_url) == "登记回访"
     assert (read_button(recorder, desk_url), read_buttons()[1]) == ("", "")
     for path in (desk_url, "/desk/calls/", f"/desk/hers/{number}/", f"/desk/judge/{number}/"):
@@ -78,7 +78,7 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
 def test_silence_does_not_tick_the_last_step(world: World) -> None:
     number = open_matter(world, "灯", NOON, world.property)
     unit_actions.make_commitment(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
-    deliver(world, number, "换灯", NOON)
+    deliver_promise(world, number, "换灯", NOON)
     evaluations.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
 
@@ -108,7 +108,7 @@ def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) 
         assert unit.get(path, {"do": name}).status_code == unit.post(f"{path}{name}/").status_code == 404
 
 
-def test_the_line_opened_from_a_residents_page_records_for_her(world: World) -> None:
+def test_intake_form_opened_from_a_residents_page_records_for_that_resident(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     path = f"/desk/say/?person={world.wang.uuid}"
     form = worker.get(path).context["form"]

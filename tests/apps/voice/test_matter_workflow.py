@@ -16,12 +16,12 @@ from mulin.core.gate import Viewer
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 
 
-def heard(world: World, words: str = "楼道灯不亮，晚上不敢下楼。", **more: object) -> intake.Receipt:
+def record_sample_voice(world: World, words: str = "楼道灯不亮，晚上不敢下楼。", **more: object) -> intake.Receipt:
     arguments = {
         "by": world.worker,
         "now": NOON,
@@ -34,7 +34,7 @@ def heard(world: World, words: str = "楼道灯不亮，晚上不敢下楼。", 
     return intake.record_voice(**arguments)
 
 
-def opened(world: World, number: str, **more: object) -> Matter:
+def open_sample_matter(world: World, number: str, **more: object) -> Matter:
     arguments = {
         "number": number,
         "title": "3 幢楼道灯不亮",
@@ -49,7 +49,7 @@ def opened(world: World, number: str, **more: object) -> Matter:
     return matters.open_matter(**arguments)
 
 
-def delivered(world: World, number: str, *, by: Viewer | None = None, start: float = 2) -> Matter:
+def promise_and_deliver(world: World, number: str, *, by: Viewer | None = None, start: float = 2) -> Matter:
     unit = by or world.unit
     matter = unit_actions.make_commitment(
         number=number, what="换灯", due=date(2026, 3, 5), by=unit, now=later(hours=start), key=f"p{start}"
@@ -59,57 +59,57 @@ def delivered(world: World, number: str, *, by: Viewer | None = None, start: flo
         number=number,
         commitment=commitment.uuid,
         text="换好了",
-        photos=[Photo(photo())],
+        photos=[Photo(build_jpeg())],
         by=unit,
         now=later(hours=start + 1),
     )
 
 
-def holder_of(slip: intake.Receipt) -> Viewer:
+def build_slip_holder(slip: intake.Receipt) -> Viewer:
     return Viewer(slips=frozenset({slip.voice.thread.number}))
 
 
-def clean() -> bool:
+def is_register_intact() -> bool:
     return list(checks.run_integrity_checks()) == []
 
 
-def test_an_old_resident_says_it_is_solved(world: World) -> None:
-    slip = heard(world)
+def test_matter_is_closed_when_its_speaker_says_it_is_solved(world: World) -> None:
+    slip = record_sample_voice(world)
     number = slip.voice.thread.number
 
     assert number.startswith("GH-2026-000001-")
     assert receipts.is_receipt_secret_valid(slip.voice, slip.secret.lower().replace("-", " "))
 
-    matter = opened(world, number)
+    matter = open_sample_matter(world, number)
     assert matter.thread.number == number
     assert matter.phase == Phase.ASKED
     assert matter.due_at == slip.voice.recorded_at.replace(hour=16, minute=0) + timedelta(days=7)  # midnight there
 
     unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=2))
-    matter = delivered(world, number)
+    matter = promise_and_deliver(world, number)
     assert (matter.phase, matter.outcome) == (Phase.DONE, "")
 
     matter = evaluations.record_evaluation(
-        voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(slip), now=later(days=1)
+        voice=number, heard=True, solved=True, satisfied=5, how="slip", by=build_slip_holder(slip), now=later(days=1)
     )
     assert (matter.phase, matter.outcome) == (Phase.CLOSED, "solved")
-    assert clean()
+    assert is_register_intact()
 
 
 def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> None:
-    slip = heard(world)
+    slip = record_sample_voice(world)
     number = slip.voice.thread.number
-    opened(world, number)
+    open_sample_matter(world, number)
     holders = []
     for level, unit in enumerate([world.unit, world.worker, world.clerk]):
-        delivered(world, number, by=unit, start=2 + 30 * level)
+        promise_and_deliver(world, number, by=unit, start=2 + 30 * level)
         matter = evaluations.record_evaluation(
             voice=number,
             heard=True,
             solved=False,
             satisfied=2,
             how="slip",
-            by=holder_of(slip),
+            by=build_slip_holder(slip),
             now=later(hours=10 + 30 * level),
             key=f"j{level}",
         )
@@ -121,14 +121,14 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
         unit_actions.make_commitment(
             number=number, what="再来", due=date(2026, 3, 20), by=world.clerk, now=later(days=5)
         )
-    assert clean()
+    assert is_register_intact()
 
 
 def test_only_those_who_spoke_judge(world: World) -> None:
-    slip = heard(world)
+    slip = record_sample_voice(world)
     number = slip.voice.thread.number
-    opened(world, number)
-    delivered(world, number)
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
     evaluation = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
     with pytest.raises(Refusal, match="登记人不能登记回访"):
         evaluations.record_evaluation(how="phone", by=world.worker, **evaluation)
@@ -147,31 +147,33 @@ def test_only_those_who_spoke_judge(world: World) -> None:
 
 
 def test_silence_is_never_solved(world: World) -> None:
-    slip = heard(world)
+    slip = record_sample_voice(world)
     number = slip.voice.thread.number
-    opened(world, number)
-    delivered(world, number)
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
 
     assert evaluations.close_evaluation_windows(now=later(days=7)) == 0
     assert evaluations.close_evaluation_windows(now=later(days=8)) == 1
     assert Matter.objects.get().outcome == "unjudged"
 
     reopened_matter = evaluations.reopen_closed_matter(
-        voice=number, text="又不亮了", by=holder_of(slip), now=later(days=20)
+        voice=number, text="又不亮了", by=build_slip_holder(slip), now=later(days=20)
     )
     assert (reopened_matter.level, reopened_matter.phase, reopened_matter.outcome) == (1, "open", "")
-    assert clean()
+    assert is_register_intact()
 
 
 def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) -> None:
-    speaker_slips = [heard(world)]
-    speaker_slips += [heard(world, f"我也看见了 {index}", speaker=Speaker(name=f"邻居{index}")) for index in range(2)]
+    speaker_slips = [record_sample_voice(world)]
+    speaker_slips += [
+        record_sample_voice(world, f"我也看见了 {index}", speaker=Speaker(name=f"邻居{index}")) for index in range(2)
+    ]
     number = speaker_slips[0].voice.thread.number
-    opened(world, number)
+    open_sample_matter(world, number)
     for slip in speaker_slips[1:]:
         linking.link_voice_to_matter(voice=slip.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
 
-    delivered(world, number, start=3)
+    promise_and_deliver(world, number, start=3)
     for slip, solved in zip(speaker_slips, [True, False, False], strict=True):
         matter = evaluations.record_evaluation(
             voice=slip.voice.thread.number,
@@ -179,18 +181,18 @@ def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) ->
             solved=solved,
             satisfied=3,
             how="slip",
-            by=holder_of(slip),
+            by=build_slip_holder(slip),
             now=later(days=1),
         )
 
     assert (matter.level, matter.round) == (1, 2)
     assert '"share":[1,3,3]' in Entry.objects.get(verb="reopened").payload
-    assert clean()
+    assert is_register_intact()
 
 
 def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     matter = unit_actions.decline_matter(number=number, reason="灯杆归供电", by=world.unit, now=later(hours=3))
 
     assert (matter.holder, matter.phase) == (world.office, "returned")
@@ -201,9 +203,9 @@ def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
     assert (matter.holder, matter.phase, matter.level) == (world.water, "asked", 0)
 
 
-def test_another_date_wants_somebody_elses_yes(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_postponing_a_promise_needs_somebody_elses_approval(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     with pytest.raises(Refusal, match="承诺时限已是3月5日"):
         unit_actions.propose_commitment_date(
@@ -217,12 +219,12 @@ def test_another_date_wants_somebody_elses_yes(world: World) -> None:
 
     assert Commitment.objects.get().due_on == date(2026, 3, 9)
     assert matter.due_at == NOON.replace(hour=16) + timedelta(days=7)
-    assert clean()
+    assert is_register_intact()
 
 
 def test_work_with_nothing_to_show_is_completed_without_a_photo(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     unit_actions.make_commitment(
         number=number, what="劝阻噪音", due=date(2026, 3, 5), by=world.unit, now=later(hours=2)
     )
@@ -232,9 +234,9 @@ def test_work_with_nothing_to_show_is_completed_without_a_photo(world: World) ->
     assert Commitment.objects.get().delivered_at == later(hours=3)
 
 
-def test_proof_is_wanted_and_a_broken_photo_leaves_nothing(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_missing_or_broken_photo_is_refused_and_nothing_is_recorded(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     commitment = Commitment.objects.get().uuid
     entry_count = Entry.objects.count()
@@ -249,20 +251,20 @@ def test_proof_is_wanted_and_a_broken_photo_leaves_nothing(world: World) -> None
 
 
 def test_a_second_press_records_once_and_shows_the_same_slip(world: World) -> None:
-    first_slip = heard(world, key="form-1")
-    second_slip = heard(world, key="form-1")
+    first_slip = record_sample_voice(world, key="form-1")
+    second_slip = record_sample_voice(world, key="form-1")
 
     assert first_slip.secret == second_slip.secret
     assert Voice.objects.count() == 1
 
 
 def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
-    old_slip = heard(world)
-    young_slip = heard(world, "三楼也不亮", now=later(days=2), speaker=Speaker(person=world.li))
+    old_slip = record_sample_voice(world)
+    young_slip = record_sample_voice(world, "三楼也不亮", now=later(days=2), speaker=Speaker(person=world.li))
     old_number = old_slip.voice.thread.number
     young_number = young_slip.voice.thread.number
-    opened(world, old_number)
-    opened(world, young_number, now=later(days=2, hours=1))
+    open_sample_matter(world, old_number)
+    open_sample_matter(world, young_number, now=later(days=2, hours=1))
     matter = matter_merging.merge_matters(
         number=old_number, into=young_number, by=world.worker, now=later(days=3), reason="同一盏灯"
     )
@@ -270,21 +272,21 @@ def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
     assert matter.thread.number == young_number
     assert matter.clock_start == NOON  # the oldest voice governs
     assert matter.voice_count == 2
-    assert clean()
+    assert is_register_intact()
 
     unmerged_matter = matter_merging.unmerge_matter(
         number=old_number, by=world.worker, now=later(days=4), reason="其实是两盏"
     )
     assert (unmerged_matter.phase, unmerged_matter.voice_count) == ("asked", 1), "it stands where it stood"
     assert Matter.objects.get(thread__number=young_number).voice_count == 1
-    assert clean()
+    assert is_register_intact()
 
 
 def test_a_voice_whose_matter_was_merged_leaves_only_with_the_whole_matter(world: World) -> None:
-    first_number = heard(world).voice.thread.number
-    second_number = heard(world).voice.thread.number
-    opened(world, first_number)
-    opened(world, second_number)
+    first_number = record_sample_voice(world).voice.thread.number
+    second_number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, first_number)
+    open_sample_matter(world, second_number)
     matter_merging.merge_matters(
         number=second_number, into=first_number, by=world.worker, now=later(hours=2), reason="同一盏灯"
     )
@@ -299,32 +301,32 @@ def test_a_voice_whose_matter_was_merged_leaves_only_with_the_whole_matter(world
 
 
 def test_forgetting_shreds_the_words_and_the_chain_stays_whole(world: World) -> None:
-    slip = heard(world, "我家里的事不想留着。")
+    slip = record_sample_voice(world, "我家里的事不想留着。")
     number = slip.voice.thread.number
-    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(hours=1), forget=True)
+    intake.withdraw_voice(number=number, by=build_slip_holder(slip), now=later(hours=1), forget=True)
     voice = Voice.objects.select_related("words").get()
 
     assert voice.words.text == ""
     assert voice.state == "withdrawn"
-    assert clean()
+    assert is_register_intact()
 
 
 def test_a_stranger_finds_nothing(world: World) -> None:
-    number = heard(world).voice.thread.number
+    number = record_sample_voice(world).voice.thread.number
     with pytest.raises(Http404):
-        opened(world, number, by=world.stranger)
+        open_sample_matter(world, number, by=world.stranger)
     with pytest.raises(Http404):
         intake.withdraw_voice(number=number, by=Viewer(), now=later(hours=1))
 
 
-@pytest.mark.parametrize(("words", "why"), [("  \n ", "请填写反映的内容"), ("字" * 20001, "最多 20000")])
-def test_bad_words_are_refused_in_words(world: World, words: str, why: str) -> None:
-    with pytest.raises(Refusal, match=why):
-        heard(world, words)
+@pytest.mark.parametrize(("words", "message"), [("  \n ", "请填写反映的内容"), ("字" * 20001, "最多 20000")])
+def test_empty_or_overlong_words_are_refused_with_a_message(world: World, words: str, message: str) -> None:
+    with pytest.raises(Refusal, match=message):
+        record_sample_voice(world, words)
 
 
 @pytest.mark.parametrize("words", ["😀😀", "𠀀𪚥龘", "a\x00b", "半个 \ud83d 字", "<script>alert(1)</script>"])
 def test_strange_characters_survive(world: World, words: str) -> None:
-    slip = heard(world, words)
+    slip = record_sample_voice(world, words)
     assert Voice.objects.select_related("words").get(pk=slip.voice.pk).words.text
-    assert clean()
+    assert is_register_intact()

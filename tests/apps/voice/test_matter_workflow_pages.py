@@ -17,17 +17,17 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.world import World, photo
+from tests.world import World, build_jpeg
 
 
-def due(days: int) -> str:
+def format_day_from_today(days: int) -> str:
     return (to_local_date(timezone.now()) + timedelta(days=days)).isoformat()
 
 
-def line(world: World, **more: str) -> dict[str, str]:
+def build_intake_fields(world: World, **more: str) -> dict[str, str]:
     return {
         "community": world.gh.path,
-        "heard_on": due(0),
+        "heard_on": format_day_from_today(0),
         "channel": "counter",
         "door": "3-201",
         "name": "王桂芳",
@@ -37,9 +37,9 @@ def line(world: World, **more: str) -> dict[str, str]:
     }
 
 
-def test_from_the_counter_to_the_judged_result(world: World) -> None:
+def test_voice_goes_from_the_counter_to_an_evaluated_result(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert worker.post("/desk/say/", line(world)).status_code == 302
+    assert worker.post("/desk/say/", build_intake_fields(world)).status_code == 302
     voice = Voice.objects.select_related("thread").get()
     assert voice.speaker == world.wang
     number = voice.thread.number
@@ -74,7 +74,7 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
     assert "楼道灯不亮" in page
 
     assert unit.post(f"/unit/matter/{number}/accept/").status_code == 302
-    promise = {"text": "换一盏灯", "due": due(2), "key": "k3"}
+    promise = {"text": "换一盏灯", "due": format_day_from_today(2), "key": "k3"}
     assert unit.post(f"/unit/matter/{number}/promise/", promise).status_code == 302
 
     commitment = Commitment.objects.get()
@@ -82,7 +82,7 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
         "commitment": str(commitment.uuid),
         "text": "换好了",
         "key": "k4",
-        "photos": SimpleUploadedFile("after.jpg", photo(), "image/jpeg"),
+        "photos": SimpleUploadedFile("after.jpg", build_jpeg(), "image/jpeg"),
     }
     assert unit.post(f"/unit/matter/{number}/deliver/", delivery).status_code == 302
 
@@ -139,7 +139,7 @@ def test_same_name_people_are_told_apart_by_door(world: World) -> None:
         name="王桂芳", name_key="王桂芳", place=world.li.place, place_path=world.li.place_path, added_at=timezone.now()
     )
     worker = signed_in("gh-worker", "worker", world.gh)
-    ambiguous_response = worker.post("/desk/say/", line(world, door=""))
+    ambiguous_response = worker.post("/desk/say/", build_intake_fields(world, door=""))
 
     assert ambiguous_response.status_code == 422
 
@@ -147,16 +147,18 @@ def test_same_name_people_are_told_apart_by_door(world: World) -> None:
     assert "3 幢 201" in text
     assert "3 幢 202" in text
     assert Voice.objects.count() == 0
-    assert worker.post("/desk/say/", line(world, door="", person=str(namesake.uuid))).status_code == 302
+    assert worker.post("/desk/say/", build_intake_fields(world, door="", person=str(namesake.uuid))).status_code == 302
     assert Voice.objects.get().speaker == namesake
 
 
 def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     stack_url = worker.post("/desk/stack/").headers["Location"]
-    yesterday = due(-1)
+    yesterday = format_day_from_today(-1)
     for index in range(40):
-        fields = line(world, name="", words=f"第 {index} 张纸条", key=f"s{index}", channel="paper", heard_on=yesterday)
+        fields = build_intake_fields(
+            world, name="", words=f"第 {index} 张纸条", key=f"s{index}", channel="paper", heard_on=yesterday
+        )
         assert worker.post(stack_url, fields).status_code == 302
         if index == 20:
             worker = signed_in("gh-worker", "worker", world.gh)
@@ -165,9 +167,10 @@ def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
             assert f'value="{yesterday}"' in page
             assert 'value="paper" selected' in page
 
-    assert f'data-draft-done="line-{stack_url.strip("/").split("/")[-1]}"' in worker.get(stack_url).content.decode()
+    stack_id = stack_url.strip("/").split("/")[-1]
+    assert f'data-draft-done="line-{stack_id}"' in worker.get(stack_url).content.decode()
 
-    pdf = worker.post("/desk/slips/", {"stack": stack_url.strip("/").split("/")[-1], "key": "run", "as": "pdf"})
+    pdf = worker.post("/desk/slips/", {"stack": stack_id, "key": "run", "as": "pdf"})
     assert pdf.content.startswith(b"%PDF")
     assert Voice.objects.filter(slip_printed_at__isnull=True).count() == 0
 
@@ -180,13 +183,13 @@ def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
 @pytest.mark.parametrize(
     "path", ["/desk/", "/desk/say/", "/desk/voices/", "/desk/matters/", "/desk/calls/", "/office/", "/unit/"]
 )
-def test_passers_by_are_sent_to_the_door(world: World, path: str) -> None:
+def test_anonymous_visitors_are_sent_to_the_sign_in_page(world: World, path: str) -> None:
     assert Client().get(path).headers["Location"].startswith("/in/")
 
 
-def test_two_workers_edit_one_matter(world: World) -> None:
+def test_stale_edit_is_refused_and_can_be_sent_again(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    worker.post("/desk/say/", line(world))
+    worker.post("/desk/say/", build_intake_fields(world))
     number = Voice.objects.get().thread.number
     worker.post(
         f"/desk/voice/{number}/open/",
@@ -212,7 +215,7 @@ def test_two_workers_edit_one_matter(world: World) -> None:
 def test_pages_cost_the_same_for_any_number_of_rows(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     for index in range(25):
-        worker.post("/desk/say/", line(world, words=f"话 {index}", key=f"n{index}"))
+        worker.post("/desk/say/", build_intake_fields(world, words=f"话 {index}", key=f"n{index}"))
 
     numbers = [voice.thread.number for voice in Voice.objects.select_related("thread")]
     for number in numbers[:22]:
@@ -236,9 +239,9 @@ def test_pages_cost_the_same_for_any_number_of_rows(world: World) -> None:
             assert client.get(path).status_code == 200
 
 
-def test_who_rings_sees_the_number_and_it_is_written_down(world: World) -> None:
+def test_viewing_a_phone_number_is_logged(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    worker.post("/desk/say/", line(world))
+    worker.post("/desk/say/", build_intake_fields(world))
     number = Voice.objects.get().thread.number
 
     assert world.wang.phone not in worker.get(f"/desk/voice/{number}/").content.decode()
@@ -257,9 +260,9 @@ def test_who_rings_sees_the_number_and_it_is_written_down(world: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_unit_that_says_no_lands_on_its_own_table(world: World) -> None:
+def test_unit_that_declines_returns_to_its_own_list(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    worker.post("/desk/say/", line(world))
+    worker.post("/desk/say/", build_intake_fields(world))
     number = Voice.objects.get().thread.number
     fields = {
         "title": "灯",
@@ -278,7 +281,7 @@ def test_a_unit_that_says_no_lands_on_its_own_table(world: World) -> None:
 
 def test_nobody_is_offered_a_number_that_was_never_left(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    worker.post("/desk/say/", line(world, door="", name=""))
+    worker.post("/desk/say/", build_intake_fields(world, door="", name=""))
     number = Voice.objects.get().thread.number
     fields = {
         "title": "灯",

@@ -17,14 +17,14 @@ from mulin.core.events import CommitmentAppraised, publish_event
 from mulin.core.groups.actions import add_group_member
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.reports.briefs import a_matter, done
-from tests.world import World, later, photo
+from tests.apps.reports.briefs import create_matter, deliver_matter
+from tests.world import World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 WINDOW_ENDS = datetime(2026, 3, 15, tzinfo=ZoneInfo("Asia/Shanghai"))  # delivered on 7 March; seven whole days follow
 
 
-def appraise(world: World, number: str, **changes: object) -> None:
+def publish_appraisal(world: World, number: str, **changes: object) -> None:
     """Wang says that it is solved, and the office writes it down."""
     event = CommitmentAppraised(
         "GH-2026-000900-1", number, str(world.wang.uuid), heard=False, solved=True, satisfied=4,
@@ -43,13 +43,13 @@ def link_voice(world: World, number: str, speaker: Speaker) -> None:
 @pytest.fixture
 def number(world: World) -> str:
     """A matter of Wang's that is not delivered yet."""
-    return a_matter(world, "楼道灯坏了", Speaker(person=world.wang))
+    return create_matter(world, "楼道灯坏了", Speaker(person=world.wang))
 
 
 @pytest.mark.parametrize(("solved", "outcome"), [(True, "solved"), (False, "")])
-def test_the_speakers_word_is_her_judgement(world: World, number: str, *, solved: bool, outcome: str) -> None:
-    done(world, number)
-    appraise(world, number, solved=solved)
+def test_speakers_appraisal_becomes_an_evaluation(world: World, number: str, *, solved: bool, outcome: str) -> None:
+    deliver_matter(world, number)
+    publish_appraisal(world, number, solved=solved)
 
     assert list(Evaluation.objects.values_list("heard", "solved", "satisfied", "how", "by")) == [
         (False, solved, 4, "meeting", world.clerk.ref)
@@ -58,8 +58,8 @@ def test_the_speakers_word_is_her_judgement(world: World, number: str, *, solved
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_word_that_may_not_count_is_passed_over(world: World, number: str) -> None:
-    done(world, number)
+def test_ineligible_appraisal_is_ignored(world: World, number: str) -> None:
+    deliver_matter(world, number)
     cases = {
         "no matter": {"number": "GH-2026-000901-2"},
         "not on the register": {"person": ""},
@@ -69,58 +69,58 @@ def test_a_word_that_may_not_count_is_passed_over(world: World, number: str) -> 
         "after the last day": {"at": WINDOW_ENDS},
     }
     for name, changes in cases.items():
-        appraise(world, changes.pop("number", number), **changes)
+        publish_appraisal(world, changes.pop("number", number), **changes)
         assert not Evaluation.objects.exists(), name
 
-    appraise(world, number, at=WINDOW_ENDS - timedelta(seconds=1))
+    publish_appraisal(world, number, at=WINDOW_ENDS - timedelta(seconds=1))
 
     assert Evaluation.objects.count() == 1
 
 
 def test_nothing_is_judged_before_delivery(world: World, number: str) -> None:
-    appraise(world, number, at=later(hours=2))
+    publish_appraisal(world, number, at=later(hours=2))
     assert not Evaluation.objects.exists()
 
 
-def test_who_spoke_twice_and_appraises_twice_has_one_say(world: World, number: str) -> None:
+def test_speaker_with_two_voices_who_appraises_twice_counts_once(world: World, number: str) -> None:
     link_voice(world, number, Speaker(person=world.wang))
     link_voice(world, number, Speaker(person=world.li))
-    done(world, number)
-    appraise(world, number)
-    appraise(world, number, solved=False)
+    deliver_matter(world, number)
+    publish_appraisal(world, number)
+    publish_appraisal(world, number, solved=False)
 
     assert list(Evaluation.objects.values_list("voice__thread__number", "solved")) == [(number, True)]
 
 
 def test_a_merged_matter_is_judged_where_it_goes_on(world: World, number: str) -> None:
-    target_number = a_matter(world, "三楼没有灯", Speaker(person=world.li))
+    target_number = create_matter(world, "三楼没有灯", Speaker(person=world.li))
     matter_merging.merge_matters(
         number=number, into=target_number, by=world.worker, now=later(hours=2), reason="同一盏"
     )
-    done(world, target_number)
-    appraise(world, number)
+    deliver_matter(world, target_number)
+    publish_appraisal(world, number)
 
     assert Evaluation.objects.get().matter.thread.number == target_number
 
 
-def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: World, number: str) -> None:
+def test_author_of_the_units_answer_can_neither_record_nor_give_an_appraisal(world: World, number: str) -> None:
     writer = world.colleague
     unit_actions.make_commitment(
         number=number, what="换灯", due=later(days=3).date(), by=world.unit, now=later(hours=3)
     )
     unit_actions.deliver_commitment(
-        number=number, commitment=Commitment.objects.get().uuid, text="换了", photos=[unit_actions.Photo(photo())],
+        number=number, commitment=Commitment.objects.get().uuid, text="换了", photos=[unit_actions.Photo(build_jpeg())],
         by=writer, now=later(days=5),
     )  # fmt: skip
     with pytest.raises(Refusal, match="请由其他同事登记回访"):
-        appraise(world, number, by=writer.ref, person="")
+        publish_appraisal(world, number, by=writer.ref, person="")
 
     with pytest.raises(Refusal, match="不能参加评议"):
-        appraise(world, number, logins=(writer.ref,), person="")
+        publish_appraisal(world, number, logins=(writer.ref,), person="")
 
 
 def test_staff_of_the_unit_do_not_judge(world: World, number: str) -> None:
     add_group_member(group=world.property, person=world.li, by=world.clerk, now=later())
-    done(world, number)
+    deliver_matter(world, number)
     with pytest.raises(Refusal, match="不能参加评议"):
-        appraise(world, number, person=str(world.li.uuid))
+        publish_appraisal(world, number, person=str(world.li.uuid))

@@ -12,14 +12,14 @@ from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.events import MeetingDecided, ResolutionInForce, publish_event
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.apps.reports.briefs import a_matter
+from tests.apps.reports.briefs import create_matter
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
 DUTY = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
 
 
-def decided(world: World, number: str) -> None:
+def publish_meeting_decision(world: World, number: str) -> None:
     """A meeting talked about it and resolved who does what by when."""
     now = later(days=3)
     publish_event(MeetingDecided("GH-2026-000900-1", number, "先修东门那一段", world.clerk.ref, now))
@@ -30,8 +30,8 @@ def decided(world: World, number: str) -> None:
 
 
 def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
-    number = a_matter(world, "水管漏", intake.ANONYMOUS)
-    decided(world, number)
+    number = create_matter(world, "水管漏", intake.ANONYMOUS)
+    publish_meeting_decision(world, number)
     page = Client().get(f"/t/{number}/").content.decode()
 
     for text in ("已在会议 GH-2026-000900-1 上讨论", "先修东门那一段", "按决议 GH-2026-000901-2，承诺 ", "修东门水管"):
@@ -40,12 +40,12 @@ def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
     assert not list(checks.run_integrity_checks())
 
 
-def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
-    source_number, target_number = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
+def test_decision_on_a_merged_matter_is_shown_on_the_surviving_one(world: World) -> None:
+    source_number, target_number = (create_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
     matter_merging.merge_matters(
         number=source_number, into=target_number, by=world.worker, now=later(days=2), reason="同一根"
     )
-    decided(world, source_number)
+    publish_meeting_decision(world, source_number)
 
     assert Commitment.objects.get().matter.thread.number == target_number
     assert "先修东门那一段" in Client().get(f"/t/{target_number}/").content.decode()
@@ -53,16 +53,16 @@ def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
 
 
 def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
-    source_number, target_number = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
-    decided(world, source_number)
+    source_number, target_number = (create_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
+    publish_meeting_decision(world, source_number)
     with pytest.raises(Refusal, match="会议决定"):
         matter_merging.merge_matters(
             number=source_number, into=target_number, by=world.worker, now=later(days=9), reason="同一根"
         )
 
 
-def test_a_duty_that_names_her_door_comes_into_force_without_it(world: World) -> None:
-    number = a_matter(world, "水管漏", intake.Speaker(person=world.wang))
+def test_duty_that_names_the_speakers_door_is_published_without_it(world: World) -> None:
+    number = create_matter(world, "水管漏", intake.Speaker(person=world.wang))
     duty = (DUTY, number, str(world.water.uuid), "修3幢201的水管", date(2026, 4, 1))
     publish_event(ResolutionInForce("GH-2026-000901-2", *duty, world.clerk.ref, later(days=3)))
 

@@ -17,7 +17,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from mulin.portal.home_outcomes import count_recent_matter_ratings
-from tests.apps.voice.own_phone import Phone, accept, finish
+from tests.apps.voice.own_phone import Phone, accept_and_assign, finish_with_photo
 from tests.browsers import signed_in
 from tests.world import World
 
@@ -25,10 +25,10 @@ from tests.world import World
 def start_judging(world: World, speakers: int = 1) -> tuple[list[Phone], list[str]]:
     phones = [Phone() for _ in range(speakers)]
     numbers = [phone.report(world, phone=f"0000000052{index}") for index, phone in enumerate(phones)]
-    accept(world, numbers[0])
+    accept_and_assign(world, numbers[0])
     for number in numbers[1:]:
         linking.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=timezone.now())
-    finish(world, numbers[0])
+    finish_with_photo(world, numbers[0])
     return [phone.open("/slip/") for phone in phones], numbers
 
 
@@ -68,15 +68,19 @@ def test_satisfaction_is_a_majority_of_those_who_said(world: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-@pytest.mark.parametrize(("answer", "satisfied", "counted"), [("解决了", "4", (1, 1, 0)), ("没解决", "2", (0, 1, 0))])
-def test_later_answers_reach_the_ended_round(world: World, answer: str, satisfied: str, counted: object) -> None:
+@pytest.mark.parametrize(
+    ("answer", "satisfied", "expected_counts"), [("解决了", "4", (1, 1, 0)), ("没解决", "2", (0, 1, 0))]
+)
+def test_later_answers_reach_the_ended_round(
+    world: World, answer: str, satisfied: str, expected_counts: object
+) -> None:
     (phone,), _numbers = start_judging(world)
     phone.press(answer)
     before_answers = timezone.now()
     phone.press("发送补充", satisfied=satisfied, heard="no")
 
     assert Evaluation.objects.get().heard is False
-    assert count_satisfied() == counted
+    assert count_satisfied() == expected_counts
     assert count_satisfied(until=before_answers) == (0, 0, 1)
     assert list(checks.run_integrity_checks()) == []
 
@@ -102,13 +106,15 @@ def test_a_call_back_may_leave_the_questions_out(world: World) -> None:
     assert caller.get("/desk/calls/").status_code == 200
 
 
-@pytest.mark.parametrize(("wrong", "right", "phase"), [("解决了", "没解决", "open"), ("没解决", "解决了", "closed")])
-def test_a_mistaken_press_is_undone(world: World, wrong: str, right: str, phase: str) -> None:
+@pytest.mark.parametrize(
+    ("wrong_label", "right_label", "phase"), [("解决了", "没解决", "open"), ("没解决", "解决了", "closed")]
+)
+def test_a_mistaken_press_is_undone(world: World, wrong_label: str, right_label: str, phase: str) -> None:
     (phone,), (number,) = start_judging(world)
     rows_before = snapshot_rows()
     messages = set(Notification.objects.filter(done_at=None))
 
-    phone.press(wrong)
+    phone.press(wrong_label)
     phone.press("发送补充", satisfied="3")
     phone.press("选错了，重新评价")
 
@@ -120,7 +126,7 @@ def test_a_mistaken_press_is_undone(world: World, wrong: str, right: str, phase:
     assert "一位反映人评价：" not in story
     assert list(checks.run_integrity_checks()) == []
 
-    phone.press(right)
+    phone.press(right_label)
     assert Matter.objects.get().phase == phase
     assert list(checks.run_integrity_checks()) == []
 
@@ -190,13 +196,13 @@ def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> N
     assert list(checks.run_integrity_checks()) == []
 
 
-@pytest.mark.parametrize("since", ["reassigned", "recurred", "a_day_passed"])
-def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine, since: str) -> None:
+@pytest.mark.parametrize("change", ["reassigned", "recurred", "a_day_passed"])
+def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine, change: str) -> None:
     (phone,), (number,) = start_judging(world)
-    phone.press("没解决" if since == "reassigned" else "解决了")
-    if since == "reassigned":
+    phone.press("没解决" if change == "reassigned" else "解决了")
+    if change == "reassigned":
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=timezone.now())
-    elif since == "recurred":
+    elif change == "recurred":
         evaluations.reopen_closed_matter(text="又响了", **as_holder(number))
     else:
         time_machine.move_to(timezone.now() + timedelta(hours=25))

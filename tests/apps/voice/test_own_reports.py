@@ -13,7 +13,7 @@ from mulin.apps.voice.actions import intake, receipts, speaker_corrections
 from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.core.notifications.links import build_message_path
 from mulin.core.notifications.models import Notification
-from tests.apps.voice.own_phone import TITLE, WORDS, Phone, accept, finish
+from tests.apps.voice.own_phone import TITLE, WORDS, Phone, accept_and_assign, finish_with_photo
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import World
@@ -33,9 +33,9 @@ def test_reporting_takes_three_presses_from_the_home_page(world: World) -> None:
 def test_judging_takes_two_presses_from_the_home_page_weeks_later(world: World, time_machine) -> None:
     phone = Phone()
     number = phone.report(world)
-    accept(world, number)
+    accept_and_assign(world, number)
     time_machine.move_to(timezone.now() + timedelta(weeks=6))
-    finish(world, number)
+    finish_with_photo(world, number)
 
     phone.presses = 0
     phone.open("/").follow("我反映的事")
@@ -72,20 +72,20 @@ def test_a_known_community_can_be_changed(world: World) -> None:
     assert Voice.objects.get().place == world.yx
 
 
-def test_the_receipt_shows_her_telephone(world: World) -> None:
+def test_receipt_shows_the_speakers_phone_number(world: World) -> None:
     phone = Phone()
     phone.report(world, phone="00000000528")
     assert re.search(r"查询码 [0-9A-Z]{4}-[0-9A-Z]{4} 请截图保存 您的电话 000-?0000-?0528", phone.text)
 
 
-def test_the_list_links_to_her_report_without_its_words(world: World) -> None:
+def test_list_links_to_the_report_without_showing_its_words(world: World) -> None:
     phone = Phone()
     number = phone.report(world)
     phone.open("/slip/")
     assert f"/slip/{number}/" in phone.source
     assert "剁肉" not in phone.source
 
-    accept(world, number)
+    accept_and_assign(world, number)
     assert TITLE in phone.open("/slip/").text
 
 
@@ -101,7 +101,7 @@ def test_an_answered_report_is_listed_without_the_answer(world: World) -> None:
 
 
 @pytest.mark.parametrize(("days", "shown"), [(6, True), (8, False)])
-def test_her_words_are_shown_for_a_week(world: World, time_machine, days: int, *, shown: bool) -> None:
+def test_own_words_are_shown_for_a_week(world: World, time_machine, days: int, *, shown: bool) -> None:
     phone = Phone()
     number = phone.report(world, phone="00000000528")
     time_machine.move_to(timezone.now() + timedelta(days=days))
@@ -124,14 +124,14 @@ def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -
         assert phone.client.post(f"/slip/{number}/{action}/").status_code == 404
 
 
-@pytest.mark.parametrize("how", ["replaced", "void", "cleared"])
-def test_the_phone_loses_a_report(world: World, how: str) -> None:
+@pytest.mark.parametrize("cause", ["replaced", "void", "cleared"])
+def test_phone_forgets_a_report_whose_slip_was_replaced_voided_or_cleared(world: World, cause: str) -> None:
     phone = Phone()
     number = phone.report(world)
     as_worker = {"by": world.worker, "now": timezone.now()}
-    if how == "replaced":
+    if cause == "replaced":
         receipts.issue_receipts_for_printing(numbers=[number], key="again", **as_worker)
-    elif how == "void":
+    elif cause == "void":
         speaker_corrections.reassign_voice_speaker(number=number, person=world.li, slip_astray=True, **as_worker)
     else:
         phone.open("/slip/").press("清除记录")
@@ -157,22 +157,22 @@ def test_the_qr_code_shows_public_progress_to_anybody(world: World) -> None:
     stranger = Phone().open(f"/slip/?number={number}")
     assert "社区最迟" in stranger.text
 
-    accept(world, number)
-    finish(world, number)
+    accept_and_assign(world, number)
+    finish_with_photo(world, number)
     stranger.open(f"/slip/?number={number}")
     assert "已上门劝说" in stranger.text
     assert "剁肉" not in stranger.source
     assert 'name="solved"' not in stranger.source
 
 
-def test_the_link_in_her_message_opens_the_question(world: World) -> None:
+def test_link_in_the_message_opens_the_evaluation(world: World) -> None:
     speaker = intake.Speaker(person=world.wang)
     receipt = intake.record_voice(
         by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door, speaker=speaker
     )
     number = receipt.voice.thread.number
-    accept(world, number)
-    finish(world, number)
+    accept_and_assign(world, number)
+    finish_with_photo(world, number)
     message = Notification.objects.get(kind="voice.assessment")
 
     phone = Phone().open(build_message_path(message))
@@ -189,7 +189,7 @@ def test_the_link_in_her_message_opens_the_question(world: World) -> None:
 def test_the_list_asks_no_query_per_report(world: World) -> None:
     phone = Phone()
     for floor in range(5):
-        accept(world, phone.report(world, f"{floor} 楼的灯不亮"))
+        accept_and_assign(world, phone.report(world, f"{floor} 楼的灯不亮"))
 
     with no_query_per_row():
         phone.open("/slip/")

@@ -23,16 +23,16 @@ from mulin.core.records import checks, qr_reading
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import NOON, World, photo
+from tests.world import NOON, World, build_jpeg
 
 
-def printed(world: World, form: str = Sheet.Form.SAY, copies: int = 1, voice: Voice | None = None) -> list[Sheet]:
+def create_forms(world: World, form: str = Sheet.Form.SAY, copies: int = 1, voice: Voice | None = None) -> list[Sheet]:
     return paper_forms.create_coded_paper_forms(
         form=form, place=world.gh, copies=copies, voice=voice, by=world.worker, now=NOON
     )
 
 
-def delivered(world: World) -> str:
+def create_delivered_matter(world: World) -> str:
     """A voice recorded by the worker whose matter waits to be judged."""
     now = timezone.now()
     slip = intake.record_voice(
@@ -53,14 +53,14 @@ def delivered(world: World) -> str:
         number=number,
         commitment=Commitment.objects.get().uuid,
         text="换了",
-        photos=[Photo(photo())],
+        photos=[Photo(build_jpeg())],
         by=world.unit,
         now=now,
     )
     return number
 
 
-def snapshot(link: str, *, turned: float = 7, scale: int = 6) -> bytes:
+def photograph_qr_code(link: str, *, turned: float = 7, scale: int = 6) -> bytes:
     """A form's corner as a phone sees it."""
     code = io.BytesIO()
     segno.make(link).save(code, kind="png", scale=scale)
@@ -71,30 +71,31 @@ def snapshot(link: str, *, turned: float = 7, scale: int = 6) -> bytes:
     return buffer.getvalue()
 
 
-def line(sheet: Sheet, **more: str) -> dict[str, str]:
+def build_form_fields(sheet: Sheet, **more: str) -> dict[str, str]:
     fields = {"community": "BG/GH/", "heard_on": "2026-03-02", "door": "", "name": "", "words": "石阶松了"}
     return {**fields, "words_public": "no", "phone": "", "key": sheet.code, **more}
 
 
 def test_each_sheet_has_its_own_code_and_is_typed_once(world: World) -> None:
-    sheets = printed(world, copies=3)
+    sheets = create_forms(world, copies=3)
 
     assert len({sheet.code for sheet in sheets}) == 3
 
     client = signed_in("gh-worker", "worker", world.gh)
     sheet = sheets[0]
-    assert client.post("/desk/paper/", {"code": sheet.code.lower().replace("-", " ")}).headers["Location"] == (
-        f"/desk/paper/{sheet.code}/"
-    )
+    lookup_response = client.post("/desk/paper/", {"code": sheet.code.lower().replace("-", " ")})
+    assert lookup_response.headers["Location"] == f"/desk/paper/{sheet.code}/"
 
-    response = client.post(f"/desk/paper/{sheet.code}/", line(sheet, words_public="yes", phone="00000001009"))
+    response = client.post(
+        f"/desk/paper/{sheet.code}/", build_form_fields(sheet, words_public="yes", phone="00000001009")
+    )
     assert response.headers["Location"] == "/desk/paper/"
 
     voice = Voice.objects.get()
     assert (voice.channel, voice.words.text, voice.words_public) == ("paper", "石阶松了", True)
     assert voice.speaker_phone == "00000001009"
 
-    second_response = client.post(f"/desk/paper/{sheet.code}/", line(sheet, key="another"))
+    second_response = client.post(f"/desk/paper/{sheet.code}/", build_form_fields(sheet, key="another"))
     assert second_response.status_code == 422
     assert voice.thread.number in second_response.content.decode()
     assert Voice.objects.count() == 1
@@ -104,40 +105,44 @@ def test_each_sheet_has_its_own_code_and_is_typed_once(world: World) -> None:
 
 
 def test_a_photo_of_the_form_leads_to_it(world: World) -> None:
-    (sheet,) = printed(world)
+    (sheet,) = create_forms(world)
     link = f"https://street.example/p/{sheet.code}/"
 
-    assert qr_reading.read_qr_codes(snapshot(link)) == [link]
+    assert qr_reading.read_qr_codes(photograph_qr_code(link)) == [link]
 
     client = signed_in("gh-worker", "worker", world.gh)
     for turned in (0, 7, 180):
-        file = SimpleUploadedFile("x.jpg", snapshot(link, turned=turned))
+        file = SimpleUploadedFile("x.jpg", photograph_qr_code(link, turned=turned))
         response = client.post("/desk/paper/", {"code": "", "photo": file})
         assert response.headers["Location"] == f"/desk/paper/{sheet.code}/"
 
 
 @pytest.mark.parametrize(
-    ("code", "file", "said"),
+    ("code", "file", "message"),
     [
         ("", None, "请输入表格编号"),
         ("ABCD-0000", None, "未找到该表格"),
         ("ML-1", None, "未找到该表格"),
-        ("", photo(), "未识别到二维码"),
+        ("", build_jpeg(), "未识别到二维码"),
         ("", b"<svg onload=alert(1)>", "仅支持照片"),
     ],
 )
-def test_what_leads_nowhere_is_said_plainly(world: World, code: str, file: bytes | None, said: str) -> None:
+def test_unknown_code_or_unreadable_photo_is_refused_with_a_message(
+    world: World, code: str, file: bytes | None, message: str
+) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
-    fields = {"code": code} | ({"photo": SimpleUploadedFile("x", file)} if file else {})
+    fields: dict[str, object] = {"code": code}
+    if file:
+        fields["photo"] = SimpleUploadedFile("x", file)
 
     response = client.post("/desk/paper/", fields)
 
     assert response.status_code == 422
-    assert said in response.content.decode()
+    assert message in response.content.decode()
 
 
 def test_sheets_of_another_community_stay_closed(world: World) -> None:
-    (sheet,) = printed(world)
+    (sheet,) = create_forms(world)
     stranger = signed_in("yx-worker", "worker", world.yx)
 
     assert stranger.post("/desk/paper/", {"code": sheet.code}).status_code == 422
@@ -150,12 +155,12 @@ def test_sheets_of_another_community_stay_closed(world: World) -> None:
         paper_forms.create_coded_paper_forms(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
 
     with pytest.raises(Refusal):
-        printed(world, copies=101)
+        create_forms(world, copies=101)
 
 
-def test_who_scans_the_code_is_led_to_what_she_can_do(world: World) -> None:
-    (voice_form,) = printed(world)
-    (evaluation_form,) = printed(world, Sheet.Form.JUDGE)
+def test_scanned_code_leads_to_the_page_for_that_visitor(world: World) -> None:
+    (voice_form,) = create_forms(world)
+    (evaluation_form,) = create_forms(world, Sheet.Form.JUDGE)
     passer_by = Client()
 
     assert passer_by.get(f"/p/{voice_form.code}/").headers["Location"] == "/say/"
@@ -167,8 +172,8 @@ def test_who_scans_the_code_is_led_to_what_she_can_do(world: World) -> None:
 
 
 def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(world: World) -> None:
-    number = delivered(world)
-    (sheet,) = printed(world, Sheet.Form.JUDGE, voice=Voice.objects.get())
+    number = create_delivered_matter(world)
+    (sheet,) = create_forms(world, Sheet.Form.JUDGE, voice=Voice.objects.get())
     fields = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "还是不亮", "key": "a"}
     recorder = signed_in("gh-worker", "worker", world.gh)
 
@@ -194,10 +199,10 @@ def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(w
     assert sheet.number == number
 
 
-def test_a_judgement_from_paper_says_so_and_reopens(world: World) -> None:
-    number = delivered(world)
+def test_evaluation_from_paper_is_marked_as_such_and_reopens_the_matter(world: World) -> None:
+    number = create_delivered_matter(world)
     Voice.objects.update(recorded_by="login:somebody-else")
-    (sheet,) = printed(world, Sheet.Form.JUDGE)
+    (sheet,) = create_forms(world, Sheet.Form.JUDGE)
     fields = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "", "key": "a"}
     client = signed_in("gh-worker", "worker", world.gh)
 
@@ -213,7 +218,7 @@ def test_a_judgement_from_paper_says_so_and_reopens(world: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
+def test_speaker_adds_confirms_and_withdraws_at_the_counter(world: World) -> None:
     slip = intake.record_voice(
         by=world.worker,
         now=timezone.now(),
@@ -245,7 +250,7 @@ def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
     assert client.post(url, {"what": "again", "text": "又坏了", "key": "z"}).status_code == 422
 
 
-def test_confirming_by_slip(world: World) -> None:
+def test_speaker_confirms_the_words_once_by_slip(world: World) -> None:
     slip = intake.record_voice(by=world.worker, now=NOON, words="灯坏了", channel="counter", place=world.door, key="k")
     number = slip.voice.thread.number
     client = Client()
@@ -276,7 +281,7 @@ def test_a_unit_speaks_up_and_follows_what_becomes_of_it(world: World) -> None:
     assert client.post("/unit/say/", {"text": "", "key": "v"}).status_code == 422
 
 
-def test_a_units_name_at_the_counter_is_the_unit(world: World) -> None:
+def test_units_name_typed_at_the_counter_is_recorded_as_the_unit(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     fields = {"community": "BG/GH/", "heard_on": "2026-03-02", "channel": "phone", "door": "", "person": "", "key": "n"}
     client.post("/desk/say/", {**fields, "name": world.property.name, "words": "要装充电桩"})

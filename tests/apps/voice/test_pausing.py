@@ -7,94 +7,104 @@ from datetime import date
 import pytest
 
 from mulin.core.refusals import Refusal
-from tests.apps.voice.matter_states import march, opened, promised, step
+from tests.apps.voice.matter_states import apply_entry, build_march_moment, build_opened_state, build_promised_state
 
 
-def pause(state, until, at="03T12:00", **payload):
-    return step(state, "paused", at, until=f"2026-03-{until:02}", **payload)
+def pause_clock(state, until, at="03T12:00", **payload):
+    return apply_entry(state, "paused", at, until=f"2026-03-{until:02}", **payload)
 
 
 def test_a_pause_lasts_at_least_until_the_end_of_today():
-    assert pause(opened(), 3, "03T23:59:59").paused_days == 1
+    assert pause_clock(build_opened_state(), 3, "03T23:59:59").paused_days == 1
     with pytest.raises(Refusal, match="不能早于今天"):
-        pause(opened(), 3, "04T00:00")
+        pause_clock(build_opened_state(), 3, "04T00:00")
 
 
 def test_all_pauses_together_keep_to_the_limit_of_the_class():
-    state = step(pause(opened(pause_days=7), 4), "resumed", "05T00:00")
+    state = apply_entry(pause_clock(build_opened_state(pause_days=7), 4), "resumed", "05T00:00")
     with pytest.raises(Refusal, match="最多挂起 7 天，剩余 5 天，最晚可挂起至 2026-03-10"):
-        pause(state, 11, "06T12:00")
+        pause_clock(state, 11, "06T12:00")
     one_day_left, no_days_left = (
-        step(pause(state, last_day, "06T12:00"), "resumed", "12T00:00") for last_day in (9, 10)
+        apply_entry(pause_clock(state, last_day, "06T12:00"), "resumed", "12T00:00") for last_day in (9, 10)
     )
 
     assert (one_day_left.paused_days, no_days_left.paused_days) == (6, 7)
 
     for used_state, message in ((one_day_left, "剩余 1 天，最晚可挂起至 2026-03-12"), (no_days_left, "已达上限")):
         with pytest.raises(Refusal, match=message):
-            pause(used_state, 20, "12T12:00")
+            pause_clock(used_state, 20, "12T12:00")
 
 
 def test_a_pause_never_brings_the_end_forward():
     for due in ("10T00:00", "13T00:00"):
-        state = pause(opened(), 5, due=march(due))
-        assert (state.due, state.unpaused_due, state.paused_at) == (march(due), march("10T00:00"), march("03T12:00"))
+        state = pause_clock(build_opened_state(), 5, due=build_march_moment(due))
+        assert (state.due, state.unpaused_due, state.paused_at) == (
+            build_march_moment(due),
+            build_march_moment("10T00:00"),
+            build_march_moment("03T12:00"),
+        )
     with pytest.raises(Refusal, match="不能使办理时限提前"):
-        pause(opened(), 5, due=march("09T23:59:59"))
+        pause_clock(build_opened_state(), 5, due=build_march_moment("09T23:59:59"))
 
 
 def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends():
-    state = pause(opened(), 9, due=march("17T00:00"))
+    state = pause_clock(build_opened_state(), 9, due=build_march_moment("17T00:00"))
     for accepted_due, refused_due in (("10T00:00", "09T23:59:59"), ("17T00:00", "17T00:00:01")):
-        resumed_state = step(state, "resumed", "05T09:00", due=march(accepted_due))
-        assert (resumed_state.due, resumed_state.paused_days) == (march(accepted_due), 2)
+        resumed_state = apply_entry(state, "resumed", "05T09:00", due=build_march_moment(accepted_due))
+        assert (resumed_state.due, resumed_state.paused_days) == (build_march_moment(accepted_due), 2)
         assert (resumed_state.paused_until, resumed_state.paused_at, resumed_state.unpaused_due) == (None, None, None)
         with pytest.raises(Refusal, match="计算有误"):
-            step(state, "resumed", "05T09:00", due=march(refused_due))
+            apply_entry(state, "resumed", "05T09:00", due=build_march_moment(refused_due))
 
 
 def test_a_pause_that_ran_out_keeps_its_end_and_all_its_days():
-    resumed_state = step(pause(opened(), 9, due=march("17T00:00")), "resumed", "10T00:00", due=march("12T00:00"))
-    assert (resumed_state.due, resumed_state.paused_days) == (march("17T00:00"), 7)
+    resumed_state = apply_entry(
+        pause_clock(build_opened_state(), 9, due=build_march_moment("17T00:00")),
+        "resumed",
+        "10T00:00",
+        due=build_march_moment("12T00:00"),
+    )
+    assert (resumed_state.due, resumed_state.paused_days) == (build_march_moment("17T00:00"), 7)
 
 
 def test_entries_without_an_end_move_the_clock_by_the_time_itself():
-    state = pause(opened(), 5)
-    assert (state.due, step(state, "resumed", "04T18:00").due) == (march("12T12:00"), march("11T06:00"))
+    state = pause_clock(build_opened_state(), 5)
+    assert (state.due, apply_entry(state, "resumed", "04T18:00").due) == (
+        build_march_moment("12T12:00"),
+        build_march_moment("11T06:00"),
+    )
 
 
 def test_a_pause_moves_each_promise_and_remembers_its_day():
-    state = pause(promised(6, 20), 5, due=march("07T00:00"), days={"6": "2026-03-09", "20": "2026-03-23"})
-
-    assert (state.due, [one.unpaused for one in state.promises]) == (
-        march("10T00:00"),
-        [date(2026, 3, 6), date(2026, 3, 20)],
+    state = pause_clock(
+        build_promised_state(6, 20), 5, due=build_march_moment("07T00:00"), days={"6": "2026-03-09", "20": "2026-03-23"}
     )
 
-    resumed_state = step(state, "resumed", "04T12:00", due=None, days={"6": "2026-03-07"})
-    assert (resumed_state.due, [(one.due.day, one.unpaused) for one in resumed_state.promises]) == (
-        march("08T00:00"),
-        [(7, None), (23, None)],
-    )
+    assert state.due == build_march_moment("10T00:00")
+    assert [promise.unpaused for promise in state.promises] == [date(2026, 3, 6), date(2026, 3, 20)]
+
+    resumed_state = apply_entry(state, "resumed", "04T12:00", due=None, days={"6": "2026-03-07"})
+    assert resumed_state.due == build_march_moment("08T00:00")
+    assert [(promise.due.day, promise.unpaused) for promise in resumed_state.promises] == [(7, None), (23, None)]
 
 
-def test_lateness_is_told_from_the_end_one_step_at_a_time():
-    escalated_state = step(opened(), "late_told", "10T00:00", step=1)
+def test_lateness_is_escalated_after_the_deadline_one_step_at_a_time():
+    escalated_state = apply_entry(build_opened_state(), "late_told", "10T00:00", step=1)
 
-    assert (escalated_state.told, step(escalated_state, "late_told", "13T00:00", step=2).told) == (1, 2)
+    assert (escalated_state.told, apply_entry(escalated_state, "late_told", "13T00:00", step=2).told) == (1, 2)
 
     for state, at, number in (
-        (opened(), "09T23:59:59", 1),
+        (build_opened_state(), "09T23:59:59", 1),
         (escalated_state, "13T00:00", 1),
         (escalated_state, "13T00:00", 3),
     ):
         with pytest.raises(Refusal, match="逾期"):
-            step(state, "late_told", at, step=number)
-    assert pause(escalated_state, 20, "11T12:00").told == 0
+            apply_entry(state, "late_told", at, step=number)
+    assert pause_clock(escalated_state, 20, "11T12:00").told == 0
 
 
 def test_the_clock_of_a_matter_that_waits_for_a_meeting_is_not_paused():
-    explained_state = step(promised(6), "explained", window_ends=march("11T00:00"))
-    waiting_state = step(explained_state, "reopened", level=3, holder="街道", due=march("30T00:00"))
+    explained_state = apply_entry(build_promised_state(6), "explained", window_ends=build_march_moment("11T00:00"))
+    waiting_state = apply_entry(explained_state, "reopened", level=3, holder="街道", due=build_march_moment("30T00:00"))
     with pytest.raises(Refusal, match="未在计时"):
-        pause(waiting_state, 20)
+        pause_clock(waiting_state, 20)

@@ -12,44 +12,50 @@ from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
 
-def line(verb, day, **payload):
+def build_entry(verb, day, **payload):
     return EntryData(verb, "system", "", datetime.fromisoformat(f"2026-{day}T00:30+08:00").astimezone(UTC), payload)
 
 
-def served(day, today="", way="hand"):
-    return line(SERVED, today or day, on=f"2026-{day}", way=way)
+def build_served_entry(day, today="", way="hand"):
+    return build_entry(SERVED, today or day, on=f"2026-{day}", way=way)
 
 
-def fold(*entries):
+def compute_state(*entries):
     return petition.compute_petition_state_from_entries(
-        [line(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *entries]
+        [build_entry(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *entries]
     )
 
 
-TAKEN = (line(ACCEPTED, "03-10"), served("03-12"))
+ACCEPTED_AND_SERVED = (build_entry(ACCEPTED, "03-10"), build_served_entry("03-12"))
 
 
 @pytest.mark.parametrize(
-    ("lines", "due_on"),
+    ("entries", "due_on"),
     [
         ((), date(2026, 3, 17)),
-        (TAKEN[:1], date(2026, 3, 17)),
-        (TAKEN, date(2026, 5, 9)),
-        ((*TAKEN, line(EXTENDED, "05-09", days=1)), date(2026, 5, 9)),
-        ((*TAKEN, line(EXTENDED, "05-09", days=1), served("05-09")), date(2026, 5, 10)),
-        ((*TAKEN, line(EXTENDED, "05-09", days=30), served("05-09")), date(2026, 6, 8)),
-        ((*TAKEN, line(ANSWERED, "04-01"), served("04-03")), None),
-        ((line(DECLINED, "03-10"), served("03-12")), None),
+        (ACCEPTED_AND_SERVED[:1], date(2026, 3, 17)),
+        (ACCEPTED_AND_SERVED, date(2026, 5, 9)),
+        ((*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-09", days=1)), date(2026, 5, 9)),
+        (
+            (*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-09", days=1), build_served_entry("05-09")),
+            date(2026, 5, 10),
+        ),
+        (
+            (*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-09", days=30), build_served_entry("05-09")),
+            date(2026, 6, 8),
+        ),
+        ((*ACCEPTED_AND_SERVED, build_entry(ANSWERED, "04-01"), build_served_entry("04-03")), None),
+        ((build_entry(DECLINED, "03-10"), build_served_entry("03-12")), None),
     ],
 )
-def test_a_deadline_stands_until_its_letter_is_served(lines, due_on):
-    assert fold(*lines).due_on == due_on
+def test_a_deadline_stands_until_its_letter_is_served(entries, due_on):
+    assert compute_state(*entries).due_on == due_on
 
 
 def test_extensions_come_before_the_end_and_make_thirty_days_together():
-    extended_once = (*TAKEN, line(EXTENDED, "05-01", days=20), served("05-01"))
+    extended_once = (*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-01", days=20), build_served_entry("05-01"))
 
-    assert fold(*extended_once, line(EXTENDED, "05-29", days=10)).answer_by == date(2026, 6, 8)
+    assert compute_state(*extended_once, build_entry(EXTENDED, "05-29", days=10)).answer_by == date(2026, 6, 8)
 
     for day, days, message in (
         ("05-29", 11, "还可延长 10 天"),
@@ -57,20 +63,22 @@ def test_extensions_come_before_the_end_and_make_thirty_days_together():
         ("05-30", 1, "已超过期限"),
     ):
         with pytest.raises(Refusal, match=message):
-            fold(*extended_once, line(EXTENDED, day, days=days))
+            compute_state(*extended_once, build_entry(EXTENDED, day, days=days))
 
 
-@pytest.mark.parametrize(("accepted", "refused"), [("03-10", "03-09"), ("03-12", "03-13")])
-def test_a_letter_is_served_between_its_day_and_today(accepted, refused):
-    assert not fold(TAKEN[0], served(accepted, today="03-12")).unserved
+@pytest.mark.parametrize(("accepted_day", "refused_day"), [("03-10", "03-09"), ("03-12", "03-13")])
+def test_a_letter_is_served_between_its_day_and_today(accepted_day, refused_day):
+    assert not compute_state(ACCEPTED_AND_SERVED[0], build_served_entry(accepted_day, today="03-12")).unserved
     with pytest.raises(Refusal, match="送达日期"):
-        fold(TAKEN[0], served(refused, today="03-12"))
+        compute_state(ACCEPTED_AND_SERVED[0], build_served_entry(refused_day, today="03-12"))
 
 
 def test_thirty_days_for_a_review_run_from_receiving_the_answer():
-    answered_entries = (*TAKEN, line(ANSWERED, "04-01"))
-    assert fold(*answered_entries, served("04-03", today="04-10", way="post")).review_by == date(2026, 5, 3)
-    assert (fold(*answered_entries, served("04-03", way="unreachable")).review_by, fold(*TAKEN).review_by) == (
-        None,
-        None,
+    answered_entries = (*ACCEPTED_AND_SERVED, build_entry(ANSWERED, "04-01"))
+    assert compute_state(*answered_entries, build_served_entry("04-03", today="04-10", way="post")).review_by == date(
+        2026, 5, 3
     )
+    assert (
+        compute_state(*answered_entries, build_served_entry("04-03", way="unreachable")).review_by,
+        compute_state(*ACCEPTED_AND_SERVED).review_by,
+    ) == (None, None)

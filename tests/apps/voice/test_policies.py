@@ -93,7 +93,7 @@ def test_voice(town):
     to_ring=lambda viewer: call_list.list_speakers_to_call(viewer, now=NOW),
     judged_today=lambda viewer: [row.voice for row in call_list.list_evaluations_recorded_today(viewer, now=NOW)],
 )
-def test_the_caller_sees_only_whom_she_has_to_ring(town):
+def test_caller_sees_only_the_speakers_to_call(town):
     def link(phase, speaker=None, **more):
         voice = town.make(Voice, state="linked", speaker=speaker or town.add_person())
         return town.make(VoiceLink, voice=voice, matter=town.make(Matter, phase=phase, round=1), **more)
@@ -218,7 +218,7 @@ def test_printed_form(town):
     """,
     at_desk=petitions.list_petitions_viewer_handles,
 )
-def test_formal_complaint(town):
+def test_petition(town):
     """Here the secretary also has the office's role, so that somebody who lives here handles petitions."""
     town.add_role("secretary", "office", town.street)
 

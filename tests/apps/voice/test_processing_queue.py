@@ -9,21 +9,20 @@ from mulin.apps.voice.actions import intake, location, unit_actions
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from tests.browsers import signed_in
-from tests.project.homes import settle
-from tests.world import build, later, photo
+from tests.project.homes import populate_town
+from tests.world import build_jpeg, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
 def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
-    world = build()
+    world = build_world()
     now = timezone.now()
-    first_number, skipped_number, last_number = (
-        intake.record_voice(
-            by=world.worker, now=now, words=words, channel="counter", place=world.door
-        ).voice.thread.number
+    receipts = [
+        intake.record_voice(by=world.worker, now=now, words=words, channel="counter", place=world.door)
         for words in ("我想反映一下，楼道灯坏了三天，我不敢下楼。", "垃圾桶满了没人收", "居住证在哪里办")
-    )
+    ]
+    first_number, skipped_number, last_number = (receipt.voice.thread.number for receipt in receipts)
 
     worker = signed_in("gh-worker", "worker", world.gh)
     assert f'href="/desk/voice/{first_number}/?back=next"' in worker.get("/desk/voices/").text
@@ -48,7 +47,7 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
 
 
 def test_the_public_title_is_proposed_from_listed_words_only() -> None:
-    world = build()
+    world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)
     titles = {
         "我们楼下的垃圾没人收": "垃圾未清运",
@@ -65,7 +64,7 @@ def test_the_public_title_is_proposed_from_listed_words_only() -> None:
 
 
 def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() -> None:
-    world = build()
+    world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)
     cases = [("我儿子关我的那间屋", ""), ("王桂芳家隔壁，二楼东头", ""), ("3幢楼下", "3 幢"), ("3-201", "3 幢")]
     for text, public_location in cases:
@@ -79,10 +78,10 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
 
 
 def test_promise_and_result_stand_above_the_question(client) -> None:
-    town = settle()
+    town = populate_town()
     now = timezone.now()
     promise = Commitment.objects.get()
-    photos = [unit_actions.Photo(photo())]
+    photos = [unit_actions.Photo(build_jpeg())]
     unit_actions.deliver_commitment(
         number=town.first, commitment=promise.uuid, text="装了声控灯", photos=photos, by=town.world.unit, now=now
     )
@@ -90,6 +89,7 @@ def test_promise_and_result_stand_above_the_question(client) -> None:
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [town.first]
     session.save()
-    above_question = client.get(f"/slip/{town.first}/").text.partition('id="judge"')[2].partition("这件事解决了吗")[0]
+    evaluation_section = client.get(f"/slip/{town.first}/").text.partition('id="judge"')[2]
+    above_question = evaluation_section.partition("这件事解决了吗")[0]
 
     assert above_question.index("换灯") < above_question.index("装了声控灯") < above_question.index("<img")

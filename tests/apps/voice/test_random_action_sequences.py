@@ -44,10 +44,10 @@ from mulin.core.records.models import Chain, Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.deadline_auditor import Days
 from tests.apps.voice.verdict_auditor import People
-from tests.world import NOON, World, build, photo
+from tests.world import NOON, World, build_jpeg, build_world
 
 STEPS = int(os.environ.get("MULIN_STEPS", "2000"))
-PHOTO = Photo(photo())
+PHOTO = Photo(build_jpeg())
 STRANGERS = (  # two of them share a telephone; one is registered but brings no card
     Speaker(),
     Speaker(name="周婶", phone="13800005566"),
@@ -300,7 +300,7 @@ class Street:
         evaluations.close_evaluation_windows(now=self.now)
 
 
-def audit() -> None:
+def audit_register() -> None:
     """Recompute the hash chain and a few totals straight from the rows, without the product's code."""
     head = "0" * 64
     count = 0
@@ -323,8 +323,8 @@ def audit() -> None:
 
         number = entry.thread.number
         payload = json.loads(entry.payload)
-        if entry.verb in {"delivered", "explained", "reopened"}:
-            judged_voices_by_number.setdefault(number, set()).clear() if entry.verb != "delivered" else None
+        if entry.verb in {"explained", "reopened"}:
+            judged_voices_by_number.setdefault(number, set()).clear()
 
         if entry.verb == "judged":
             judged_voices = judged_voices_by_number.setdefault(number, set())
@@ -364,8 +364,8 @@ def audit() -> None:
     assert Meeting.objects.count() <= meeting_requests
 
 
-def live(seed: int, steps: int) -> tuple[Street, Days, People]:
-    street = Street(build(), seed)
+def simulate_street(seed: int, steps: int) -> tuple[Street, Days, People]:
+    street = Street(build_world(), seed)
     days = Days()
     people = People()
     for index in range(steps):
@@ -373,9 +373,9 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
             days.follow(street.now)
             people.follow()
         if index % (steps // 4) == 0:
-            audit()
+            audit_register()
 
-    audit()
+    audit_register()
 
     assert list(checks.run_integrity_checks()) == []
 
@@ -385,7 +385,7 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
 @pytest.mark.django_db
 @pytest.mark.full
 def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
-    street, days, people = live(20261124, STEPS)
+    street, days, people = simulate_street(20261124, STEPS)
     never_succeeded = [name for name in street.tried if not street.done[name]]
 
     assert never_succeeded == [], "moves that never succeeded are not tested"
@@ -395,13 +395,13 @@ def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
 
 @pytest.mark.postgresql
 @pytest.mark.django_db
-def test_a_short_life_on_postgresql() -> None:
-    street, _days, _people = live(20261124, STEPS // 5)
+def test_short_random_sequence_runs_on_postgresql() -> None:
+    street, _days, _people = simulate_street(20261124, STEPS // 5)
     assert sum(map(bool, street.done.values())) > len(street.tried) * 3 // 4
 
 
 @pytest.mark.soak
 @pytest.mark.django_db
 @pytest.mark.parametrize("seed", range(50))
-def test_a_hundred_thousand_steps_in_fifty_lives(seed: int) -> None:
-    live(seed, STEPS)
+def test_fifty_random_sequences_keep_the_register_consistent(seed: int) -> None:
+    simulate_street(seed, STEPS)

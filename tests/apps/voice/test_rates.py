@@ -19,10 +19,10 @@ from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope
 from mulin.apps.voice.rules.rates import Rate, RateKind, list_months_backwards_from
 from mulin.core.dates import to_local_date
 from mulin.core.records import checks
-from tests.world import NOON, World, later, photo
+from tests.world import NOON, World, build_jpeg, later
 
 MARCH = RateScope((202603,))
-PHOTO = Photo(photo())
+PHOTO = Photo(build_jpeg())
 
 
 @given(n=st.integers(1, 3000), data=st.data())
@@ -32,8 +32,8 @@ def test_the_interval_holds_the_share_and_narrows_with_more(n: int, data: st.Dat
 
     assert 0 <= low <= Rate(good, n).percent <= high <= 100
 
-    larger_sample_interval = Rate(good * 100, n * 100).interval
-    assert larger_sample_interval[1] - larger_sample_interval[0] <= high - low
+    narrow_low, narrow_high = Rate(good * 100, n * 100).interval
+    assert narrow_high - narrow_low <= high - low
 
 
 def test_known_intervals() -> None:
@@ -43,7 +43,7 @@ def test_known_intervals() -> None:
     assert Rate(1, 29).interval == (0, 18)  # 0.0061 to 0.1718
 
 
-def test_of_too_few_nothing_is_shown() -> None:
+def test_rate_of_too_few_cases_is_not_shown() -> None:
     assert not Rate(9, 9).enough
     assert Rate(9, 10).enough
     assert Rate(2, 3, least=3).enough
@@ -111,21 +111,22 @@ def street(world: World) -> Street:
     return Street(world)
 
 
-def three(now, narrow: RateScope = MARCH) -> list[tuple[int, int, int]]:
-    performance_rates = rates.compute_performance_rates(narrow, now=now, least=10)
+def compute_rate_counts(now, scope: RateScope = MARCH) -> list[tuple[int, int, int]]:
+    """The (good, all, silent) counts of the answered, solved and satisfied rates."""
+    performance_rates = rates.compute_performance_rates(scope, now=now, least=10)
     return [(rate.good, rate.n, rate.silent) for rate in performance_rates]
 
 
 def test_a_matter_not_due_yet_counts_nowhere_and_one_overdue_counts_as_unanswered(street: Street) -> None:
     number, _voices = street.opened()
 
-    assert three(NOON) == [(0, 0, 0)] * 3
+    assert compute_rate_counts(NOON) == [(0, 0, 0)] * 3
 
     end = Matter.objects.get(thread__number=number).due_at
-    assert three(end) == [(0, 1, 1), (0, 0, 0), (0, 0, 0)]  # late from the very second
+    assert compute_rate_counts(end) == [(0, 1, 1), (0, 0, 0), (0, 0, 0)]  # late from the very second
 
     street.promised(number, later(days=20))
-    assert three(later(days=20)) == [(0, 1, 0), (0, 0, 0), (0, 0, 0)]
+    assert compute_rate_counts(later(days=20)) == [(0, 1, 0), (0, 0, 0), (0, 0, 0)]
 
 
 def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
@@ -133,7 +134,7 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
     end = Matter.objects.get(thread__number=number).due_at
     street.promised(number, end - timedelta(seconds=1))
 
-    assert three(later(days=1))[0] == (1, 1, 0)
+    assert compute_rate_counts(later(days=1))[0] == (1, 1, 0)
 
 
 def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
@@ -142,10 +143,10 @@ def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
 
-    assert three(later(days=14))[0] == (0, 0, 0)
+    assert compute_rate_counts(later(days=14))[0] == (0, 0, 0)
 
     street.promised(number, later(days=15))
-    assert three(later(days=15))[0] == (1, 1, 0)
+    assert compute_rate_counts(later(days=15))[0] == (1, 1, 0)
 
 
 def test_silence_is_non_response_and_never_solved(street: Street) -> None:
@@ -154,38 +155,38 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
     street.done(number, later(hours=2))
     evaluations.close_evaluation_windows(now=later(days=9))
 
-    assert three(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
+    assert compute_rate_counts(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
 
 
-def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, world: World) -> None:
+def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world: World) -> None:
     number, (first_voice, second_voice) = street.opened(voices=2)
     street.promised(number, later(hours=1))
     street.done(number, later(hours=2))
     street.judged(first_voice, solved=False, satisfied=2, now=later(hours=3))
     street.judged(second_voice, solved=False, satisfied=4, now=later(hours=4))
 
-    assert three(later(hours=4)) == [(1, 1, 0), (0, 1, 0), (0, 1, 0)]
+    assert compute_rate_counts(later(hours=4)) == [(1, 1, 0), (0, 1, 0), (0, 1, 0)]
 
     street.promised(number, later(days=1))
     street.done(number, later(days=2))
     street.judged(first_voice, solved=True, satisfied=5, now=later(days=3))
     street.judged(second_voice, solved=True, satisfied=4, now=later(days=3))
-    assert three(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
+    assert compute_rate_counts(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
 
     evaluations.reopen_closed_matter(voice=first_voice, text="又暗了", by=world.worker, now=later(days=10))
-    assert three(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
+    assert compute_rate_counts(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
     assert [matter_round.result for matter_round in Round.objects.order_by("number")] == ["not_solved", "again", ""]
     assert not list(checks.run_integrity_checks())
 
 
-def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, world: World) -> None:
+def test_accepted_explanation_counts_as_evaluated_but_not_solved(street: Street, world: World) -> None:
     number, (voice,) = street.opened()
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1)
     )
     street.judged(voice, solved=True, satisfied=4, now=later(hours=2))
 
-    assert three(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
+    assert compute_rate_counts(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
 
 
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
@@ -193,10 +194,10 @@ def test_what_was_merged_counts_once(street: Street, world: World) -> None:
     other_number, _other_voices = street.opened()
     matter_merging.merge_matters(number=other_number, into=number, by=world.worker, now=later(hours=1), reason="同一件")
 
-    assert three(later(days=30))[0] == (0, 1, 1)
+    assert compute_rate_counts(later(days=30))[0] == (0, 1, 1)
 
     matter_merging.unmerge_matter(number=other_number, by=world.worker, now=later(hours=2), reason="两件")
-    assert three(later(days=30))[0] == (0, 2, 2)
+    assert compute_rate_counts(later(days=30))[0] == (0, 2, 2)
     assert not list(checks.run_integrity_checks())
 
 
@@ -216,7 +217,7 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
 
     evaluations.close_evaluation_windows(now=end)
 
-    assert all(sum(rate_counts) for rate_counts in three(end))
+    assert all(sum(rate_counts) for rate_counts in compute_rate_counts(end))
 
     scopes = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
     scopes += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
@@ -268,10 +269,10 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
 @pytest.mark.parametrize(
     "junk", ["?span=x&month=999999", "?unit=zz&place=%00&by=;", "?month=202613&category=%F0%9F%98%80"]
 )
-def test_a_strange_address_is_answered(junk: str) -> None:
+def test_malformed_query_string_is_tolerated(junk: str) -> None:
     assert Client().get(f"/rates/{junk}").status_code == 200
     assert Client().get(f"/rates/rows/{junk}&rate=x&part=y&page=99").status_code == 200
 
 
-def test_which_names_are_binding() -> None:
+def test_rate_kinds_keep_their_names() -> None:
     assert [*RateKind] == ["answered", "solved", "satisfied"]

@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 
 from mulin.apps.voice.actions import intake, receipts
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 def test_a_slip_of_the_former_key_still_opens_its_voice(world: World, settings: Any) -> None:

@@ -18,8 +18,10 @@ from tests.world import World, later
 pytestmark = pytest.mark.django_db
 
 
-def said(world: World, at: str, words: str, name: str = "") -> str:
-    place = get_or_create_door(community=world.gh, text=at, by=world.worker, now=later()) if at else world.gh
+def record_paper_voice(world: World, door_text: str, words: str, name: str = "") -> str:
+    place = (
+        get_or_create_door(community=world.gh, text=door_text, by=world.worker, now=later()) if door_text else world.gh
+    )
     speaker = intake.Speaker(name=name)
     receipt = intake.record_voice(
         by=world.worker, now=later(), words=words, channel="paper", place=place, speaker=speaker, with_slip=False
@@ -27,10 +29,10 @@ def said(world: World, at: str, words: str, name: str = "") -> str:
     return receipt.voice.thread.number
 
 
-def test_slips_come_out_as_one_walks_and_the_nameless_can_wait(world: World) -> None:
-    anonymous_number = said(world, "", "垃圾桶没有人倒")
-    upper_floor_number = said(world, "3-1001", "楼上的王大爷半夜唱歌", "赵一")
-    lower_floor_number = said(world, "3-302", "楼道灯坏了三天，我不敢下楼", "钱二")
+def test_slips_are_printed_in_walking_order_and_anonymous_ones_can_be_left_out(world: World) -> None:
+    anonymous_number = record_paper_voice(world, "", "垃圾桶没有人倒")
+    upper_floor_number = record_paper_voice(world, "3-1001", "楼上的王大爷半夜唱歌", "赵一")
+    lower_floor_number = record_paper_voice(world, "3-302", "楼道灯坏了三天，我不敢下楼", "钱二")
     worker = signed_in("gh-worker", "worker", world.gh)
     run = {"number": [anonymous_number, upper_floor_number, lower_floor_number], "key": "run"}
 
@@ -57,7 +59,7 @@ def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_wo
     ]
     worker = signed_in("gh-worker", "worker", world.gh)
     for words, title, outside in cases:
-        number = said(world, "3-403", words)
+        number = record_paper_voice(world, "3-403", words)
         if title:
             wording = {"title": title, "description": title, "category": "other", "klass": "ordinary"}
             matters.open_matter(number=number, by=world.worker, now=later(), **wording)

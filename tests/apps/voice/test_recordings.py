@@ -23,11 +23,16 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
 from mulin.operations.backup import creation
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
-from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import (
+    build_slip_holder,
+    open_sample_matter,
+    promise_and_deliver,
+    record_sample_voice,
+)
 from tests.browsers import signed_in
 from tests.media_folder import get_media_folder
-from tests.sounds import amr, upload, wav
-from tests.world import World, later, photo
+from tests.sounds import build_amr, build_recording_upload, build_wav
+from tests.world import World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 
@@ -37,7 +42,7 @@ def _own_files(settings: Any, tmp_path: Path) -> None:
     settings.MEDIA_ROOT = tmp_path / "files"
 
 
-def fill(world: World, **more: object) -> dict[str, object]:
+def build_report_fields(world: World, **more: object) -> dict[str, object]:
     return {"community": str(world.gh.pk), "kind": "complaint", "key": "k", **more}
 
 
@@ -58,7 +63,12 @@ def test_a_recording_alone_is_a_report_that_a_worker_hears(world: World) -> None
     speaker_client = Client()
 
     for _press in range(2):
-        assert speaker_client.post("/say/", fill(world, recording=upload(wav()), words_public="on")).status_code == 302
+        assert (
+            speaker_client.post(
+                "/say/", build_report_fields(world, recording=build_recording_upload(build_wav()), words_public="on")
+            ).status_code
+            == 302
+        )
 
     run_jobs()
     voice = Voice.objects.get()
@@ -66,7 +76,7 @@ def test_a_recording_alone_is_a_report_that_a_worker_hears(world: World) -> None
     assert (voice.words.text, voice.words_public, len(list_files())) == (f"（录音 {number}）", False, 1)
 
     (url,) = list_sources(speaker_client.get(f"/slip/{number}/").text)
-    assert (speaker_client.get(url).content, speaker_client.get(url)["Content-Type"]) == (wav(), "audio/wav")
+    assert (speaker_client.get(url).content, speaker_client.get(url)["Content-Type"]) == (build_wav(), "audio/wav")
 
     worker = signed_in("gh-worker", "worker", world.gh)
     for path in (f"/desk/voice/{number}/", f"/desk/voice/{number}/?do=open"):
@@ -90,57 +100,76 @@ def test_the_page_may_use_the_microphone_and_play_what_it_recorded(world: World)
     assert page["Permissions-Policy"] == "microphone=(self)"
     assert "media-src 'self' blob:" in page["Content-Security-Policy"]
     assert " required" not in re.findall(r'<textarea name="words"[^>]*>', page.text)[0]
-    assert list(Client().post("/say/", fill(world)).context["form"].errors) == ["words"]
+    assert list(Client().post("/say/", build_report_fields(world)).context["form"].errors) == ["words"]
 
 
 @pytest.mark.parametrize(
-    ("data", "said"),
-    [(wav(75), "录音最长 60 秒"), (wav(loud=0), "录音没有声音"), (photo(), "不是录音"), (b"", "不是录音")],
+    ("data", "message"),
+    [
+        (build_wav(75), "录音最长 60 秒"),
+        (build_wav(loud=0), "录音没有声音"),
+        (build_jpeg(), "不是录音"),
+        (b"", "不是录音"),
+    ],
     ids=["long", "silent", "photo", "empty"],
 )
-def test_bad_sound_gets_a_sentence_and_what_was_typed_stays(world: World, data: bytes, said: str) -> None:
-    page = Client().post("/say/", fill(world, words="楼道灯不亮", where="三幢二楼", recording=upload(data)))
+def test_bad_sound_gets_a_sentence_and_what_was_typed_stays(world: World, data: bytes, message: str) -> None:
+    page = Client().post(
+        "/say/",
+        build_report_fields(world, words="楼道灯不亮", where="三幢二楼", recording=build_recording_upload(data)),
+    )
     assert page.status_code == 422
-    assert [text for text in (said, "楼道灯不亮", "三幢二楼") if text not in page.text] == []
+    assert [text for text in (message, "楼道灯不亮", "三幢二楼") if text not in page.text] == []
     assert (Voice.objects.count(), list_files()) == (0, [])
 
 
 def test_a_recording_survives_another_error_of_the_form(world: World) -> None:
-    page = Client().post("/say/", fill(world, community="", recording=upload(wav())))
+    page = Client().post(
+        "/say/", build_report_fields(world, community="", recording=build_recording_upload(build_wav()))
+    )
     (kept_recording,) = re.findall(r'name="recording_kept" value="([^"]+)"', page.text)
 
-    assert "不是录音" in Client().post("/say/", fill(world, recording_kept="乱码")).text
-    assert Client().post("/say/", fill(world, recording_kept=kept_recording)).status_code == 302
-    assert [path.read_bytes() for path in list_files()] == [wav()]
+    assert "不是录音" in Client().post("/say/", build_report_fields(world, recording_kept="乱码")).text
+    assert Client().post("/say/", build_report_fields(world, recording_kept=kept_recording)).status_code == 302
+    assert [path.read_bytes() for path in list_files()] == [build_wav()]
 
 
 def test_two_recordings_are_not_taken_for_the_same_words(world: World) -> None:
-    voice, _other = (heard(world, "", recording=amr()).voice for _time in range(2))
+    voice, _other = (record_sample_voice(world, "", recording=build_amr()).voice for _time in range(2))
     assert not voices.list_identical_voices(voice, world.worker).exists()
     for text in (voice.words.text, "录音 GH-2026"):
         assert find_similar_items(text, viewer=world.worker, path=world.gh.path, now=later(hours=1)) == []
 
 
-def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
-    slip = heard(world, recording=wav(), words_public=True)
+def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
+    slip = record_sample_voice(world, recording=build_wav(), words_public=True)
     number = slip.voice.thread.number
-    opened(world, number)
-    delivered(world, number)
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
     speaker_client = Client()
     speaker_client.post("/slip/", {"number": number, "secret": slip.secret})
 
-    assert speaker_client.post(f"/slip/{number}/more/", {"recording": upload(wav(2)), "key": "m"}).status_code == 302
+    assert (
+        speaker_client.post(
+            f"/slip/{number}/more/", {"recording": build_recording_upload(build_wav(2)), "key": "m"}
+        ).status_code
+        == 302
+    )
 
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "for_unit": True}
-    evaluations.record_evaluation(voice=number, recording=wav(3), by=holder_of(slip), now=later(hours=5), **verdict)
+    evaluations.record_evaluation(
+        voice=number, recording=build_wav(3), by=build_slip_holder(slip), now=later(hours=5), **verdict
+    )
     with pytest.raises(Refusal):
-        evaluations.record_evaluation(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
+        evaluations.record_evaluation(
+            voice=number, recording=build_wav(4), by=build_slip_holder(slip), now=later(hours=6), **verdict
+        )
     assert len(list_files()) == 3
 
     worker = signed_in("gh-worker", "worker", world.gh)
     unit = signed_in("unit-gh-property", None, world.gh)
     urls = list_sources(worker.get(f"/desk/matter/{number}/").text)
-    assert sorted(worker.get(url).content for url in urls) == sorted(wav(seconds) for seconds in (1, 2, 3))
+    assert sorted(worker.get(url).content for url in urls) == sorted(build_wav(seconds) for seconds in (1, 2, 3))
     assert set(list_sources(speaker_client.get(f"/slip/{number}/").text)) == set(urls)
     assert list_sources(unit.get(f"/unit/matter/{number}/").text + Client().get(f"/t/{number}/").text) == []
 
@@ -151,36 +180,38 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_broken_again_may_be_said_aloud(world: World) -> None:
-    slip = heard(world)
+def test_recurrence_can_be_reported_by_recording(world: World) -> None:
+    slip = record_sample_voice(world)
     number = slip.voice.thread.number
-    as_speaker = {"by": holder_of(slip), "now": later(hours=5)}
-    opened(world, number)
-    delivered(world, number)
+    as_speaker = {"by": build_slip_holder(slip), "now": later(hours=5)}
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **as_speaker)
 
-    assert evaluations.reopen_closed_matter(voice=number, text="", recording=wav(), **as_speaker).level == 1
+    assert evaluations.reopen_closed_matter(voice=number, text="", recording=build_wav(), **as_speaker).level == 1
     assert len(list_sources(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)) == 1
 
 
-def test_an_exchanged_recording_is_found(world: World) -> None:
-    heard(world, recording=wav())
-    list_files()[0].write_bytes(wav(2))
+def test_replaced_recording_fails_the_integrity_check(world: World) -> None:
+    record_sample_voice(world, recording=build_wav())
+    list_files()[0].write_bytes(build_wav(2))
 
     assert len(list(checks.run_integrity_checks())) == 1
 
-    Attachment.objects.update(sha256=audio.validate_audio_upload(wav(2)).sha256)
+    Attachment.objects.update(sha256=audio.validate_audio_upload(build_wav(2)).sha256)
     assert len(list(checks.run_integrity_checks())) == 1
 
 
 def test_withdrawing_during_the_conversion_leaves_no_file(
     world: World, monkeypatch: pytest.MonkeyPatch, django_capture_on_commit_callbacks: Any
 ) -> None:
-    slip = heard(world, recording=wav())
+    slip = record_sample_voice(world, recording=build_wav())
     attachments.write_attachment_file(Attachment.objects.get().uuid, b"left by a killed job", ".aac.m4a")
 
     def withdraw_meanwhile(data: bytes) -> audio.ValidatedRecording:
-        intake.withdraw_voice(number=slip.voice.thread.number, by=holder_of(slip), now=later(hours=1), forget=True)
+        intake.withdraw_voice(
+            number=slip.voice.thread.number, by=build_slip_holder(slip), now=later(hours=1), forget=True
+        )
         return audio.ValidatedRecording(data, "audio/mp4")
 
     monkeypatch.setattr(audio, "convert_to_aac", withdraw_meanwhile)
@@ -191,11 +222,11 @@ def test_withdrawing_during_the_conversion_leaves_no_file(
 
 @pytest.mark.full
 @pytest.mark.django_db(transaction=True)
-def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path) -> None:
-    slip = heard(world, "", recording=amr(3))
+def test_recording_is_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path) -> None:
+    slip = record_sample_voice(world, "", recording=build_amr(3))
     number = slip.voice.thread.number
     attachment_uuid = Attachment.objects.get().uuid
-    opened(world, number)
+    open_sample_matter(world, number)
     run_jobs()
     attachment = Attachment.objects.get(role=REPORT_RECORDING)
     (file,) = list_files()
@@ -206,22 +237,12 @@ def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path
     assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
 
     backup_folder = BackupFolder(tmp_path / "backups")
-    assert (
-        len(
-            list(creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=2)).folder.rglob("*.m4a"))
-        )
-        == 1
-    )
+    first_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=2))
+    assert len(list(first_backup.folder.rglob("*.m4a"))) == 1
 
     personal_data.erase_voice(Voice.objects.get(), by=world.worker, now=later(hours=3))
     assert list_files() == []
 
-    assert (
-        list(
-            creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=4)).folder.rglob(
-                f"{attachment_uuid.hex}*"
-            )
-        )
-        == []
-    )
+    second_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=later(hours=4))
+    assert list(second_backup.folder.rglob(f"{attachment_uuid.hex}*")) == []
     assert list(checks.run_integrity_checks()) == []

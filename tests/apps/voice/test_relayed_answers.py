@@ -15,26 +15,25 @@ from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_matter_workflow import clean, heard
+from tests.apps.voice.test_matter_workflow import is_register_intact, record_sample_voice
 from tests.browsers import signed_in
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
 
 
-def asked(world: World) -> str:
+def create_assigned_matter(world: World) -> str:
     """A matter that waits for the unit's yes."""
-    number = heard(world).voice.thread.number
+    number = record_sample_voice(world).voice.thread.number
     wording = {"title": "楼道灯", "description": "不亮", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=later(hours=1), **wording)
     return number
 
 
 def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World) -> None:
-    number = asked(world)
-    worker, unit = (
-        signed_in(name, role, world.gh) for name, role in (("gh-worker", "worker"), ("unit-gh-property", None))
-    )
+    number = create_assigned_matter(world)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    unit = signed_in("unit-gh-property", None, world.gh)
     page = worker.get(f"/desk/matter/{number}/?do=accept").content.decode()
 
     assert 'name="told_by"' in page
@@ -63,11 +62,11 @@ def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World)
         assert f"{manager.display_name}于 " in text
         assert "值班人员于 " in text
         assert "代录）" in text
-    assert clean()
+    assert is_register_intact()
 
 
-def test_nobody_said_it_tomorrow_and_the_unit_itself_is_not_asked(world: World) -> None:
-    number = asked(world)
+def test_relayed_time_cannot_be_in_the_future_and_is_ignored_for_the_unit_itself(world: World) -> None:
+    number = create_assigned_matter(world)
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         unit_actions.accept_matter(
             number=number, by=world.worker, now=later(hours=2), relayed=RelayedAnswer("duty", later(hours=30))

@@ -16,16 +16,16 @@ from tests.browsers import signed_in
 from tests.world import World
 
 
-def line(**more: str) -> dict[str, str]:
+def build_intake_fields(**more: str) -> dict[str, str]:
     defaults = {"community": "BG/GH/", "heard_on": to_local_date(timezone.now()).isoformat(), "channel": "paper"}
     return {**defaults, "door": "3-201", "name": "王桂芳", "words": "楼道灯不凉", "phone": "", "key": "a", **more}
 
 
 @pytest.fixture
-def wrong(world: World) -> tuple[Client, str, str]:
+def mistyped_voice(world: World) -> tuple[Client, str, str]:
     """A worker's client, the number of the mistyped voice, and the address at which it is typed again."""
     client = signed_in("gh-worker", "worker", world.gh)
-    client.post("/desk/say/", line())
+    client.post("/desk/say/", build_intake_fields())
     number = Voice.objects.get().thread.number
 
     assert f"?anew={number}" in client.get("/desk/say/").content.decode()
@@ -33,16 +33,16 @@ def wrong(world: World) -> tuple[Client, str, str]:
     return client, number, f"/desk/say/?anew={number}"
 
 
-def test_what_was_typed_stands_there_again_and_the_right_one_takes_its_place(
-    world: World, wrong: tuple[Client, str, str]
+def test_retyping_is_prefilled_and_replaces_the_mistyped_voice(
+    world: World, mistyped_voice: tuple[Client, str, str]
 ) -> None:
-    client, number, address = wrong
+    client, number, address = mistyped_voice
     page = client.get(address).content.decode()
 
     assert 'value="楼道灯不凉"' in page
     assert f'value="{world.door.title}"' in page
 
-    corrected_fields = line(words="楼道灯不亮", door=world.door.title, key="b")
+    corrected_fields = build_intake_fields(words="楼道灯不亮", door=world.door.title, key="b")
     assert client.post(address, corrected_fields).headers["Location"] == "/desk/say/"
     assert client.post(address, corrected_fields).status_code == 302  # the same button pressed twice
 
@@ -66,10 +66,12 @@ def test_what_was_typed_stands_there_again_and_the_right_one_takes_its_place(
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_once_somebody_has_seen_it_it_stands(world: World, wrong: tuple[Client, str, str]) -> None:
-    client, number, address = wrong
+def test_voice_cannot_be_retyped_once_its_slip_is_printed_or_by_another_worker(
+    world: World, mistyped_voice: tuple[Client, str, str]
+) -> None:
+    client, number, address = mistyped_voice
     client.post("/desk/slips/", {"number": number, "key": "p", "as": "page"})
-    response = client.post(address, line(words="楼道灯不亮", key="b"))
+    response = client.post(address, build_intake_fields(words="楼道灯不亮", key="b"))
 
     assert response.status_code == 422
     assert "已打印回执" in response.content.decode()
@@ -81,12 +83,12 @@ def test_once_somebody_has_seen_it_it_stands(world: World, wrong: tuple[Client, 
     assert "别人记的" not in client.get(f"/desk/say/?anew={colleagues_number}").content.decode()
 
 
-def test_a_slip_in_somebodys_hand_stays_good_when_the_next_is_printed(world: World) -> None:
+def test_printing_the_next_slip_does_not_reprint_earlier_ones(world: World) -> None:
     """A reprint would invalidate the slip that an earlier visitor already holds."""
     client = signed_in("gh-worker", "worker", world.gh)
     number_to_print = re.compile(r'name="number" value="([^"]+)"')
     for turn, words in enumerate(("灯不亮", "水管漏")):
-        client.post("/desk/say/", line(words=words, key=f"w{turn}"))
+        client.post("/desk/say/", build_intake_fields(words=words, key=f"w{turn}"))
         number = Voice.objects.latest("pk").thread.number
         assert number_to_print.findall(client.get("/desk/say/").content.decode()) == [number]
         client.post("/desk/slips/", {"number": number, "key": f"p{turn}", "as": "page"})
@@ -94,7 +96,9 @@ def test_a_slip_in_somebodys_hand_stays_good_when_the_next_is_printed(world: Wor
     assert number_to_print.findall(client.get("/desk/say/").content.decode()) == []
 
 
-def test_who_errs_in_the_name_is_put_there(world: World) -> None:
+def test_invalid_name_gets_the_focus(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
-    page = client.post("/desk/say/", line(name="138 0000 1234")).content.decode()
-    assert [re.search(r'name="(\w+)"', tag)[1] for tag in re.findall(r"<input[^>]+autofocus[^>]*>", page)] == ["name"]
+    page = client.post("/desk/say/", build_intake_fields(name="138 0000 1234")).content.decode()
+    focused_inputs = re.findall(r"<input[^>]+autofocus[^>]*>", page)
+
+    assert [re.search(r'name="(\w+)"', tag)[1] for tag in focused_inputs] == ["name"]

@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Matter
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Entry
-from tests.world import NOON, World, photo
+from tests.world import NOON, World, build_jpeg
 
 
 def send_three_times(action: Callable[..., Matter], by: Viewer, key: str) -> None:
@@ -40,7 +40,7 @@ def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
     due = to_local_date(NOON) + timedelta(days=2)
     send_three_times(partial(unit_actions.make_commitment, what="换灯", due=due, **arguments), world.unit, "promise")
 
-    delivery = {"text": "换了", "photos": [unit_actions.Photo(photo())]}
+    delivery = {"text": "换了", "photos": [unit_actions.Photo(build_jpeg())]}
     unit_actions.deliver_commitment(
         commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **delivery, **arguments
     )

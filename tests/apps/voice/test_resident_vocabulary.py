@@ -10,7 +10,7 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.voice.actions import unit_actions
-from tests.apps.voice.test_matter_list import deliver, open_matter
+from tests.apps.voice.test_matter_list import deliver_promise, open_matter
 from tests.browsers import signed_in
 from tests.pages import samples
 from tests.world import NOON, World
@@ -24,13 +24,19 @@ def test_public_pages_never_use_the_words_of_the_staff(world: World, client: Cli
     unit_actions.make_commitment(
         number=number, what="换灯", due=NOON.date() + timedelta(days=1), by=world.unit, now=NOON
     )
-    deliver(world, number, "换灯", NOON)
+    deliver_promise(world, number, "换灯", NOON)
     assert STAFF_WORDS.search(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)
 
-    public = [one for one in samples.PAGES if not (one.desk or one.sign_in) and not one.name.startswith("gallery")]
-    urls = {one.url() for one in public if one.arguments is samples.Sample.arguments}
+    public_pages = [
+        page for page in samples.PAGES if not (page.desk or page.sign_in) and not page.name.startswith("gallery")
+    ]
+    urls = {page.url() for page in public_pages if page.arguments is samples.Sample.arguments}
     urls |= {reverse("voice:thread", args=[number]), reverse("voice:rates")}
-    pages = {url: page.text for url in urls if (page := client.get(url)).status_code == 200}
+
+    responses = {url: client.get(url) for url in urls}
+    pages = {url: response.text for url, response in responses.items() if response.status_code == 200}
     assert {"/", "/privacy/", "/rates/"} <= pages.keys()
     assert len(pages) > 20
-    assert {url: found for url, text in pages.items() if (found := STAFF_WORDS.findall(text))} == {}
+
+    staff_words_by_url = {url: STAFF_WORDS.findall(text) for url, text in pages.items()}
+    assert {url: matches for url, matches in staff_words_by_url.items() if matches} == {}

@@ -14,19 +14,19 @@ from mulin.core.people.models import Person
 from mulin.core.records import attachments, checks, retention
 from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.records.writing import write_to_register
-from tests.world import NOON, World, build, later, photo
+from tests.world import NOON, World, build_jpeg, build_world, later
 
 pytestmark = pytest.mark.django_db
-YEARS = 10_958
-WORDS = next(kept for kept in retention.list_data_categories() if kept.name == "voice.words")
+THIRTY_YEARS_IN_DAYS = 10_958
+WORDS = next(category for category in retention.list_data_categories() if category.name == "voice.words")
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def say(world: World, at: datetime, words: str = "灯坏了") -> Voice:
+def record_voice(world: World, at: datetime, words: str = "灯坏了") -> Voice:
     return intake.record_voice(
         by=world.worker,
         now=at,
@@ -37,9 +37,9 @@ def say(world: World, at: datetime, words: str = "灯坏了") -> Voice:
     ).voice
 
 
-def settle(world: World, at: datetime) -> Voice:
+def record_solved_voice(world: World, at: datetime) -> Voice:
     """A voice whose matter was closed on that day."""
-    voice = say(world, at)
+    voice = record_voice(world, at)
     number = voice.thread.number
     matters.open_matter(
         number=number,
@@ -56,7 +56,7 @@ def settle(world: World, at: datetime) -> Voice:
         number=number,
         commitment=Commitment.objects.latest("pk").uuid,
         text="换了",
-        photos=[unit_actions.Photo(photo())],
+        photos=[unit_actions.Photo(build_jpeg())],
         by=world.unit,
         now=at,
     )
@@ -73,37 +73,43 @@ def settle(world: World, at: datetime) -> Voice:
     return voice
 
 
-def run(now: datetime) -> dict[str, int]:
+def delete_expired_voice_data(now: datetime) -> dict[str, int]:
     """Run the nightly deletion, then that of the words, which are archives and go only when two people agreed."""
-    gone = {name: gone for name, gone in retention.delete_all_expired(now=now) if gone and name.startswith("voice.")}
-    assert "voice.words" not in gone
+    deleted_counts = {
+        name: count for name, count in retention.delete_all_expired(now=now) if count and name.startswith("voice.")
+    }
+    assert "voice.words" not in deleted_counts
 
-    words = retention.delete_expired_batch(WORDS, now=now)
-    return gone | ({"voice.words": words} if words else {})
+    word_count = retention.delete_expired_batch(WORDS, now=now)
+    if word_count:
+        deleted_counts["voice.words"] = word_count
+    return deleted_counts
 
 
-def texts() -> set[str]:
+def read_stored_texts() -> set[str]:
     return set(Sealed.objects.exclude(text="").values_list("text", flat=True))
 
 
-@pytest.mark.parametrize("age", [0, 1, YEARS - 1, YEARS, YEARS + 1, YEARS + 400])
+@pytest.mark.parametrize(
+    "age", [0, 1, THIRTY_YEARS_IN_DAYS - 1, THIRTY_YEARS_IN_DAYS, THIRTY_YEARS_IN_DAYS + 1, THIRTY_YEARS_IN_DAYS + 400]
+)
 def test_words_of_a_closed_matter_may_go_after_thirty_years(world: World, age: int) -> None:
-    settle(world, NOON)
-    waiting_voice = say(world, NOON, "还没有人理")
-    is_expired = age > YEARS
+    record_solved_voice(world, NOON)
+    waiting_voice = record_voice(world, NOON, "还没有人理")
+    is_expired = age > THIRTY_YEARS_IN_DAYS
 
-    assert run(later(days=age)) == ({"voice.words": 1} if is_expired else {})
-    assert texts() == ({"还没有人理"} if is_expired else {"还没有人理", "灯坏了", "亮了"})
+    assert delete_expired_voice_data(later(days=age)) == ({"voice.words": 1} if is_expired else {})
+    assert read_stored_texts() == ({"还没有人理"} if is_expired else {"还没有人理", "灯坏了", "亮了"})
     assert Voice.objects.filter(speaker=None).count() == is_expired
     assert not list(checks.run_integrity_checks())
 
     waiting_voice.refresh_from_db()
     assert waiting_voice.state == Voice.State.WAITING
-    assert run(later(days=age)) == {}
+    assert delete_expired_voice_data(later(days=age)) == {}
 
 
 def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
-    voice = say(world, NOON)
+    voice = record_voice(world, NOON)
     matters.open_matter(
         number=voice.thread.number,
         title="灯",
@@ -115,42 +121,42 @@ def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
         now=NOON,
     )
 
-    assert run(later(days=YEARS * 2)) == {}
-    assert texts() == {"灯坏了"}
+    assert delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS * 2)) == {}
+    assert read_stored_texts() == {"灯坏了"}
 
 
 def test_answered_and_withdrawn_words_go_too(world: World) -> None:
-    answered_voice = say(world, NOON, "一")
-    withdrawn_voice = say(world, NOON, "二")
+    answered_voice = record_voice(world, NOON, "一")
+    withdrawn_voice = record_voice(world, NOON, "二")
     intake.answer_voice_directly(number=answered_voice.thread.number, text="这样办", by=world.worker, now=NOON)
     intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=later(days=10))
 
-    assert run(later(days=YEARS + 1)) == {"voice.words": 1}
-    assert texts() == {"二"}
-    assert run(later(days=YEARS + 11)) == {"voice.words": 1}
-    assert texts() == set()
+    assert delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS + 1)) == {"voice.words": 1}
+    assert read_stored_texts() == {"二"}
+    assert delete_expired_voice_data(later(days=THIRTY_YEARS_IN_DAYS + 11)) == {"voice.words": 1}
+    assert read_stored_texts() == set()
     assert not list(checks.run_integrity_checks())
 
 
 def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None:
-    kept_voice = say(world, NOON)
-    withdrawn_voice = say(world, NOON)
+    kept_voice = record_voice(world, NOON)
+    withdrawn_voice = record_voice(world, NOON)
     for voice in (kept_voice, withdrawn_voice):
         with write_to_register(by=world.worker, now=NOON) as writer:
-            attachment = attachments.create_attachment(voice.thread, photo(), role="voice", now=NOON)
+            attachment = attachments.create_attachment(voice.thread, build_jpeg(), role="voice", now=NOON)
             writer.add_entry(voice.thread, "corrected", {"photos": [attachment.sha256]})
 
     intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=NOON)
 
-    assert run(later(days=30)) == {}
-    assert run(later(days=31)) == {"voice.files": 1}
+    assert delete_expired_voice_data(later(days=30)) == {}
+    assert delete_expired_voice_data(later(days=31)) == {"voice.files": 1}
     assert Attachment.objects.get().thread == kept_voice.thread
     assert Entry.objects.filter(thread=withdrawn_voice.thread, verb="redacted").exists()
     assert not list(checks.run_integrity_checks())
 
 
-def test_who_left_is_not_forgotten_while_her_words_are_kept(world: World) -> None:
-    voice = say(world, NOON)
+def test_departed_person_is_kept_as_long_as_the_words_are(world: World) -> None:
+    voice = record_voice(world, NOON)
     Person.objects.filter(pk=world.wang.pk).update(left_on=NOON.date())
 
     assert world.wang not in personal_data.exclude_people_with_open_items(Person.objects.all())
@@ -160,7 +166,7 @@ def test_who_left_is_not_forgotten_while_her_words_are_kept(world: World) -> Non
 
     intake.answer_voice_directly(number=voice.thread.number, text="这样办", by=world.worker, now=later(days=800))
     assert dict(retention.delete_all_expired(now=later(days=801)))["people.left"] == 0
-    assert retention.delete_expired_batch(WORDS, now=later(days=801 + YEARS)) == 1
-    assert dict(retention.delete_all_expired(now=later(days=801 + YEARS)))["people.left"] == 1
+    assert retention.delete_expired_batch(WORDS, now=later(days=801 + THIRTY_YEARS_IN_DAYS)) == 1
+    assert dict(retention.delete_all_expired(now=later(days=801 + THIRTY_YEARS_IN_DAYS)))["people.left"] == 1
     assert not Person.objects.filter(pk=world.wang.pk).exists()
     assert not list(checks.run_integrity_checks())

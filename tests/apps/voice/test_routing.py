@@ -35,7 +35,7 @@ TODAY = to_local_date(NOON)
 
 
 @pytest.fixture(autouse=True)
-def nothing_known_from_before():
+def empty_cache():
     cache.clear()
     yield
     cache.clear()
@@ -53,10 +53,10 @@ ways = st.lists(
 )
 
 
-@given(found=ways, path=st.sampled_from(["BG/GH/3/201/", "BG/GH/4/", "BG/YX/1/"]))
-def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: str) -> None:
-    chosen_route = choose_assignment_route(found, path, "noise")
-    fitting_routes = [way for way in found if path.startswith(way.place_path) and way.category in {"", "noise"}]
+@given(candidates=ways, path=st.sampled_from(["BG/GH/3/201/", "BG/GH/4/", "BG/YX/1/"]))
+def test_nearest_place_wins_and_then_the_matching_category(candidates: list[Way], path: str) -> None:
+    chosen_route = choose_assignment_route(candidates, path, "noise")
+    fitting_routes = [way for way in candidates if path.startswith(way.place_path) and way.category in {"", "noise"}]
     if not fitting_routes:
         assert chosen_route is None
         return
@@ -70,48 +70,48 @@ def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: s
     )
 
 
-def suggested(world: World, category: str, day: date = TODAY) -> routes.UnitSuggestion:
+def suggest_unit(world: World, category: str, day: date = TODAY) -> routes.UnitSuggestion:
     cache.clear()
     units = list_units_for_place(world.door.path)
-    return routes.suggest_responsible_units(
-        world.door.path, category_queries.get_current_category_names(), units=units, day=day
-    )[category]
+    category_names = category_queries.get_current_category_names()
+    suggestions = routes.suggest_responsible_units(world.door.path, category_names, units=units, day=day)
+    return suggestions[category]
 
 
-def add(world: World, place: Place, category: str, unit, *, day: date = TODAY) -> Route:
+def add_route(world: World, place: Place, category: str, unit, *, day: date = TODAY) -> Route:
     return add_assignment_route(
         place=place, category=category, unit=unit, starts_on=day, source="街道会议", by=world.clerk, now=NOON
     )
 
 
 def test_the_office_is_the_fallback_and_routes_come_and_go_by_day(world: World) -> None:
-    assert suggested(world, "utilities").unit == world.office
-    assert "兜底" in suggested(world, "utilities").said
+    assert suggest_unit(world, "utilities").unit == world.office
+    assert "兜底" in suggest_unit(world, "utilities").said
 
-    add(world, world.street, "utilities", world.water)
-    add(world, world.gh, "", world.property, day=TODAY + timedelta(days=2))
-    assert suggested(world, "utilities").unit == world.water
-    assert "自来水营业所" in suggested(world, "utilities").said
-    assert "街道会议" in suggested(world, "utilities").said
-    assert suggested(world, "noise").unit == world.office
-    assert suggested(world, "utilities", TODAY + timedelta(days=2)).unit == world.property
+    add_route(world, world.street, "utilities", world.water)
+    add_route(world, world.gh, "", world.property, day=TODAY + timedelta(days=2))
+    assert suggest_unit(world, "utilities").unit == world.water
+    assert "自来水营业所" in suggest_unit(world, "utilities").said
+    assert "街道会议" in suggest_unit(world, "utilities").said
+    assert suggest_unit(world, "noise").unit == world.office
+    assert suggest_unit(world, "utilities", TODAY + timedelta(days=2)).unit == world.property
 
     end_assignment_route(route=Route.objects.get(category=""), by=world.clerk, now=NOON)
-    assert suggested(world, "utilities", TODAY + timedelta(days=2)).unit == world.water
+    assert suggest_unit(world, "utilities", TODAY + timedelta(days=2)).unit == world.water
 
 
 def test_a_later_route_ends_the_one_before_and_nonsense_is_refused(world: World) -> None:
-    first_route = add(world, world.gh, "noise", world.property)
-    add(world, world.gh, "noise", world.committee, day=TODAY + timedelta(days=5))
+    first_route = add_route(world, world.gh, "noise", world.property)
+    add_route(world, world.gh, "noise", world.committee, day=TODAY + timedelta(days=5))
     first_route.refresh_from_db()
 
     assert first_route.ends_on == TODAY + timedelta(days=4)
 
     with pytest.raises(Refusal, match="停用原分工"):
-        add(world, world.gh, "noise", world.property, day=TODAY + timedelta(days=3))
+        add_route(world, world.gh, "noise", world.property, day=TODAY + timedelta(days=3))
 
     with pytest.raises(Refusal, match="今天"):
-        add(world, world.gh, "clean", world.property, day=TODAY - timedelta(days=1))
+        add_route(world, world.gh, "clean", world.property, day=TODAY - timedelta(days=1))
 
     with pytest.raises(Http404):
         add_assignment_route(
@@ -120,13 +120,11 @@ def test_a_later_route_ends_the_one_before_and_nonsense_is_refused(world: World)
 
 
 def test_gaps_are_named_place_by_place(world: World) -> None:
-    add(world, world.street, "utilities", world.water)
-    add(world, world.gh, "noise", world.committee)
+    add_route(world, world.street, "utilities", world.water)
+    add_route(world, world.gh, "noise", world.committee)
     cache.clear()
-    gaps = {
-        gap.category: gap
-        for gap in routes.find_categories_lacking_unit(category_queries.get_current_category_names().items(), day=TODAY)
-    }
+    categories = category_queries.get_current_category_names().items()
+    gaps = {gap.category: gap for gap in routes.find_categories_lacking_unit(categories, day=TODAY)}
 
     assert "utilities" not in gaps
     assert [place.name for place in gaps["noise"].places] == ["银杏里社区"]
@@ -181,25 +179,27 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
     assert stored_reason == expected_reason | {"source": "街道会议"}
 
 
-def test_whatever_language_a_worker_reads_the_register_keeps_the_same(world: World) -> None:
+def test_stored_reason_does_not_depend_on_the_workers_language(world: World) -> None:
     with translation.override("en"):
-        assert suggested(world, "utilities").why == {"by": "fallback", "category": "utilities", "office": "街道办事处"}
-        assert "兜底" not in suggested(world, "utilities").said
+        assert suggest_unit(world, "utilities").why == {
+            "by": "fallback",
+            "category": "utilities",
+            "office": "街道办事处",
+        }
+        assert "兜底" not in suggest_unit(world, "utilities").said
 
 
-def test_an_entry_of_before_shows_the_text_it_holds() -> None:
+def test_reason_stored_as_text_by_an_earlier_version_is_shown_as_it_is() -> None:
     with translation.override("en"):
-        assert routes.describe_assignment_reason("按分工表：桂花新村社区的噪音归物业（街道会议）").startswith(
-            "按分工表"
-        )
+        description = routes.describe_assignment_reason("按分工表：桂花新村社区的噪音归物业（街道会议）")
+        assert description.startswith("按分工表")
     assert routes.describe_assignment_reason("") == ""
 
-    assert "GH-2026-000002-9" in routes.describe_assignment_reason(
-        routes.build_meeting_assignment_reason("GH-2026-000002-9")
-    )
+    meeting_reason = routes.build_meeting_assignment_reason("GH-2026-000002-9")
+    assert "GH-2026-000002-9" in routes.describe_assignment_reason(meeting_reason)
 
 
-def accepted(world: World) -> str:
+def create_accepted_matter(world: World) -> str:
     number = intake.record_voice(
         by=world.worker, now=NOON, words="水", channel="counter", place=world.door
     ).voice.thread.number
@@ -217,13 +217,13 @@ def accepted(world: World) -> str:
     return number
 
 
-def get(number: str) -> Matter:
+def load_matter(number: str) -> Matter:
     return Matter.objects.select_related("thread", "holder").get(thread__number=number)
 
 
 def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: World) -> None:
-    number = accepted(world)
-    deadline = get(number).due_at
+    number = create_accepted_matter(world)
+    deadline = load_matter(number).due_at
     with pytest.raises(Refusal, match="已有单位签收"):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
 
@@ -231,24 +231,28 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
         number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2)
     )
 
-    assert (get(number).holder, get(number).due_at) == (world.property, deadline)
-    assert "对方接单前仍由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
+    assert (load_matter(number).holder, load_matter(number).due_at) == (world.property, deadline)
+    assert "对方接单前仍由桂花新村物业负责" in build_thread_history(load_matter(number).thread)[-1].what
 
     for outsider in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
             unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=outsider, now=later(hours=3))
-    assert get(number).holder == world.property
+    assert load_matter(number).holder == world.property
 
     unit_actions.accept_or_refuse_handover(
         number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3)
     )
-    assert (get(number).holder, get(number).handover) == (world.property, "")
+    assert (load_matter(number).holder, load_matter(number).handover) == (world.property, "")
 
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4)
     )
     unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
-    assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", deadline)
+    assert (load_matter(number).holder, load_matter(number).phase, load_matter(number).due_at) == (
+        world.water,
+        "accepted",
+        deadline,
+    )
 
     with pytest.raises(Http404):
         unit_actions.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
@@ -256,7 +260,7 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
 
 
 def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world: World) -> None:
-    number = accepted(world)
+    number = create_accepted_matter(world)
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2)
     )
@@ -270,7 +274,7 @@ def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world
     unit_actions.make_commitment(
         number=number, what="先堵上", due=TODAY + timedelta(days=1), by=world.unit, now=later(hours=3)
     )
-    assert get(number).handover == ""
+    assert load_matter(number).handover == ""
 
     with pytest.raises(Refusal):
         unit_actions.accept_or_refuse_handover(

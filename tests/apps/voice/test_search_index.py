@@ -17,7 +17,7 @@ from mulin.core.records.models import Findable
 from tests.world import World
 
 
-def say(world: World, words: str, **more: object) -> Voice:
+def record_voice(world: World, words: str, **more: object) -> Voice:
     now = timezone.now()
     return intake.record_voice(
         by=world.worker,
@@ -29,7 +29,7 @@ def say(world: World, words: str, **more: object) -> Voice:
     ).voice
 
 
-def open_one(world: World, voice: Voice) -> Matter:
+def open_matter(world: World, voice: Voice) -> Matter:
     return matters.open_matter(
         number=voice.thread.number,
         title="楼道灯不亮",
@@ -41,34 +41,34 @@ def open_one(world: World, voice: Voice) -> Matter:
     )
 
 
-def voices(words: str, **more: object) -> list[int]:
+def search_voices(words: str, **more: object) -> list[int]:
     matching_voices = search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, **more)  # type: ignore[arg-type]
     return [voice.pk for voice in matching_voices]
 
 
-def found(words: str) -> list[int]:
+def search_matters(words: str) -> list[int]:
     return [matter.pk for matter in search_index.filter_by_search(Matter.objects.all(), search.MATTER, words)]
 
 
-def wrong() -> list[str]:
+def list_integrity_findings() -> list[str]:
     return [finding.what for finding in checks.run_integrity_checks()]
 
 
 def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
-    voice = say(world, "楼道里有人𠮷堆东西")
+    voice = record_voice(world, "楼道里有人𠮷堆东西")
 
-    assert voices("𠮷") == voices("堆 楼道") == [voice.pk]
+    assert search_voices("𠮷") == search_voices("堆 楼道") == [voice.pk]
 
     intake.add_voice_supplement(number=voice.thread.number, words="还有电瓶车", by=world.worker, now=timezone.now())
-    assert voices("电瓶 楼道") == [voice.pk]
-    assert voices("楼道", marks=search.build_community_search_tags(world.gh.path)) == [voice.pk]
-    assert voices("楼道", marks=search.build_community_search_tags(world.yx.path)) == []
+    assert search_voices("电瓶 楼道") == [voice.pk]
+    assert search_voices("楼道", marks=search.build_community_search_tags(world.gh.path)) == [voice.pk]
+    assert search_voices("楼道", marks=search.build_community_search_tags(world.yx.path)) == []
 
 
 def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
-    matter = open_one(world, say(world, "灯"))
+    matter = open_matter(world, record_voice(world, "灯"))
 
-    assert found("台阶 灯") == [matter.pk]
+    assert search_matters("台阶 灯") == [matter.pk]
 
     matters.edit_matter_text(
         number=matter.thread.number,
@@ -78,87 +78,87 @@ def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
         by=world.worker,
         now=timezone.now(),
     )
-    assert found("台阶") == []
-    assert found("改过 门口") == [matter.pk]
-    assert not wrong()
+    assert search_matters("台阶") == []
+    assert search_matters("改过 门口") == [matter.pk]
+    assert not list_integrity_findings()
 
 
 def test_what_is_shredded_is_found_no_more(world: World) -> None:
-    kept_voice = say(world, "狗叫一")
-    withdrawn_voice = say(world, "狗叫二")
+    kept_voice = record_voice(world, "狗叫一")
+    withdrawn_voice = record_voice(world, "狗叫二")
     intake.add_voice_supplement(
         number=withdrawn_voice.thread.number, words="狗叫三", by=world.worker, now=timezone.now()
     )
     intake.withdraw_voice(number=withdrawn_voice.thread.number, by=world.worker, now=timezone.now(), forget=True)
 
-    assert voices("狗叫") == [kept_voice.pk]
+    assert search_voices("狗叫") == [kept_voice.pk]
 
-    wang_voice = say(world, "狗叫四", speaker=Speaker(person=world.wang))
-    assert voices("狗叫") == [wang_voice.pk, kept_voice.pk]
+    wang_voice = record_voice(world, "狗叫四", speaker=Speaker(person=world.wang))
+    assert search_voices("狗叫") == [wang_voice.pk, kept_voice.pk]
 
     erasure.erase_person(person=world.wang, by=world.worker, now=timezone.now())
-    assert voices("狗叫") == [kept_voice.pk]
-    assert not wrong()
+    assert search_voices("狗叫") == [kept_voice.pk]
+    assert not list_integrity_findings()
 
 
 def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> None:
-    first_voice = say(world, "路灯甲")
-    second_voice = say(world, "路灯乙")
-    third_voice = say(world, "路灯丙")
+    first_voice = record_voice(world, "路灯甲")
+    second_voice = record_voice(world, "路灯乙")
+    third_voice = record_voice(world, "路灯丙")
 
-    assert not wrong()
+    assert not list_integrity_findings()
 
     Findable.objects.filter(id=search_index.kinds.compute_search_key_offset(search.VOICE) + first_voice.pk).delete()
     search_index.index_search_text(search.VOICE, second_voice.pk, "别的话")
     search_index.index_search_text(search.VOICE, third_voice.pk + 7, "多出来的")
     search_index.index_search_text("no such kind", 1, "没人认识")
-    findings = wrong()
+    findings = list_integrity_findings()
     for message in ("找不到它", "和原文不一样", "原文已经没有了", "不知道是什么"):
         assert [line for line in findings if message in line], message
 
     search_index.rebuild_search_index()
-    assert not wrong()
-    assert voices("路灯") == [third_voice.pk, second_voice.pk, first_voice.pk]
+    assert not list_integrity_findings()
+    assert search_voices("路灯") == [third_voice.pk, second_voice.pk, first_voice.pk]
 
 
 def test_a_lost_index_is_named_and_comes_back_with_a_migration(world: World) -> None:
-    voice = say(world, "路灯甲")
+    voice = record_voice(world, "路灯甲")
     with connection.cursor() as cursor:
         if connection.vendor == "sqlite":
             cursor.execute("DROP TRIGGER records_findable_put")
         else:
             cursor.execute("DROP INDEX records_findable_terms")
 
-    later_voice = say(world, "路灯乙")
+    later_voice = record_voice(world, "路灯乙")
 
-    assert [line for line in wrong() if "少了检索用的" in line]
+    assert [line for line in list_integrity_findings() if "少了检索用的" in line]
 
     call_command("migrate", verbosity=0)
-    assert not wrong()
-    assert voices("路灯") == [later_voice.pk, voice.pk]
+    assert not list_integrity_findings()
+    assert search_voices("路灯") == [later_voice.pk, voice.pk]
 
 
 def test_an_index_that_is_empty_is_filled_by_a_migration(world: World) -> None:
-    voice = say(world, "路灯甲")
+    voice = record_voice(world, "路灯甲")
     Findable.objects.all().delete()
 
-    assert voices("路灯") == []
+    assert search_voices("路灯") == []
 
     call_command("migrate", verbosity=0)
-    assert voices("路灯") == [voice.pk]
+    assert search_voices("路灯") == [voice.pk]
 
 
 def test_a_full_text_table_that_does_not_fit_its_rows_is_seen(world: World) -> None:
-    say(world, "路灯甲")
+    record_voice(world, "路灯甲")
     if connection.vendor == "sqlite":
         with connection.cursor() as cursor:
             cursor.execute("INSERT INTO records_found(rowid, terms) VALUES (99, 'aaaabbbb')")
-        assert [line for line in wrong() if "检索表和它的行对不上" in line]
+        assert [line for line in list_integrity_findings() if "检索表和它的行对不上" in line]
     else:
         with connection.cursor() as cursor:
             cursor.execute("UPDATE records_findable SET terms = 'aaaabbbb:1'")
-        assert [line for line in wrong() if "和原文不一样" in line]
+        assert [line for line in list_integrity_findings() if "和原文不一样" in line]
 
     search_index.rebuild_search_index()
 
-    assert not wrong()
+    assert not list_integrity_findings()

@@ -16,7 +16,7 @@ from mulin.apps.voice.queries import similarity_index
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.core.gate import Viewer
 from mulin.engines.text import Index
-from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
@@ -25,13 +25,13 @@ SAID = "楼道灯又不亮了，晚上不敢下楼"
 PLANTED = "楼道灯不亮，只有社区能看的原话甲乙丙"
 
 
-def found(world: World, viewer: Viewer | None = None, text: str = SAID, **more: object) -> list[SimilarItem]:
+def find_similar(world: World, viewer: Viewer | None = None, text: str = SAID, **more: object) -> list[SimilarItem]:
     arguments = {"viewer": viewer or world.worker, "path": world.door.path, "now": later(hours=5), **more}
     return find_similar_items(text, **arguments)
 
 
-def numbers(rows: list[SimilarItem]) -> list[str]:
-    return [similar.number for similar in rows]
+def list_numbers(similar_items: list[SimilarItem]) -> list[str]:
+    return [similar.number for similar in similar_items]
 
 
 def test_shared_words_are_where_the_other_text_says_them() -> None:
@@ -46,11 +46,11 @@ def test_shared_words_are_where_the_other_text_says_them() -> None:
 
 
 def test_an_open_matter_and_a_waiting_voice_are_shown_with_the_words_they_share(world: World) -> None:
-    lamp_slip = heard(world)
-    waiting_slip = heard(world, "楼道灯不亮，二楼")
-    unrelated_slip = heard(world, "水管漏水，天天滴")
-    opened(world, lamp_slip.voice.thread.number)
-    similar_items = found(world)
+    lamp_slip = record_sample_voice(world)
+    waiting_slip = record_sample_voice(world, "楼道灯不亮，二楼")
+    unrelated_slip = record_sample_voice(world, "水管漏水，天天滴")
+    open_sample_matter(world, lamp_slip.voice.thread.number)
+    similar_items = find_similar(world)
 
     assert {similar.number: similar.kind for similar in similar_items} == {
         lamp_slip.voice.thread.number: "matter",
@@ -59,55 +59,57 @@ def test_an_open_matter_and_a_waiting_voice_are_shown_with_the_words_they_share(
 
     shared_words = {piece.text for similar in similar_items for piece in similar.pieces if piece.shared}
     assert {"楼道灯", "不亮"} <= shared_words
-    assert unrelated_slip.voice.thread.number not in numbers(similar_items)
-    assert numbers(found(world, without=waiting_slip.voice.thread.number)) == [lamp_slip.voice.thread.number]
+    assert unrelated_slip.voice.thread.number not in list_numbers(similar_items)
+    assert list_numbers(find_similar(world, without=waiting_slip.voice.thread.number)) == [
+        lamp_slip.voice.thread.number
+    ]
 
 
 def test_whoever_does_not_read_a_voice_never_sees_it_as_alike(world: World) -> None:
-    heard(world, PLANTED)
+    record_sample_voice(world, PLANTED)
 
-    assert len(found(world, text=PLANTED)) == len(found(world, world.clerk, PLANTED)) == 1
+    assert len(find_similar(world, text=PLANTED)) == len(find_similar(world, world.clerk, PLANTED)) == 1
 
     everybody_else = [world.stranger, world.unit, Viewer(), replace(world.worker, grants=())]
-    assert not [similar for viewer in everybody_else for similar in found(world, viewer, PLANTED)]
-    assert not found(world, text=PLANTED, public=True)
+    assert not [similar for viewer in everybody_else for similar in find_similar(world, viewer, PLANTED)]
+    assert not find_similar(world, text=PLANTED, public=True)
 
     page = signed_in("yx-worker", "worker", world.yx).get("/desk/say/")
     assert "甲乙丙" not in page.content.decode()
 
 
 def test_what_is_over_drops_out_and_what_is_undone_comes_back(world: World) -> None:
-    first, second, third = (heard(world) for _ in range(3))
-    first_number, second_number, third_number = (slip.voice.thread.number for slip in (first, second, third))
+    slips = [record_sample_voice(world) for _ in range(3)]
+    first_number, second_number, third_number = (slip.voice.thread.number for slip in slips)
 
-    assert set(numbers(found(world))) == {first_number, second_number, third_number}
+    assert set(list_numbers(find_similar(world))) == {first_number, second_number, third_number}
 
-    opened(world, first_number)
-    opened(world, second_number, title="二楼楼道灯不亮")
+    open_sample_matter(world, first_number)
+    open_sample_matter(world, second_number, title="二楼楼道灯不亮")
     intake.withdraw_voice(number=third_number, by=world.worker, now=later(hours=2), forget=True)
-    assert set(numbers(found(world))) == {first_number, second_number}
+    assert set(list_numbers(find_similar(world))) == {first_number, second_number}
 
     matter_merging.merge_matters(
         number=second_number, into=first_number, by=world.worker, now=later(hours=3), reason="同一件"
     )
-    assert numbers(found(world)) == [first_number]
+    assert list_numbers(find_similar(world)) == [first_number]
 
     matter_merging.unmerge_matter(number=second_number, by=world.worker, now=later(hours=4), reason="不是一件")
-    assert set(numbers(found(world))) == {first_number, second_number}
+    assert set(list_numbers(find_similar(world))) == {first_number, second_number}
 
 
-def test_the_matter_of_another_community_must_be_very_near(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_matter_of_another_community_is_shown_only_if_very_similar(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     arguments = {"text": "楼道灯不亮，还有公交站改到了菜市场北门，老人走不动", "viewer": world.stranger}
 
-    assert numbers(found(world, **arguments)) == [number]
-    assert not found(world, path=world.yx.path, **arguments)
+    assert list_numbers(find_similar(world, **arguments)) == [number]
+    assert not find_similar(world, path=world.yx.path, **arguments)
 
 
-def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_index_is_rebuilt_for_another_register_or_another_day(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     keeper = similarity_index.OpenTextIndex()
-    heard(world)
+    record_sample_voice(world)
 
     assert len(keeper.find_similar(SAID, now=NOON, most=9, least=0.1)) == 1
 
@@ -127,15 +129,14 @@ def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: 
     started_threads: list[similarity_index.Thread] = []
     monkeypatch.setattr(similarity_index.Thread, "start", lambda self: started_threads.append(self))  # noqa: PLW0108 - a method
     for _ in range(3):
-        heard(world)
+        record_sample_voice(world)
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1, (
         "the old one serves meanwhile"
     )
 
     (builder,) = started_threads
-    monkeypatch.setattr(
-        similarity_index, "connection", SimpleNamespace(close=lambda: None)
-    )  # the thread's own, otherwise
+    # The builder would otherwise close the test's own connection.
+    monkeypatch.setattr(similarity_index, "connection", SimpleNamespace(close=lambda: None))
     builder.run()
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 4
 
@@ -146,42 +147,44 @@ YARD_AGAIN = "又在砸铁皮了，纸板也堆得老高，孩子睡不好，跟
 
 def open_yard_matter(world: World) -> str:
     """Accept a report under a title that shares no word with it."""
-    number = heard(world, YARD).voice.thread.number
-    opened(world, number, title="废品回收点扰民", description="")
+    number = record_sample_voice(world, YARD).voice.thread.number
+    open_sample_matter(world, number, title="废品回收点扰民", description="")
     return number
 
 
 def test_only_staff_who_read_the_linked_words_get_a_hint_from_them(world: World) -> None:
     number = open_yard_matter(world)
 
-    assert numbers(found(world, text=YARD_AGAIN)) == [number]
-    assert not found(world, text=YARD_AGAIN, public=True)
-    assert not [similar for viewer in (world.stranger, world.unit, Viewer()) for similar in found(world, viewer, YARD)]
+    assert list_numbers(find_similar(world, text=YARD_AGAIN)) == [number]
+    assert not find_similar(world, text=YARD_AGAIN, public=True)
+    assert not [
+        similar for viewer in (world.stranger, world.unit, Viewer()) for similar in find_similar(world, viewer, YARD)
+    ]
 
 
 @pytest.mark.parametrize("index_lags", [False, True])
 def test_erased_words_give_no_hint(world: World, monkeypatch: pytest.MonkeyPatch, *, index_lags: bool) -> None:
     number = open_yard_matter(world)
-    assert numbers(found(world, text=YARD_AGAIN)) == [number]
+    assert list_numbers(find_similar(world, text=YARD_AGAIN)) == [number]
     if index_lags:
         monkeypatch.setattr(similarity_index.keeper, "_catch_up_with_register", lambda _day: None)
 
     intake.withdraw_voice(number=number, by=world.worker, now=later(hours=2), forget=True)
 
-    assert not found(world, text=YARD_AGAIN)
+    assert not find_similar(world, text=YARD_AGAIN)
 
 
 def test_waiting_repeats_do_not_crowd_out_their_matter(world: World) -> None:
     number = open_yard_matter(world)
     for day in range(5):
-        heard(world, f"{YARD_AGAIN}第{day}天")
+        record_sample_voice(world, f"{YARD_AGAIN}第{day}天")
 
-    assert numbers(found(world, text=YARD_AGAIN))[0] == number
+    assert list_numbers(find_similar(world, text=YARD_AGAIN))[0] == number
 
 
 def test_a_matter_is_chosen_from_a_list_without_its_number(world: World) -> None:
     matter_number = open_yard_matter(world)
-    later_voice = heard(world, "那家店的事还没有下文").voice
+    later_voice = record_sample_voice(world, "那家店的事还没有下文").voice
     client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/voice/{later_voice.thread.number}/?do=link"
 
@@ -193,9 +196,9 @@ def test_a_matter_is_chosen_from_a_list_without_its_number(world: World) -> None
 
 
 def test_one_press_joins_the_voice_to_the_matter(world: World) -> None:
-    first_slip = heard(world)
-    second_slip = heard(world, SAID)
-    opened(world, first_slip.voice.thread.number)
+    first_slip = record_sample_voice(world)
+    second_slip = record_sample_voice(world, SAID)
+    open_sample_matter(world, first_slip.voice.thread.number)
     client: Client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/voice/{second_slip.voice.thread.number}/"
     page = client.get(address).content.decode()

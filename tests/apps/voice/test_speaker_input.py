@@ -19,9 +19,14 @@ from mulin.core.dates import to_local_date
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import (
+    build_slip_holder,
+    open_sample_matter,
+    promise_and_deliver,
+    record_sample_voice,
+)
 from tests.browsers import signed_in
-from tests.world import World, later, photo
+from tests.world import World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
 DOOR = re.compile(r"[幢/\-\s]\s*201\b")  # 3 幢 201, 3-201, /3/201/; not the figures of a hash
@@ -30,33 +35,33 @@ MORE = "二楼也开始漏了"
 AGAIN = "又漏了，比上次还多"
 
 
-def pictures(number: int) -> list[Photo]:
-    return [Photo(photo(colour)) for colour in ("olive", "navy", "teal", "red")[:number]]
+def build_photos(count: int) -> list[Photo]:
+    return [Photo(build_jpeg(colour)) for colour in ("olive", "navy", "teal", "red")[:count]]
 
 
-def judged(world: World, number: str, **more: object) -> Matter:
-    slip = holder_of(intake.Receipt(Voice.objects.get(thread__number=number), ""))
+def record_evaluation(world: World, number: str, **more: object) -> Matter:
+    slip = build_slip_holder(intake.Receipt(Voice.objects.get(thread__number=number), ""))
     answers = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
     return evaluations.record_evaluation(voice=number, by=slip, now=later(hours=5), **answers)  # type: ignore[arg-type]
 
 
-def unit_page(world: World, number: str) -> str:
+def read_unit_page(world: World, number: str) -> str:
     response: HttpResponse = signed_in("unit-gh-property", None, world.gh).get(f"/unit/matter/{number}/")
     assert response.status_code == 200
     return response.content.decode()
 
 
-def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
-    delivered(world, number)
+def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
     intake.add_voice_supplement(
-        number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=pictures(1), key="m"
+        number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=build_photos(1), key="m"
     )
 
-    assert judged(world, number, for_unit=True, photos=pictures(2)).level == 1
+    assert record_evaluation(world, number, for_unit=True, photos=build_photos(2)).level == 1
 
-    page = unit_page(world, number)
+    page = read_unit_page(world, number)
     assert page.index(REASON) < page.index(MORE) < page.index("基本信息")
     assert "王桂芳" not in page
     assert "3 幢 201" not in page
@@ -85,15 +90,15 @@ def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: Worl
 
 def test_what_was_written_before_stays_private(world: World) -> None:
     """Rows of an earlier version carry no mark that the unit reads them."""
-    number = heard(world, where="三幢二楼").voice.thread.number
-    opened(world, number)
-    delivered(world, number)
+    number = record_sample_voice(world, where="三幢二楼").voice.thread.number
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
     intake.add_voice_supplement(number=number, words=MORE, by=world.worker, now=later(hours=4))
-    judged(world, number)
+    record_evaluation(world, number)
 
     assert {*Correction.objects.values_list("for_unit", flat=True)} == {False}
 
-    page = unit_page(world, number)
+    page = read_unit_page(world, number)
     for words in (REASON, MORE, "三幢二楼"):
         assert words not in page
 
@@ -102,49 +107,51 @@ def test_what_was_written_before_stays_private(world: World) -> None:
         assert words in staff_page
 
 
-def test_a_speaker_takes_her_photos_and_words_along(world: World) -> None:
-    slip = heard(world, photos=pictures(3), where=ProblemLocation("三幢二楼", for_unit=True))
+def test_erasing_a_voice_removes_its_photos_and_location(world: World) -> None:
+    slip = record_sample_voice(world, photos=build_photos(3), where=ProblemLocation("三幢二楼", for_unit=True))
     number = slip.voice.thread.number
-    opened(world, number)
+    open_sample_matter(world, number)
 
-    assert "三幢二楼" in unit_page(world, number)
+    assert "三幢二楼" in read_unit_page(world, number)
     assert Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).count() == 3
 
-    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
+    intake.withdraw_voice(number=number, by=build_slip_holder(slip), now=later(hours=2), forget=True)
     assert not Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).exists()
-    assert "三幢二楼" not in unit_page(world, number)
+    assert "三幢二楼" not in read_unit_page(world, number)
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) -> None:
-    slip = heard(world)
+def test_recurrence_text_is_read_by_the_unit_and_erased_with_the_voice(world: World) -> None:
+    slip = record_sample_voice(world)
     number = slip.voice.thread.number
-    opened(world, number)
-    delivered(world, number)
-    judged(world, number, solved=True, comment="")
-    evaluations.reopen_closed_matter(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
+    open_sample_matter(world, number)
+    promise_and_deliver(world, number)
+    record_evaluation(world, number, solved=True, comment="")
+    evaluations.reopen_closed_matter(
+        voice=number, text=AGAIN, for_unit=True, by=build_slip_holder(slip), now=later(days=3)
+    )
 
-    assert unit_page(world, number).index(AGAIN) < unit_page(world, number).index("基本信息")
+    assert read_unit_page(world, number).index(AGAIN) < read_unit_page(world, number).index("基本信息")
 
-    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(days=4), forget=True)
-    assert AGAIN not in unit_page(world, number)
+    intake.withdraw_voice(number=number, by=build_slip_holder(slip), now=later(days=4), forget=True)
+    assert AGAIN not in read_unit_page(world, number)
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None:
     with pytest.raises(Refusal, match="最多上传 3 张"):
-        heard(world, photos=pictures(4))
+        record_sample_voice(world, photos=build_photos(4))
     assert not Voice.objects.exists()
 
 
 def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
-    number = heard(world).voice.thread.number
+    number = record_sample_voice(world).voice.thread.number
     descriptions = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
     for wording in ({"title": "3幢201漏水"}, *descriptions, {"where": "3 幢 201 室"}):
         with pytest.raises(Refusal, match="不能包含反映人的门牌"):
-            opened(world, number, **wording)
+            open_sample_matter(world, number, **wording)
 
-    opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
+    open_sample_matter(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
     with pytest.raises(Refusal, match="不能包含反映人的门牌"):
         unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
 
@@ -156,7 +163,7 @@ def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
 
 
 def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: World) -> None:
-    slip = heard(
+    slip = record_sample_voice(
         world,
         "银杏里菜场门口积水",
         speaker=intake.Speaker(name="小满"),
@@ -187,7 +194,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
     assert "已转交银杏里社区继续办理" in speaker_client.get(f"/slip/{number}/").content.decode()
 
     with pytest.raises(Refusal, match="不能包含反映人的门牌"):
-        opened(world, number, title="3幢201 说菜场积水", by=world.stranger, ask=None)
+        open_sample_matter(world, number, title="3幢201 说菜场积水", by=world.stranger, ask=None)
 
     matters.open_matter(
         number=number, title="菜场门口积水", description="路面低", category="shared", klass="ordinary",
@@ -198,63 +205,65 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
 
 
 def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
 
-    assert "未填写" in unit_page(world, number)
+    assert "未填写" in read_unit_page(world, number)
 
     location.set_voice_location(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
-    page = unit_page(world, number)
+    page = read_unit_page(world, number)
     assert "厨房水槽下面" in page
     assert "3 幢 201" in page, "she agreed"
     assert not DOOR.search(Client().get(f"/t/{number}/").content.decode())
     assert not DOOR.search("".join(Entry.objects.values_list("payload", flat=True)))
 
 
-def test_her_own_door_typed_as_the_place_is_not_said_to_be_hers(world: World) -> None:
+def test_speakers_own_door_typed_as_the_place_is_not_marked_as_home(world: World) -> None:
     where = location.parse_problem_location("3-201 门口", home=world.door)
-    number = heard(world, where=where).voice.thread.number
+    number = record_sample_voice(world, where=where).voice.thread.number
     open_form_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
 
     assert 'name="where" value="3 幢"' in open_form_page
 
-    opened(world, number)
-    page = unit_page(world, number)
+    open_sample_matter(world, number)
+    page = read_unit_page(world, number)
     assert "3-201 门口" in page
     assert "反映人家中" not in page
 
 
-def test_on_her_phone_she_says_where_with_photos(world: World) -> None:
-    files = [photo("olive"), photo("navy"), photo("teal"), photo("red")]
+def test_resident_reports_location_and_photos_by_phone(world: World) -> None:
+    files = [build_jpeg("olive"), build_jpeg("navy"), build_jpeg("teal"), build_jpeg("red")]
 
-    def sent(count: int, **more: object) -> HttpResponse:
+    def post_report(count: int, **more: object) -> HttpResponse:
         from django.core.files.uploadedfile import SimpleUploadedFile  # noqa: PLC0415
 
-        chosen = [SimpleUploadedFile(f"{at}.jpg", data) for at, data in enumerate(files[:count])]
-        said = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "where": "3幢楼下", **more}
-        return Client().post("/say/", {**said, "photos": chosen, "key": f"k{count}{len(more)}"})
+        uploads = [SimpleUploadedFile(f"{index}.jpg", content) for index, content in enumerate(files[:count])]
+        fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "where": "3幢楼下", **more}
+        return Client().post("/say/", {**fields, "photos": uploads, "key": f"k{count}{len(more)}"})
 
-    refused = sent(4)
-    assert refused.status_code == 422
-    assert "您选了 4 张" in refused.content.decode()
-    assert "楼道灯不亮" in refused.content.decode()
-    assert "请填写门牌" in sent(1, at_home="on").content.decode()
-    assert sent(3, door="3-201").status_code == 302
+    response = post_report(4)
+    assert response.status_code == 422
+    assert "您选了 4 张" in response.content.decode()
+    assert "楼道灯不亮" in response.content.decode()
+    assert "请填写门牌" in post_report(1, at_home="on").content.decode()
+
+    assert post_report(3, door="3-201").status_code == 302
     voice = Voice.objects.get()
     assert (voice.where, voice.spot, voice.place, voice.for_unit) == ("3幢楼下", world.door.parent, world.door, True)
-    assert sent(0, door="9-999", at_home="on").status_code == 302
-    unknown = Voice.objects.latest("pk")
-    assert (unknown.address, unknown.where, unknown.place) == ("9-999", "9-999 3幢楼下", world.gh)
+
+    assert post_report(0, door="9-999", at_home="on").status_code == 302
+    voice = Voice.objects.latest("pk")
+    assert (voice.address, voice.where, voice.place) == ("9-999", "9-999 3幢楼下", world.gh)
 
 
-def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
-    number = heard(world).voice.thread.number
-    opened(world, number)
+def test_comment_of_an_evaluation_by_slip_reaches_the_unit(world: World) -> None:
+    number = record_sample_voice(world).voice.thread.number
+    open_sample_matter(world, number)
     due = to_local_date(timezone.now()) + timedelta(days=2)
     unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
     promise = Commitment.objects.get()
     unit_actions.deliver_commitment(
-        number=number, commitment=promise.uuid, text="好了", photos=pictures(1), by=world.unit, now=timezone.now()
+        number=number, commitment=promise.uuid, text="好了", photos=build_photos(1), by=world.unit, now=timezone.now()
     )
     speaker_client = Client()
     session = speaker_client.session
@@ -267,4 +276,4 @@ def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
     answers = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
     assert speaker_client.post(f"/slip/{number}/judge/", answers).status_code == 302
     assert Evaluation.objects.get().for_unit
-    assert REASON in unit_page(world, number)
+    assert REASON in read_unit_page(world, number)

@@ -1,4 +1,4 @@
-"""Who spoke, where the counter cannot be sure: a question that has no answer beforehand."""
+"""Where the counter cannot be sure who spoke, it asks, and no answer is preselected."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from mulin.apps.voice.actions import paper_forms
 from mulin.apps.voice.models import Sheet, Voice
 from mulin.core.people.models import Person
 from mulin.core.records.models import Entry
-from tests.apps.voice.test_matter_workflow_pages import line
+from tests.apps.voice.test_matter_workflow_pages import build_intake_fields
 from tests.browsers import signed_in
 from tests.world import NOON, World
 
 
-def namesake(world: World, **more: object) -> Person:
+def create_namesake(world: World, **more: object) -> Person:
     door = world.li.place
     return Person.objects.create(
         name="王桂芳", name_key="王桂芳", place=door, place_path=door.path, added_at=NOON, **more
     )
 
 
-def radios(page: str) -> list[str]:
+def list_person_radios(page: str) -> list[str]:
     return re.findall(r'<input type="radio" name="person"[^>]*>', page)
 
 
@@ -32,48 +32,58 @@ def radios(page: str) -> list[str]:
 def test_nobody_is_preselected_and_enter_alone_decides_nothing(world: World, door: str) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     for _enter in range(3):
-        asked = worker.post("/desk/say/", line(world, door=door, person=""))
-        page = asked.content.decode()
-        assert asked.status_code == 422
-        assert len(radios(page)) == 2
-        assert not [one for one in radios(page) if " checked" in one]
-        assert [" autofocus" in one for one in radios(page)] == [True, False]
+        response = worker.post("/desk/say/", build_intake_fields(world, door=door, person=""))
+        page = response.content.decode()
+        assert response.status_code == 422
+        assert len(list_person_radios(page)) == 2
+        assert not [radio for radio in list_person_radios(page) if " checked" in radio]
+        assert [" autofocus" in radio for radio in list_person_radios(page)] == [True, False]
         assert page.count(" autofocus") == 1
+
     assert Voice.objects.count() == 0
     assert Person.objects.filter(name="王桂芳").count() == 1
 
 
-def test_none_of_them_holds_for_the_name_it_was_said_of(world: World) -> None:
+def test_choosing_a_new_person_holds_only_for_the_name_it_was_chosen_for(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    page = worker.post("/desk/say/", line(world, door="3-909")).content.decode()
-    none = re.findall(r'value="(new:[^"]*)"', page)[0]
-    changed = worker.post("/desk/say/", line(world, name="李志强", door="3-909", person=none))
-    assert (changed.status_code, Voice.objects.count()) == (422, 0)  # he lives behind 3-202: asked anew
-    assert worker.post("/desk/say/", line(world, door="3-909", person=none)).status_code == 302
+    page = worker.post("/desk/say/", build_intake_fields(world, door="3-909")).content.decode()
+    new_person_choice = re.findall(r'value="(new:[^"]*)"', page)[0]
+    response = worker.post(
+        "/desk/say/", build_intake_fields(world, name="李志强", door="3-909", person=new_person_choice)
+    )
+
+    assert (response.status_code, Voice.objects.count()) == (422, 0)  # he lives behind 3-202: asked anew
+    assert (
+        worker.post("/desk/say/", build_intake_fields(world, door="3-909", person=new_person_choice)).status_code == 302
+    )
     assert Voice.objects.get().speaker not in {None, world.wang}
 
 
 def test_a_paper_sheet_asks_the_same_and_takes_the_answer(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    other = namesake(world)
+    namesake = create_namesake(world)
     (sheet,) = paper_forms.create_coded_paper_forms(
         form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=NOON
     )
-    said = line(world, door="", heard_on=date(2026, 3, 2).isoformat(), words_public="no")
-    page = worker.post(f"/desk/paper/{sheet.code}/", said).content.decode()
-    assert len(re.findall(r'name="person"', page)) == len(radios(page)) == 3
-    assert worker.post(f"/desk/paper/{sheet.code}/", {**said, "person": str(other.uuid)}).status_code == 302
-    assert Voice.objects.get().speaker == other
+    fields = build_intake_fields(world, door="", heard_on=date(2026, 3, 2).isoformat(), words_public="no")
+    page = worker.post(f"/desk/paper/{sheet.code}/", fields).content.decode()
+
+    assert len(re.findall(r'name="person"', page)) == len(list_person_radios(page)) == 3
+    assert worker.post(f"/desk/paper/{sheet.code}/", {**fields, "person": str(namesake.uuid)}).status_code == 302
+    assert Voice.objects.get().speaker == namesake
 
 
 def test_a_mother_speaks_for_her_son(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    said = line(world, for_whom="王小明", phone="13900001111")
-    assert worker.post("/desk/say/", said).status_code == 302
+    fields = build_intake_fields(world, for_whom="王小明", phone="13900001111")
+
+    assert worker.post("/desk/say/", fields).status_code == 302
+
     voice = Voice.objects.get()
     son = Person.objects.get(name="王小明")
     assert (voice.speaker, voice.spoken_by, son.place) == (son, world.wang, world.wang.place)
     assert (son.phone, voice.telephone) == ("", "13900001111")
+
     entry = Entry.objects.get(verb="heard")
     assert (entry.on_behalf_of, json.loads(entry.payload)["spoken_by"]) == (str(son.uuid), str(world.wang.uuid))
     assert "（王桂芳代为反映）" in worker.get(f"/desk/voice/{voice.thread.number}/").content.decode()
@@ -81,16 +91,19 @@ def test_a_mother_speaks_for_her_son(world: World) -> None:
 
 
 def test_each_of_two_names_is_asked_about_and_the_first_answer_stays(world: World) -> None:
-    other = namesake(world)
+    namesake = create_namesake(world)
     worker = signed_in("gh-worker", "worker", world.gh)
-    said = line(world, door="", for_whom="李志强")
-    assert len(radios(worker.post("/desk/say/", said).content.decode())) == 3
-    page = worker.post("/desk/say/", {**said, "person": str(other.uuid)}).content.decode()
-    assert f'name="person" value="{other.uuid}"' in page
+    fields = build_intake_fields(world, door="", for_whom="李志强")
+
+    assert len(list_person_radios(worker.post("/desk/say/", fields).content.decode())) == 3
+
+    page = worker.post("/desk/say/", {**fields, "person": str(namesake.uuid)}).content.decode()
+    assert f'name="person" value="{namesake.uuid}"' in page
     assert 'type="radio" name="for_person"' in page
-    sent = {**said, "person": str(other.uuid), "for_person": str(world.li.uuid)}
-    assert worker.post("/desk/say/", sent).status_code == 302
-    assert (Voice.objects.get().speaker, Voice.objects.get().spoken_by) == (world.li, other)
+
+    answered_fields = {**fields, "person": str(namesake.uuid), "for_person": str(world.li.uuid)}
+    assert worker.post("/desk/say/", answered_fields).status_code == 302
+    assert (Voice.objects.get().speaker, Voice.objects.get().spoken_by) == (world.li, namesake)
 
 
 def test_two_of_one_name_behind_one_door_are_told_apart_by_year(world: World) -> None:
@@ -99,20 +112,26 @@ def test_two_of_one_name_behind_one_door_are_told_apart_by_year(world: World) ->
         name="王桂芳", name_key="王桂芳", place=home, place_path=home.path, birth_year=1990, added_at=NOON
     )
     worker = signed_in("gh-worker", "worker", world.gh)
-    page = worker.post("/desk/say/", line(world)).content.decode()
-    assert len(radios(page)) == 3
+    page = worker.post("/desk/say/", build_intake_fields(world)).content.decode()
+
+    assert len(list_person_radios(page)) == 3
     assert "1944 年生" in page
     assert "1990 年生" in page
-    assert worker.post("/desk/say/", line(world, person=str(younger.uuid))).status_code == 302
+    assert worker.post("/desk/say/", build_intake_fields(world, person=str(younger.uuid))).status_code == 302
     assert Voice.objects.get().speaker == younger
 
 
 def test_name_and_door_in_the_name_field_register_nobody_new(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    before = Person.objects.count()
-    wrong = worker.post("/desk/say/", line(world, name="王桂芳 3幢909", door=""))
-    assert (wrong.status_code, "只填姓名" in wrong.text) == (422, True)
+    person_count = Person.objects.count()
+    response = worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3幢909", door=""))
+
+    assert (response.status_code, "只填姓名" in response.text) == (422, True)
+
     son = f"李志强 {world.li.place.title}"
-    assert worker.post("/desk/say/", line(world, name="王桂芳 3-201", door="", for_whom=son)).status_code == 302
+    assert (
+        worker.post("/desk/say/", build_intake_fields(world, name="王桂芳 3-201", door="", for_whom=son)).status_code
+        == 302
+    )
     assert Voice.objects.values_list("speaker", "spoken_by").get() == (world.li.pk, world.wang.pk)
-    assert Person.objects.count() == before
+    assert Person.objects.count() == person_count

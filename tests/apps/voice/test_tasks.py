@@ -10,7 +10,7 @@ from mulin.apps.voice.actions import matters, unit_actions
 from mulin.core.dates import to_deadline_day
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_matter_workflow import delivered, heard, opened
+from tests.apps.voice.test_matter_workflow import open_sample_matter, promise_and_deliver, record_sample_voice
 from tests.boundary_values import moment
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import World, later
@@ -20,37 +20,39 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def number(world: World) -> str:
-    return opened(world, heard(world).voice.thread.number).thread.number
+    return open_sample_matter(world, record_sample_voice(world).voice.thread.number).thread.number
 
 
-def tasks(viewer: Viewer, days: int) -> dict[str, date]:
+def list_task_due_days(viewer: Viewer, days: int) -> dict[str, date]:
     voice_tasks = list_tasks_starting_with("voice.", viewer, now=later(days=days))
     return {task.kind.name: task.due for task in voice_tasks}
 
 
 def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
-    assert tasks(world.worker, 2) == tasks(world.stranger, 3) == {}
-    assert tasks(world.worker, 3) == {"voice.promise_due": date(2026, 3, 5)}
+    assert list_task_due_days(world.worker, 2) == list_task_due_days(world.stranger, 3) == {}
+    assert list_task_due_days(world.worker, 3) == {"voice.promise_due": date(2026, 3, 5)}
 
 
 def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
-    last_day = to_deadline_day(delivered(world, number).window_ends)
-    assert tasks(world.callback, 1) == tasks(world.colleague, 3) == {"voice.judgement": last_day}
-    assert tasks(world.worker, 3) == {}  # this worker recorded the report
+    last_day = to_deadline_day(promise_and_deliver(world, number).window_ends)
+    assert (
+        list_task_due_days(world.callback, 1) == list_task_due_days(world.colleague, 3) == {"voice.judgement": last_day}
+    )
+    assert list_task_due_days(world.worker, 3) == {}  # this worker recorded the report
 
 
-def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: World, number: str) -> None:
+def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, number: str) -> None:
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
     )
     with pytest.raises(Refusal, match="其他同事审核"):
         matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
-    assert tasks(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
+    assert list_task_due_days(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
 
     matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))
-    assert tasks(world.colleague, 4) == {}
+    assert list_task_due_days(world.colleague, 4) == {}
 
 
 def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:

@@ -17,7 +17,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.dates import ZONE
 from tests.apps.voice.test_tickets import WORDING
 from tests.browsers import signed_in
-from tests.world import World, photo
+from tests.world import World, build_jpeg
 
 pytestmark = pytest.mark.django_db
 CALLER = re.compile("甄秀兰|13900001234")
@@ -52,10 +52,8 @@ def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
     assert "&lt;b&gt;物业明天来修。" in worker.get(desk_url).text
 
     assert worker.post("/desk/tickets/", {"do": "replied", "id": number}).status_code == 302
-    assert (Matter.objects.get().ticket_due_at, "DH2603020001" in worker.get("/desk/tickets/?reply=owed").text) == (
-        None,
-        False,
-    )
+    assert Matter.objects.get().ticket_due_at is None
+    assert "DH2603020001" not in worker.get("/desk/tickets/?reply=owed").text
 
     extension_fields = {"do": "ticket", "ticket": "DH2603020001", "due_on": str(tomorrow), "due_time": "18:00"}
     assert worker.post(desk_url, extension_fields).status_code == 302
@@ -79,7 +77,7 @@ def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
 
 
 @pytest.mark.parametrize("confidential", ["on", ""])
-def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, monkeypatch, confidential: str) -> None:
+def test_confidential_caller_is_named_only_on_the_call_page(world: World, monkeypatch, confidential: str) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     unit = signed_in("unit-gh-property", None, world.gh)
     office = signed_in("office-1", "office", world.street)
@@ -87,15 +85,18 @@ def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, 
     number = type_ticket(worker, world, confidential=confidential, words="甄秀兰反映井盖响", where="北门第二个井盖")
 
     slips = []
-    monkeypatch.setattr(
-        paper, "render_pdf_response", lambda _kind, pieces, **_more: slips.extend(pieces) or HttpResponse()
-    )
+
+    def capture_slips(_kind, pieces, **_more):
+        slips.extend(pieces)
+        return HttpResponse()
+
+    monkeypatch.setattr(paper, "render_pdf_response", capture_slips)
     worker.post("/desk/slips/", {"number": number, "as": "pdf"})
 
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **WORDING)
     intake.add_voice_supplement(number=number, words="就在我家窗下", for_unit=True, by=world.worker, now=now)
     unit_actions.make_commitment(number=number, what="换井盖", due=timezone.localdate(), by=world.unit, now=now)
-    proof = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [Photo(photo())]}
+    proof = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [Photo(build_jpeg())]}
     unit_actions.deliver_commitment(number=number, by=world.unit, now=now, **proof)
 
     paths = [f"/desk/{part}/{number}/" for part in ("voice", "matter", "judge", "hers")] + [f"/desk/hers/{number}/who/"]
@@ -112,7 +113,7 @@ def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, 
     assert len(set(CALLER.findall(office.post(f"/desk/phone/{number}/", follow=True).text))) == 2
 
 
-def test_exports_leave_a_confidential_caller_out_of_her_own_words(world: World) -> None:
+def test_exports_mask_a_confidential_caller_in_the_words(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     type_ticket(worker, world, confidential="on", words="甄秀兰（13900001234）反映井盖响")
 

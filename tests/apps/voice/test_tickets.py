@@ -33,28 +33,28 @@ from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
 from mulin.core.records.models import Sealed
 from mulin.core.refusals import Refusal
-from tests.world import NOON, World, build, later, photo
+from tests.world import NOON, World, build_jpeg, build_world, later
 
 WORDING = {"title": "井盖响", "description": "北门井盖松动", "category": "shared", "klass": "ordinary"}
 
 
-def march(day: int, hour: int = 0) -> datetime:
+def build_march_time(day: int, hour: int = 0) -> datetime:
     return datetime(2026, 3, day, hour, tzinfo=ZONE)
 
 
 @pytest.fixture
 def world(db: None) -> Iterator[World]:
-    yield build()
+    yield build_world()
     assert list(checks.run_integrity_checks()) == []
 
 
-def record(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
-    hotline_ticket = HotlineTicket(ticket, due, march(2, 9), bool(more.pop("confidential", False)))
+def record_ticket(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
+    hotline_ticket = HotlineTicket(ticket, due, build_march_time(2, 9), bool(more.pop("confidential", False)))
     arguments = {"words": "井盖半夜响", "community": world.gh, "by": world.worker, "now": NOON, **more}
     return tickets.record_hotline_ticket(ticket=hotline_ticket, **arguments).thread.number
 
 
-def accept(world: World, number: str) -> str:
+def accept_ticket(world: World, number: str) -> str:
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=NOON, **WORDING)
     return number
 
@@ -63,18 +63,18 @@ def get_due(number: str) -> datetime | None:
     return Matter.objects.get(thread__number=number).due_at
 
 
-def promise(world: World, number: str, day: int = 20) -> None:
+def promise_repair(world: World, number: str, day: int = 20) -> None:
     unit_actions.make_commitment(number=number, what="换井盖", due=date(2026, 3, day), by=world.unit, now=NOON)
 
 
-def deliver(world: World, number: str) -> None:
-    promise(world, number)
+def deliver_repair(world: World, number: str) -> None:
+    promise_repair(world, number)
     commitment_uuid = Commitment.objects.get(matter__thread__number=number).uuid
-    proof = {"text": "井盖已更换。", "photos": [Photo(photo())], "by": world.unit, "now": later(days=1)}
+    proof = {"text": "井盖已更换。", "photos": [Photo(build_jpeg())], "by": world.unit, "now": later(days=1)}
     unit_actions.deliver_commitment(number=number, commitment=commitment_uuid, **proof)
 
 
-def judge(number: str, *, solved: bool, satisfied: int) -> None:
+def evaluate_by_slip(number: str, *, solved: bool, satisfied: int) -> None:
     answers = {"heard": True, "solved": solved, "satisfied": satisfied}
     evaluations.record_evaluation(
         voice=number, how="slip", by=Viewer(slips=frozenset({number})), now=later(days=2), **answers
@@ -83,7 +83,7 @@ def judge(number: str, *, solved: bool, satisfied: int) -> None:
 
 def set_due(world: World, number: str, due: datetime | None, ticket: str = "DH01") -> None:
     tickets.correct_hotline_ticket(
-        number=number, ticket=HotlineTicket(ticket, due, march(2, 9)), by=world.worker, now=NOON
+        number=number, ticket=HotlineTicket(ticket, due, build_march_time(2, 9)), by=world.worker, now=NOON
     )
 
 
@@ -96,109 +96,123 @@ def list_tasks(viewer: Viewer, kind: str) -> list[date]:
     return [task.due for task in tasks.list_open_tasks(viewer, now=NOON, only=kind)]
 
 
-def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world: World) -> None:
-    urgent_number = record(world, due=march(2, 17))
-    slow_number = record(world, "DH02", march(30))
+def test_earlier_deadline_applies_to_the_waiting_voice_and_to_the_matter(world: World) -> None:
+    urgent_number = record_ticket(world, due=build_march_time(2, 17))
+    slow_number = record_ticket(world, "DH02", build_march_time(30))
 
-    assert list(Voice.objects.order_by("pk").values_list("due_at", flat=True)) == [march(2, 17), march(3, 12)]
+    assert list(Voice.objects.order_by("pk").values_list("due_at", flat=True)) == [
+        build_march_time(2, 17),
+        build_march_time(3, 12),
+    ]
 
-    regular_due = get_due(accept(world, record(world, "DH03")))
-    assert (get_due(accept(world, urgent_number)), get_due(accept(world, slow_number))) == (march(2, 17), regular_due)
-    assert Round.objects.get(matter__thread__number=urgent_number).answer_due == march(2, 17)
+    regular_due = get_due(accept_ticket(world, record_ticket(world, "DH03")))
+    assert (get_due(accept_ticket(world, urgent_number)), get_due(accept_ticket(world, slow_number))) == (
+        build_march_time(2, 17),
+        regular_due,
+    )
+    assert Round.objects.get(matter__thread__number=urgent_number).answer_due == build_march_time(2, 17)
 
 
 def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered(world: World) -> None:
-    number = accept(world, record(world, due=march(4)))
-    promise(world, number, 10)
+    number = accept_ticket(world, record_ticket(world, due=build_march_time(4)))
+    promise_repair(world, number, 10)
     unit_actions.propose_commitment_date(number=number, due=date(2026, 3, 12), text="等井盖", by=world.unit, now=NOON)
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=NOON)
     deadlines.pause_matter_clock(
         number=number, reason="material", until=date(2026, 3, 3), text="", by=world.worker, now=NOON
     )
 
-    assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(4), [date(2026, 3, 3)])
+    assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (build_march_time(4), [date(2026, 3, 3)])
 
-    set_due(world, number, march(6))
-    assert get_due(number) == march(6)
+    set_due(world, number, build_march_time(6))
+    assert get_due(number) == build_march_time(6)
 
     tickets.mark_ticket_replied(number=number, by=world.worker, now=NOON)
-    assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(15), [date(2026, 3, 14)])
+    assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (
+        build_march_time(15),
+        [date(2026, 3, 14)],
+    )
 
     tickets.mark_ticket_replied(number=number, replied=False, by=world.worker, now=NOON)
-    assert get_due(number) == march(6)
+    assert get_due(number) == build_march_time(6)
 
 
 def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(world: World) -> None:
-    number = accept(world, record(world, due=march(3)))
-    promise(world, number)
+    number = accept_ticket(world, record_ticket(world, due=build_march_time(3)))
+    promise_repair(world, number)
 
-    assert deadlines.escalate_overdue_matters(now=march(4, 1)) == 1
+    assert deadlines.escalate_overdue_matters(now=build_march_time(4, 1)) == 1
 
     deadlines.pause_matter_clock(
-        number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=march(4, 1)
+        number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=build_march_time(4, 1)
     )
-    assert deadlines.escalate_overdue_matters(now=march(4, 2)) == 0
+    assert deadlines.escalate_overdue_matters(now=build_march_time(4, 2)) == 0
 
 
 def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
-    matter_number = accept(world, record(world, "DH02"))
-    ticket_number = record(world, due=march(3))
+    matter_number = accept_ticket(world, record_ticket(world, "DH02"))
+    ticket_number = record_ticket(world, due=build_march_time(3))
     regular_due = get_due(matter_number)
     arguments = {"by": world.worker, "now": NOON, "reason": "同一处"}
     linking.link_voice_to_matter(voice=ticket_number, matter=matter_number, **arguments)
 
-    assert get_due(matter_number) == march(3)
+    assert get_due(matter_number) == build_march_time(3)
 
     linking.unlink_voice_from_matter(voice=ticket_number, matter=matter_number, **arguments)
-    assert (get_due(matter_number), Voice.objects.get(ticket="DH01").due_at) == (regular_due, march(3))
+    assert (get_due(matter_number), Voice.objects.get(ticket="DH01").due_at) == (regular_due, build_march_time(3))
 
     linking.link_voice_to_matter(voice=ticket_number, matter=matter_number, **arguments)
     matter_merging.split_matter(number=matter_number, voices=[ticket_number], **WORDING, **arguments)
-    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, march(3))
+    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, build_march_time(3))
 
     matter_merging.merge_matters(number=ticket_number, into=matter_number, **arguments)
-    set_due(world, ticket_number, march(3, 9))
-    assert get_due(matter_number) == march(3, 9)
+    set_due(world, ticket_number, build_march_time(3, 9))
+    assert get_due(matter_number) == build_march_time(3, 9)
 
     matter_merging.unmerge_matter(number=ticket_number, **arguments)
-    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, march(3, 9))
+    assert (get_due(matter_number), get_due(ticket_number)) == (regular_due, build_march_time(3, 9))
 
     matter_merging.merge_matters(number=ticket_number, into=matter_number, **arguments)
     intake.withdraw_voice(number=ticket_number, by=world.worker, now=NOON)
     assert get_due(matter_number) == regular_due
 
 
-@pytest.mark.parametrize(("day", "rules"), [(4, False), (5, True)])
-def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(world: World, day: int, *, rules: bool) -> None:
-    number = accept(world, record(world, due=march(day)))
-    deliver(world, number)
+@pytest.mark.parametrize(("day", "still_applies"), [(4, False), (5, True)])
+def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(
+    world: World, day: int, *, still_applies: bool
+) -> None:
+    number = accept_ticket(world, record_ticket(world, due=build_march_time(day)))
+    deliver_repair(world, number)
 
     assert list_tasks(world.worker, "voice.ticket_reply") == [date(2026, 3, day - 1)]
 
-    judge(number, solved=False, satisfied=2)
-    assert (get_due(number) == march(day), list_tasks(world.worker, "voice.ticket_reply") == []) == (rules, rules)
+    evaluate_by_slip(number, solved=False, satisfied=2)
+    assert (get_due(number) == build_march_time(day), list_tasks(world.worker, "voice.ticket_reply") == []) == (
+        still_applies,
+        still_applies,
+    )
 
 
 @pytest.mark.parametrize(
-    ("ticket", "said"),
+    ("ticket", "message"),
     [
         (HotlineTicket("ＤＨ 01"), "已登记"),
         (HotlineTicket(" "), "工单号"),
-        (HotlineTicket("DH02", march(2, 8), march(2, 9)), "不能早于交办时间"),
-        (HotlineTicket("DH02", handed_at=march(3)), "不能晚于当前时间"),
-        (HotlineTicket("DH02", march(3).replace(year=2062)), "年份"),
+        (HotlineTicket("DH02", build_march_time(2, 8), build_march_time(2, 9)), "不能早于交办时间"),
+        (HotlineTicket("DH02", handed_at=build_march_time(3)), "不能晚于当前时间"),
+        (HotlineTicket("DH02", build_march_time(3).replace(year=2062)), "年份"),
     ],
 )
-def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: HotlineTicket, said: str) -> None:
-    record(world)
-    with pytest.raises(Refusal, match=said):
+def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: HotlineTicket, message: str) -> None:
+    record_ticket(world)
+    with pytest.raises(Refusal, match=message):
         tickets.record_hotline_ticket(ticket=ticket, words="井盖响", community=world.gh, by=world.worker, now=NOON)
 
 
-def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: World) -> None:
-    number = accept(world, record(world, due=march(6), heard_at=march(1, 22)))
-    promise(world, accept(world, record(world, "DH02")))
-    deliver(world, number)
+def test_return_row_follows_the_record_and_marks_silence_as_not_evaluated(world: World) -> None:
+    number = accept_ticket(world, record_ticket(world, due=build_march_time(6), heard_at=build_march_time(1, 22)))
+    promise_repair(world, accept_ticket(world, record_ticket(world, "DH02")))
+    deliver_repair(world, number)
     evaluations.close_evaluation_windows(now=later(days=30))
     finished_row, running_row = read_rows(world)
 
@@ -224,20 +238,20 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
     ("solved", "satisfied", "word"), [(True, 4, "满意"), (True, 3, "基本满意"), (False, 2, "不满意")]
 )
 def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, word: str, *, solved: bool) -> None:
-    number = accept(world, record(world))
-    silent_number = record(world, "DH02")
+    number = accept_ticket(world, record_ticket(world))
+    silent_number = record_ticket(world, "DH02")
     linking.link_voice_to_matter(voice=silent_number, matter=number, by=world.worker, now=NOON)
-    deliver(world, number)
-    judge(number, solved=solved, satisfied=satisfied)
+    deliver_repair(world, number)
+    evaluate_by_slip(number, solved=solved, satisfied=satisfied)
     evaluations.close_evaluation_windows(now=later(days=30))
 
     assert [(row["solved"], row["satisfaction"]) for row in read_rows(world)] == [(solved, word), (None, "未评价")]
 
 
 def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
-    number = accept(world, record(world))
-    deliver(world, number)
-    judge(number, solved=True, satisfied=5)
+    number = accept_ticket(world, record_ticket(world))
+    deliver_repair(world, number)
+    evaluate_by_slip(number, solved=True, satisfied=5)
     evaluations.reopen_closed_matter(
         voice=number, text="又响了", by=Viewer(slips=frozenset({number})), now=later(days=5)
     )
@@ -246,10 +260,10 @@ def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
 
 
 def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) -> None:
-    number = accept(world, record(world))
+    number = accept_ticket(world, record_ticket(world))
     wording = "社区已到现场查看。" * 40
     tickets.save_ticket_reply(number=number, text=wording, by=world.worker, now=NOON)
-    deliver(world, number)
+    deliver_repair(world, number)
 
     assert read_rows(world)[0]["reply"] == f"{wording}3月3日办结：井盖已更换。"
 
@@ -263,7 +277,7 @@ def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) ->
 def test_more_rows_need_no_more_queries(world: World) -> None:
     counts = []
     for ticket in ("DH01", "DH02", "DH03"):
-        deliver(world, accept(world, record(world, ticket)))
+        deliver_repair(world, accept_ticket(world, record_ticket(world, ticket)))
         with CaptureQueriesContext(connection) as queries:
             read_rows(world)
         counts.append(len(queries))
@@ -273,7 +287,7 @@ def test_more_rows_need_no_more_queries(world: World) -> None:
 
 def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world: World) -> None:
     caller = {"name": "王桂芳", "phone": "00000001001", "words": "王桂芳（13900001234）反映楼上搭建", "where": "3-201"}
-    number = record(world, confidential=True, **caller)
+    number = record_ticket(world, confidential=True, **caller)
     row = read_rows(world)[0]
 
     assert (row["words"], row["caller"], row["where"]) == ("***（***）反映楼上搭建", "保密来电人", None)
@@ -287,18 +301,18 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
         with pytest.raises(Refusal, match="保密"):
             action()
 
-    accept(world, number)
+    accept_ticket(world, number)
     with pytest.raises(Refusal, match="保密"):
         unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **arguments)
     assert list(Notification.objects.values_list("person", flat=True).distinct()) == [None]
 
 
-def test_secrecy_that_is_noted_later_takes_the_voice_off_her_record_and_door(world: World) -> None:
+def test_marking_confidential_later_detaches_the_voice_from_person_and_door(world: World) -> None:
     fields = {"words": "王桂芳说楼上搭建", "channel": "phone", "place": world.door, "words_public": True}
     number = intake.record_voice(
         speaker=intake.Speaker(person=world.wang), by=world.worker, now=NOON, **fields
     ).voice.thread.number
-    accept(world, number)
+    accept_ticket(world, number)
     ticket = replace(HotlineTicket("DH01"), confidential=True)
     voice = tickets.correct_hotline_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
 

@@ -28,24 +28,24 @@ def number(world: World) -> str:
     return number
 
 
-def news() -> str:
+def read_pending_notifications() -> str:
     return "".join(Notification.objects.filter(done_at=None).values_list("text", flat=True))
 
 
 @pytest.mark.parametrize("heard", [False, True])
-def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) -> None:
+def test_undoing_an_acceptance_returns_the_matter_to_asked(world: World, number: str, *, heard: bool) -> None:
     due = unit_actions.accept_matter(number=number, by=world.worker, now=later(minutes=1)).due_at
     if heard:
         notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
 
     assert unit_actions.undo_matter_acceptance(number=number, by=world.colleague, now=later(minutes=10)) == heard
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
-    assert "已接单" not in news()
-    assert ("上一条通知有误" in news()) == heard
+    assert "已接单" not in read_pending_notifications()
+    assert ("上一条通知有误" in read_pending_notifications()) == heard
     assert not list(checks.run_integrity_checks())
 
 
-def test_not_late_not_over_the_units_head_and_not_once_work_began(world: World, number: str) -> None:
+def test_undo_is_refused_when_late_by_others_or_after_work_began(world: World, number: str) -> None:
     unit_actions.accept_matter(number=number, by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="十分钟"):
         unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=later(minutes=10))

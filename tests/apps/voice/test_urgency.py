@@ -34,7 +34,7 @@ BEAM = "房梁快要掉下来了"
 LAMP = "楼道灯坏了"
 
 
-def record(world: World, words: str, **options: Any) -> str:
+def record_voice(world: World, words: str, **options: Any) -> str:
     options = {"now": timezone.now(), "channel": "web", **options}
     return intake.record_voice(by=Viewer(), words=words, place=world.gh, **options).voice.thread.number
 
@@ -44,19 +44,19 @@ def add_words(number: str, words: str, **options: Any) -> None:
     intake.add_voice_supplement(number=number, words=words, by=holder, now=timezone.now(), **options)
 
 
-def accept(world: World, number: str, klass: str = "ordinary") -> None:
+def accept_voice(world: World, number: str, klass: str = "ordinary") -> None:
     wording = {"title": "楼道", "description": "楼道", "category": "shared", "klass": klass}
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=timezone.now(), **wording)
 
 
-def finish(world: World, number: str) -> None:
-    accept(world, number)
+def accept_and_finish(world: World, number: str) -> None:
+    accept_voice(world, number)
     finishing.finish_matter(
         number=number, text="修好了", photos=[], without_photo=True, by=world.unit, now=timezone.now()
     )
 
 
-def judge(number: str, comment: str) -> None:
+def evaluate_with_comment(number: str, comment: str) -> None:
     answers: dict[str, Any] = {"heard": True, "solved": True, "satisfied": 5, "how": "slip", "comment": comment}
     evaluations.record_evaluation(voice=number, by=Viewer(slips=frozenset({number})), now=timezone.now(), **answers)
 
@@ -108,9 +108,9 @@ def test_every_channel_raises_a_danger(world: World, tmp_path: Path, door_type: 
 
 
 def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Client) -> None:
-    lamp_number = record(world, LAMP)
-    recording_number = record(world, "", recording=sounds.wav())
-    gas_number = record(world, GAS)
+    lamp_number = record_voice(world, LAMP)
+    recording_number = record_voice(world, "", recording=sounds.build_wav())
+    gas_number = record_voice(world, GAS)
 
     assert [voice.thread.number for voice in worker.get("/desk/voices/").context["page"]] == [
         gas_number,
@@ -123,7 +123,7 @@ def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Clie
     form = worker.get(f"/desk/voice/{gas_number}/?do=open").context["form"]
     assert (form["klass"].value(), form["category"].value()) == ("danger", "utilities")
 
-    accept(world, gas_number, "danger")
+    accept_voice(world, gas_number, "danger")
     assert "voice.danger" not in list_tasks(world.worker)
 
 
@@ -178,7 +178,7 @@ def test_private_note_of_a_danger_says_that_nobody_else_sees_it(worker: Client) 
 
 
 def test_lowered_report_is_raised_by_a_worker_or_by_new_danger(world: World, worker: Client) -> None:
-    number = record(world, GAS)
+    number = record_voice(world, GAS)
     add_words(number, "没事了，是误会")
     assert Voice.objects.get().danger == "gas"
 
@@ -196,7 +196,7 @@ def test_lowered_report_is_raised_by_a_worker_or_by_new_danger(world: World, wor
 
 def test_duty_worker_is_told_at_night_and_the_secretary_after_fifteen_minutes(world: World, outbox: Path) -> None:
     night = datetime(2026, 3, 2, 18, 0, tzinfo=UTC)
-    number = record(world, GAS, now=night)
+    number = record_voice(world, GAS, now=night)
     to_duty = ("13800000001", f"桂花新村社区紧急诉求（燃气）：请立即打开待办处置。（{number}）")
     assert send_alarms(outbox, night) == [to_duty]
 
@@ -208,8 +208,8 @@ def test_duty_worker_is_told_at_night_and_the_secretary_after_fifteen_minutes(wo
 
 
 def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Client) -> None:
-    claimed_number = record(world, GAS)
-    attended_number = record(world, BEAM)
+    claimed_number = record_voice(world, GAS)
+    attended_number = record_voice(world, BEAM)
     claim_or_release_tasks(tokens=[f"voice.danger {claimed_number}"], taking=True, by=world.worker, now=timezone.now())
     worker.post(f"/desk/attend/{attended_number}/", {"step": "attend"})
 
@@ -217,11 +217,11 @@ def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Clien
 
 
 def test_page_says_that_no_message_goes_out_without_a_gateway(world: World, worker: Client) -> None:
-    assert "不会发送提醒，仅在待办中显示" in worker.get(f"/desk/voice/{record(world, GAS)}/").text
+    assert "不会发送提醒，仅在待办中显示" in worker.get(f"/desk/voice/{record_voice(world, GAS)}/").text
 
 
 def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> None:
-    number = record(world, GAS)
+    number = record_voice(world, GAS)
     location.transfer_voice_to_community(
         number=number, community=world.yx, text="", by=world.worker, now=timezone.now()
     )
@@ -231,19 +231,19 @@ def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> Non
 
 
 def test_ended_ticket_and_old_report_wake_nobody(world: World) -> None:
-    record(world, GAS, has_ended=True)
-    record(world, BEAM, heard_at=timezone.now() - timedelta(days=4))
+    record_voice(world, GAS, has_ended=True)
+    record_voice(world, BEAM, heard_at=timezone.now() - timedelta(days=4))
 
     assert list(Voice.objects.order_by("pk").values_list("danger", flat=True)) == ["", "falling"]
     assert not Job.objects.filter(kind=alarms.JOB).exists()
 
 
 def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Client) -> None:
-    number = record(world, "", recording=sounds.wav())
+    number = record_voice(world, "", recording=sounds.build_wav())
     response = worker.post("/desk/voices/", {"do": "answer", "n": number, "text": "知道了", "key": uuid4().hex})
     assert "有未收听的录音" in response.text
 
-    accept(world, number)
+    accept_voice(world, number)
     assert list_tasks(world.worker) == ["voice.unheard"]
     worker.get(f"/say/recording/{Voice.objects.get().find_recording()}/")
     assert list_tasks(world.worker) == []
@@ -256,16 +256,16 @@ def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Clie
 def test_later_words_are_a_task_until_dealt_with(
     world: World, worker: Client, *, state: str, words: str, task: str, step: str
 ) -> None:
-    number = record(world, LAMP)
+    number = record_voice(world, LAMP)
     if state == "answered":
         intake.answer_voice_directly(number=number, text="请找物业", by=world.worker, now=timezone.now())
     elif state == "referred":
         intake.refer_voice_elsewhere(number=number, where="法院", by=world.worker, now=timezone.now())
     elif state == "running":
-        accept(world, number)
+        accept_voice(world, number)
     elif state == "closed":
-        finish(world, number)
-        judge(number, "")
+        accept_and_finish(world, number)
+        evaluate_with_comment(number, "")
 
     add_words(number, words)
     assert [open_task.text for open_task in tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)] == [
@@ -276,9 +276,9 @@ def test_later_words_are_a_task_until_dealt_with(
 
 
 def test_words_with_a_judgement_or_a_recurrence_are_read(world: World) -> None:
-    number = record(world, LAMP)
-    finish(world, number)
-    judge(number, "灯好了，扶手还松着")
+    number = record_voice(world, LAMP)
+    accept_and_finish(world, number)
+    evaluate_with_comment(number, "灯好了，扶手还松着")
     assert list_tasks(world.worker) == ["voice.later_words"]
 
     evaluations.reopen_closed_matter(voice=number, text=GAS, by=world.worker, now=timezone.now())
@@ -295,7 +295,7 @@ def test_words_with_a_judgement_or_a_recurrence_are_read(world: World) -> None:
 def test_words_added_while_the_page_was_open_are_not_swept_away(
     world: World, worker: Client, address: str, form: dict[str, str]
 ) -> None:
-    number = record(world, LAMP)
+    number = record_voice(world, LAMP)
     assert 'name="seen" value="0"' in worker.get(f"/desk/voice/{number}/?do=answer").text.partition("split__side")[0]
 
     add_words(number, BEAM)
@@ -304,9 +304,11 @@ def test_words_added_while_the_page_was_open_are_not_swept_away(
 
 
 def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> None:
-    matter_number = record(world, LAMP)
-    accept(world, matter_number)
-    linking.link_voice_to_matter(voice=record(world, GAS), matter=matter_number, by=world.worker, now=timezone.now())
+    matter_number = record_voice(world, LAMP)
+    accept_voice(world, matter_number)
+    linking.link_voice_to_matter(
+        voice=record_voice(world, GAS), matter=matter_number, by=world.worker, now=timezone.now()
+    )
 
     assert list_tasks(world.worker) == ["voice.danger"]
 
@@ -330,7 +332,7 @@ def test_one_press_sends_an_answer_back(world: World, *, is_referred: bool) -> N
 
 
 def test_erasure_removes_the_kind_of_danger_and_its_task(world: World) -> None:
-    record(world, "隔壁男的在打老婆")
+    record_voice(world, "隔壁男的在打老婆")
     erase_voice(Voice.objects.get(), by=SYSTEM, now=timezone.now())
 
     assert Voice.objects.get().danger == ""

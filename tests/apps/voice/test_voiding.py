@@ -24,29 +24,28 @@ from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
 
-def say(world: World, words: str = "三楼的灯不亮", **more: Any) -> Voice:
+def record_imported_voice(world: World, words: str = "三楼的灯不亮", **more: Any) -> Voice:
     return intake.record_voice(by=world.worker, now=NOON, words=words, channel="import", place=world.gh, **more).voice
 
 
-def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> None:
-    voided_voice = say(world, "狗叫")
-    valid_voice = say(world, "灯不亮")
+def test_voided_voice_keeps_its_number_and_is_in_no_list_or_figure(world: World) -> None:
+    voided_voice = record_imported_voice(world, "狗叫")
+    valid_voice = record_imported_voice(world, "灯不亮")
     number = voided_voice.thread.number
     voiding.void_mistaken_voice(number=number, by=world.worker, now=later(minutes=5))
     voided_voice.refresh_from_db()
 
     assert (voided_voice.state, voided_voice.due_at, voided_voice.thread.number) == ("mistake", None, number)
     assert Thread.objects.get(number=number).state == "mistake"
-    assert [row.pk for row in voices.list_unhandled_voices(world.worker)] == [valid_voice.pk]
-    assert [row.pk for row in service_requests.filter_service_requests(service_requests.ServiceRequestFilters())] == [
-        valid_voice.pk
-    ]
-    assert [
-        row["status"]
-        for row in service_requests.serialize_service_requests(
-            service_requests.filter_service_requests(service_requests.ServiceRequestFilters(numbers=(number,)))
-        )
-    ] == ["closed"]
+    assert [voice.pk for voice in voices.list_unhandled_voices(world.worker)] == [valid_voice.pk]
+
+    listed_voices = service_requests.filter_service_requests(service_requests.ServiceRequestFilters())
+    assert [voice.pk for voice in listed_voices] == [valid_voice.pk]
+
+    voices_by_number = service_requests.filter_service_requests(
+        service_requests.ServiceRequestFilters(numbers=(number,))
+    )
+    assert [row["status"] for row in service_requests.serialize_service_requests(voices_by_number)] == ["closed"]
 
     day = NOON.date()
     heard_figure = figures.find_quotable_figure("heard")
@@ -59,23 +58,23 @@ def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> No
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_the_register_says_so_without_words(world: World) -> None:
-    voice = say(world)
+def test_voiding_is_entered_in_the_register_without_words(world: World) -> None:
+    voice = record_imported_voice(world)
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     entry = Entry.objects.get(verb="entered_by_mistake")
 
     assert (entry.thread, entry.payload, entry.actor) == (voice.thread, "{}", world.worker.ref)
 
 
-def test_the_nightly_count_misses_a_mistake_that_no_entry_tells(world: World) -> None:
-    Voice.objects.filter(pk=say(world).pk).update(state="mistake")
+def test_integrity_check_finds_a_voided_voice_without_an_entry(world: World) -> None:
+    Voice.objects.filter(pk=record_imported_voice(world).pk).update(state="mistake")
     assert any("录入有误" in finding.what for finding in checks.run_integrity_checks())
 
 
-def test_what_was_built_on_stays(world: World) -> None:
-    answered_voice = say(world)
-    confirmed_voice = say(world)
-    supplemented_voice = say(world)
+def test_voice_that_was_acted_on_cannot_be_voided(world: World) -> None:
+    answered_voice = record_imported_voice(world)
+    confirmed_voice = record_imported_voice(world)
+    supplemented_voice = record_imported_voice(world)
     intake.answer_voice_directly(number=answered_voice.thread.number, text="今天换", by=world.worker, now=NOON)
     intake.confirm_transcribed_voice_text(number=confirmed_voice.thread.number, by=world.colleague, now=NOON)
     intake.add_voice_supplement(number=supplemented_voice.thread.number, words="四楼也是", by=world.worker, now=NOON)
@@ -86,13 +85,13 @@ def test_what_was_built_on_stays(world: World) -> None:
     assert not Voice.objects.filter(state="mistake").exists()
 
 
-def test_only_who_records_there_takes_it_out(world: World) -> None:
+def test_worker_of_another_community_cannot_void_a_voice(world: World) -> None:
     with pytest.raises(Http404):
-        voiding.void_mistaken_voice(number=say(world).thread.number, by=world.stranger, now=NOON)
+        voiding.void_mistaken_voice(number=record_imported_voice(world).thread.number, by=world.stranger, now=NOON)
 
 
-def test_nothing_more_is_done_with_it(world: World) -> None:
-    number = say(world).thread.number
+def test_voided_voice_refuses_further_actions(world: World) -> None:
+    number = record_imported_voice(world).thread.number
     voiding.void_mistaken_voice(number=number, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="录入有误已撤销"):
         intake.add_voice_supplement(number=number, words="还有", by=world.worker, now=NOON)
@@ -102,8 +101,8 @@ def test_nothing_more_is_done_with_it(world: World) -> None:
         intake.answer_voice_directly(number=number, text="好", by=world.worker, now=NOON)
 
 
-def test_its_pages_say_so(world: World) -> None:
-    voice = say(world, with_slip=False, speaker=Speaker(name="王女士", phone="13800000000"))
+def test_pages_say_that_the_voice_was_voided(world: World) -> None:
+    voice = record_imported_voice(world, with_slip=False, speaker=Speaker(name="王女士", phone="13800000000"))
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
 
     assert "因录入有误已撤销" in Client().get(f"/t/{voice.thread.number}/").content.decode()
@@ -113,8 +112,8 @@ def test_its_pages_say_so(world: World) -> None:
     assert not {word for word in ("当场答复了", "印回执", "看电话号码") if word in page}
 
 
-def test_its_words_are_kept_a_month(world: World) -> None:
-    voice = say(world, where="三幢门口")
+def test_words_of_a_voided_voice_are_kept_for_a_month(world: World) -> None:
+    voice = record_imported_voice(world, where="三幢门口")
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
 
     assert "voice.mistakes" not in {name for name, count in retention.delete_all_expired(now=later(days=30)) if count}

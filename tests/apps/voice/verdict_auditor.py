@@ -44,9 +44,15 @@ class Crowd:
 
     def count(self) -> tuple[int, int, int]:
         """How many say solved, how many said anything, how many have a say."""
-        have = [one for one in self.people if (one & self.here) - self.gone - self.follow]
-        last = [[solved for voice, solved in self.said.items() if voice in one][-1:] for one in have]
-        return sum(word == [True] for word in last), sum(word != [] for word in last), len(have)
+        evaluators = [person for person in self.people if (person & self.here) - self.gone - self.follow]
+
+        last_verdicts = []
+        for person in evaluators:
+            verdicts = [solved for voice, solved in self.said.items() if voice in person]
+            if verdicts:
+                last_verdicts.append(verdicts[-1])
+
+        return last_verdicts.count(True), len(last_verdicts), len(evaluators)
 
 
 @dataclass
@@ -74,10 +80,11 @@ class People:
 
     def _read(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
         if verb in NEW_ROUND:
-            before = crowd.count()
+            share = crowd.count()
             if verb == "reopened":
-                assert fact["share"] == [*before]
-                assert crowd.again or 2 * before[0] <= before[1] > 0, "reopened though most say solved"
+                yes_count, judged_count, _people = share
+                assert fact["share"] == [*share]
+                assert crowd.again or 2 * yes_count <= judged_count > 0, "reopened though most say solved"
             crowd.said = {}
             crowd.again = False
         elif verb == "said_again":
@@ -99,8 +106,8 @@ class People:
         elif verb in {"settled", "recounted"}:
             yes_count, judged_count, _people = crowd.count()
             assert fact["share"] == [*crowd.count()]
-            assert (fact["outcome"] == "solved") <= (2 * yes_count > judged_count)
-            assert (fact["outcome"] == "unjudged") <= (judged_count == 0)
+            assert fact["outcome"] != "solved" or 2 * yes_count > judged_count
+            assert fact["outcome"] != "unjudged" or judged_count == 0
 
         self._mark(verb, crowd, fact)
 
@@ -118,9 +125,14 @@ class People:
         for voice in fact.get("unjudged", []):
             del crowd.said[voice]  # somebody else had been asked
 
-        one = fact.get("voice")
-        crowd.gone |= {*fact.get("gone", [])} if verb != "linked" else {one} if fact.get("gone") else set()
-        crowd.follow |= {*fact.get("follow", [])} if verb != "linked" else {one} if fact.get("follows") else set()
+        if verb == "linked":
+            if fact.get("gone"):
+                crowd.gone.add(fact.get("voice"))
+            if fact.get("follows"):
+                crowd.follow.add(fact.get("voice"))
+        else:
+            crowd.gone.update(fact.get("gone", []))
+            crowd.follow.update(fact.get("follow", []))
         crowd.follow -= {*fact.get("judge", [])}
 
         self.met += Counter({"same": len(same_speaker), "gone": len(crowd.gone), "judge": len(fact.get("judge", []))})
@@ -128,19 +140,20 @@ class People:
 
     @staticmethod
     def _compare(matter: Matter, crowd: Crowd) -> None:
-        count = crowd.count()
+        share = crowd.count()
+        _yes_count, judged_count, speaker_count = share
 
-        assert (matter.judged_yes, matter.judged_count, matter.speaker_count) == count, matter
+        assert (matter.judged_yes, matter.judged_count, matter.speaker_count) == share, matter
         assert matter.follower_count == len(crowd.here & crowd.follow - crowd.gone)
 
         if matter.phase in {"closed", "merged"}:
-            return  # a verdict stays as it was said
+            return  # a settled verdict is not recounted
         if matter.phase in {"done", "explained"}:
-            assert count[1] < count[2] or count[2] == 0, "everybody has judged, and nothing follows"
-        assert count[2] == len(really_spoke(matter, crowd.follow)), "the tables know other people"
+            assert judged_count < speaker_count or speaker_count == 0, "everybody has judged, and nothing follows"
+        assert speaker_count == len(find_actual_speakers(matter, crowd.follow)), "the tables know other people"
 
 
-def really_spoke(matter: Matter, follow: set[str]) -> set[object]:
+def find_actual_speakers(matter: Matter, follow: set[str]) -> set[object]:
     """Who spoke of a matter and did not take it back, as the tables have it; without those who only follow."""
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).exclude(voice__state="withdrawn")
     speakers: set[object] = set()
@@ -151,6 +164,11 @@ def really_spoke(matter: Matter, follow: set[str]) -> set[object]:
             continue
         if person is None and phone:
             person = Person.objects.filter(name=name, phone=phone).values_list("pk", flat=True).first()  # noqa: PLW2901
-        speakers.add(person or ((name, phone) if phone else number))
+        if person:
+            speakers.add(person)
+        elif phone:
+            speakers.add((name, phone))
+        else:
+            speakers.add(number)
 
     return speakers

@@ -51,13 +51,13 @@ class Town:
         return self.viewer(self.worker)
 
 
-def place(kind: str, code: str, name: str, parent: Place | None = None) -> Place:
+def create_place(kind: str, code: str, name: str, parent: Place | None = None) -> Place:
     path = f"{parent.path if parent else ''}{code}/"
     return Place.objects.create(kind=kind, parent=parent, code=code, path=path, name=name, name_key=name)
 
 
-def person(name: str, at: Place) -> Person:
-    resident = Person.objects.create(name=name, name_key=name, place=at, place_path=at.path, added_at=NOW)
+def create_person(name: str, home: Place) -> Person:
+    resident = Person.objects.create(name=name, name_key=name, place=home, place_path=home.path, added_at=NOW)
     search.index_person(resident)
     return resident
 
@@ -75,9 +75,11 @@ def now() -> datetime:
 @pytest.fixture
 @prebuilt
 def town(db: None) -> Town:
-    street = place(Kind.STREET, "BG", "柏果街道")
-    here, there = (place(Kind.COMMUNITY, code, name, street) for code, name in (("GH", "桂花社区"), ("YX", "银杏社区")))
-    wang = person("王桂芳", here)
+    street = create_place(Kind.STREET, "BG", "柏果街道")
+    here, there = (
+        create_place(Kind.COMMUNITY, code, name, street) for code, name in (("GH", "桂花社区"), ("YX", "银杏社区"))
+    )
+    wang = create_person("王桂芳", here)
     unit = Group.objects.create(
         key="wy", kind="property", name="安居物业", name_key="安居物业", place=here, place_path=here.path, answers=True
     )

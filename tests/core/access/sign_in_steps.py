@@ -14,7 +14,7 @@ from mulin.core.access import actions, sessions
 from mulin.core.access.models import Login, SecondFactor
 
 
-def code(phone: SecondFactor, steps: int = 0) -> str:
+def generate_totp_code(phone: SecondFactor, steps: int = 0) -> str:
     """What the phone shows now, or some half minutes from now."""
     totp = TOTP(phone.bin_key)
     totp.time = time.time() + 30 * steps
@@ -29,7 +29,7 @@ def sign_in(client: Client, login: Login, *, how: str = sessions.PASSWORD) -> Cl
         if factor is None:
             phone = actions.start_second_factor_setup(login)
             assert phone is not None
-            factor = actions.verify_second_factor_code(login, code=code(phone), now=timezone.now())
+            factor = actions.verify_second_factor_code(login, code=generate_totp_code(phone), now=timezone.now())
 
     request = HttpRequest()
     request.session = client.session

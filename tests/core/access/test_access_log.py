@@ -21,12 +21,12 @@ pytestmark = pytest.mark.django_db
 BY = Viewer(ref="login:x", person="")
 
 
-def look(now, subject=None, by=BY):
+def log_look(now, subject=None, by=BY):
     with actions.log_access(subjects=[subject or uuid4()], field="phone", purpose="上门前打电话", by=by, now=now):
         pass
 
 
-def findings():
+def list_findings():
     return [finding for finding in checks.run_integrity_checks() if finding.where != "台账号"]
 
 
@@ -53,13 +53,13 @@ def test_the_look_is_kept_with_the_read_and_undone_with_it(now):
 
 def test_looking_at_oneself_is_no_look(now):
     subject = uuid4()
-    look(now, subject, Viewer(ref="login:w", person=str(subject)))
+    log_look(now, subject, Viewer(ref="login:w", person=str(subject)))
     assert not Look.objects.exists()
 
 
-def test_she_and_the_street_steward_may_read_it(town, now):
-    look(now, town.wang.uuid, town.at_counter)
-    look(now)
+def test_subject_and_street_steward_may_read_the_log(town, now):
+    log_look(now, town.wang.uuid, town.at_counter)
+    log_look(now)
     subject_viewer = Viewer(ref="login:w", person=str(town.wang.uuid))
 
     for viewer, visible_count in ((subject_viewer, 1), (town.by, 2), (town.at_counter, 0), (Viewer(), 0)):
@@ -67,7 +67,7 @@ def test_she_and_the_street_steward_may_read_it(town, now):
 
 
 def test_the_database_refuses_to_change_a_look(now):
-    look(now)
+    log_look(now)
     for change in (lambda: Look.objects.update(viewer="login:y"), lambda: Look.objects.all().delete()):
         with pytest.raises(DatabaseError), transaction.atomic():
             change()
@@ -75,7 +75,7 @@ def test_the_database_refuses_to_change_a_look(now):
 
 def test_hours_are_sealed_in_a_chain_without_gaps(now):
     for minutes in (0, 59, 60, 200, 300):
-        look(now + timedelta(minutes=minutes))
+        log_look(now + timedelta(minutes=minutes))
 
     seals = actions.seal_pending_access_log(now=now + timedelta(minutes=260))
 
@@ -85,11 +85,11 @@ def test_hours_are_sealed_in_a_chain_without_gaps(now):
     assert Chain.objects.get(name="access").head == seals[-1].hash
     assert actions.seal_pending_access_log(now=now + timedelta(minutes=260)) == []
     assert actions.seal_access_log_hour(now, now=now + timedelta(days=1)) == seals[0]
-    assert findings() == []
+    assert list_findings() == []
 
 
 def test_an_hour_that_is_not_over_is_not_sealed(now):
-    look(now)
+    log_look(now)
     with pytest.raises(ValueError, match="not over"):
         actions.seal_access_log_hour(now, now=now + timedelta(minutes=59))
     assert actions.seal_pending_access_log(now=now + timedelta(minutes=59)) == []
@@ -97,22 +97,22 @@ def test_an_hour_that_is_not_over_is_not_sealed(now):
 
 
 def test_a_clock_that_runs_backwards_leaves_no_gap(now):
-    look(now)
+    log_look(now)
     actions.seal_pending_access_log(now=now + timedelta(hours=1))
-    look(now - timedelta(days=1))
-    look(now + timedelta(minutes=1))
-    look(now + timedelta(days=1))
+    log_look(now - timedelta(days=1))
+    log_look(now + timedelta(minutes=1))
+    log_look(now + timedelta(days=1))
     actions.seal_pending_access_log(now=now + timedelta(hours=2))
     actions.seal_pending_access_log(now=now + timedelta(days=1, hours=1))
 
     assert [seal.count for seal in LookSeal.objects.order_by("seq")] == [1, 2, 1]
-    assert findings() == []
+    assert list_findings() == []
 
 
 @pytest.mark.parametrize("field", ["subject", "field", "purpose", "viewer", "at"])
 def test_verify_finds_an_altered_look(now, field):
     for minutes in (0, 30, 70):
-        look(now + timedelta(minutes=minutes))
+        log_look(now + timedelta(minutes=minutes))
 
     actions.seal_pending_access_log(now=now + timedelta(hours=3))
     altered_value = {"subject": uuid4(), "at": now + timedelta(seconds=1)}.get(field, "x")
@@ -120,39 +120,39 @@ def test_verify_finds_an_altered_look(now, field):
     Look.objects.filter(pk=Look.objects.order_by("pk")[1].pk).update(**{field: altered_value})
     appendonly.install_append_only_triggers()
 
-    assert [finding.what for finding in findings()] == ["这一小时的查看记录被改动过"]
+    assert [finding.what for finding in list_findings()] == ["这一小时的查看记录被改动过"]
 
 
 def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
     for minutes in (0, 30, 70):
-        look(now + timedelta(minutes=minutes))
+        log_look(now + timedelta(minutes=minutes))
 
     actions.seal_pending_access_log(now=now + timedelta(hours=3))
     second_look = Look.objects.order_by("pk")[1]
     appendonly.remove_append_only_triggers()
     second_look.delete()
 
-    assert any("现在有 1 条" in finding.what for finding in findings())
+    assert any("现在有 1 条" in finding.what for finding in list_findings())
 
     Look.objects.create(pk=second_look.pk or 2, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
     appendonly.install_append_only_triggers()
-    assert findings()
+    assert list_findings()
 
 
 def test_verify_finds_a_chain_cut_short_and_one_rewritten_whole(now):
     for hours in range(3):
-        look(now + timedelta(hours=hours))
+        log_look(now + timedelta(hours=hours))
 
     actions.seal_pending_access_log(now=now + timedelta(hours=4))
     appendonly.remove_append_only_triggers()
     LookSeal.objects.order_by("-seq").first().delete()
     appendonly.install_append_only_triggers()
 
-    assert [finding.what for finding in findings()] == ["查看记录的末尾不对，可能被截短"]
+    assert [finding.what for finding in list_findings()] == ["查看记录的末尾不对，可能被截短"]
 
     last_seal = LookSeal.objects.order_by("-seq").first()
     Chain.objects.filter(name="access").update(seq=last_seal.seq, head=last_seal.hash)
-    assert findings() == []  # nobody holds a printed head of it yet
+    assert list_findings() == []  # nobody holds a printed head of it yet
 
     record_daily_checksum(to_local_date(now), now=now + timedelta(days=1))
     appendonly.remove_append_only_triggers()
@@ -160,4 +160,4 @@ def test_verify_finds_a_chain_cut_short_and_one_rewritten_whole(now):
     Chain.objects.filter(name="access").update(seq=0, head="0" * 64)
     appendonly.install_append_only_triggers()
     actions.seal_access_log_hour(now + timedelta(hours=2), now=now + timedelta(hours=4))
-    assert Day.objects.get().date.isoformat() in [finding.where for finding in findings()]
+    assert Day.objects.get().date.isoformat() in [finding.where for finding in list_findings()]

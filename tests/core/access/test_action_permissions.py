@@ -60,7 +60,7 @@ def open_login(s: Scene, username: str) -> Login:
         actions.revoke_api_key: "access.manage at street",
     }
 )
-def test_logins_and_roles(s: Scene) -> None:
+def test_who_may_manage_logins_and_roles(s: Scene) -> None:
     do = partial(s.do, by=s.steward)
     street = s.world.street
     login = do(actions.create_staff_login, username="xiaoli", display_name="小李", place=s.world.gh)
@@ -79,7 +79,8 @@ def test_logins_and_roles(s: Scene) -> None:
     )
     do(actions.reset_second_factor, login)
 
-    do(actions.revoke_role, do(actions.grant_role, login, role="worker", place=s.world.gh))
+    worker_grant = do(actions.grant_role, login, role="worker", place=s.world.gh)
+    do(actions.revoke_role, worker_grant)
     do(actions.disable_login, login)
     do(actions.enable_login, login)
     do(logins.discard_unused_login, unit_login)
@@ -108,7 +109,7 @@ def test_logins_and_roles(s: Scene) -> None:
         absences.end_absence: "task.assign or absent worker",
     }
 )
-def test_cards_and_standing_in(s: Scene) -> None:
+def test_who_may_manage_cards_tasks_and_stand_ins(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     s.party("holder", wang)
@@ -146,15 +147,12 @@ def test_cards_and_standing_in(s: Scene) -> None:
     absence = do(absences.record_absence, login=absent_login, stand_in=stand_in, **days, by=absent_worker)
     do(absences.end_absence, absence=absence, by=s.clerk)
 
-    do(
-        actions.end_stand_in,
-        grant=do(actions.appoint_stand_in, grant=grant, login=other_login, **days, by=absent_worker),
-        by=absent_worker,
-    )
+    stand_in_grant = do(actions.appoint_stand_in, grant=grant, login=other_login, **days, by=absent_worker)
+    do(actions.end_stand_in, grant=stand_in_grant, by=absent_worker)
 
 
 @who_may({grids.create_grid: "places.edit", grids.update_grid: "places.edit", grids.delete_grid: "places.edit"})
-def test_grids(s: Scene) -> None:
+def test_who_may_manage_grids(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     grid = do(grids.create_grid, community=s.world.gh, name="第1网格", places=[s.world.door])
     do(grids.update_grid, grid=grid, name="第一网格", places=[])

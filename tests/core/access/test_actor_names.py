@@ -6,13 +6,13 @@ import pytest
 
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.models import Login
-from tests.core.street_setup import build, client
+from tests.core.street_setup import build, sign_in_with_role
 
 
 @pytest.mark.django_db
-def test_staff_by_name_and_a_reference_that_is_no_uuid_by_none() -> None:
+def test_staff_get_their_name_and_malformed_references_get_none() -> None:
     town = build()
-    client("worker", town.gh)
+    sign_in_with_role("worker", town.gh)
     login = Login.objects.exclude(kind=Login.Kind.RESIDENT).order_by("-pk").first()
 
     assert login is not None

@@ -18,7 +18,7 @@ from tests import browsers
 from tests.core.access.sign_in_steps import sign_in
 
 pytestmark = pytest.mark.django_db
-GOOD = "桂花开了满院香 2026"
+PASSWORD = "桂花开了满院香 2026"
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def test_a_worker_is_opened_with_role_and_first_password_at_once(steward, town):
     assert login.role_grants.count() == 1
 
 
-def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward, town):
+def test_resident_worker_is_one_person_but_the_card_has_no_roles(steward, town):
     issued_card = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=timezone.now())
     phone = Client()
     card = {"number": issued_card.card.number, "pin": issued_card.pin}
@@ -72,7 +72,7 @@ def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward
     assert "与您本人有关" in steward.post(steward_url, {"resident": ""}).content.decode()
 
 
-def test_her_card_is_not_named_in_the_register_and_outlasts_her_job(town):
+def test_card_login_is_not_named_in_the_register_and_outlasts_the_staff_login(town):
     now = timezone.now()
     issued_card = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=now)
     card_login = actions.sign_in_by_card(issued_card.card, pin=issued_card.pin, now=now)
@@ -86,7 +86,7 @@ def test_her_card_is_not_named_in_the_register_and_outlasts_her_job(town):
     assert f"login:{card_login.uuid}" not in get_public_actor_names(references)
 
 
-def test_a_worker_who_lives_here_can_hand_over_her_roles(town):
+def test_resident_worker_can_hand_over_roles(town):
     actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=timezone.now())
     desk = browsers.signed_in(town.worker.username, None, town.wang.place)
     assert desk.get(reverse("access:away")).status_code == 200
@@ -133,7 +133,7 @@ def test_logins_are_closed_opened_and_reset(steward, town):
     assert steward.post(f"{path}first-password/", {}).status_code == 404
 
 
-def test_the_last_steward_is_told_why_she_stays(steward, town):
+def test_last_steward_cannot_be_removed_and_is_told_why(steward, town):
     response = steward.post(f"/desk/logins/{town.steward.uuid}/disable/", follow=True)
     assert "至少保留一位管理员" in response.content.decode()
 
@@ -141,16 +141,14 @@ def test_the_last_steward_is_told_why_she_stays(steward, town):
     assert "至少保留一位管理员" in steward.post(f"/desk/grants/{grant.uuid}/end/", follow=True).content.decode()
 
 
-def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(steward, town):
-    def count() -> int:
-        with CaptureQueriesContext(
-            connection,
-        ) as asked:
+def test_login_list_is_paginated_filtered_and_has_a_constant_query_count(steward, town):
+    def count_queries() -> int:
+        with CaptureQueriesContext(connection) as queries:
             assert steward.get("/desk/logins/").status_code == 200
-        return len(asked)
+        return len(queries)
 
-    count()  # fills the caches that all pages share
-    few = count()
+    count_queries()  # fills the caches that all pages share
+    queries_before = count_queries()
 
     for index in range(55):
         login = actions.create_staff_login(
@@ -158,7 +156,7 @@ def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(st
         )
         actions.grant_role(login, role="worker", place=town.here, by=town.by, now=timezone.now())
 
-    assert count() == few
+    assert count_queries() == queries_before
     assert "社工54" not in steward.get("/desk/logins/").content.decode()
     assert "社工54" in steward.get("/desk/logins/?page=2").content.decode()
 
@@ -167,7 +165,7 @@ def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(st
     assert "社工53" not in search_page
 
 
-def test_a_local_steward_sees_and_touches_only_her_place(client, town):
+def test_local_steward_sees_and_manages_only_the_own_place(client, town):
     local_steward = actions.create_staff_login(
         username="local", display_name="某", place=town.there, by=town.by, now=timezone.now()
     )
@@ -261,7 +259,7 @@ POSTED = {  # what an empty POST answers, where it could do harm
 @pytest.fixture
 def visitors(town):
     now = timezone.now()
-    actions.set_password(town.worker, password=GOOD, by=town.at_counter)
+    actions.set_password(town.worker, password=PASSWORD, by=town.at_counter)
     issued_card = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     resident = Client()
     unit = Client()
@@ -280,17 +278,17 @@ def visitors(town):
     return [Client(), resident, unit, sign_in(Client(), town.worker), sign_in(Client(), town.steward)], ids
 
 
-def path_of(pattern: URLPattern, ids: dict[str, object]) -> str:
+def build_path(pattern: URLPattern, ids: dict[str, object]) -> str:
     text = str(pattern.pattern)
     for name, value in ids.items():
         text = text.replace(f"<uuid:{name}>", str(value))
     return f"/{text}"
 
 
-def test_every_page_lets_in_exactly_whom_it_says(visitors):
+def test_every_page_admits_exactly_the_listed_visitors(visitors):
     clients, ids = visitors
     statuses = {
-        pattern.name: tuple(client.get(path_of(pattern, ids)).status_code for client in clients)
+        pattern.name: tuple(client.get(build_path(pattern, ids)).status_code for client in clients)
         for pattern in urls.urlpatterns
         if pattern.name not in RIGHTS
     }
@@ -299,7 +297,7 @@ def test_every_page_lets_in_exactly_whom_it_says(visitors):
 
 
 @pytest.mark.parametrize("name", sorted(POSTED))
-def test_every_button_obeys_exactly_those(visitors, name):
+def test_every_post_is_accepted_from_exactly_the_listed_visitors(visitors, name):
     clients, ids = visitors
     pattern = next(pattern for pattern in urls.urlpatterns if pattern.name == name)
-    assert tuple(client.post(path_of(pattern, ids)).status_code for client in clients) == POSTED[name]
+    assert tuple(client.post(build_path(pattern, ids)).status_code for client in clients) == POSTED[name]

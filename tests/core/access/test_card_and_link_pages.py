@@ -24,17 +24,20 @@ def issued(town):
 
 
 @pytest.fixture
-def made(town):
+def unit_link(town):
     return actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=timezone.now())
 
 
-def stored_sessions() -> str:
+def read_stored_sessions() -> str:
     """Everything in the session table, unpacked."""
     texts = []
-    for data in Session.objects.values_list("session_data", flat=True):
-        packed = data.rsplit(":", 2)[0]
-        raw = base64.urlsafe_b64decode(packed.lstrip(".") + "=" * (-len(packed.lstrip(".")) % 4))
-        texts.append((zlib.decompress(raw) if packed.startswith(".") else raw).decode())
+    for session_data in Session.objects.values_list("session_data", flat=True):
+        signed_payload = session_data.rsplit(":", 2)[0]
+        encoded = signed_payload.lstrip(".")
+        content = base64.urlsafe_b64decode(encoded + "=" * (-len(encoded) % 4))
+        if signed_payload.startswith("."):  # Django's mark for a compressed payload
+            content = zlib.decompress(content)
+        texts.append(content.decode())
     return " ".join(texts)
 
 
@@ -46,18 +49,16 @@ def test_the_qr_code_moves_into_the_session_and_the_pin_opens(client, issued):
     text = client.get(response.url).content.decode()
     assert issued.token not in text
     assert "卡号" not in text.split("<form", 1)[1].split("</form>", 1)[0]
-    assert issued.token not in stored_sessions()
-    assert tokens.compute_mac("card", issued.token) in stored_sessions()
+    assert issued.token not in read_stored_sessions()
+    assert tokens.compute_mac("card", issued.token) in read_stored_sessions()
     assert client.post("/card/", {"pin": issued.pin, "next": "/in/looks/"}).url == "/in/looks/"
     assert client.get("/in/looks/").status_code == 200
-    assert issued.pin not in stored_sessions()
+    assert issued.pin not in read_stored_sessions()
 
 
 def test_the_number_may_be_typed(client, issued):
-    assert (
-        client.post("/card/", {"number": tokens.format_code_in_groups(issued.card.number), "pin": issued.pin}).url
-        == "/"
-    )
+    number = tokens.format_code_in_groups(issued.card.number)
+    assert client.post("/card/", {"number": number, "pin": issued.pin}).url == "/"
     assert client.get("/in/looks/").status_code == 200
 
 
@@ -101,7 +102,7 @@ def test_a_revoked_card_ends_the_session(client, issued, town):
     assert client.get("/in/looks/").status_code == 302
 
 
-def test_a_worker_who_comes_with_her_own_card_is_a_resident_here(client, town):
+def test_worker_who_signs_in_by_card_is_only_a_resident(client, town):
     """No second factor was asked for, so no role counts."""
     login = actions.create_staff_login(
         username="wang", display_name="王", place=town.here, person=town.wang, by=town.by, now=timezone.now()
@@ -114,29 +115,29 @@ def test_a_worker_who_comes_with_her_own_card_is_a_resident_here(client, town):
     assert client.get(f"/desk/cards/{town.wang.uuid}/").status_code == 404
 
 
-def test_a_preview_does_not_burn_the_link(client, made, town):
-    assert client.get("/in/link/", {"t": made.token}).url == "/in/link/"
+def test_a_preview_does_not_burn_the_link(client, unit_link, town):
+    assert client.get("/in/link/", {"t": unit_link.token}).url == "/in/link/"
     assert client.head("/in/link/").status_code == 200
     assert town.unit.name in client.get("/in/link/").content.decode()
     assert OneTimeLink.objects.get().used_at is None
-    assert made.token not in stored_sessions()
+    assert unit_link.token not in read_stored_sessions()
     assert client.post("/in/link/").url == "/"
     assert OneTimeLink.objects.get().used_at is not None
     assert client.get("/in/").content.decode().count(town.unit.name) >= 1
 
 
-def test_a_used_link_opens_nothing(client, made):
+def test_a_used_link_opens_nothing(client, unit_link):
     for browser, status in ((client, 302), (Client(), 422)):
-        browser.get("/in/link/", {"t": made.token})
+        browser.get("/in/link/", {"t": unit_link.token})
         assert browser.post("/in/link/").status_code == status
-    text = Client().get("/in/link/", {"t": made.token}, follow=True).content.decode()
+    text = Client().get("/in/link/", {"t": unit_link.token}, follow=True).content.decode()
 
     assert "链接无效" in text
 
 
-def test_an_old_or_unknown_link_says_so(client, made):
+def test_an_old_or_unknown_link_says_so(client, unit_link):
     OneTimeLink.objects.update(expires_at=timezone.now() - timedelta(seconds=1))
-    for token in (made.token, "x" * 22):
+    for token in (unit_link.token, "x" * 22):
         client.get("/in/link/", {"t": token})
         assert "链接无效" in client.get("/in/link/").content.decode()
 
@@ -205,7 +206,7 @@ def test_the_counter_makes_a_link(client, town):
     assert OneTimeLink.objects.count() == 1
 
 
-def test_foreign_people_and_units_are_not_there(client, town, issued):
+def test_people_and_units_of_another_community_are_not_found(client, town, issued):
     other_login = actions.create_staff_login(
         username="anders", display_name="某", place=town.there, by=town.by, now=timezone.now()
     )
@@ -221,7 +222,7 @@ def test_foreign_people_and_units_are_not_there(client, town, issued):
     assert Card.objects.get().revoked_at is None
 
 
-def test_she_reads_who_looked(client, town, issued):
+def test_resident_reads_who_looked_at_the_data(client, town, issued):
     now = timezone.now()
     for _ in range(25):
         with actions.log_access(

@@ -12,9 +12,9 @@ from django.utils import timezone
 from mulin.core.access import actions
 from mulin.core.access.models import CodeSheet, Login, SecondFactor
 from mulin.core.gate import SYSTEM
-from tests.core.access.sign_in_steps import code
+from tests.core.access.sign_in_steps import generate_totp_code
 from tests.fast_hasher import use_quick_hasher
-from tests.world import build
+from tests.world import build_world
 
 PASSWORD = "桂花开了满院香 2026"
 
@@ -24,7 +24,7 @@ def login(db, settings) -> Login:
     use_quick_hasher(settings)
     settings.MULIN_LANDING = {"staff": "/desk/"}
     now = timezone.now()
-    place = build().gh
+    place = build_world().gh
     login = actions.create_staff_login(username="zhoumin", display_name="周敏", place=place, by=SYSTEM, now=now)
     actions.grant_role(login, role="worker", place=place, by=SYSTEM, now=now)
     actions.set_password(login, password=PASSWORD, by=SYSTEM)
@@ -65,7 +65,9 @@ def test_each_code_works_once_and_only_in_its_turn(codes):
 
 
 def test_the_password_alone_neither_shows_nor_replaces_the_sheet(codes):
-    assert print_first_sheet(thief_browser := Client()) == []
+    thief_browser = Client()
+
+    assert print_first_sheet(thief_browser) == []
     assert read_codes(thief_browser.get("/in/second/?paper=1")) == []
     assert thief_browser.get("/in/verification/").status_code == 302
 
@@ -74,11 +76,11 @@ def test_the_way_that_was_not_chosen_opens_nothing(login, client):
     codes = print_first_sheet(client)
     app_factor = SecondFactor.objects.get()
     client.post("/in/second/", {"code": codes[0]})
-    assert try_code(code(app_factor)) == ""
+    assert try_code(generate_totp_code(app_factor)) == ""
 
     actions.reset_second_factor(login, by=SYSTEM, now=timezone.now())
     unused_codes = print_first_sheet(client)
-    assert client.post("/in/second/", {"code": code(SecondFactor.objects.get())}).status_code == 302
+    assert client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())}).status_code == 302
     assert [try_code(typed) for typed in (unused_codes[0], codes[1])] == ["", ""]
 
 
@@ -100,14 +102,15 @@ def test_the_old_sheet_holds_until_the_new_one_is_used(codes, client):
     assert read_codes(client.get("/in/verification/sheet/", follow=True)) == []
 
 
-def test_ten_codes_before_the_end_she_is_led_to_print_more(codes):
+def test_user_is_led_to_print_a_new_sheet_ten_codes_before_the_end(codes):
     CodeSheet.objects.update(used=48)
 
     assert [try_code(codes[48]), try_code(codes[49])] == ["/desk/", "/in/verification/"]
 
 
 def test_a_remembered_computer_needs_only_the_password_for_thirty_days(codes, time_machine):
-    try_code(codes[1], office := Client(), remember="on")
+    office = Client()
+    try_code(codes[1], office, remember="on")
     office.post("/in/out/")
     time_machine.move_to(timezone.now() + timedelta(days=29))
     assert type_password(office) == "/desk/"
@@ -121,12 +124,12 @@ def test_a_remembered_computer_needs_only_the_password_for_thirty_days(codes, ti
 
 @pytest.mark.parametrize("way", ["forget", "reset", "password"])
 def test_a_remembered_computer_can_be_revoked(codes, login, client, way):
-    try_code(codes[1], office := Client(), remember="on")
+    office = Client()
+    try_code(codes[1], office, remember="on")
 
     if way == "forget":
-        assert (
-            client.post("/in/verification/", {"do": "forget"}, follow=True).request["PATH_INFO"] == "/in/verification/"
-        )
+        response = client.post("/in/verification/", {"do": "forget"}, follow=True)
+        assert response.request["PATH_INFO"] == "/in/verification/"
     elif way == "reset":
         actions.reset_second_factor(login, by=SYSTEM, now=timezone.now())
     else:

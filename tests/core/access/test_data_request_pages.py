@@ -22,7 +22,7 @@ from mulin.core.people import queries
 from mulin.core.people.models import Consent, DataRequest, Person
 from mulin.core.records.models import Entry
 from mulin.engines import typeset
-from tests.core.street_setup import TODAY, build, client
+from tests.core.street_setup import TODAY, build, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 PHONE = "13800001234"
@@ -42,43 +42,43 @@ def wang(town):
 
 @pytest.fixture
 def worker(town):
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
 @pytest.fixture
 def secretary(town):
-    return client("secretary", town.gh)
+    return sign_in_with_role("secretary", town.gh)
 
 
 @pytest.fixture
-def herself(wang):
+def resident_browser(wang):
     issued = access.issue_neighbour_card(wang, by=SYSTEM, now=timezone.now())
     browser = Client()
     browser.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     return browser
 
 
-def text(answer):
-    return answer.content.decode()
+def read_text(response):
+    return response.content.decode()
 
 
-def ask(browser, person, kind="copy", **more):
+def create_request(browser, person, kind="copy", **more):
     form = {"kind": kind, "key": f"k-{kind}", "proof": "identity", "channel": "counter", "delegate": "", **more}
     response = browser.post(f"/desk/people/{person.uuid}/rights/", form)
 
-    assert response.status_code == 302, text(response)
+    assert response.status_code == 302, read_text(response)
 
     return DataRequest.objects.latest("pk")
 
 
 def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wang, worker, secretary):
-    data_request = ask(worker, wang)
+    data_request = create_request(worker, wang)
     url = f"/desk/rights/{data_request.uuid}/"
 
-    assert PHONE not in text(worker.get(url))
+    assert PHONE not in read_text(worker.get(url))
     assert worker.get(f"{url}copy/").status_code == 404
     assert worker.post(f"{url}give/").status_code == 302
-    assert PHONE in text(worker.get(f"{url}copy/"))
+    assert PHONE in read_text(worker.get(f"{url}copy/"))
 
     pdf = worker.get(f"{url}copy.pdf")
     assert pdf.status_code in {200, 503}
@@ -87,7 +87,7 @@ def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wan
     file = worker.get(f"{url}copy.json")
     assert "attachment" in file["Content-Disposition"]
 
-    rows = [copy_row["text"] for part in json.loads(text(file))["parts"] for copy_row in part["rows"]]
+    rows = [copy_row["text"] for part in json.loads(read_text(file))["parts"] for copy_row in part["rows"]]
     assert PHONE in rows
     for kind in ("copy/", "copy.pdf", "copy.json"):
         assert secretary.get(url + kind).status_code == 404
@@ -97,34 +97,36 @@ def test_the_copy_is_printed_only_after_it_was_given_and_only_by_who_gave_it(wan
     assert worker.get(f"{url}copy/").status_code == 404
 
 
-def test_a_delegate_is_offered_only_in_her_days(town, wang, worker):
+def test_delegate_is_offered_only_while_the_delegation_holds(town, wang, worker):
     son = people.add_person(name="王小明", place=town.door, by=SYSTEM, now=timezone.now())
     url = f"/desk/people/{wang.uuid}/rights/?kind=copy"
 
-    assert "王小明" not in text(worker.get(url))
+    assert "王小明" not in read_text(worker.get(url))
 
     day = timezone.localdate()
     people.create_delegation(
         principal=wang, delegate=son, purposes=["rights"], starts_on=day, by=SYSTEM, now=timezone.now()
     )
-    assert "王小明" in text(worker.get(url))
+    assert "王小明" in read_text(worker.get(url))
 
-    data_request = ask(worker, wang, proof="delegate", delegate=str(son.uuid))
-    page = text(worker.get(f"/desk/rights/{data_request.uuid}/"))
+    data_request = create_request(worker, wang, proof="delegate", delegate=str(son.uuid))
+    page = read_text(worker.get(f"/desk/rights/{data_request.uuid}/"))
     assert "王小明" in page
     assert "王桂芳" in page
 
 
-def test_what_is_wrong_is_asked_for_and_kept_when_it_is_refused(wang, worker):
+def test_correction_request_keeps_its_text_when_refused_and_is_applied_when_valid(wang, worker):
     url = f"/desk/people/{wang.uuid}/rights/"
     form = {"kind": "correction", "key": "k", "proof": "delegate", "channel": "paper", "field": "phone"}
     response = worker.post(url, {**form, "right_text": "139 0000 4321"})
 
     assert response.status_code == 422
-    assert "139 0000 4321" in text(response)
+    assert "139 0000 4321" in read_text(response)
     assert not DataRequest.objects.exists()
 
-    data_request = ask(worker, wang, "correction", field="phone", right_text="139 0000 4321", channel="paper")
+    data_request = create_request(
+        worker, wang, "correction", field="phone", right_text="139 0000 4321", channel="paper"
+    )
     assert worker.post(f"/desk/rights/{data_request.uuid}/correct/").status_code == 302
 
     wang.refresh_from_db()
@@ -132,31 +134,31 @@ def test_what_is_wrong_is_asked_for_and_kept_when_it_is_refused(wang, worker):
 
 
 def test_a_correction_the_rules_refuse_is_told_and_stays_open(wang, worker):
-    data_request = ask(worker, wang, "correction", field="birth_year", right_text="3000")
+    data_request = create_request(worker, wang, "correction", field="birth_year", right_text="3000")
     response = worker.post(f"/desk/rights/{data_request.uuid}/correct/", follow=True)
 
-    assert "出生年份须在" in text(response)
+    assert "出生年份须在" in read_text(response)
 
     data_request.refresh_from_db()
     assert data_request.state == "open"
 
 
 def test_a_refusal_needs_words_and_can_be_printed(wang, worker):
-    data_request = ask(worker, wang, "erasure")
+    data_request = create_request(worker, wang, "erasure")
     url = f"/desk/rights/{data_request.uuid}/"
 
     assert worker.get(f"{url}answer.pdf").status_code == 404
     assert worker.post(f"{url}refuse/", {"reason": " "}).status_code == 422
     assert worker.post(f"{url}refuse/", {"reason": "官司还没有打完，法律要求留着"}).status_code == 302
-    assert "官司还没有打完" in text(worker.get(url))
+    assert "官司还没有打完" in read_text(worker.get(url))
     assert worker.get(f"{url}answer.pdf").status_code in {200, 503}
     assert worker.post(f"{url}nonsense/").status_code == 404
 
 
 def test_erasure_shows_first_what_goes_and_is_pressed_by_who_may(wang, worker, secretary):
-    data_request = ask(worker, wang, "erasure")
+    data_request = create_request(worker, wang, "erasure")
     url = f"/desk/rights/{data_request.uuid}/"
-    page_before = text(worker.get(url))
+    page_before = read_text(worker.get(url))
 
     assert "将删除的资料" in page_before
     assert "删除须由社区书记或街道办操作" in page_before
@@ -166,20 +168,25 @@ def test_erasure_shows_first_what_goes_and_is_pressed_by_who_may(wang, worker, s
     assert secretary.post(f"{url}erase/", {"heard": "on"}).status_code == 302
     assert not Person.objects.filter(pk=wang.pk).exists()
 
-    page_after = text(secretary.get(url))
+    page_after = read_text(secretary.get(url))
     assert "已删除 " in page_after
     assert "王桂芳" not in page_after
     assert secretary.get("/desk/rights/").status_code == 200
     assert worker.get(f"/desk/people/{wang.uuid}/rights/").status_code == 404
 
 
-def test_she_gets_the_answer_on_paper(wang, worker, secretary, monkeypatch):
+def test_answer_to_a_request_is_printed_as_a_letter(wang, worker, secretary, monkeypatch):
     """After an erasure too: what was deleted, what was kept and why, without the name."""
     letters = []
-    monkeypatch.setattr(typeset, "sheet", lambda _kind, piece: letters.append(piece) or SimpleNamespace(pdf=b"%PDF"))
 
-    correction_request = ask(worker, wang, "correction", field="name", right_text="王桂芬")
-    erasure_request = ask(worker, wang, "erasure")
+    def capture_letter(_kind, piece):
+        letters.append(piece)
+        return SimpleNamespace(pdf=b"%PDF")
+
+    monkeypatch.setattr(typeset, "sheet", capture_letter)
+
+    correction_request = create_request(worker, wang, "correction", field="name", right_text="王桂芬")
+    erasure_request = create_request(worker, wang, "erasure")
     for data_request, action, form in (
         (correction_request, "correct", {}),
         (erasure_request, "erase", {"heard": "on"}),
@@ -187,7 +194,7 @@ def test_she_gets_the_answer_on_paper(wang, worker, secretary, monkeypatch):
         url = f"/desk/rights/{data_request.uuid}/"
         assert secretary.get(f"{url}answer.pdf").status_code == 404
         assert secretary.post(f"{url}{action}/", form).status_code == 302
-        assert f"{url}answer.pdf" in text(secretary.get(url))
+        assert f"{url}answer.pdf" in read_text(secretary.get(url))
         assert secretary.get(f"{url}answer.pdf").status_code == 200
 
     correction, erasure = letters
@@ -201,71 +208,72 @@ def test_she_gets_the_answer_on_paper(wang, worker, secretary, monkeypatch):
 
 
 def test_the_office_sees_what_is_late(wang, worker):
-    data_request = ask(worker, wang)
-    assert 'class="late"' not in text(worker.get("/desk/rights/"))
+    data_request = create_request(worker, wang)
+    assert 'class="late"' not in read_text(worker.get("/desk/rights/"))
 
     DataRequest.objects.update(due_on=TODAY - timedelta(days=400))
-    assert 'class="late">逾期' in text(worker.get("/desk/rights/"))
-    assert 'class="late">逾期' in text(worker.get(f"/desk/rights/{data_request.uuid}/"))
+    assert 'class="late">逾期' in read_text(worker.get("/desk/rights/"))
+    assert 'class="late">逾期' in read_text(worker.get(f"/desk/rights/{data_request.uuid}/"))
 
 
-def test_elsewhere_and_without_the_verb_there_is_nothing(town, wang, worker):
-    data_request = ask(worker, wang)
-    stranger = client("worker", town.yx)
-    steward = client("steward", town.street)
+def test_requests_are_hidden_from_other_communities_and_roles(town, wang, worker):
+    data_request = create_request(worker, wang)
+    stranger = sign_in_with_role("worker", town.yx)
+    steward = sign_in_with_role("steward", town.street)
     for browser in (stranger, steward, Client()):
         for url in (f"/desk/people/{wang.uuid}/rights/", f"/desk/rights/{data_request.uuid}/"):
             assert browser.get(url).status_code in {302, 404}
         assert browser.post(f"/desk/rights/{data_request.uuid}/give/").status_code in {302, 404}
 
-    assert data_request.thread.number not in text(stranger.get("/desk/rights/"))
+    assert data_request.thread.number not in read_text(stranger.get("/desk/rights/"))
 
 
-def test_a_part_shows_the_records_that_were_merged_into_hers(wang, herself):
+def test_own_data_includes_records_merged_into_it(wang, resident_browser):
     duplicate = people.add_person(name="王桂芬", place=wang.place, by=SYSTEM, now=timezone.now())
     people.merge_people(keep=wang, other=duplicate, by=SYSTEM, now=timezone.now())
-    assert "王桂芬" in text(herself.get("/me/part/people/"))
+    assert "王桂芬" in read_text(resident_browser.get("/me/part/people/"))
 
 
-def test_she_sees_everything_with_her_card_and_that_is_no_look(wang, worker, herself):
+def test_resident_sees_all_own_data_by_card_without_a_logged_look(wang, worker, resident_browser):
     with access.log_access(
         subjects=[wang.uuid], field="phone", purpose="GH-2026-000001-1", by=SYSTEM, now=timezone.now()
     ):
         pass
 
-    page = text(herself.get("/me/"))
+    page = read_text(resident_browser.get("/me/"))
 
     for part in ("居民登记", "资料查阅记录", "反映和评价记录"):
         assert part in page
-    assert PHONE in text(herself.get("/me/part/people/"))
-    assert "查看了电话" in text(herself.get("/me/part/looks/"))
-    assert herself.get("/me/part/nonsense/").status_code == 404
-    assert PHONE in text(herself.get("/me/copy.json"))
-    assert herself.get("/me/copy.pdf").status_code in {200, 503}
+    assert PHONE in read_text(resident_browser.get("/me/part/people/"))
+    assert "查看了电话" in read_text(resident_browser.get("/me/part/looks/"))
+    assert resident_browser.get("/me/part/nonsense/").status_code == 404
+    assert PHONE in read_text(resident_browser.get("/me/copy.json"))
+    assert resident_browser.get("/me/copy.pdf").status_code in {200, 503}
     assert Look.objects.count() == 1
     for name in ("/me/", "/me/part/people/", "/me/copy.json", "/me/ask/erasure/"):
         assert worker.get(name).status_code == 404, "a worker is not a resident"
         assert Client().get(name).status_code == 302
 
 
-def questions(browser, where):
+def count_queries(browser, url):
     with CaptureQueriesContext(connection) as queries:
-        assert browser.get(where).status_code == 200
+        assert browser.get(url).status_code == 200
     return len(queries)
 
 
-def test_many_voices_ask_the_same_few_questions(town, wang, herself, worker):
-    erasure = ask(worker, wang, "erasure")
+def test_query_count_does_not_grow_with_the_voices(town, wang, resident_browser, worker):
+    erasure = create_request(worker, wang, "erasure")
 
-    def asked():
+    def count_page_queries():
         return [
-            questions(herself, "/me/part/voices/"),
-            questions(herself, "/me/ask/erasure/"),
-            questions(worker, f"/desk/rights/{erasure.uuid}/"),
+            count_queries(resident_browser, "/me/part/voices/"),
+            count_queries(resident_browser, "/me/ask/erasure/"),
+            count_queries(worker, f"/desk/rights/{erasure.uuid}/"),
         ]
 
-    asked()  # fills the caches that all pages share
-    few = None
+    count_page_queries()  # fills the caches that all pages share
+
+    counts_with_one_voice = None
     for number in range(20):
         people.record_consent(person=wang, purpose="news", wording=f"第{number}次", by=SYSTEM, now=timezone.now())
         intake.record_voice(
@@ -276,41 +284,45 @@ def test_many_voices_ask_the_same_few_questions(town, wang, herself, worker):
             place=town.door,
             speaker=Speaker(person=wang),
         )
-        few = few or asked()
-    assert asked() == few
+        if counts_with_one_voice is None:
+            counts_with_one_voice = count_page_queries()
+
+    assert count_page_queries() == counts_with_one_voice
 
 
-def test_one_press_takes_a_yes_back(wang, herself):
+def test_one_press_withdraws_a_consent(wang, resident_browser):
     people.record_consent(person=wang, purpose="news", wording="报上可以写我", by=SYSTEM, now=timezone.now())
 
-    assert "报上可以写我" in text(herself.get("/me/"))
+    assert "报上可以写我" in read_text(resident_browser.get("/me/"))
     assert queries.has_consented(wang, "news", now=timezone.now())
 
-    herself.post("/me/withdraw/", {"purpose": "news", "subject": ""})
+    resident_browser.post("/me/withdraw/", {"purpose": "news", "subject": ""})
     assert not queries.has_consented(wang, "news", now=timezone.now())
     assert Consent.objects.get().withdrawn_at is not None
-    assert "报上可以写我" not in text(herself.get("/me/"))
+    assert "报上可以写我" not in read_text(resident_browser.get("/me/"))
 
 
-def test_she_asks_with_her_card_and_sees_the_answer(town, wang, worker, herself):
-    assert herself.get("/me/ask/copy/").status_code == 404
-    assert herself.post("/me/ask/correction/", {"field": "name", "right_text": "", "key": "k"}).status_code == 422
+def test_resident_makes_a_request_by_card_and_sees_the_answer(town, wang, worker, resident_browser):
+    assert resident_browser.get("/me/ask/copy/").status_code == 404
+    assert (
+        resident_browser.post("/me/ask/correction/", {"field": "name", "right_text": "", "key": "k"}).status_code == 422
+    )
 
-    response = herself.post("/me/ask/correction/", {"field": "name", "right_text": "王桂方", "key": "k"})
+    response = resident_browser.post("/me/ask/correction/", {"field": "name", "right_text": "王桂方", "key": "k"})
     assert response.status_code == 302
 
     data_request = DataRequest.objects.get()
     assert (data_request.proof, data_request.channel, data_request.person) == ("card", "card", wang)
     assert Entry.objects.get(thread=data_request.thread).actor.startswith("login:")
-    assert data_request.thread.number in text(herself.get("/me/"))
+    assert data_request.thread.number in read_text(resident_browser.get("/me/"))
 
     people.refuse_data_request(request=data_request, reason="要看身份证", by=town.worker, now=timezone.now())
-    assert "要看身份证" in text(herself.get("/me/"))
+    assert "要看身份证" in read_text(resident_browser.get("/me/"))
 
-    page = text(herself.get("/me/ask/erasure/"))
+    page = read_text(resident_browser.get("/me/ask/erasure/"))
     deleted_position = page.index("将删除的资料")
     kept_position = page.index("将保留的资料")
     assert deleted_position < page.index("/me/part/people/") < kept_position < page.index("依法保存三年")
-    assert "申请删除后仍会保留：" in text(herself.get("/me/part/requests/"))
-    assert "申请删除后仍会保留：" not in text(herself.get("/me/part/people/"))
-    assert herself.get(f"/desk/rights/{data_request.uuid}/").status_code == 404, "the desk is for workers"
+    assert "申请删除后仍会保留：" in read_text(resident_browser.get("/me/part/requests/"))
+    assert "申请删除后仍会保留：" not in read_text(resident_browser.get("/me/part/people/"))
+    assert resident_browser.get(f"/desk/rights/{data_request.uuid}/").status_code == 404, "the desk is for workers"

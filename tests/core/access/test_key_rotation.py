@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.core.access import actions, refusals
-from tests.core.access.sign_in_steps import code, sign_in
+from tests.core.access.sign_in_steps import generate_totp_code, sign_in
 
 db = pytest.mark.django_db
 
@@ -17,9 +17,9 @@ def change_key(settings, *, naming_the_former: bool) -> None:
 
 @db
 @pytest.mark.parametrize("named", [True, False])
-def test_a_phone_that_was_set_up_under_the_former_key(town, now, settings, named):
+def test_second_factor_set_up_under_the_former_key_works_only_if_that_key_is_named(town, now, settings, named):
     phone = actions.start_second_factor_setup(town.worker)
-    totp_code = code(phone)
+    totp_code = generate_totp_code(phone)
     change_key(settings, naming_the_former=named)
     if named:
         assert actions.verify_second_factor_code(town.worker, code=totp_code, now=now).confirmed
@@ -36,12 +36,12 @@ def test_a_new_phone_is_set_up_under_the_present_key(town, now, settings):
     phone = actions.start_second_factor_setup(town.worker)
     settings.SECRET_KEY_FALLBACKS = []
 
-    assert actions.verify_second_factor_code(town.worker, code=code(phone), now=now).confirmed
+    assert actions.verify_second_factor_code(town.worker, code=generate_totp_code(phone), now=now).confirmed
 
 
 @db
 @pytest.mark.parametrize("named", [True, False])
-def test_who_is_inside_stays_inside(client, town, settings, named):
+def test_session_survives_a_key_change_only_if_the_former_key_is_named(client, town, settings, named):
     actions.set_password(town.worker, password="桂花开了满院香 2026", by=town.at_counter)
     sign_in(client, town.worker)
 

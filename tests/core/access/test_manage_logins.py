@@ -19,7 +19,7 @@ from mulin.core.records.models import Entry, Thread
 pytestmark = pytest.mark.django_db
 
 
-def said(verb: str) -> list[dict[str, str]]:
+def list_entry_payloads(verb: str) -> list[dict[str, str]]:
     entries = Entry.objects.filter(verb=verb).order_by("seq")
     return [json.loads(entry.payload) for entry in entries]
 
@@ -32,7 +32,11 @@ def test_a_new_worker_has_neither_password_nor_role(town, now):
     assert login.username == "zhang.san"
     assert not login.has_usable_password()
     assert town.viewer(login).grants == ()
-    assert said("login.opened")[-1] == {"login": str(login.uuid), "kind": "staff", "place": str(town.here.uuid)}
+    assert list_entry_payloads("login.opened")[-1] == {
+        "login": str(login.uuid),
+        "kind": "staff",
+        "place": str(town.here.uuid),
+    }
 
 
 def test_the_same_form_twice_opens_one_login(town, now):
@@ -88,7 +92,7 @@ def test_only_stewards_of_the_place_act(town, now):
         actions.disable_login(town.steward, by=by, now=now)
 
 
-def test_a_local_steward_has_no_hand_on_a_login_with_a_role_above_her(town, now):
+def test_local_steward_cannot_manage_a_login_with_a_role_higher_up(town, now):
     local_steward = actions.create_staff_login(
         username="local", display_name="某", place=town.here, by=town.by, now=now
     )
@@ -112,9 +116,8 @@ def test_roles_hold_between_their_days_and_end_at_once(town, now):
         key="g",
     )
 
-    assert (
-        actions.grant_role(town.worker, role="secretary", place=town.here, by=town.by, now=now, key="g").pk == grant.pk
-    )
+    repeated_grant = actions.grant_role(town.worker, role="secretary", place=town.here, by=town.by, now=now, key="g")
+    assert repeated_grant.pk == grant.pk
 
     may_call_by_day = [
         build_login_viewer(town.worker, today=today + timedelta(days=days_ahead)).can("meeting.call", town.here.path)
@@ -125,7 +128,7 @@ def test_roles_hold_between_their_days_and_end_at_once(town, now):
     actions.revoke_role(grant, by=town.by, now=now)
     actions.revoke_role(grant, by=town.by, now=now)
     assert not build_login_viewer(town.worker, today=today + timedelta(days=1)).can("meeting.call", town.here.path)
-    assert said("role.ended") == [{"grant": str(grant.uuid)}]
+    assert list_entry_payloads("role.ended") == [{"grant": str(grant.uuid)}]
 
 
 def test_grants_that_make_no_sense_are_refused(town, now):
@@ -163,11 +166,11 @@ def test_disabling_is_undone_by_enabling(town, now):
     actions.disable_login(town.worker, by=town.by, now=now)
     actions.disable_login(town.worker, by=town.by, now=now)
 
-    assert len(said("login.closed")) == 1
+    assert len(list_entry_payloads("login.closed")) == 1
 
     actions.enable_login(town.worker, by=town.by, now=now)
     actions.enable_login(town.worker, by=town.by, now=now)
-    assert len(said("login.reopened")) == 1
+    assert len(list_entry_payloads("login.reopened")) == 1
     assert Login.objects.get(pk=town.worker.pk).is_active
 
 
@@ -184,7 +187,7 @@ def test_the_register_has_one_thread_of_references_only(town, now):
 
 
 @pytest.mark.parametrize("change", ["sneaked", "widened", "revived", "removed"])
-def test_verify_finds_a_role_behind_the_registers_back(town, now, change):
+def test_verify_finds_a_role_changed_without_an_entry(town, now, change):
     grant = town.worker.role_grants.get()
     if change == "sneaked":
         RoleGrant.objects.create(login=town.worker, role="steward", place=town.street, starts_on=to_local_date(now))

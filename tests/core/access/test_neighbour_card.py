@@ -15,36 +15,34 @@ from mulin.core.people import queries as people
 from mulin.core.records.models import Entry
 
 db = pytest.mark.django_db
-OTHER = "472905"
+OTHER_PIN = "472905"
 
 
-def issue(town, now, **options):
+def issue_card(town, now, **options):
     return actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now, **options)
 
 
-def wrong(issued) -> str:
-    return OTHER if issued.pin != OTHER else "472906"
+def pick_wrong_pin(issued) -> str:
+    return OTHER_PIN if issued.pin != OTHER_PIN else "472906"
 
 
 @db
-def test_first_use_makes_the_login_and_the_next_finds_it(town, now):
-    issued = issue(town, now)
+def test_first_sign_in_creates_the_login_and_later_ones_reuse_it(town, now):
+    issued = issue_card(town, now)
     card = queries.find_card_by_token(issued.token)
     login = actions.sign_in_by_card(card, pin=f"{issued.pin[:3]} {issued.pin[3:]}", now=now)
 
     assert (login.kind, login.person, login.display_name) == ("resident", town.wang, "王桂芳")
     assert not login.has_usable_password()
 
-    assert (
-        actions.sign_in_by_card(queries.find_card_by_number(issued.card.number.lower()), pin=issued.pin, now=now)
-        == login
-    )
+    card_by_number = queries.find_card_by_number(issued.card.number.lower())
+    assert actions.sign_in_by_card(card_by_number, pin=issued.pin, now=now) == login
     assert Login.objects.filter(kind="resident").count() == 1
 
 
 @db
 def test_neither_token_nor_pin_is_stored(town, now):
-    issued = issue(town, now)
+    issued = issue_card(town, now)
     card = Card.objects.get()
 
     assert card.pin.startswith("argon2$argon2id$")
@@ -58,9 +56,9 @@ def test_neither_token_nor_pin_is_stored(town, now):
 
 
 @db
-def test_a_pin_cannot_be_tried_out_on_a_stolen_copy(town, now, settings):
+def test_pin_cannot_be_verified_without_the_secret_key(town, now, settings):
     """A stolen copy of the database is not enough to test PINs against the stored hash."""
-    issued = issue(town, now)
+    issued = issue_card(town, now)
     settings.SECRET_KEY = "another machine" * 4
 
     with pytest.raises(refusals.WrongCard):
@@ -68,8 +66,8 @@ def test_a_pin_cannot_be_tried_out_on_a_stolen_copy(town, now, settings):
 
 
 @db
-def test_a_new_secret_key_keeps_old_cards_while_the_former_is_named(town, now, settings):
-    issued = issue(town, now)
+def test_old_cards_work_while_the_former_secret_key_is_a_fallback(town, now, settings):
+    issued = issue_card(town, now)
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one" * 6
 
@@ -78,19 +76,19 @@ def test_a_new_secret_key_keeps_old_cards_while_the_former_is_named(town, now, s
 
 @db
 def test_the_fifth_wrong_try_locks_and_the_fourth_does_not(town, now):
-    issued = issue(town, now)
+    issued = issue_card(town, now)
     for _ in range(4):
         with pytest.raises(refusals.WrongCard):
-            actions.sign_in_by_card(issued.card, pin=wrong(issued), now=now)
+            actions.sign_in_by_card(issued.card, pin=pick_wrong_pin(issued), now=now)
 
     assert actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
 
     for _ in range(4):
         with pytest.raises(refusals.WrongCard):
-            actions.sign_in_by_card(issued.card, pin=wrong(issued), now=now)
+            actions.sign_in_by_card(issued.card, pin=pick_wrong_pin(issued), now=now)
 
     with pytest.raises(refusals.CardLocked):
-        actions.sign_in_by_card(issued.card, pin=wrong(issued), now=now)
+        actions.sign_in_by_card(issued.card, pin=pick_wrong_pin(issued), now=now)
 
     with pytest.raises(refusals.CardLocked):
         actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
@@ -98,11 +96,11 @@ def test_the_fifth_wrong_try_locks_and_the_fourth_does_not(town, now):
 
 
 @db
-def test_the_counter_unlocks(town, now):
-    issued = issue(town, now)
+def test_worker_unlocks_a_locked_card(town, now):
+    issued = issue_card(town, now)
     for _ in range(5):
         with pytest.raises(refusals.Refused):
-            actions.sign_in_by_card(issued.card, pin=wrong(issued), now=now)
+            actions.sign_in_by_card(issued.card, pin=pick_wrong_pin(issued), now=now)
 
     with pytest.raises(Http404):
         actions.unlock_card(issued.card, by=town.by, now=now)
@@ -115,10 +113,10 @@ def test_the_counter_unlocks(town, now):
 
 
 @db
-def test_a_revoked_card_an_unknown_one_and_a_replaced_one_open_nothing(town, now):
-    first = issue(town, now)
+def test_revoked_unknown_and_replaced_cards_are_refused(town, now):
+    first = issue_card(town, now)
     login = actions.sign_in_by_card(first.card, pin=first.pin, now=now)
-    second = issue(town, now)
+    second = issue_card(town, now)
 
     assert Login.objects.get(pk=login.pk).epoch == login.epoch + 1
 
@@ -138,8 +136,8 @@ def test_a_revoked_card_an_unknown_one_and_a_replaced_one_open_nothing(town, now
 
 
 @db
-def test_a_closed_login_is_closed_for_its_card_too(town, now):
-    issued = issue(town, now)
+def test_card_of_a_disabled_login_is_refused(town, now):
+    issued = issue_card(town, now)
     login = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
     actions.disable_login(login, by=town.by, now=now)
 
@@ -151,37 +149,37 @@ def test_a_closed_login_is_closed_for_its_card_too(town, now):
 @pytest.mark.parametrize("pin", ["123456", "000000", "12345", "abcdef", "1234567", "19880"])
 def test_simple_pins_are_refused(town, now, pin):
     with pytest.raises(refusals.BadPin):
-        issue(town, now, pin=pin)
+        issue_card(town, now, pin=pin)
     assert not Card.objects.exists()
 
 
 @db
-def test_she_may_choose_her_pin(town, now):
-    assert issue(town, now, pin="472 905").pin == "472905"
+def test_resident_may_choose_the_pin(town, now):
+    assert issue_card(town, now, pin="472 905").pin == "472905"
 
 
 @db
 def test_the_same_form_twice_gives_one_card(town, now):
-    issue(town, now, key="c")
+    issue_card(town, now, key="c")
     with pytest.raises(refusals.ShownOnce):
-        issue(town, now, key="c")
+        issue_card(town, now, key="c")
     assert Card.objects.count() == 1
 
 
 @db
-def test_only_workers_of_her_place_issue_cards(town, now):
+def test_only_workers_of_the_residents_place_issue_cards(town, now):
     with pytest.raises(Http404):
         actions.issue_neighbour_card(town.wang, by=town.by, now=now)
 
 
 @pytest.mark.django_db(transaction=True)
 def test_parallel_guesses_have_five_tries_together(town, now):
-    issued = issue(town, now)
+    issued = issue_card(town, now)
     refusal_names: list[str] = []
 
     def guess() -> None:
         try:
-            actions.sign_in_by_card(Card.objects.get(), pin=wrong(issued), now=now)
+            actions.sign_in_by_card(Card.objects.get(), pin=pick_wrong_pin(issued), now=now)
         except refusals.Refused as refused:
             refusal_names.append(type(refused).__name__)
         finally:
@@ -203,8 +201,8 @@ def test_parallel_guesses_have_five_tries_together(town, now):
 
 
 @db
-def test_the_counter_finds_somebody_by_the_whole_number_of_her_card_alone(town, now):
-    issued = issue(town, now)
+def test_search_finds_a_person_only_by_the_whole_number_of_a_valid_card(town, now):
+    issued = issue_card(town, now)
     number = issued.card.number
     typed_number = f"{number[:4]}-{number[4:]}".lower()
 

@@ -19,14 +19,14 @@ from mulin.core.access.password_validation import PHRASES, is_predictable_passwo
         "不忘初心 牢记使命", "zhimakaimen888", "一二三四五六七八九十",
     ],
 )  # fmt: skip
-def test_what_many_people_have_is_refused_in_chinese(password: str) -> None:
+def test_common_password_is_refused_with_a_chinese_message(password: str) -> None:
     assert is_predictable_password(password)
     with pytest.raises(ValidationError, match=r"[一-龥]{4}"):
         validate_password(password)
 
 
 @pytest.mark.parametrize("phrase", sorted(PHRASES))
-def test_every_phrase_with_digits_on_is_refused(phrase: str) -> None:
+def test_common_phrase_with_added_digits_is_refused(phrase: str) -> None:
     for password in (f"{phrase}123456789", f"88{phrase}!!", phrase.upper()):
         assert is_predictable_password(password)
 
@@ -38,6 +38,6 @@ def test_every_phrase_with_digits_on_is_refused(phrase: str) -> None:
         "𠮷大爷下棋从来不悔棋呀", "桂花开了满院香 2026", "x" + "好句子真长" * 13 + "end of it", "baiguo-demo-1949-oak",
     ],
 )  # fmt: skip
-def test_ones_own_sentence_is_welcome(password: str) -> None:
+def test_personal_passphrase_is_accepted(password: str) -> None:
     assert not is_predictable_password(password)
     validate_password(password)

@@ -16,7 +16,7 @@ WINDOW = timedelta(minutes=15)
 
 
 @pytest.mark.django_db
-def test_exactly_so_many_tries_pass_and_a_new_window_opens(now):
+def test_attempts_pass_up_to_the_limit_in_each_window(now):
     first_window = [
         rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)
     ]
@@ -35,12 +35,12 @@ def test_exactly_so_many_tries_pass_and_a_new_window_opens(now):
 
 
 @pytest.mark.django_db
-def test_a_limit_of_none_lets_nobody_in(now):
+def test_limit_of_zero_refuses_every_attempt(now):
     assert not rate_limits.consume_rate_limit_attempt("post:x", limit=0, window=WINDOW, now=now)
 
 
 @pytest.mark.django_db
-def test_a_success_forgets_and_old_windows_are_swept(now):
+def test_reset_clears_the_counter_and_expired_windows_are_deleted(now):
     rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
     rate_limits.reset_rate_limit("a:1")
 
@@ -107,10 +107,10 @@ def test_two_server_processes_share_one_counter():
     assert Attempt.objects.get().count == 50
 
 
-@pytest.mark.parametrize(("peer", "counted"), [("127.0.0.1", "192.0.2.7"), ("192.0.2.9", "192.0.2.9")])
-def test_without_https_only_a_proxy_on_this_machine_names_the_visitor(peer: str, counted: str, rf, settings) -> None:
+@pytest.mark.parametrize(("peer", "client_ip"), [("127.0.0.1", "192.0.2.7"), ("192.0.2.9", "192.0.2.9")])
+def test_without_https_only_a_local_proxy_may_forward_the_client_ip(peer: str, client_ip: str, rf, settings) -> None:
     settings.PRODUCTION = True
     settings.SECURE_PROXY_SSL_HEADER = None
     request = rf.get("/", REMOTE_ADDR=peer, headers={"X-Forwarded-For": "192.0.2.1, 192.0.2.7"})
 
-    assert rate_limits.get_client_ip(request) == counted
+    assert rate_limits.get_client_ip(request) == client_ip

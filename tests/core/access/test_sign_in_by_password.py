@@ -15,24 +15,24 @@ from mulin.core.access import actions, refusals
 from mulin.core.access.models import Login, SecondFactor
 
 pytestmark = pytest.mark.django_db
-GOOD = "桂花开了满院香 2026"
+GOOD_PASSWORD = "桂花开了满院香 2026"
 
 
 @pytest.fixture
 def worker(town):
-    actions.set_password(town.worker, password=GOOD, by=town.at_counter)
+    actions.set_password(town.worker, password=GOOD_PASSWORD, by=town.at_counter)
     return town.worker
 
 
-def sign_in(password=GOOD, username="xiaoli", address="203.0.113.9", *, now):
+def sign_in(password=GOOD_PASSWORD, username="xiaoli", address="203.0.113.9", *, now):
     return actions.sign_in_by_password(username=username, password=password, address=address, now=now)
 
 
-def test_right_and_wrong(worker, now):
+def test_only_the_right_username_and_password_sign_in(worker, now):
     assert sign_in(now=now) == worker
     assert sign_in(username=" XiaoLi", now=now) == worker
 
-    for username, password in (("xiaoli", "falsch"), ("niemand", GOOD), ("xiaoli", "")):
+    for username, password in (("xiaoli", "falsch"), ("niemand", GOOD_PASSWORD), ("xiaoli", "")):
         with pytest.raises(refusals.WrongPassword):
             sign_in(password, username, now=now)
 
@@ -46,12 +46,12 @@ def test_the_real_hasher_is_argon2_as_django_ships_it():
 def test_passwords_are_argon2_and_old_hashes_are_renewed(worker, now):
     assert worker.password.startswith("argon2$argon2id$")
 
-    Login.objects.update(password=make_password(GOOD, hasher="pbkdf2_sha256"))
+    Login.objects.update(password=make_password(GOOD_PASSWORD, hasher="pbkdf2_sha256"))
     sign_in(now=now)
     assert Login.objects.get(pk=worker.pk).password.startswith("argon2$argon2id$")
 
 
-def test_the_eleventh_try_is_refused_even_if_right_and_only_from_there(worker, now):
+def test_eleventh_attempt_is_refused_only_from_the_same_address(worker, now):
     for _ in range(10):
         with pytest.raises(refusals.WrongPassword):
             sign_in("falsch", now=now)
@@ -72,7 +72,7 @@ def test_a_full_width_spelling_of_the_name_gets_no_new_tries(worker, now):
         sign_in(username="ｘiaoli", now=now)
 
 
-def test_a_success_starts_the_count_again(worker, now):
+def test_successful_sign_in_resets_the_attempt_count(worker, now):
     for _ in range(3):
         for _ in range(5):
             with pytest.raises(refusals.WrongPassword):
@@ -80,7 +80,7 @@ def test_a_success_starts_the_count_again(worker, now):
         sign_in(now=now)
 
 
-def test_a_closed_login_has_a_wrong_password(worker, town, now):
+def test_disabled_login_is_refused_as_a_wrong_password(worker, town, now):
     actions.disable_login(worker, by=town.by, now=now)
 
     with pytest.raises(refusals.WrongPassword):
@@ -100,7 +100,7 @@ def test_weak_passwords_are_refused_with_a_reason(town, password):
 @pytest.mark.parametrize(
     "password", ["院子里有三棵银杏树", "correct horse battery staple " * 4, "𠮷野家门口的石狮子会说话"]
 )
-def test_long_and_chinese_passwords_are_welcome(town, now, password):
+def test_long_and_chinese_passwords_are_accepted(town, now, password):
     if len(password) < 10:
         password += "很好看"
     actions.set_password(town.worker, password=password, by=town.at_counter)
@@ -110,7 +110,7 @@ def test_long_and_chinese_passwords_are_welcome(town, now, password):
 
 def test_nobody_sets_the_password_of_another(town, now):
     with pytest.raises(Http404):
-        actions.set_password(town.worker, password=GOOD, by=town.by)
+        actions.set_password(town.worker, password=GOOD_PASSWORD, by=town.by)
 
 
 def test_residents_have_no_password(town, now):
@@ -118,7 +118,7 @@ def test_residents_have_no_password(town, now):
     login = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
 
     with pytest.raises(refusals.BadLogin):
-        actions.set_password(login, password=GOOD, by=town.viewer(login))
+        actions.set_password(login, password=GOOD_PASSWORD, by=town.viewer(login))
     with pytest.raises(refusals.BadLogin):
         actions.issue_initial_password(login, by=town.by, now=now)
 
@@ -138,18 +138,18 @@ def test_a_first_password_works_for_a_week_and_must_be_changed(town, now):
     with pytest.raises(refusals.WeakPassword, match="不能与初始密码相同"):
         actions.set_password(login, password=initial_password, by=town.at_counter)
 
-    actions.set_password(login, password=GOOD, by=town.at_counter)
+    actions.set_password(login, password=GOOD_PASSWORD, by=town.at_counter)
     assert sign_in(now=now + timedelta(days=8)).first_until is None
 
 
-def code(phone: SecondFactor, steps: int = 0) -> str:
+def generate_code(phone: SecondFactor, steps: int = 0) -> str:
     totp = TOTP(phone.bin_key)
     totp.time = time.time() + 30 * steps
     return f"{totp.token():06d}"
 
 
-def wrong(phone: SecondFactor) -> str:
-    valid_codes = {code(phone, steps) for steps in range(-2, 3)}
+def pick_wrong_code(phone: SecondFactor) -> str:
+    valid_codes = {generate_code(phone, steps) for steps in range(-2, 3)}
     return next(f"{number:06d}" for number in range(6) if f"{number:06d}" not in valid_codes)
 
 
@@ -161,9 +161,9 @@ def test_a_phone_is_set_up_and_its_codes_work_once(town, now):
 
     phone = SecondFactor.objects.get()
     with pytest.raises(refusals.WrongCode):
-        actions.verify_second_factor_code(town.worker, code=wrong(phone), now=now)
+        actions.verify_second_factor_code(town.worker, code=pick_wrong_code(phone), now=now)
 
-    valid_code = code(phone)
+    valid_code = generate_code(phone)
     assert actions.verify_second_factor_code(town.worker, code=f" {valid_code[:3]} {valid_code[3:]}", now=now).confirmed
     assert actions.start_second_factor_setup(town.worker) is None
 
@@ -171,7 +171,7 @@ def test_a_phone_is_set_up_and_its_codes_work_once(town, now):
         actions.verify_second_factor_code(town.worker, code=valid_code, now=now)
 
 
-def test_codes_are_limited(town, now):
+def test_code_attempts_are_limited(town, now):
     actions.start_second_factor_setup(town.worker)
     for _ in range(10):
         with pytest.raises(refusals.WrongCode):
@@ -185,7 +185,7 @@ def test_without_a_phone_no_code_is_right(town, now):
         actions.verify_second_factor_code(town.worker, code="123456", now=now)
 
 
-def test_the_stored_key_alone_makes_no_codes(town):
+def test_stored_key_is_not_the_totp_secret(town):
     """A stolen database is not enough to generate second-factor codes."""
     phone = actions.start_second_factor_setup(town.worker)
     assert phone.bin_key != bytes.fromhex(phone.key)
@@ -193,8 +193,9 @@ def test_the_stored_key_alone_makes_no_codes(town):
     assert len(phone.bin_key) == 20
 
 
-def test_a_lost_phone_is_forgotten(town, now):
-    actions.verify_second_factor_code(town.worker, code=code(actions.start_second_factor_setup(town.worker)), now=now)
+def test_resetting_the_second_factor_deletes_it_and_ends_sessions(town, now):
+    phone = actions.start_second_factor_setup(town.worker)
+    actions.verify_second_factor_code(town.worker, code=generate_code(phone), now=now)
     epoch_before = town.worker.epoch
 
     actions.reset_second_factor(town.worker, by=town.by, now=now)

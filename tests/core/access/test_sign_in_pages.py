@@ -13,56 +13,57 @@ from django.utils import timezone
 
 from mulin.core.access import actions, sessions
 from mulin.core.access.models import Login, SecondFactor
-from tests.core.access.sign_in_steps import code, sign_in
+from tests.core.access.sign_in_steps import generate_totp_code, sign_in
 
 pytestmark = pytest.mark.django_db
-GOOD = "桂花开了满院香 2026"
+GOOD_PASSWORD = "桂花开了满院香 2026"
 
 
 @pytest.fixture
 def worker(town):
-    actions.set_password(town.worker, password=GOOD, by=town.at_counter)
+    actions.set_password(town.worker, password=GOOD_PASSWORD, by=town.at_counter)
     return town.worker
 
 
 @pytest.fixture
 def clock(monkeypatch):
-    """Moves the clock of the pages."""
-    real = timezone.now
-    offset = [timedelta()]
-    monkeypatch.setattr(timezone, "now", lambda: real() + offset[0])
+    """A function that moves `timezone.now()` forward; it takes the arguments of `timedelta`."""
+    real_now = timezone.now
+    offset = timedelta()
+    monkeypatch.setattr(timezone, "now", lambda: real_now() + offset)
 
-    def move(**by: float) -> None:
-        offset[0] += timedelta(**by)
+    def advance(**duration: float) -> None:
+        nonlocal offset
+        offset += timedelta(**duration)
 
-    return move
+    return advance
 
 
-def knock(client, password=GOOD, **extra_fields):
+def post_password(client, password=GOOD_PASSWORD, **extra_fields):
     return client.post("/in/staff/", {"username": "xiaoli", "password": password, **extra_fields})
 
 
-def inside(client) -> bool:
+def is_signed_in(client) -> bool:
     return client.get("/in/password/").status_code == 200
 
 
-def test_three_ways_in(client, town):
+def test_sign_in_page_offers_card_staff_and_unit(client, town):
     text = client.get("/in/").content.decode()
     assert all(label in text for label in ("我有邻里卡", "我是工作人员", "我是单位人员"))
 
 
-def test_a_page_that_wants_a_sign_in_sends_to_the_door_and_back(client, worker):
+def test_protected_page_redirects_to_sign_in_and_keeps_next(client, worker):
     response = client.get("/in/password/")
     assert response.status_code == 302
     assert response.url == "/in/?next=/in/password/"
     assert "/in/staff/?next=%2Fin%2Fpassword%2F" in client.get(response.url).content.decode()
 
 
-def test_a_worker_sets_up_her_phone_at_the_first_time(client, worker):
+def test_worker_sets_up_a_second_factor_at_first_sign_in(client, worker):
     old_session_key = client.session.session_key
 
-    assert knock(client, next="/in/password/").url == "/in/second/"
-    assert not inside(client)
+    assert post_password(client, next="/in/password/").url == "/in/second/"
+    assert not is_signed_in(client)
 
     page = client.get("/in/second/")
     text = page.content.decode()
@@ -75,22 +76,22 @@ def test_a_worker_sets_up_her_phone_at_the_first_time(client, worker):
     assert "no-store" in page.headers["Cache-Control"]
     assert client.post("/in/second/", {"code": "abc"}).status_code == 422
 
-    response = client.post("/in/second/", {"code": code(phone)})
+    response = client.post("/in/second/", {"code": generate_totp_code(phone)})
     assert response.url == "/in/password/"
-    assert inside(client)
+    assert is_signed_in(client)
     assert client.session.session_key != old_session_key
 
 
-def test_the_next_time_the_phone_is_asked_and_no_secret_shown(client, worker):
+def test_later_sign_in_asks_for_a_code_without_showing_the_secret(client, worker):
     sign_in(client, worker)
     client.logout()
-    knock(client)
+    post_password(client)
     text = client.get("/in/second/").content.decode()
 
     assert 'class="qr"' not in text
     assert SecondFactor.objects.get().written_key not in text
-    assert client.post("/in/second/", {"code": code(SecondFactor.objects.get(), 1)}).url == "/"
-    assert inside(client)
+    assert client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get(), 1)}).url == "/"
+    assert is_signed_in(client)
 
 
 def test_the_session_key_changes_at_every_step(client, worker):
@@ -100,10 +101,10 @@ def test_the_session_key_changes_at_every_step(client, worker):
     session_keys = [client.cookies["session"].value if "session" in client.cookies else session.session_key]
     client.cookies["session"] = session.session_key
 
-    knock(client)
+    post_password(client)
     session_keys.append(client.cookies["session"].value)
 
-    client.post("/in/second/", {"code": code(SecondFactor.objects.get())})
+    client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})
     session_keys.append(client.cookies["session"].value)
 
     assert len(set(session_keys)) == 3
@@ -111,45 +112,47 @@ def test_the_session_key_changes_at_every_step(client, worker):
     assert Session.objects.count() == 1
 
 
-def test_wrong_passwords_say_nothing_exact_and_are_limited(client, worker):
-    responses = [knock(client, "falsch") for _ in range(10)]
+def test_wrong_passwords_get_a_generic_message_and_are_limited(client, worker):
+    responses = [post_password(client, "falsch") for _ in range(10)]
 
     assert {response.status_code for response in responses} == {422}
     assert all("登录名或密码错误" in response.content.decode() for response in responses)
 
-    eleventh_response = knock(client)
+    eleventh_response = post_password(client)
     assert eleventh_response.status_code == 422
     assert "尝试次数过多" in eleventh_response.content.decode()
 
 
 @pytest.mark.parametrize("target", ["https://evil.example/", "//evil.example/x", "javascript:alert(1)", "\\\\evil"])
-def test_nobody_is_sent_elsewhere(client, worker, target):
+def test_external_next_url_is_ignored(client, worker, target):
     page = client.get("/in/", {"next": target})
 
     assert page.context["onward"] == ""
     assert 'href="/in/staff/"' in page.content.decode()
 
-    knock(client, next=target)
-    response = client.post("/in/second/", {"code": code(SecondFactor.objects.get())})
+    post_password(client, next=target)
+    response = client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})
     assert response.url == "/"
 
 
 def test_a_first_password_must_be_changed_before_the_phone(client, town, now):
     initial_password = actions.issue_initial_password(town.worker, by=town.by, now=timezone.now())
 
-    assert knock(client, initial_password).url == "/in/new-password/"
+    assert post_password(client, initial_password).url == "/in/new-password/"
     assert client.get("/in/second/").status_code == 302
     assert (
         client.post("/in/new-password/", {"password": initial_password, "again": initial_password}).status_code == 422
     )
-    assert client.post("/in/new-password/", {"password": GOOD, "again": GOOD + "x"}).status_code == 422
-    assert client.post("/in/new-password/", {"password": GOOD, "again": GOOD}).url == "/in/second/"
-    assert client.post("/in/second/", {"code": code(SecondFactor.objects.get())}).url == "/"
-    assert inside(client)
+    assert (
+        client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD + "x"}).status_code == 422
+    )
+    assert client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD}).url == "/in/second/"
+    assert client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())}).url == "/"
+    assert is_signed_in(client)
 
 
-def test_half_way_in_is_not_in_and_ends_after_ten_minutes(client, worker, clock):
-    knock(client)
+def test_unfinished_sign_in_expires_after_ten_minutes(client, worker, clock):
+    post_password(client)
     clock(minutes=9)
 
     assert client.get("/in/second/").status_code == 200
@@ -159,9 +162,9 @@ def test_half_way_in_is_not_in_and_ends_after_ten_minutes(client, worker, clock)
     assert client.get("/in/new-password/").url == "/in/"
 
 
-def test_a_password_changed_in_between_ends_it_too(client, worker, town):
-    knock(client)
-    actions.set_password(Login.objects.get(pk=worker.pk), password=GOOD + "!", by=town.at_counter)
+def test_password_change_cancels_an_unfinished_sign_in(client, worker, town):
+    post_password(client)
+    actions.set_password(Login.objects.get(pk=worker.pk), password=GOOD_PASSWORD + "!", by=town.at_counter)
     assert client.get("/in/second/").url == "/in/"
 
 
@@ -180,11 +183,11 @@ def test_without_the_second_factor_a_worker_has_no_powers(client, worker, settin
     assert sessions.is_privileged_session(request, worker)
 
 
-def test_a_steward_with_her_phone_has_them(client, town):
+def test_steward_with_a_second_factor_has_powers(client, town):
     assert sign_in(client, town.steward).get("/desk/logins/").status_code == 200
 
 
-def test_a_lost_phone_ends_the_session(client, town, now):
+def test_resetting_the_second_factor_ends_the_session(client, town, now):
     sign_in(client, town.worker)
     assert client.get("/in/looks/").status_code == 200
 
@@ -192,32 +195,32 @@ def test_a_lost_phone_ends_the_session(client, town, now):
     assert client.get("/in/looks/").status_code == 302
 
 
-def test_a_session_whose_phone_was_taken_away_by_hand_has_no_powers(client, town):
+def test_session_loses_its_powers_when_the_second_factor_row_is_deleted(client, town):
     sign_in(client, town.steward)
     SecondFactor.objects.all().delete()
     assert client.get("/desk/logins/").status_code == 404
 
 
 @pytest.mark.parametrize("end", ["disable", "password", "out"])
-def test_sessions_die(client, worker, town, now, end):
+def test_session_ends_on_disabling_password_change_or_sign_out(client, worker, town, now, end):
     sign_in(client, worker)
 
-    assert inside(client)
+    assert is_signed_in(client)
 
     old_session_key = client.cookies["session"].value
     if end == "disable":
         actions.disable_login(worker, by=town.by, now=now)
         actions.enable_login(worker, by=town.by, now=now)
     elif end == "password":
-        actions.set_password(Login.objects.get(pk=worker.pk), password=GOOD + "!", by=town.at_counter)
+        actions.set_password(Login.objects.get(pk=worker.pk), password=GOOD_PASSWORD + "!", by=town.at_counter)
     else:
         assert client.post("/in/out/").url == "/in/"
 
     client.cookies["session"] = old_session_key
-    assert not inside(client)
+    assert not is_signed_in(client)
 
 
-def test_a_worker_is_warned_before_the_idle_limit_and_the_door_says_who_is_in(client, worker):
+def test_sign_in_page_carries_the_idle_limit_and_the_signed_in_login(client, worker):
     """`idle.js` requests the sign-in page to renew the session and reads from it whether that worked."""
     assert "data-idle" not in client.get("/in/").content.decode()
 
@@ -226,7 +229,7 @@ def test_a_worker_is_warned_before_the_idle_limit_and_the_door_says_who_is_in(cl
     assert f'data-draft-owner="{worker.uuid}"' in page
 
 
-def test_a_request_of_the_visit_before_does_not_sign_her_out(client, worker):
+def test_late_request_from_an_old_session_does_not_end_the_new_one(client, worker):
     """The browser checks for a newer service worker at any time; the response may arrive after the next sign-in."""
     old_session_key = sign_in(Client(), worker).cookies["session"].value
     Session.objects.all().delete()
@@ -236,7 +239,7 @@ def test_a_request_of_the_visit_before_does_not_sign_her_out(client, worker):
     late_client.cookies["session"] = old_session_key
     client.cookies.update(late_client.get("/desk/diary/worker.js").cookies)
 
-    assert inside(client)
+    assert is_signed_in(client)
 
     client.post("/in/out/")
     assert not client.cookies["session"].value
@@ -255,10 +258,10 @@ def test_an_ended_role_has_no_effect_from_the_next_request_on(client, town, now)
 def test_signing_out_takes_a_post(client, worker):
     sign_in(client, worker)
     assert client.get("/in/out/").status_code == 405
-    assert inside(client)
+    assert is_signed_in(client)
 
 
-def test_every_form_wants_its_csrf_token(worker):
+def test_every_form_requires_a_csrf_token(worker):
     strict_client = Client(enforce_csrf_checks=True)
     for path in ("/in/staff/", "/in/unit/", "/in/second/", "/in/new-password/", "/in/out/", "/card/", "/in/link/"):
         assert strict_client.post(path, {}).status_code == 403, path
@@ -267,26 +270,26 @@ def test_every_form_wants_its_csrf_token(worker):
 def test_changing_the_password_keeps_this_session_and_ends_the_others(client, worker):
     this_client = sign_in(client, worker)
     other_client = sign_in(Client(), worker)
-    form_data = {"old": GOOD, "password": "银杏叶子黄了一地 7", "again": "银杏叶子黄了一地 7"}
+    form_data = {"old": GOOD_PASSWORD, "password": "银杏叶子黄了一地 7", "again": "银杏叶子黄了一地 7"}
 
     assert this_client.post("/in/password/", {**form_data, "old": "falsch"}).status_code == 422
     assert this_client.post("/in/password/", {**form_data, "password": "kurz", "again": "kurz"}).status_code == 422
     assert this_client.post("/in/password/", form_data).status_code == 302
-    assert inside(this_client)
-    assert not inside(other_client)
+    assert is_signed_in(this_client)
+    assert not is_signed_in(other_client)
 
 
 def test_a_worker_is_signed_out_after_half_an_hour_without_a_request(client, worker, clock):
     sign_in(client, worker)
     clock(minutes=29)
 
-    assert inside(client)
+    assert is_signed_in(client)
 
     clock(minutes=29)
-    assert inside(client)
+    assert is_signed_in(client)
 
     clock(minutes=30)
-    assert not inside(client)
+    assert not is_signed_in(client)
     assert not Session.objects.exists()
 
 
@@ -294,9 +297,9 @@ def test_reading_does_not_write_to_the_session(client, worker, clock):
     sign_in(client, worker)
     session_data_before = Session.objects.get().session_data
     clock(minutes=20)
-    inside(client)
+    is_signed_in(client)
     clock(minutes=20)
-    inside(client)
+    is_signed_in(client)
 
     assert Session.objects.get().session_data == session_data_before
 
@@ -308,32 +311,32 @@ def test_a_foreign_or_forged_cookie_does_not_help(client, worker, clock, forgery
     other_client = sign_in(Client(), worker)
     clock(minutes=2)
 
-    assert inside(other_client)
+    assert is_signed_in(other_client)
 
     forged_cookies = {"another session's": other_client.cookies["seen"].value, "made up": "9999999999.x:y", "none": ""}
     client.cookies["seen"] = forged_cookies[forgery]
-    assert not inside(client)
+    assert not is_signed_in(client)
 
 
 def test_a_worker_is_signed_out_after_eight_hours_however_busy(client, worker, clock):
     sign_in(client, worker)
     for _ in range(23):
         clock(minutes=20)
-        assert inside(client)
+        assert is_signed_in(client)
     clock(minutes=20)
 
-    assert not inside(client)
+    assert not is_signed_in(client)
 
 
-def test_limits_may_be_set(client, worker, clock, settings):
+def test_session_limits_are_configurable(client, worker, clock, settings):
     settings.MULIN_SESSIONS = {"staff": (timedelta(hours=1), None)}
     sign_in(client, worker)
     clock(minutes=59)
 
-    assert inside(client)
+    assert is_signed_in(client)
 
     clock(minutes=1)
-    assert not inside(client)
+    assert not is_signed_in(client)
 
 
 def test_a_unit_signs_in_with_a_password_and_without_a_phone(client, town, now):
@@ -341,11 +344,11 @@ def test_a_unit_signs_in_with_a_password_and_without_a_phone(client, town, now):
     initial_password = actions.issue_initial_password(login, by=town.by, now=timezone.now())
     client.post("/in/unit/", {"username": "wuye", "password": initial_password})
 
-    assert client.post("/in/new-password/", {"password": GOOD, "again": GOOD}).url == "/"
-    assert inside(client)
+    assert client.post("/in/new-password/", {"password": GOOD_PASSWORD, "again": GOOD_PASSWORD}).url == "/"
+    assert is_signed_in(client)
 
 
-def test_stepping_into_somebody_is_for_the_demo_only(client, worker, settings):
+def test_demo_sign_in_works_only_in_demo_mode(client, worker, settings):
     request = HttpRequest()
     request.session = client.session
     with pytest.raises(Http404):
@@ -357,7 +360,7 @@ def test_stepping_into_somebody_is_for_the_demo_only(client, worker, settings):
     assert request.session[sessions.SIGN_IN_METHOD_KEY] == sessions.DEMO
 
 
-def test_a_session_says_the_day_before_that_it_will_end(client, worker, clock, settings):
+def test_expiry_warning_appears_on_the_last_day_of_a_session(client, worker, clock, settings):
     settings.MULIN_SESSIONS = {Login.Kind.STAFF: (timedelta(days=14), None)}
     sign_in(client, worker)
     clock(days=12, hours=23)
@@ -365,7 +368,6 @@ def test_a_session_says_the_day_before_that_it_will_end(client, worker, clock, s
     assert "届时需重新登录" not in client.get("/in/").text
 
     clock(hours=2)
-    assert (
-        f"{timezone.localdate(timezone.now() + timedelta(hours=23)).day}日"
-        in re.findall("登录将于 (.*) 过期", client.get("/in/").text)[0]
-    )
+    expiry_day = timezone.localdate(timezone.now() + timedelta(hours=23)).day
+    announced_expiry = re.findall("登录将于 (.*) 过期", client.get("/in/").text)[0]
+    assert f"{expiry_day}日" in announced_expiry

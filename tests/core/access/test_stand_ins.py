@@ -16,7 +16,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks
 from tests.browsers import signed_in
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
 TODAY = to_local_date(NOON)
@@ -25,21 +25,21 @@ TRUST = "care.trust"
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def secretary(world: World) -> tuple[RoleGrant, Viewer]:
+def appoint_secretary(world: World) -> tuple[RoleGrant, Viewer]:
     login = Login.objects.get(username="gh-colleague")
     grant = grant_role(login, role="secretary", place=world.gh, by=SYSTEM, now=NOON)
     return grant, build_login_viewer(login, today=TODAY)
 
 
-def can(name: str, day: date) -> bool:
-    return build_login_viewer(Login.objects.get(username=name), today=day).can(TRUST, "BG/GH/")
+def has_trust_permission(username: str, day: date) -> bool:
+    return build_login_viewer(Login.objects.get(username=username), today=day).can(TRUST, "BG/GH/")
 
 
-def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
-    grant, by = secretary(world)
+def test_stand_in_has_the_role_only_for_the_given_days(world: World) -> None:
+    grant, by = appoint_secretary(world)
     login = Login.objects.get(username="gh-worker")
     first_day = TODAY + timedelta(days=1)
     last_day = TODAY + timedelta(days=8)
@@ -47,18 +47,19 @@ def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
     with pytest.raises(Http404):
         appoint_stand_in(grant=grant, login=login, starts_on=first_day, ends_on=last_day, by=world.worker, now=NOON)
 
-    for wrong in (
+    invalid_periods = (
         (last_day, first_day),
         (TODAY - timedelta(days=1), last_day),
         (first_day, first_day + timedelta(days=61)),
-    ):
+    )
+    for starts_on, ends_on in invalid_periods:
         with pytest.raises(BadGrant):
-            appoint_stand_in(grant=grant, login=login, starts_on=wrong[0], ends_on=wrong[1], by=by, now=NOON)
+            appoint_stand_in(grant=grant, login=login, starts_on=starts_on, ends_on=ends_on, by=by, now=NOON)
 
     stand_in_grant = appoint_stand_in(grant=grant, login=login, starts_on=first_day, ends_on=last_day, by=by, now=NOON)
     days = (TODAY, first_day, last_day, last_day + timedelta(days=1))
 
-    assert [can("gh-worker", day) for day in days] == [False, True, True, False]
+    assert [has_trust_permission("gh-worker", day) for day in days] == [False, True, True, False]
 
     with pytest.raises(BadGrant, match="已有此角色"):
         appoint_stand_in(grant=grant, login=login, starts_on=last_day, ends_on=last_day, by=by, now=NOON)
@@ -75,27 +76,27 @@ def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
     assert not list(checks.run_integrity_checks())
 
     end_stand_in(grant=stand_in_grant, by=by, now=NOON)
-    assert not can("gh-worker", first_day)
+    assert not has_trust_permission("gh-worker", first_day)
     assert not list(checks.run_integrity_checks())
 
 
-@pytest.mark.parametrize("how", ["role", "login"])
-def test_it_ends_with_her_own(world: World, how: str) -> None:
-    grant, by = secretary(world)
+@pytest.mark.parametrize("what_ends", ["role", "login"])
+def test_stand_in_ends_with_the_colleagues_role_or_login(world: World, what_ends: str) -> None:
+    grant, by = appoint_secretary(world)
     login = Login.objects.get(username="gh-worker")
     appoint_stand_in(grant=grant, login=login, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
 
-    assert can("gh-worker", TODAY)
+    assert has_trust_permission("gh-worker", TODAY)
 
-    if how == "role":
+    if what_ends == "role":
         revoke_role(grant, by=SYSTEM, now=NOON)
     else:
         grant.login.is_active = False
         Login.objects.filter(pk=grant.login.pk).update(is_active=False)
-    assert not can("gh-worker", TODAY)
+    assert not has_trust_permission("gh-worker", TODAY)
 
 
-def test_who_opens_logins_hands_that_to_nobody(world: World) -> None:
+def test_steward_cannot_appoint_a_stand_in(world: World) -> None:
     login = Login.objects.get(username="office-1")
     grant = grant_role(login, role="steward", place=world.street, by=SYSTEM, now=NOON)
     by = build_login_viewer(login, today=TODAY)
@@ -105,8 +106,8 @@ def test_who_opens_logins_hands_that_to_nobody(world: World) -> None:
         appoint_stand_in(grant=grant, login=other_login, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
 
 
-def test_on_the_page(world: World) -> None:
-    secretary(world)
+def test_only_the_absent_colleague_appoints_and_ends_a_stand_in_on_the_page(world: World) -> None:
+    appoint_secretary(world)
     absent_client = signed_in("gh-colleague", None, world.gh)
     stand_in_client = signed_in("gh-worker", "worker", world.gh)
     url = reverse("access:away")

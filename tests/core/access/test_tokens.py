@@ -36,7 +36,7 @@ def test_the_mac_depends_on_the_purpose_and_on_the_secret_key(settings):
     assert tokens.compute_mac("card", "x") != old_mac
 
 
-def test_drawn_pins_are_never_simple():
+def test_generated_pins_are_never_guessable():
     for _ in range(300):
         pin = tokens.generate_pin()
         assert tokens.is_well_formed_pin(pin)
@@ -44,16 +44,17 @@ def test_drawn_pins_are_never_simple():
 
 
 @given(st.integers(0, 9), st.sampled_from([0, 1, 9]))
-def test_every_run_is_simple(first, step):
-    assert tokens.is_guessable_pin("".join(str((first + step * place) % 10) for place in range(6)))
+def test_every_run_of_digits_is_guessable(first, step):
+    pin = "".join(str((first + step * position) % 10) for position in range(6))
+    assert tokens.is_guessable_pin(pin)
 
 
 @given(st.dates())
-def test_every_birthday_is_simple(day):
+def test_every_birthday_is_guessable(day):
     assert tokens.is_guessable_pin(day.strftime("%y%m%d"))
 
 
-def test_pins_as_typed():
+def test_typed_pins_are_normalized_and_checked():
     assert tokens.normalize_pin(" ４72 905 ") == "472905"
     assert not tokens.is_well_formed_pin("47290")
     assert not tokens.is_well_formed_pin("٤٧٢٩٠٥")

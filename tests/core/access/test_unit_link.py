@@ -17,7 +17,7 @@ db = pytest.mark.django_db
 
 
 @db
-def test_it_works_once(town, now):
+def test_link_works_only_once(town, now):
     issued = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
     link = find_link(issued.token)
     login = actions.redeem_unit_sign_in_link(link, now=now)
@@ -31,19 +31,19 @@ def test_it_works_once(town, now):
 
 @db
 def test_two_links_open_the_same_login_and_a_closed_one_stays_closed(town, now):
-    issued = [actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(3)]
+    first, second, third = (actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(3))
 
-    assert actions.redeem_unit_sign_in_link(issued[0].link, now=now) == actions.redeem_unit_sign_in_link(
-        issued[1].link, now=now
-    )
+    first_login = actions.redeem_unit_sign_in_link(first.link, now=now)
+    second_login = actions.redeem_unit_sign_in_link(second.link, now=now)
+    assert first_login == second_login
 
     actions.disable_login(Login.objects.get(kind="unit"), by=town.by, now=now)
     with pytest.raises(refusals.LinkSpent):
-        actions.redeem_unit_sign_in_link(issued[2].link, now=now)
+        actions.redeem_unit_sign_in_link(third.link, now=now)
 
 
 @db
-def test_it_is_valid_for_three_days(town, now):
+def test_link_is_valid_for_three_days(town, now):
     early, late = (actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(2))
     assert actions.redeem_unit_sign_in_link(early.link, now=now + timedelta(hours=72) - timedelta(seconds=1))
 
@@ -59,8 +59,10 @@ def test_unknown_links_open_nothing_and_no_token_is_stored(town, now):
 
     with pytest.raises(refusals.LinkSpent):
         actions.redeem_unit_sign_in_link(None, now=now)
-    stored = " ".join(str(value) for row in OneTimeLink.objects.values() for value in row.values())
-    assert issued.token not in stored + " ".join(Entry.objects.values_list("payload", flat=True)) + repr(issued)
+
+    stored_links = " ".join(str(value) for row in OneTimeLink.objects.values() for value in row.values())
+    stored_payloads = " ".join(Entry.objects.values_list("payload", flat=True))
+    assert issued.token not in stored_links + stored_payloads + repr(issued)
 
 
 @db
@@ -78,7 +80,7 @@ def test_only_units_that_answer_get_one_and_once_per_form(town, now):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_of_two_at_the_same_time_one_gets_in(town, now):
+def test_only_one_of_two_simultaneous_redemptions_succeeds(town, now):
     issued = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
     outcomes: list[str] = []
     barrier = threading.Barrier(2)

@@ -61,69 +61,79 @@ def town(db, time_machine) -> Town:
     return Town()
 
 
-def grant(town: Town, role: str, **more: object) -> RoleGrant:
-    """A role in the resident's community, for a new login."""
+def create_grant(town: Town, role: str, **overrides: object) -> RoleGrant:
+    """Grant a role in the resident's community to a new login."""
     login = town.make(Login, kind="staff", place=town.here)
-    return town.make(RoleGrant, **{"login": login, "role": role, "starts_on": LONG_AGO, **more})
+    return town.make(RoleGrant, **{"login": login, "role": role, "starts_on": LONG_AGO, **overrides})
 
 
-def days_with_powers(login: Login) -> list[int]:
-    """Of the first six days of March."""
+def list_days_with_powers(login: Login) -> list[int]:
+    """Return those of the first six days of March on which the login has any grant."""
     return [day for day in range(1, 7) if build_login_viewer(login, today=date(2026, 3, day)).grants]
 
 
 def test_each_role_gives_the_verbs_of_its_column_at_its_place(town):
     roles, *lines = (line.split() for line in VERBS_OF_ROLES.strip().splitlines())
+
     assert set(roles) == ROLES.keys()
     assert {verb for verb, *_marks in lines} == PERMISSIONS.keys()
+
     for column, role in enumerate(roles):
         expected = {Grant(verb, "BG/GH/") for verb, *marks in lines if marks[column] == "x"}
-        assert set(build_login_viewer(grant(town, role).login, today=TODAY).grants) == expected, role
+        viewer = build_login_viewer(create_grant(town, role).login, today=TODAY)
+        assert set(viewer.grants) == expected, role
 
 
 def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(town):
-    second = date(2026, 3, 2)
-    fourth = date(2026, 3, 4)
-    assert days_with_powers(grant(town, "worker", starts_on=second, ends_on=fourth).login) == [2, 3, 4]
-    assert days_with_powers(grant(town, "worker", starts_on=fourth).login) == [4, 5, 6]
-    assert days_with_powers(grant(town, "worker", ends_on=fourth, ended_at=NOW).login) == []
-    assert days_with_powers(grant(town, "abolished role").login) == []
+    march_2 = date(2026, 3, 2)
+    march_4 = date(2026, 3, 4)
+
+    assert list_days_with_powers(create_grant(town, "worker", starts_on=march_2, ends_on=march_4).login) == [2, 3, 4]
+    assert list_days_with_powers(create_grant(town, "worker", starts_on=march_4).login) == [4, 5, 6]
+    assert list_days_with_powers(create_grant(town, "worker", ends_on=march_4, ended_at=NOW).login) == []
+    assert list_days_with_powers(create_grant(town, "abolished role").login) == []
 
 
 def test_a_stand_in_loses_her_powers_with_the_colleague(town):
-    present = grant(town, "worker")
-    dismissed = grant(town, "worker", ended_at=NOW)
-    closed = grant(town, "worker")
-    Login.objects.filter(pk=closed.login_id).update(is_active=False)
-    stand_ins = [grant(town, "worker", stands_for=one, ends_on=TODAY).login for one in (present, dismissed, closed)]
-    assert [days_with_powers(login) for login in stand_ins] == [[1, 2], [], []]
+    active_grant = create_grant(town, "worker")
+    ended_grant = create_grant(town, "worker", ended_at=NOW)
+    disabled_login_grant = create_grant(town, "worker")
+    Login.objects.filter(pk=disabled_login_grant.login_id).update(is_active=False)
+    stand_ins = [
+        create_grant(town, "worker", stands_for=grant, ends_on=TODAY).login
+        for grant in (active_grant, ended_grant, disabled_login_grant)
+    ]
+
+    assert [list_days_with_powers(login) for login in stand_ins] == [[1, 2], [], []]
 
 
 def test_a_viewer_names_her_login_person_home_and_unit(town):
-    def who(role):
+    def describe_viewer(role):
         viewer = town.viewers[role]
         return viewer.ref, viewer.name, viewer.person, viewer.home, viewer.groups, viewer.slips
 
-    resident = str(town.resident.uuid)
-    worker = str(town.people["worker"].uuid)
-    unit = str(town.unit.uuid)
-    assert who("resident") == (town.ref("resident"), "resident", resident, "BG/GH/", set(), set())
-    assert who("worker") == (town.ref("worker"), "worker", worker, "BG/GH/", set(), set())
-    assert who("office") == (town.ref("office"), "office", "", "", set(), set())
-    assert who("unit") == (town.ref("unit"), "unit", "", "", {unit}, set())
+    resident_uuid = str(town.resident.uuid)
+    worker_uuid = str(town.people["worker"].uuid)
+    unit_uuid = str(town.unit.uuid)
+    assert describe_viewer("resident") == (town.ref("resident"), "resident", resident_uuid, "BG/GH/", set(), set())
+    assert describe_viewer("worker") == (town.ref("worker"), "worker", worker_uuid, "BG/GH/", set(), set())
+    assert describe_viewer("office") == (town.ref("office"), "office", "", "", set(), set())
+    assert describe_viewer("unit") == (town.ref("unit"), "unit", "", "", {unit_uuid}, set())
 
 
 def test_the_login_of_a_merged_record_is_the_person_who_was_kept(town):
-    kept = town.add_person(at=town.there)
-    viewer = build_login_viewer(
-        town.make(Login, kind="resident", person=town.add_person(merged_into=kept)), today=TODAY
-    )
-    assert (viewer.person, viewer.home) == (str(kept.uuid), "BG/GHX/")
+    kept_person = town.add_person(at=town.there)
+    merged_person = town.add_person(merged_into=kept_person)
+    login = town.make(Login, kind="resident", person=merged_person)
+    viewer = build_login_viewer(login, today=TODAY)
+
+    assert (viewer.person, viewer.home) == (str(kept_person.uuid), "BG/GHX/")
 
 
 def test_a_job_runs_with_the_powers_that_its_asker_has_on_that_day(town):
     assert get_viewer_by_ref(town.ref("secretary"), today=TODAY).can("meeting.call", "BG/GH/")
     assert get_viewer_by_ref(town.ref("secretary"), today=TODAY + timedelta(days=1)).grants == ()
+
     Login.objects.filter(username="secretary").update(is_active=False)
     with pytest.raises(Http404):
         get_viewer_by_ref(town.ref("secretary"), today=TODAY)
@@ -141,26 +151,29 @@ def open_session(client, login: Login | None, how: str = sessions.PASSWORD, fact
 
 
 def find_viewer(request) -> Viewer:
-    ViewerMiddleware(lambda passed: HttpResponse(passed.viewer.ref))(request)
+    ViewerMiddleware(lambda passed_request: HttpResponse(passed_request.viewer.ref))(request)
     return request.found_viewer
 
 
 def test_a_worker_has_her_powers_only_after_her_own_second_factor_and_never_by_card(town, client):
     worker = town.logins["worker"]
-    hers, another = (SecondFactor.objects.create(user=one, confirmed=True) for one in (worker, town.logins["office"]))
+    own_factor, other_factor = (
+        SecondFactor.objects.create(user=login, confirmed=True) for login in (worker, town.logins["office"])
+    )
 
-    def verbs(**how):
-        viewer = find_viewer(open_session(client, worker, **how))
+    def get_session_verbs(**session_options):
+        viewer = find_viewer(open_session(client, worker, **session_options))
         assert (viewer.ref, viewer.slips) == (town.ref("worker"), {"slip"})
         return viewer.verbs
 
-    assert "voice.read" in verbs(factor=hers)  # her grant begins today, which in UTC is tomorrow
-    assert verbs() == set()
-    assert verbs(factor=another) == set()
-    assert verbs(how=sessions.CARD, factor=hers) == set()
+    # The grant begins today in local time, while in UTC it is still yesterday.
+    assert "voice.read" in get_session_verbs(factor=own_factor)  # her grant begins today, which in UTC is tomorrow
+    assert get_session_verbs() == set()
+    assert get_session_verbs(factor=other_factor) == set()
+    assert get_session_verbs(how=sessions.CARD, factor=own_factor) == set()
 
 
-def test_a_card_does_not_speak_for_a_unit(town, client):
+def test_card_session_does_not_act_for_a_unit(town, client):
     unit = town.logins["unit"]
     assert find_viewer(open_session(client, unit)).groups == {str(town.unit.uuid)}
     assert find_viewer(open_session(client, unit, sessions.CARD)).groups == set()
@@ -168,6 +181,7 @@ def test_a_card_does_not_speak_for_a_unit(town, client):
 
 def test_without_a_login_only_slips_count_and_an_expired_session_keeps_nothing(town, client, time_machine):
     assert find_viewer(open_session(client, None)) == Viewer(slips=frozenset({"slip"}))
+
     request = open_session(client, town.logins["unit"])
     time_machine.move_to(NOW + 12 * HOUR, tick=False)
     assert find_viewer(request) == ANONYMOUS

@@ -26,7 +26,7 @@ EDITOR = "places.edit"
         undoing.delete_unused_groups: EDITOR,
     }
 )
-def test_a_group(s: Scene) -> None:
+def test_who_may_change_a_group_and_its_offices(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     wang = s.world.wang
     s.party("officer", wang)
@@ -56,7 +56,7 @@ def test_a_group(s: Scene) -> None:
         member_actions.delete_mistaken_membership: "places.edit and people.read",
     }
 )
-def test_a_member_list(s: Scene) -> None:
+def test_who_may_change_a_member_list(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     team = actions.create_group(key="GH:team", kind="team", name="义工队", place=s.world.gh, **s.system)
     s.party("member", s.world.wang)

@@ -20,7 +20,7 @@ from mulin.core.groups.models import EscalationLevel, Group, GroupKind, Membersh
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import Changed, Refusal
-from tests.core.street_setup import NOW, TODAY, build, group, place
+from tests.core.street_setup import NOW, TODAY, build, make_group, make_place
 
 pytestmark = pytest.mark.django_db
 
@@ -35,23 +35,23 @@ def wang(town):
     return add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
 
 
-def test_kinds_bring_their_level(town):
+def test_group_kind_sets_the_escalation_level(town):
     assert (town.committee.level, town.committee.answers) == (EscalationLevel.COMMUNITY, True)
     assert (town.office.level, town.property.level) == (EscalationLevel.STREET, EscalationLevel.UNIT)
 
-    team = group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")
+    team = make_group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")
     assert (team.level, team.answers) == (EscalationLevel.UNIT, False)
 
 
 def test_the_nearest_units_come_first(town):
-    group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")  # answers for nothing
-    group(town.yx, "YX:committee", GroupKind.COMMITTEE, "银杏村委会")
-    water_works = group(town.gh, "GH:water", GroupKind.UNIT, "水务所")
-    compound_a = place(town.gh, PlaceKind.COMPOUND, "A", "甲小区")
-    compound_b = place(town.gh, PlaceKind.COMPOUND, "B", "乙小区")
-    house = place(compound_a, PlaceKind.BUILDING, "8", "8幢")
-    own_property = group(compound_a, "A:p", GroupKind.PROPERTY, "甲物业")
-    other_property = group(compound_b, "B:p", GroupKind.PROPERTY, "乙物业")
+    make_group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")  # answers for nothing
+    make_group(town.yx, "YX:committee", GroupKind.COMMITTEE, "银杏村委会")
+    water_works = make_group(town.gh, "GH:water", GroupKind.UNIT, "水务所")
+    compound_a = make_place(town.gh, PlaceKind.COMPOUND, "A", "甲小区")
+    compound_b = make_place(town.gh, PlaceKind.COMPOUND, "B", "乙小区")
+    house = make_place(compound_a, PlaceKind.BUILDING, "8", "8幢")
+    own_property = make_group(compound_a, "A:p", GroupKind.PROPERTY, "甲物业")
+    other_property = make_group(compound_b, "B:p", GroupKind.PROPERTY, "乙物业")
     expected = [town.committee, town.property, own_property, water_works, town.bureau, town.office]
 
     assert queries.list_units_for_place(house.path) == expected
@@ -61,7 +61,7 @@ def test_the_nearest_units_come_first(town):
     assert town.property not in queries.list_units_for_place(house.path)
 
 
-def test_committee_and_office(town):
+def test_committee_and_office_lookups_refuse_when_there_is_none(town):
     assert queries.get_community_committee(town.door.path) == town.committee
     assert queries.get_subdistrict_office() == town.office
 
@@ -77,7 +77,7 @@ def test_committee_and_office(town):
     "wrong",
     [{"name": ""}, {"name": "长" * 500}, {"kind": "gang"}, {"key": ""}, {"key": "k" * 61}, {"key": "GH:property"}],
 )
-def test_what_is_no_group(town, wrong):
+def test_invalid_group_is_refused(town, wrong):
     valid_fields = {"key": "x", "kind": GroupKind.TEAM, "name": "队", "place": town.gh}
     with pytest.raises(Refusal):
         create_group(**{**valid_fields, **wrong}, by=SYSTEM, now=NOW)
@@ -85,7 +85,7 @@ def test_what_is_no_group(town, wrong):
         create_group(**valid_fields, by=town.worker, now=NOW)
 
 
-def test_editing_tells_when_somebody_was_faster(town):
+def test_update_based_on_a_stale_version_is_refused(town):
     old_version = compute_group_version(town.property)
     update_group(group=town.property, name="新物业", phone="000-1", by=town.secretary, now=NOW, based_on=old_version)
 
@@ -94,7 +94,7 @@ def test_editing_tells_when_somebody_was_faster(town):
     assert Group.objects.get(key="GH:property").name == "新物业"
 
 
-def test_joining_and_leaving(town, wang):
+def test_joining_and_leaving_check_dates_and_permissions(town, wang):
     membership = add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=town.secretary, now=NOW)
 
     assert add_group_member(group=town.committee, person=wang, by=town.secretary, now=NOW) == membership
@@ -115,7 +115,7 @@ def test_joining_and_leaving(town, wang):
         add_group_member(group=town.committee, person=wang, by=town.worker, now=NOW)
 
 
-def test_two_offices_of_one_person(town, wang):
+def test_one_person_may_hold_two_offices(town, wang):
     for title in ("书记", "主任"):
         appoint_to_office(group=town.committee, title=title, person=wang, starts_on=TODAY, by=town.secretary, now=NOW)
     assert [office.title for office in queries.list_office_holders(town.committee, TODAY)] == ["主任", "书记", "主任"]
@@ -130,7 +130,7 @@ def test_two_offices_of_one_person(town, wang):
         {"ends_on": date(2999, 1, 1)}, {"ends_on": date(2020, 1, 1)},
     ],
 )  # fmt: skip
-def test_what_is_no_office(town, wrong):
+def test_invalid_office_is_refused(town, wrong):
     valid_fields = {"group": town.committee, "title": "主任", "holder_name": "某人", "starts_on": TODAY}
     with pytest.raises(Refusal):
         appoint_to_office(**{**valid_fields, **wrong}, by=SYSTEM, now=NOW)
@@ -159,7 +159,7 @@ def test_an_office_ends_after_it_starts(town):
             )
 
 
-def test_the_end_of_a_group_ends_what_hangs_on_it(town, wang):
+def test_dissolving_a_group_ends_its_memberships_and_offices(town, wang):
     add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=SYSTEM, now=NOW)
     dissolve_group(group=town.committee, by=town.secretary, now=NOW)
 

@@ -8,7 +8,7 @@ from mulin.core.groups.actions import update_group
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES
 from mulin.core.places.models import Kind, Place
-from tests.core.street_setup import NOW, build, group
+from tests.core.street_setup import NOW, build, make_group
 
 
 @pytest.mark.parametrize("model", [Place, Group])
@@ -16,14 +16,14 @@ from tests.core.street_setup import NOW, build, group
     ("language", "name_en", "title"),
     [("en", "Guihua", "Guihua"), ("en", "", "桂花"), ("zh-hans", "Guihua", "桂花")],
 )
-def test_the_name_follows_the_reader(model, language, name_en, title):
+def test_title_follows_the_active_language(model, language, name_en, title):
     instance = model(name="桂花", name_en=name_en)
     with override(language):
         assert instance.title == title
         assert str(instance) == title
 
 
-def test_a_door_needs_no_english_name_and_a_place_of_that_name_keeps_its_own():
+def test_door_title_is_generated_in_english_and_other_names_stay():
     with override("en"):
         assert Place(kind=Kind.DOOR, name="3幢2单元201").title == "Building 3-2-201"
         assert Place(kind=Kind.BUILDING, name="门卫室").title == "门卫室"
@@ -32,7 +32,7 @@ def test_a_door_needs_no_english_name_and_a_place_of_that_name_keeps_its_own():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_name_that_was_written_down_is_found_in_english():
+def test_stored_name_is_translated_unless_it_is_ambiguous():
     town = build()
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "桂花物业"
@@ -43,7 +43,7 @@ def test_a_name_that_was_written_down_is_found_in_english():
         assert NAMES.translate_name("从前的名字") == "从前的名字"
     assert NAMES.translate_name("桂花物业") == "桂花物业"
 
-    namesake = group(town.yx, "YX:property", GroupKind.PROPERTY, "桂花物业")
+    namesake = make_group(town.yx, "YX:property", GroupKind.PROPERTY, "桂花物业")
     update_group(group=namesake, name="桂花物业", name_en="Yinxing Property", by=SYSTEM, now=NOW)
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "桂花物业"  # which of the two was meant is not known

@@ -31,7 +31,7 @@ from tests.access.town import LONG_AGO, TODAY, TOMORROW, YESTERDAY
     runs=lambda viewer, group: queries.may_manage_group(viewer, group, TODAY),
 )
 def test_group(town):
-    def led_by_neighbour(starts_on, ended_on=None):
+    def create_neighbours_group(starts_on, ended_on=None):
         group = town.make(Group, ended_on=ended_on)
         return town.make(Office, group=group, person=town.people["neighbour"], starts_on=starts_on).group
 
@@ -39,10 +39,10 @@ def test_group(town):
         "the property": town.unit,
         "the water works": town.other_unit,
         "the club": town.club,
-        "led from today": led_by_neighbour(TODAY),
-        "led from tomorrow": led_by_neighbour(TOMORROW),
-        "dissolved today": led_by_neighbour(LONG_AGO, TODAY),
-        "dissolved tomorrow": led_by_neighbour(LONG_AGO, TOMORROW),
+        "led from today": create_neighbours_group(TODAY),
+        "led from tomorrow": create_neighbours_group(TOMORROW),
+        "dissolved today": create_neighbours_group(LONG_AGO, TODAY),
+        "dissolved tomorrow": create_neighbours_group(LONG_AGO, TOMORROW),
     }
 
 
@@ -65,14 +65,14 @@ def test_group(town):
     ),
 )
 def test_membership(town):
-    def member(starts_on, ends_on, group=town.club):
+    def create_membership(starts_on, ends_on, group=town.club):
         return town.make(Membership, group=group, person=town.resident, starts_on=starts_on, ends_on=ends_on)
 
     return {
-        "for today": member(TODAY, TODAY),
-        "ended yesterday": member(LONG_AGO, YESTERDAY),
-        "from tomorrow": member(TOMORROW, None),
-        "of a group there": member(LONG_AGO, None, town.make(Group, place=town.there)),
+        "for today": create_membership(TODAY, TODAY),
+        "ended yesterday": create_membership(LONG_AGO, YESTERDAY),
+        "from tomorrow": create_membership(TOMORROW, None),
+        "of a group there": create_membership(LONG_AGO, None, town.make(Group, place=town.there)),
     }
 
 

@@ -15,20 +15,21 @@ from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 
 
-def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
+def prepare_draft(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
     """Return the import draft of a list. `answers` go by question key; `columns` override the guessed mapping."""
-    sheet = strip_error_column_and_example_rows(read_spreadsheet(text if isinstance(text, bytes) else text.encode()))
+    content = text if isinstance(text, bytes) else text.encode()
+    sheet = strip_error_column_and_example_rows(read_spreadsheet(content))
     import_type = IMPORT_TYPES[code]
     mapping = guess_column_mapping(import_type.fields, sheet.head) | (columns or {})
     return prepare_import_draft(import_type, sheet, mapping, by=by, community=community, given=answers)
 
 
-def bring(code, text, answers=None, *, community=None, by=SYSTEM):
+def import_rows(code, text, answers=None, *, community=None, by=SYSTEM):
     """Import the valid rows.
 
     Return the new, changed and unchanged counts, followed by the problems of the other rows.
     """
-    draft = ask(code, text, answers, community=community, by=by)
+    draft = prepare_draft(code, text, answers, community=community, by=by)
     by_and_now = {"by": by, "now": timezone.now()}
 
     assert draft.open_questions == []
@@ -43,7 +44,8 @@ def bring(code, text, answers=None, *, community=None, by=SYSTEM):
     return (plan.new, plan.changed, plan.same, *(problem.what for problem in plan.problems))
 
 
-def undo_last():
+def undo_last_import():
     """Undo the last import that wrote anything, and assert that every row was reverted."""
     source = Import.objects.filter(state="done").exclude(new=0, changed=0).latest("pk")
-    assert list(undoing.list_unreverted_rows(undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now()))) == []
+    undo = undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
+    assert list(undoing.list_unreverted_rows(undo)) == []

@@ -16,7 +16,7 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.operations.import_commands import message_import
 from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.sharing.station_setup import facility
+from tests.apps.sharing.station_setup import create_facility
 
 UNCHECKED = {
     history.create_import_record: Open("it only notes that a file was read; `bring_in` checks each row"),
@@ -49,12 +49,12 @@ LISTS = {  # by kind: who may bring it in, and a list of one row
 }
 
 
-def arguments(s: Scene, kind: str, text: str) -> tuple[Any, ...]:
+def build_import_arguments(s: Scene, kind: str, text: str) -> tuple[Any, ...]:
     sheet = read_spreadsheet(text.format(ahead=s.today + timedelta(days=300)).encode())
     return IMPORT_TYPES[kind], sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
 
 
-def wrote(plan: Any) -> bool:
+def has_imported_cleanly(plan: Any) -> bool:
     return bool(plan.new) and not plan.problems
 
 
@@ -63,10 +63,19 @@ def test_bringing_in_each_kind_of_list(s: Scene) -> None:
     assert LISTS.keys() == IMPORT_TYPES.keys(), "give the new kind of list a line"
 
     open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
-    open_lending_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
+    open_lending_station(facility=create_facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (allowed, text) in LISTS.items():
-        options = {"allowed": "" if kind == "people" else allowed, "by": s.steward if kind == "logins" else s.secretary}
-        s.do(lists.import_list, *arguments(s, kind, text), community=s.world.gh, succeeded=wrote, **options)
+        options = {
+            "allowed": "" if kind == "people" else allowed,
+            "by": s.steward if kind == "logins" else s.secretary,
+        }
+        s.do(
+            lists.import_list,
+            *build_import_arguments(s, kind, text),
+            community=s.world.gh,
+            succeeded=has_imported_cleanly,
+            **options,
+        )
 
 
 @who_may(
@@ -80,7 +89,7 @@ def test_undoing_a_list(s: Scene) -> None:
         source = history.create_import_record(
             kind="people", name="名单.csv", data=name.encode(), by=s.worker, now=s.now
         )
-        import_arguments = arguments(s, "people", f"姓名,门牌\n{name},3-201")
+        import_arguments = build_import_arguments(s, "people", f"姓名,门牌\n{name},3-201")
         lists.import_list(*import_arguments, community=s.world.gh, source=source, by=s.worker, now=s.now)
         history.mark_import_done(source)
 

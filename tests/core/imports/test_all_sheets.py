@@ -10,12 +10,12 @@ from mulin.core.imports import staging
 from mulin.core.imports.workbooks import find_community_by_worksheet_name
 from mulin.core.people.models import Person
 from mulin.operations.import_commands.command import add_list_import_parsers
-from tests.core.spreadsheet.files import xlsx
-from tests.core.street_setup import build, client
+from tests.core.spreadsheet.files import build_xlsx
+from tests.core.street_setup import build, sign_in_with_role
 from tests.markup import compact_markup
 
 pytestmark = pytest.mark.django_db
-BOOK = xlsx(
+BOOK = build_xlsx(
     ["填表说明"],
     桂花新村=[["姓名", "门牌"], ["王秀兰", "3-201"]],
     银杏村=[["银杏村名册"], ["门牌", "姓名", "状态"], ["6组1号", "李建国", "正常"], ["6组2号", "赵大伯", "走了"]],
@@ -29,15 +29,14 @@ def town():
     return build()
 
 
-def stored():
+def list_stored_people():
     return list(Person.objects.order_by("pk").values_list("name", "place_path"))
 
 
-def press(browser, page, button, **options):
+def press_button(browser, page, button, **options):
     """Post the form that has a button with this text."""
-    form = next(
-        form for form in re.findall(r"<form .*?</form>", compact_markup(page.text), re.DOTALL) if button in form
-    )
+    forms = re.findall(r"<form .*?</form>", compact_markup(page.text), re.DOTALL)
+    form = next(form for form in forms if button in form)
 
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', form))
     fields |= dict(re.findall(rf'<button [^>]*name="(\w+)" value="([^"]*)">(?:(?!</button>).)*{button}', form))
@@ -47,7 +46,7 @@ def press(browser, page, button, **options):
     return browser.post(action[1] if action else page.request["PATH_INFO"], fields, follow=True)
 
 
-def upload(browser):
+def upload_workbook(browser):
     return browser.post("/desk/import/people/", {"file": SimpleUploadedFile("各村.xlsx", BOOK)}, follow=True)
 
 
@@ -63,39 +62,45 @@ def test_a_sheet_is_named_after_its_community():
         "Sheet1",
         "银杏路",
     )
-    community_codes = [place and place.code for place in map(find_community_by_worksheet_name, names)]
+    communities = [find_community_by_worksheet_name(name) for name in names]
+    community_codes = [community.code if community else None for community in communities]
 
     assert community_codes == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
 
 
 def test_the_office_imports_one_sheet_after_the_other(town):
-    office = client("office", town.street)
-    page = press(office, upload(office), "依次导入全部")
+    office = sign_in_with_role("office", town.street)
+    page = press_button(office, upload_workbook(office), "依次导入全部")
 
     assert "将归入桂花新村社区" in page.text
 
-    page = press(office, press(office, page, "确认导入"), "继续检查“银杏村”")
+    page = press_button(office, page, "确认导入")
+    page = press_button(office, page, "继续检查“银杏村”")
     assert "导入过" not in page.text
 
-    page = press(office, press(office, page, "按以上选择", answer="skip"), "确认导入", answer="skip")
-    page = press(office, page, "继续检查“白云村”")
-    assert ("请填写所属社区" in page.text, "还有未导入的工作表" in page.text, stored()) == (True, False, STORED)
+    page = press_button(office, page, "按以上选择", answer="skip")
+    page = press_button(office, page, "确认导入", answer="skip")
+    page = press_button(office, page, "继续检查“白云村”")
+    assert "请填写所属社区" in page.text
+    assert "还有未导入的工作表" not in page.text
+    assert list_stored_people() == STORED
 
-    press(office, page, "取消导入")
+    press_button(office, page, "取消导入")
     assert list(staging.get_uploads_folder().iterdir()) == []
 
 
-def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
-    worker = client("worker", town.gh)
-    page = upload(worker)
+def test_worker_cannot_import_another_communitys_sheet(town):
+    worker = sign_in_with_role("worker", town.gh)
+    page = upload_workbook(worker)
 
     assert "全部导入时将跳过：银杏村。" in page.text
 
-    page = press(worker, press(worker, page, "依次导入全部"), "跳过，检查“白云村”")
+    page = press_button(worker, page, "依次导入全部")
+    page = press_button(worker, page, "跳过，检查“白云村”")
     assert "请填写所属社区" in page.text
 
-    page = worker.post(upload(worker).request["PATH_INFO"], {"sheet": "银杏村"}, follow=True)
-    assert "请填写所属社区" in press(worker, page, "按以上选择", answer="keep").text
+    page = worker.post(upload_workbook(worker).request["PATH_INFO"], {"sheet": "银杏村"}, follow=True)
+    assert "请填写所属社区" in press_button(worker, page, "按以上选择", answer="keep").text
 
 
 def test_the_command_reads_all_sheets(tmp_path, capsys):
@@ -108,11 +113,20 @@ def test_the_command_reads_all_sheets(tmp_path, capsys):
         args = parser.parse_args(["people", str(path), *options])
         return args.run(args), capsys.readouterr().out
 
-    status, said = run()
-    assert (status, "--all-sheets" in said, stored()) == (2, True, [])
-    status, said = run("--all-sheets", "--answer", "state:状态:走了=skip", "--errors", str(tmp_path / "错.csv"))
-    assert (status, said.splitlines()[-1], stored()) == (1, "已读取 3 个工作表。以下未导入或未全部导入：白云村", STORED)
-    assert [one.name for one in tmp_path.glob("*.csv")] == ["错-白云村.csv"]
-    assert run("--all-sheets", "--community", "GH")[0] == 0
-    assert stored() == [*STORED, ("孙玉梅", "BG/GH/")]
-    assert "无变化 1" in run("--sheet", "银杏村")[1]
+    status, output = run()
+    assert status == 2
+    assert "--all-sheets" in output
+    assert list_stored_people() == []
+
+    status, output = run("--all-sheets", "--answer", "state:状态:走了=skip", "--errors", str(tmp_path / "错.csv"))
+    assert status == 1
+    assert output.splitlines()[-1] == "已读取 3 个工作表。以下未导入或未全部导入：白云村"
+    assert list_stored_people() == STORED
+    assert [error_file.name for error_file in tmp_path.glob("*.csv")] == ["错-白云村.csv"]
+
+    status, _output = run("--all-sheets", "--community", "GH")
+    assert status == 0
+    assert list_stored_people() == [*STORED, ("孙玉梅", "BG/GH/")]
+
+    _status, output = run("--sheet", "银杏村")
+    assert "无变化 1" in output

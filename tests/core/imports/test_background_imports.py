@@ -24,8 +24,8 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.spreadsheet import file_formats  # noqa: F401 - loaded once, not by every child
-from tests.child_processes import nursery
-from tests.core.street_setup import Street, build, client
+from tests.child_processes import start_nursery
+from tests.core.street_setup import Street, build, sign_in_with_role
 
 ADDRESS = "/desk/import/people/"
 # counts as a long list under the limits of `_small_limits`
@@ -33,8 +33,10 @@ ROWS = 62
 BATCH = 20
 
 
-def the_list(rows: int = ROWS, wrong: int = 0) -> str:
-    lines = [f"住户{index},{'99' if index < wrong else '3'}-{100 + index % 40},,N{index}" for index in range(rows)]
+def build_people_csv(rows: int = ROWS, invalid_rows: int = 0) -> str:
+    lines = [
+        f"住户{index},{'99' if index < invalid_rows else '3'}-{100 + index % 40},,N{index}" for index in range(rows)
+    ]
     return "\n".join(["姓名,门牌,手机,编号", *lines, ""])
 
 
@@ -45,7 +47,7 @@ def town(db: None) -> Street:
 
 @pytest.fixture
 def worker(town: Street) -> Any:
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
 @pytest.fixture(autouse=True)
@@ -55,28 +57,29 @@ def _small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(registry._types._items, "people", replace(IMPORT_TYPES["people"], batch=BATCH))
 
 
-def upload(browser: Any, text: str) -> str:
+def upload_list(browser: Any, text: str) -> str:
     return str(browser.post(ADDRESS, {"file": SimpleUploadedFile("名单.csv", text.encode())})["Location"])
 
 
-def hidden(page: Any) -> dict[str, str]:
+def read_form_fields(page: Any) -> dict[str, str]:
     form = re.search(r'<form method="post">.*?</form>', page.content.decode(), re.DOTALL)
     assert form, page.content.decode()
     return dict(re.findall(r'name="(\w+)" value="(\w+)"', form[0]))
 
 
-def bring(browser: Any, text: str) -> tuple[str, str]:
+def queue_import(browser: Any, text: str) -> tuple[str, str]:
     """Upload a list and confirm its preview. Return the URLs of the staged upload and of the job's page."""
-    staged_url = upload(browser, text)
+    staged_url = upload_list(browser, text)
     page = browser.get(staged_url)
 
-    assert f"名单共 {text.count(chr(10)) - 1} 行" in page.content.decode()
+    row_count = text.count("\n") - 1
+    assert f"名单共 {row_count} 行" in page.content.decode()
 
-    return staged_url, browser.post(staged_url, hidden(page))["Location"]
+    return staged_url, browser.post(staged_url, read_form_fields(page))["Location"]
 
 
-def test_from_the_button_to_the_people(worker: Any) -> None:
-    _staged_url, job_url = bring(worker, the_list())
+def test_long_list_is_queued_and_imported_by_the_job(worker: Any) -> None:
+    _staged_url, job_url = queue_import(worker, build_people_csv())
 
     assert not Person.objects.exists()
     assert "排队中" in worker.get(job_url).content.decode()
@@ -90,30 +93,32 @@ def test_from_the_button_to_the_people(worker: Any) -> None:
     assert Import.objects.get().new == ROWS
     assert list(staging.get_uploads_folder().iterdir()) == []
 
-    _staged_url, second_job_url = bring(worker, the_list())
+    _staged_url, second_job_url = queue_import(worker, build_people_csv())
     run_next_job(timezone.now)
-    assert list_job_counters(Job.objects.get(uuid=UUID(second_job_url.split("/")[-2])))[2][1] == ROWS, (
-        "the same list changes nothing"
-    )
+    second_job = Job.objects.get(uuid=UUID(second_job_url.split("/")[-2]))
+    _label, unchanged_count = list_job_counters(second_job)[2]
+    assert unchanged_count == ROWS, "the same list changes nothing"
 
 
 def test_a_short_list_is_brought_in_at_once(worker: Any) -> None:
-    staged_url = upload(worker, the_list(preview.MAX_INLINE_ROWS))
-    assert "/desk/import/past/" in worker.post(staged_url, hidden(worker.get(staged_url)))["Location"]
+    staged_url = upload_list(worker, build_people_csv(preview.MAX_INLINE_ROWS))
+    response = worker.post(staged_url, read_form_fields(worker.get(staged_url)))
+
+    assert "/desk/import/past/" in response["Location"]
     assert Person.objects.count() == preview.MAX_INLINE_ROWS
     assert not Job.objects.exists()
 
 
-def test_the_same_press_twice_is_one_job(worker: Any) -> None:
-    staged_url = upload(worker, the_list())
-    fields = hidden(worker.get(staged_url))
+def test_confirming_twice_queues_one_job(worker: Any) -> None:
+    staged_url = upload_list(worker, build_people_csv())
+    fields = read_form_fields(worker.get(staged_url))
 
     assert worker.post(staged_url, fields)["Location"] == worker.post(staged_url, fields)["Location"]
     assert Job.objects.count() == 1
 
 
 def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
-    staged_url, _job = bring(worker, the_list(wrong=2))
+    staged_url, _job = queue_import(worker, build_people_csv(invalid_rows=2))
     finished_job = run_next_job(timezone.now)
 
     assert finished_job is not None
@@ -126,7 +131,7 @@ def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
 
 
 def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
-    staged_url = upload(worker, the_list(wrong=ROWS))
+    staged_url = upload_list(worker, build_people_csv(invalid_rows=ROWS))
     job_url = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"})["Location"]
     finished_job = run_next_job(timezone.now)
 
@@ -138,7 +143,7 @@ def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
 
 
 def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
-    bring(worker, the_list())
+    queue_import(worker, build_people_csv())
     run_next_job(timezone.now)
     import_url = f"/desk/import/past/{Import.objects.get().uuid}/"
     job_url = worker.post(f"{import_url}undo/")["Location"]
@@ -149,18 +154,18 @@ def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
     assert not Person.objects.exists()
 
 
-def test_a_row_that_fits_no_more_is_left_out_and_told(
+def test_row_that_becomes_invalid_after_validation_is_left_out_and_reported(
     worker: Any, town: Street, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    staged_url, _job = bring(worker, the_list())
+    staged_url, _job = queue_import(worker, build_people_csv())
     validate_whole_list = background._validate_whole_list
 
-    def then_somebody_registers(*args: Any) -> None:
+    def validate_then_register_namesakes(*args: Any) -> None:
         validate_whole_list(*args)
         for year in (1950, 1960):
             add_person(name="住户30", place=town.at("3-130"), birth_year=year, by=SYSTEM, now=timezone.now())
 
-    monkeypatch.setattr(background, "_validate_whole_list", then_somebody_registers)
+    monkeypatch.setattr(background, "_validate_whole_list", validate_then_register_namesakes)
     run_next_job(timezone.now)
     finished_job = Job.objects.get()
 
@@ -170,8 +175,8 @@ def test_a_row_that_fits_no_more_is_left_out_and_told(
 
 
 @pytest.mark.parametrize("gone", ["upload", "login", "role"])
-def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
-    staged_url, _job = bring(worker, the_list())
+def test_job_fails_when_upload_login_or_role_is_gone(worker: Any, gone: str) -> None:
+    staged_url, _job = queue_import(worker, build_people_csv())
     login = Login.objects.get(uuid=Job.objects.get().asked_by.removeprefix("login:"))
     if gone == "upload":
         staging.delete_staged_upload(staged_url.rstrip("/").rpartition("/")[2])
@@ -187,9 +192,9 @@ def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
     assert not Person.objects.exists()
 
 
-def test_no_name_in_the_row_of_the_job(worker: Any) -> None:
-    bring(worker, the_list(wrong=1))
-    bring(worker, the_list())
+def test_job_row_stores_no_names(worker: Any) -> None:
+    queue_import(worker, build_people_csv(invalid_rows=1))
+    queue_import(worker, build_people_csv())
     run_next_job(timezone.now)
     run_next_job(timezone.now)
 
@@ -215,14 +220,14 @@ def child(word: str) -> None:
     settings.MEDIA_ROOT = media_root
     registry.register(replace(IMPORT_TYPES["people"], batch=3))
 
-    def aloud(**kwargs: Any) -> Any:
+    def register_and_report(**kwargs: Any) -> Any:
         registered = actions.bulk_register_people(**kwargs)
         sys.stdout.write("in step\n")
         sys.stdout.flush()
         time.sleep(0.02)
         return registered
 
-    people.bulk_register_people = aloud
+    people.bulk_register_people = register_and_report
     run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
 
 
@@ -230,10 +235,10 @@ def child(word: str) -> None:
 @pytest.mark.full
 def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Path, settings: Any) -> None:
     town = build()
-    browser = client("worker", town.gh)
-    bring(browser, the_list())
+    browser = sign_in_with_role("worker", town.gh)
+    queue_import(browser, build_people_csv())
 
-    with nursery("core.imports.test_background_imports", "child", tmp_path) as cradle:
+    with start_nursery("core.imports.test_background_imports", "child", tmp_path) as cradle:
         for index in range(10):
             assert cradle.killed_after(f"{index + 1} {settings.MEDIA_ROOT}", 1 + index % 2)
         list(cradle.child(f"12 {settings.MEDIA_ROOT}"))

@@ -12,8 +12,8 @@ from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.people.models import Consent
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.apps.care.town import person
-from tests.world import NOON, World, build
+from tests.apps.care.town import add_neighbour
+from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
 ROLL = (
@@ -28,17 +28,17 @@ FORMS = (
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def run(kind: str, text: str, by: Viewer) -> ImportPlan:
+def import_text(kind: str, text: str, by: Viewer) -> ImportPlan:
     sheet = read_spreadsheet(text.encode())
     import_type = IMPORT_TYPES[kind]
     return import_list(import_type, sheet, guess_column_mapping(import_type.fields, sheet.head), by=by, now=NOON)
 
 
 def test_a_teams_roll_makes_helpers_once(world: World) -> None:
-    plan = run("helpers", ROLL, world.worker)
+    plan = import_text("helpers", ROLL, world.worker)
 
     assert (plan.new, plan.problems) == (1, [])
 
@@ -51,21 +51,21 @@ def test_a_teams_roll_makes_helpers_once(world: World) -> None:
         "m",
     )
 
-    second_plan = run("helpers", ROLL, world.worker)
+    second_plan = import_text("helpers", ROLL, world.worker)
     assert (second_plan.new, second_plan.changed, second_plan.same) == (0, 0, 1)
-    assert run("helpers", ROLL.replace(",2,", ",3,"), world.worker).changed == 1
+    assert import_text("helpers", ROLL.replace(",2,", ",3,"), world.worker).changed == 1
 
     helper.refresh_from_db()
     assert helper.capacity == 3
 
 
 @pytest.mark.parametrize("rooms", ["两户", "2.0", "２", "二"])
-def test_what_is_ticked_may_be_typed_as_people_do(world: World, rooms: str) -> None:
+def test_helper_columns_accept_informal_spellings(world: World, rooms: str) -> None:
     informal_roll = (
         ROLL.replace(",2,", f",{rooms},").replace("党员", "志愿者").replace("说话,", "说话。,").replace("-12-", ".12.")
     )
 
-    assert run("helpers", informal_roll, world.worker).problems == []
+    assert import_text("helpers", informal_roll, world.worker).problems == []
 
     helper = Helper.objects.get(person=world.li)
     assert (helper.kind, helper.capacity, helper.skills) == ("volunteer", 2, "company,errands")
@@ -73,25 +73,25 @@ def test_what_is_ticked_may_be_typed_as_people_do(world: World, rooms: str) -> N
 
 
 def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
-    plan = run("homes", FORMS, world.worker)
+    plan = import_text("homes", FORMS, world.worker)
 
     assert (plan.new, plan.problems) == (1, [])
 
     assessment = Assessment.objects.get(person=world.wang)
     assert (assessment.needs, assessment.risk, assessment.every, assessment.tips) == ("company", 3, 7, "dog")
     assert Consent.objects.get(person=world.wang, purpose="care").recorded_by == world.worker.ref
-    assert run("homes", FORMS, world.worker).same == 1
+    assert import_text("homes", FORMS, world.worker).same == 1
 
 
-def test_every_mistake_is_told_by_its_line_and_nothing_is_stored(world: World) -> None:
-    person(world, "李志强", "4")
+def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None:
+    add_neighbour(world, "李志强", "4")
     invalid_rows = (
         "李志强,GH,党员,2,,,,2026-12-31\n"  # two of that name
         "没有人,GH,党员,2,,,,2026-12-31\n"
         "王桂芳,GH,党员,7,唱歌,,,去年\n"
         "王桂芳,GH,党员,1,,,,2020-01-01\n"
     )
-    plan = run("helpers", ROLL.split("\n", maxsplit=1)[0] + "\n" + invalid_rows, world.worker)
+    plan = import_text("helpers", ROLL.split("\n", maxsplit=1)[0] + "\n" + invalid_rows, world.worker)
 
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (2, "门牌"),
@@ -102,15 +102,17 @@ def test_every_mistake_is_told_by_its_line_and_nothing_is_stored(world: World) -
         (5, "培训管到哪天"),
     ]
 
-    plan = run("homes", FORMS.replace(",是", ",不"), world.worker)
+    plan = import_text("homes", FORMS.replace(",是", ",不"), world.worker)
     assert [problem.column for problem in plan.problems] == ["本人签了字"]
 
-    plan = run("homes", FORMS, world.stranger)
+    plan = import_text("homes", FORMS, world.stranger)
     assert [problem.column for problem in plan.problems] == ["社区或村"]
     assert not Helper.objects.exists()
     assert not Assessment.objects.exists()
 
 
 def test_a_choice_with_a_comma_is_found_among_others(world: World) -> None:
-    assert run("homes", FORMS.replace("有人说说话", "买菜买药、念信、办手续，打扫"), world.worker).problems == []
+    assert (
+        import_text("homes", FORMS.replace("有人说说话", "买菜买药、念信、办手续，打扫"), world.worker).problems == []
+    )
     assert len(Assessment.objects.get(person=world.wang).needs.split(",")) == 3

@@ -5,31 +5,32 @@ import pytest
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.people.models import Person
 from mulin.core.spreadsheet.fields import find_ambiguous_fields
-from tests.core.imports.import_runner import ask, bring
+from tests.core.imports.import_runner import import_rows, prepare_draft
 from tests.core.street_setup import build
 
-OLD = "999999195103050117"
-YOUNG = "999999201603050314"
-WIFE = "999999195303050226"
+GRANDFATHER_ID = "999999195103050117"
+CHILD_ID = "999999201603050314"
+WIFE_ID = "999999195303050226"
 pytestmark = pytest.mark.django_db  # a column that no field has may be a community's own
 
 
 def read_columns(kind, text, answers=None, **columns):
     """Return the heading that each field reads, and the origin of the answer to each column question."""
-    draft = ask(kind, text, answers, columns=columns)
+    draft = prepare_draft(kind, text, answers, columns=columns)
     answer_origins = {
         key.removeprefix("column:"): str(question.origin)
         for key, question in draft.asked.items()
         if key.startswith("column:")
     }
-    return {code: draft.sheet.head[column] for code, column in draft.mapped.items()}, answer_origins
+    headings_by_field = {code: draft.sheet.head[column] for code, column in draft.mapped.items()}
+    return headings_by_field, answer_origins
 
 
 @pytest.mark.parametrize(
     ("text", "read", "asked"),
     [
         (
-            f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{OLD},13900001235,甄小河,{YOUNG}",
+            f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{GRANDFATHER_ID},13900001235,甄小河,{CHILD_ID}",
             {"name": "成员姓名", "id_card": "成员身份证号"},
             {"name": "preselected", "phone": "preselected"},
         ),
@@ -39,17 +40,17 @@ def read_columns(kind, text, answers=None, **columns):
             {"name": "preselected", "birth_year": "preselected"},
         ),
         (
-            f"户主,身份证号,姓名\n甄大海,{WIFE},禹春兰\n甄大海,{YOUNG},甄小河",
+            f"户主,身份证号,姓名\n甄大海,{WIFE_ID},禹春兰\n甄大海,{CHILD_ID},甄小河",
             {"name": "姓名", "id_card": "身份证号"},
             {"name": "preselected", "id_card": "preselected"},
         ),
         (
-            f"户主姓名,户主身份证号,家庭成员姓名,身份证号\n甄大海,{OLD},禹春兰,{WIFE}",
+            f"户主姓名,户主身份证号,家庭成员姓名,身份证号\n甄大海,{GRANDFATHER_ID},禹春兰,{WIFE_ID}",
             {"name": "家庭成员姓名", "id_card": "身份证号"},
             {"name": "preselected"},
         ),
         (
-            f"户主姓名,身份证号,成员姓名,身份证号\n甄大海,{OLD},禹春兰,{WIFE}",
+            f"户主姓名,身份证号,成员姓名,身份证号\n甄大海,{GRANDFATHER_ID},禹春兰,{WIFE_ID}",
             {"name": "成员姓名", "id_card": "身份证号（D 列）"},
             {"name": "preselected"},
         ),
@@ -93,7 +94,7 @@ def read_columns(kind, text, answers=None, **columns):
         ("姓名,户籍地址\n甄大海,3组51号", {"name": "姓名"}, {"door": "default"}),
     ],
 )
-def test_the_columns_of_a_resident(text, read, asked):
+def test_resident_columns_are_mapped_or_asked_about(text, read, asked):
     assert read_columns("people", text) == (read, asked)
 
 
@@ -103,7 +104,7 @@ def test_nobody_is_guessed_where_a_row_may_be_about_either(heads):
 
 
 def test_the_other_columns_follow_the_chosen_person():
-    text = f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{OLD},13900001235,甄小河,{YOUNG}"
+    text = f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{GRANDFATHER_ID},13900001235,甄小河,{CHILD_ID}"
     householder_columns = {"name": "户主姓名", "id_card": "身份证号", "phone": "联系电话"}
 
     assert read_columns("people", text, {"column:name": "户主姓名"}) == (householder_columns, {"name": "given"})
@@ -129,19 +130,19 @@ def test_a_chosen_column_is_not_asked_about():
         ("被投诉人,联系电话", {}, {}),
     ],
 )
-def test_the_columns_of_a_hotline(heads, read, asked):
+def test_hotline_columns_are_mapped_or_asked_about(heads, read, asked):
     assert read_columns("voices", f"内容,{heads}\n停水了,甲,乙") == ({"words": "内容", **read}, asked)
 
 
 @pytest.mark.django_db
-def test_a_child_has_her_own_year_of_birth():
+def test_household_members_get_their_own_birth_year():
     head = "户主姓名,身份证号,联系电话,住址,成员姓名,与户主关系,成员身份证号\n"
     rows = "".join(
-        f"甄大海,{OLD},13900001235,3幢201,{member_cells}\n"
-        for member_cells in (f"禹春兰,妻,{WIFE}", f"甄小河,孙女,{YOUNG}")
+        f"甄大海,{GRANDFATHER_ID},13900001235,3幢201,{member_cells}\n"
+        for member_cells in (f"禹春兰,妻,{WIFE_ID}", f"甄小河,孙女,{CHILD_ID}")
     )
 
-    assert bring("people", head + rows, community=build().gh) == (2, 0, 0)
+    assert import_rows("people", head + rows, community=build().gh) == (2, 0, 0)
 
     stored_people = Person.objects.order_by("pk").values_list("name", "birth_year", "phone")
     assert list(stored_people) == [("禹春兰", 1953, ""), ("甄小河", 2016, "")]

@@ -9,12 +9,12 @@ from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.spreadsheet.files import xlsx
+from tests.core.spreadsheet.files import build_xlsx
 
 OPEN = ("", "none")
 
 
-def draft_of(data, kind="assets", **given):
+def build_draft(data, kind="assets", **given):
     sheet = read_spreadsheet(data if isinstance(data, bytes) else data.encode())
     fields = IMPORT_TYPES[kind].fields
     draft = ImportDraft(sheet, fields, guess_column_mapping(fields, sheet.head), by=SYSTEM, given=given)
@@ -22,84 +22,96 @@ def draft_of(data, kind="assets", **given):
     return draft
 
 
-def assets(title="", head="原值", note="", cells=("90", "35")):
+def build_assets_csv(title="", head="原值", note="", cells=("90", "35")):
     return f"{title}\n名称,类别,{head}\n厂房,房屋,{cells[0]}\n仓库,房屋,{cells[1]}\n{note}\n"
 
 
-def formatted(*number_formats, head="原值"):
+def build_formatted_xlsx(*number_formats, head="原值"):
     def change(book):
         for row, number_format in enumerate(number_formats, start=2):
             book.active.cell(row, 3).number_format = number_format
 
-    return xlsx(["名称", "类别", head], ["厂房", "房屋", 90], ["仓库", "房屋", 35], change=change)
+    return build_xlsx(["名称", "类别", head], ["厂房", "房屋", 90], ["仓库", "房屋", 35], change=change)
 
 
 @pytest.mark.parametrize(
     ("data", "answer", "evidence"),
     [
-        (assets(head="原值（万元）"), ("万元", "preselected"), "列名为“原值（万元）”"),
-        (assets(head="原值/万元"), ("万元", "preselected"), "列名为"),
-        (assets(head="原值（万）"), ("万元", "preselected"), "列名为"),
-        (assets("单位：万元"), ("万元", "preselected"), "表头注明“单位：万元”"),
-        (assets("固定资产明细表（千元）"), ("千元", "preselected"), "表头注明"),
-        (assets("填报单位：荷塘村 单位：元、个、台、㎡"), ("元", "preselected"), "单位：元"),
-        (assets(note="注：金额单位为万元。"), ("万元", "preselected"), "说明中注明"),
-        (assets(note="本表金额以万元计"), ("万元", "preselected"), "说明中注明"),
-        (assets(head="原值,单位", cells=("90,万元", "35,万元")), ("万元", "preselected"), "“单位”列的内容为“万元”"),
-        (assets(head="原值,单位", cells=("90,万元", "35,元")), ("rows", "preselected"), "“单位”列"),
-        (formatted('0.00"万元"', '0.00"万元"'), ("万元", "preselected"), "数字格式"),
-        (formatted('0.00"万元"', "General"), ("rows", "preselected"), "数字格式"),
-        (formatted('0!.0,"万元"', '0\\.0000"万元"'), ("元", "preselected"), "数值单位为元"),
-        (assets("1万元以上固定资产 单位：元"), ("元", "preselected"), "单位：元"),
-        (assets("单位：元、万元", head="原值（万元）"), ("万元", "preselected"), "列名为"),
-        (assets(head="面积（亩）"), ("亩", "preselected"), "列名为"),
-        (assets("单位：万元、㎡", head="面积"), ("平方米", "preselected"), "表头注明"),
-        (assets("单位：亩", "面积,计量单位", cells=("9,亩", "3,㎡")), ("rows", "preselected"), "“计量单位”列"),
-        (assets(head="原值,单位：万元"), ("万元", "preselected"), "表头注明“单位：万元”"),
-        (xlsx(**{"资产（万元）": [["名称", "类别", "原值"], ["甲", "房", 9]]}), ("万元", "preselected"), "工作表名为"),
+        (build_assets_csv(head="原值（万元）"), ("万元", "preselected"), "列名为“原值（万元）”"),
+        (build_assets_csv(head="原值/万元"), ("万元", "preselected"), "列名为"),
+        (build_assets_csv(head="原值（万）"), ("万元", "preselected"), "列名为"),
+        (build_assets_csv("单位：万元"), ("万元", "preselected"), "表头注明“单位：万元”"),
+        (build_assets_csv("固定资产明细表（千元）"), ("千元", "preselected"), "表头注明"),
+        (build_assets_csv("填报单位：荷塘村 单位：元、个、台、㎡"), ("元", "preselected"), "单位：元"),
+        (build_assets_csv(note="注：金额单位为万元。"), ("万元", "preselected"), "说明中注明"),
+        (build_assets_csv(note="本表金额以万元计"), ("万元", "preselected"), "说明中注明"),
+        (
+            build_assets_csv(head="原值,单位", cells=("90,万元", "35,万元")),
+            ("万元", "preselected"),
+            "“单位”列的内容为“万元”",
+        ),
+        (build_assets_csv(head="原值,单位", cells=("90,万元", "35,元")), ("rows", "preselected"), "“单位”列"),
+        (build_formatted_xlsx('0.00"万元"', '0.00"万元"'), ("万元", "preselected"), "数字格式"),
+        (build_formatted_xlsx('0.00"万元"', "General"), ("rows", "preselected"), "数字格式"),
+        (build_formatted_xlsx('0!.0,"万元"', '0\\.0000"万元"'), ("元", "preselected"), "数值单位为元"),
+        (build_assets_csv("1万元以上固定资产 单位：元"), ("元", "preselected"), "单位：元"),
+        (build_assets_csv("单位：元、万元", head="原值（万元）"), ("万元", "preselected"), "列名为"),
+        (build_assets_csv(head="面积（亩）"), ("亩", "preselected"), "列名为"),
+        (build_assets_csv("单位：万元、㎡", head="面积"), ("平方米", "preselected"), "表头注明"),
+        (
+            build_assets_csv("单位：亩", "面积,计量单位", cells=("9,亩", "3,㎡")),
+            ("rows", "preselected"),
+            "“计量单位”列",
+        ),
+        (build_assets_csv(head="原值,单位：万元"), ("万元", "preselected"), "表头注明“单位：万元”"),
+        (
+            build_xlsx(**{"资产（万元）": [["名称", "类别", "原值"], ["甲", "房", 9]]}),
+            ("万元", "preselected"),
+            "工作表名为",
+        ),
         # as version 0.2.0 read them
-        (assets(), ("元", "default"), "表中未注明单位"),
-        (assets("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表中未注明单位"),
-        (assets(cells=("1.2万", "8000")), ("元", "default"), "表中未注明单位"),
-        (assets(head="面积"), ("none", "default"), "表中未注明单位"),
+        (build_assets_csv(), ("元", "default"), "表中未注明单位"),
+        (build_assets_csv("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表中未注明单位"),
+        (build_assets_csv(cells=("1.2万", "8000")), ("元", "default"), "表中未注明单位"),
+        (build_assets_csv(head="面积"), ("none", "default"), "表中未注明单位"),
         # hints and conflicts
-        (assets(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”列的内容为“单位万元”"),
-        (assets("荷塘村1万元以上固定资产明细表"), OPEN, "1万元以上"),
-        (assets("万元以上固定资产"), OPEN, "无法确定这是否为"),
-        (assets("单位：百万元"), OPEN, "百万元"),
-        (assets("单位：元、万元"), OPEN, "无法确定这是否为"),
-        (assets(cells=("35万元", "90")), OPEN, "其他单元格的单位为万元"),
-        (assets("单位：元", head="原值（万元）"), OPEN, "以上信息不一致"),
-        (assets("单位：万元", note="单位：元"), OPEN, "以上信息不一致"),
-        (assets("单位：元", "原值,单位", cells=("90,万元", "35,万元")), OPEN, "以上信息不一致"),
-        (formatted('0!.0,"万元"', '0!.0,"万元"', head="原值（万元）"), OPEN, "以上信息不一致"),
-        (assets("单位：平方米", head="面积（亩）"), OPEN, "以上信息不一致"),
+        (build_assets_csv(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”列的内容为“单位万元”"),
+        (build_assets_csv("荷塘村1万元以上固定资产明细表"), OPEN, "1万元以上"),
+        (build_assets_csv("万元以上固定资产"), OPEN, "无法确定这是否为"),
+        (build_assets_csv("单位：百万元"), OPEN, "百万元"),
+        (build_assets_csv("单位：元、万元"), OPEN, "无法确定这是否为"),
+        (build_assets_csv(cells=("35万元", "90")), OPEN, "其他单元格的单位为万元"),
+        (build_assets_csv("单位：元", head="原值（万元）"), OPEN, "以上信息不一致"),
+        (build_assets_csv("单位：万元", note="单位：元"), OPEN, "以上信息不一致"),
+        (build_assets_csv("单位：元", "原值,单位", cells=("90,万元", "35,万元")), OPEN, "以上信息不一致"),
+        (build_formatted_xlsx('0!.0,"万元"', '0!.0,"万元"', head="原值（万元）"), OPEN, "以上信息不一致"),
+        (build_assets_csv("单位：平方米", head="面积（亩）"), OPEN, "以上信息不一致"),
     ],
     ids=range(35),
 )
 def test_a_unit_is_preselected_only_from_clear_evidence(data, answer, evidence):
-    (unit_question,) = draft_of(data).asked.values()
+    (unit_question,) = build_draft(data).asked.values()
     assert (unit_question.answer, unit_question.origin) == answer
     assert evidence in unit_question.question.evidence
 
 
 def test_a_rent_for_each_mu_in_the_title_is_no_clear_unit():
-    draft = draft_of("单位：元/亩\n资产名称,承租方,年租金\n西鱼塘,禹记水产,800\n", "contracts")
+    draft = build_draft("单位：元/亩\n资产名称,承租方,年租金\n西鱼塘,禹记水产,800\n", "contracts")
     assert [question.key for question in draft.open_questions] == ["unit:年租金"]
 
 
 def test_cells_with_their_own_unit_need_no_question():
-    draft = draft_of(assets("5万元以下资产", cells=("1.2万", "800元")))
+    draft = build_draft(build_assets_csv("5万元以下资产", cells=("1.2万", "800元")))
     assert (draft.asked, draft.sheet.told[-1]) == ({}, "“原值”列各单元格均已注明单位，按所注单位读取。")
 
 
 @pytest.mark.parametrize(
-    ("fen", "said"),
+    ("fen", "expected"),
     [(12_000_00, "12,000 元"), (350_000_00, "350,000 元（35 万元）"), (120_000_000_00, "120,000,000 元（1.2 亿元）"),
      (123_456_78, "123,456.78 元（≈12.35 万元）")],
 )  # fmt: skip
-def test_large_sums_are_also_shown_in_wan_or_yi(fen, said):
-    assert format_money_with_scale(fen) == said
+def test_large_sums_are_also_shown_in_wan_or_yi(fen, expected):
+    assert format_money_with_scale(fen) == expected
 
 
 @pytest.mark.parametrize(
@@ -121,17 +133,19 @@ def test_large_sums_are_also_shown_in_wan_or_yi(fen, said):
     ],
 )
 def test_a_total_that_disagrees_is_an_open_question(kind, text, difference):
-    draft = draft_of(text, kind)
+    draft = build_draft(text, kind)
     assert draft.sheet.totals
     assert [difference in question.text for question in draft.open_questions] == ([True] if difference else [])
 
 
-def test_a_merged_quantity_counts_once_and_its_rows_go_back():
+def test_merged_quantity_counts_once_and_its_rows_are_rejected():
     def merge(book):
         book.active.merge_cells("B2:B3")
         book.active.merge_cells("B4:B5")  # one row that is two lines high
 
-    draft = draft_of(xlsx(["姓名", "股数"], ["甲", 30], ["乙"], ["丙", 5], [], ["合计", 35], change=merge), "stakes")
+    draft = build_draft(
+        build_xlsx(["姓名", "股数"], ["甲", 30], ["乙"], ["丙", 5], [], ["合计", 35], change=merge), "stakes"
+    )
     assert draft.open_questions == []
     assert {line: list(faults) for line, faults in draft.sheet.faults.items()} == {2: ["shares"], 3: ["shares"]}
     assert "第 2 至 3 行共用合并单元格“30”" in draft.sheet.faults[3]["shares"]

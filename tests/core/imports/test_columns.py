@@ -13,14 +13,14 @@ from mulin.core.spreadsheet import SheetCell, read_spreadsheet
 from mulin.core.spreadsheet.fields import find_ambiguous_fields, guess_column_mapping
 from mulin.core.spreadsheet.import_field import ImportField
 
-YEAR, COMMUNITY = (next(one for one in PEOPLE if one.code == code) for code in ("birth_year", "community"))
-WHEELS = next(one for one in FACILITIES if one.code == "step_free")
+YEAR, COMMUNITY = (next(field for field in PEOPLE if field.code == code) for code in ("birth_year", "community"))
+STEP_FREE = next(field for field in FACILITIES if field.code == "step_free")
 
 
 @pytest.mark.parametrize("kind", IMPORT_TYPES.values(), ids=IMPORT_TYPES)
 @pytest.mark.parametrize("printed", ["zh-hans", "en"])
 @pytest.mark.parametrize("reader", ["zh-hans", "en"])
-def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: ImportType, printed: str, reader: str) -> None:
+def test_template_headings_are_recognized_in_both_languages(kind: ImportType, printed: str, reader: str) -> None:
     offered_fields = [field for field in kind.fields if field.offered]
     with translation.override(printed):
         head = tuple(str(field.label) for field in offered_fields)
@@ -39,16 +39,14 @@ def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: ImportType, printed:
         (YEAR, "1944", "1944"),
         (PEOPLE[0], "无", "无"),
         (COMMUNITY, "未知", "未知"),
-        (WHEELS, "无", "无"),
+        (STEP_FREE, "无", "无"),
     ],
 )
-def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(
-    field: ImportField, text: str, kept: str
-) -> None:
+def test_placeholder_is_read_as_empty_unless_it_may_be_a_value(field: ImportField, text: str, kept: str) -> None:
     assert field.normalize_cell(SheetCell(text)).text == kept
 
 
-def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
+def test_whole_number_written_as_a_float_loses_its_decimal_point() -> None:
     building = next(field for field in PEOPLE if field.code == "building")
     assert [building.normalize_cell(SheetCell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
     assert YEAR.normalize_cell(SheetCell("1944.0")).text == "1944.0"  # read by its own rule

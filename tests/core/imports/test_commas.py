@@ -3,12 +3,12 @@
 import pytest
 
 from mulin.core.spreadsheet.fields import list_unmapped_headings
-from tests.core.imports.import_runner import ask
+from tests.core.imports.import_runner import prepare_draft
 
 CALLS = "时间,内容\n2025-11-03,灯坏了, 三天了,,请快修\n2025-11-04,停水了\n"
 
 
-def words(draft):
+def list_words(draft):
     return [draft.get_raw_text(line, "words") for line in draft.sheet.lines]
 
 
@@ -26,8 +26,10 @@ def words(draft):
     ],
 )
 def test_more_cells_than_heads_are_asked_about(kind, text, whole):
-    [question] = ask(kind, text).open_questions
-    assert ("逗号" in question.text, dict(question.choices)["join"].endswith(f"：{whole}")) == (True, True)
+    [question] = prepare_draft(kind, text).open_questions
+
+    assert "逗号" in question.text
+    assert dict(question.choices)["join"].endswith(f"：{whole}")
 
 
 @pytest.mark.parametrize(
@@ -41,25 +43,23 @@ def test_more_cells_than_heads_are_asked_about(kind, text, whole):
 )
 @pytest.mark.django_db  # an unread column may be one of the community's own
 def test_a_file_that_loses_nothing_needs_no_answer(kind, text):
-    assert ask(kind, text).open_questions == []
+    assert prepare_draft(kind, text).open_questions == []
 
 
-def test_each_answer():
+def test_extra_cells_are_joined_kept_apart_or_rejected_as_answered():
     joined_draft, split_draft, rejected_draft = (
-        ask("voices", CALLS, {"commas": answer}) for answer in ("join", "apart", "back")
+        prepare_draft("voices", CALLS, {"commas": answer}) for answer in ("join", "apart", "back")
     )
 
-    assert (words(joined_draft), list_unmapped_headings(joined_draft.sheet, joined_draft.mapped)) == (
-        ["灯坏了, 三天了,,请快修", "停水了"],
-        [],
-    )
-    assert (words(split_draft), list_unmapped_headings(split_draft.sheet, split_draft.mapped)) == (
-        ["灯坏了", "停水了"],
-        ["C 列", "E 列"],
-    )
+    assert list_words(joined_draft) == ["灯坏了, 三天了,,请快修", "停水了"]
+    assert list_unmapped_headings(joined_draft.sheet, joined_draft.mapped) == []
+
+    assert list_words(split_draft) == ["灯坏了", "停水了"]
+    assert list_unmapped_headings(split_draft.sheet, split_draft.mapped) == ["C 列", "E 列"]
+
     assert {line: list(faults) for line, faults in rejected_draft.sheet.faults.items()} == {2: ["words"]}
 
 
 def test_a_cell_that_is_read_as_a_column_of_its_own_is_not_joined():
-    draft = ask("voices", "内容\n灯坏了,王女士\n", columns={"user": 1})
-    assert (words(draft), draft.asked) == (["灯坏了"], {})
+    draft = prepare_draft("voices", "内容\n灯坏了,王女士\n", columns={"user": 1})
+    assert (list_words(draft), draft.asked) == (["灯坏了"], {})

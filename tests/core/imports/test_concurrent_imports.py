@@ -12,20 +12,20 @@ from django.test import Client
 from mulin.core.imports.models import Import
 from mulin.core.people.models import Person
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
-ROLL = "姓名,门牌,出生年份\n" + "".join(f"居民{n:02},3-{n + 201},{1930 + n}\n" for n in range(40))
+ROLL = "姓名,门牌,出生年份\n" + "".join(f"居民{index:02},3-{index + 201},{1930 + index}\n" for index in range(40))
 COLUMNS = {"name": "0", "door": "1", "birth_year": "2", "whose": "GH", "key": "1"}
 
 
 @pytest.mark.django_db(transaction=True)
 def test_nobody_is_registered_twice() -> None:
-    community = build().gh
+    community = build_world().gh
     people_before = Person.objects.count()
     barrier = threading.Barrier(2)
     status_codes = []
 
-    def press(browser: Client, staged: str) -> None:
+    def confirm_import(browser: Client, staged: str) -> None:
         barrier.wait()
         status_codes.append(browser.post(staged, COLUMNS).status_code)
         connections.close_all()
@@ -35,7 +35,7 @@ def test_nobody_is_registered_twice() -> None:
         browser = signed_in(name, role, community)
         form_data = {"file": SimpleUploadedFile("花名册.csv", ROLL.encode())}
         staged_url = browser.post("/desk/import/people/", form_data)["Location"]
-        threads.append(threading.Thread(target=press, args=(browser, staged_url)))
+        threads.append(threading.Thread(target=confirm_import, args=(browser, staged_url)))
 
     for thread in threads:
         thread.start()

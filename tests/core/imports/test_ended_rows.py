@@ -18,8 +18,8 @@ from mulin.core.places.models import Facility
 from mulin.core.records import checks
 from mulin.core.records.models import Sealed
 from tests.browsers import signed_in
-from tests.core.imports.import_runner import ask, bring, undo_last
-from tests.world import NOON, build
+from tests.core.imports.import_runner import import_rows, prepare_draft, undo_last_import
+from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db
 HOTLINE = (
@@ -33,116 +33,129 @@ CLOSED = {"secret:是否保密": "secret", "state:办理状态:已办结": "answ
 
 @pytest.fixture
 def world():
-    yield build()
+    yield build_world()
     assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize("known", [True, False])
 def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, known):
     if known:
-        bring("people", "姓名,门牌\n孙二,3-202\n", community=world.gh)
-    bring("people", "姓名,门牌\n孙二（迁出）,3-202\n", {"state:姓名:迁出": "ended"}, community=world.gh)
+        import_rows("people", "姓名,门牌\n孙二,3-202\n", community=world.gh)
+    import_rows("people", "姓名,门牌\n孙二（迁出）,3-202\n", {"state:姓名:迁出": "ended"}, community=world.gh)
     person = Person.objects.get(name="孙二")
 
     client = signed_in(world.worker.name, "worker", world.gh)
     record_url = reverse("people:person", args=[person.uuid])
     page = client.get(record_url).content.decode()
-    assert ("日期不详" in page, "起不在此居住" in page) == (True, False)
+    assert "日期不详" in page
+    assert "起不在此居住" not in page
 
     record_departure(person=person, on=date(2025, 3, 1), by=SYSTEM, now=NOON)
     page = client.get(record_url).content.decode()
-    assert ("日期不详" in page, "2025年3月1日起不在此居住" in page) == (False, True)
+    assert "日期不详" not in page
+    assert "2025年3月1日起不在此居住" in page
 
 
-def test_residents_who_died_or_left(world):
-    bring("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
+def test_residents_who_died_or_left_get_a_departure_date(world):
+    import_rows("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
     text = "姓名,门牌,死亡日期\n孙一,3-201,2025-03-01\n孙二（迁出）,3-202,\n孙三,3-202,\n"
     answers = {"state:死亡日期:是": "ended", "state:姓名:迁出": "ended"}
     departures = Person.objects.filter(name__startswith="孙").order_by("pk").values_list("name", "left_on")
 
-    assert bring("people", text, answers, community=world.gh, by=world.worker) == (2, 1, 0)
+    assert import_rows("people", text, answers, community=world.gh, by=world.worker) == (2, 1, 0)
     assert [(name, bool(day)) for name, day in departures.all()] == [("孙一", True), ("孙二", True), ("孙三", False)]
     assert departures.first() == ("孙一", date(2025, 3, 1))
-    assert bring("people", text, answers, community=world.gh) == (0, 0, 3)
-    assert "2099" in bring("people", text.replace("2025", "2099"), answers, community=world.gh)[3]
+    assert import_rows("people", text, answers, community=world.gh) == (0, 0, 3)
+    assert "2099" in import_rows("people", text.replace("2025", "2099"), answers, community=world.gh)[3]
 
-    undo_last()
+    undo_last_import()
     assert list(departures.all()) == [("孙一", None)]
 
 
-def test_helpers_and_those_who_needed_help(world):
+def test_helpers_and_assessments_end_only_when_unpaired(world):
     helpers = "姓名,社区,培训管到哪天,状态\n李志强,GH,{}\n"
     homes = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n王桂芳,GH,{}\n"
-    bring("helpers", helpers.format("2099-12-31,正常"))
-    bring("homes", homes.format("有人说说话,1,每周一次,是,正常"))
+    import_rows("helpers", helpers.format("2099-12-31,正常"))
+    import_rows("homes", homes.format("有人说说话,1,每周一次,是,正常"))
     ending_lists = [
         ("helpers", helpers.format(",退出\n没登记,GH,,退出"), {"state:状态:退出": "ended"}),
         ("homes", homes.format(",,,,去世\n没登记,GH,,,,,去世"), {"state:状态:去世": "ended"}),
     ]
     pair = Pair.objects.create(helper=Helper.objects.get(), person=world.wang, made_at=NOON)
 
-    assert ["仍在结对中" in bring(*import_arguments)[3] for import_arguments in ending_lists] == [True, True]
+    assert ["仍在结对中" in import_rows(*import_arguments)[3] for import_arguments in ending_lists] == [True, True]
 
     pair.delete()
     active_querysets = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
     for import_arguments, active_rows in zip(ending_lists, active_querysets, strict=True):
-        assert (bring(*import_arguments), bring(*import_arguments), active_rows.count()) == ((0, 1, 1), (0, 0, 2), 0)
-        undo_last()
+        assert import_rows(*import_arguments) == (0, 1, 1)
+        assert import_rows(*import_arguments) == (0, 0, 2)
+        assert active_rows.count() == 0
+
+        undo_last_import()
         assert active_rows.count() == 1
 
 
-def test_facilities_that_closed(world):
+def test_closed_facilities_are_ended(world):
     text = "名称,哪一样,社区,纬度,经度,状态\n惠民菜场,买菜,GH,30.001,120.002,{}\n"
-    bring("facilities", text.format("营业"))
+    import_rows("facilities", text.format("营业"))
     closed_list = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业")
     answers = {"state:状态:停业": "ended"}
     still_open = Facility.objects.filter(ends_on=None).values_list("name", flat=True)
 
-    assert (bring("facilities", closed_list, answers), list(still_open.all())) == ((1, 1, 0), [])
-    assert bring("facilities", closed_list, answers) == (0, 0, 2)
+    assert import_rows("facilities", closed_list, answers) == (1, 1, 0)
+    assert list(still_open.all()) == []
+    assert import_rows("facilities", closed_list, answers) == (0, 0, 2)
 
-    undo_last()
+    undo_last_import()
     assert list(still_open.all()) == ["惠民菜场"]
 
 
 def test_a_second_list_of_facilities_adds_its_rows(world):
-    bring("facilities", "名称,哪一样,社区\n惠民菜场,买菜,GH\n")
-    assert bring("facilities", "名称,哪一样,社区\n便民药店,药店,GH\n") == (1, 0, 0)
+    import_rows("facilities", "名称,哪一样,社区\n惠民菜场,买菜,GH\n")
+    assert import_rows("facilities", "名称,哪一样,社区\n便民药店,药店,GH\n") == (1, 0, 0)
     assert set(Facility.objects.values_list("name", flat=True)) == {"惠民菜场", "便民药店"}
 
 
-def test_units_that_were_dissolved(world):
+def test_dissolved_units_are_ended_unless_they_have_members(world):
     text = "名称,类别,社区,状态\n青松超市,企业,GH,{0}\n白云药房,企业,GH,{0}\n"
-    bring("units", text.format("存续"))
+    import_rows("units", text.format("存续"))
     add_group_member(group=Group.objects.get(name="白云药房"), person=world.li, by=SYSTEM, now=NOON)
     closed_list = text.format("注销") + "红叶饭店,企业,GH,注销\n"
     answers = {"state:状态:注销": "ended"}
     ended_names = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
 
-    assert bring("units", closed_list, answers) == (1, 1, 0, "白云药房仍有成员或任职人员，请在“单位和组织”中撤销。")
-    assert (list(ended_names.all()), bring("units", closed_list, answers)[:3]) == (["青松超市", "红叶饭店"], (0, 0, 2))
+    assert import_rows("units", closed_list, answers) == (
+        1,
+        1,
+        0,
+        "白云药房仍有成员或任职人员，请在“单位和组织”中撤销。",
+    )
+    assert list(ended_names.all()) == ["青松超市", "红叶饭店"]
+    assert import_rows("units", closed_list, answers)[:3] == (0, 0, 2)
 
-    undo_last()
+    undo_last_import()
     assert list(ended_names.all()) == []
 
 
-def test_workers_who_left(world):
+def test_workers_who_left_are_disabled_except_stewards(world):
     text = "姓名,职务,社区,状态\n孙一,社工,GH,{0}\n孙二,管理员,,{0}\n"
-    bring("logins", text.format("在职"))
+    import_rows("logins", text.format("在职"))
     leavers_list = text.format("离职") + "孙三,社工,GH,离职\n"
     answers = {"state:状态:离职": "ended"}
     active_flags = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
 
-    assert bring("logins", leavers_list, answers) == (0, 1, 1, "该账号不能通过导入停用，请在账号页面操作。")
-    assert (list(active_flags.all()), bring("logins", leavers_list, answers)[:3]) == ([False, True], (0, 0, 2))
+    assert import_rows("logins", leavers_list, answers) == (0, 1, 1, "该账号不能通过导入停用，请在账号页面操作。")
+    assert list(active_flags.all()) == [False, True]
+    assert import_rows("logins", leavers_list, answers)[:3] == (0, 0, 2)
 
-    undo_last()
+    undo_last_import()
     assert list(active_flags.all()) == [True, True]
 
 
 def test_closed_and_confidential_tickets(world):
-    assert [question.key for question in ask("voices", HOTLINE).open_questions] == list(CLOSED)
-    assert bring("voices", HOTLINE, CLOSED, community=world.gh, by=world.worker) == (3, 0, 0)
+    assert [question.key for question in prepare_draft("voices", HOTLINE).open_questions] == list(CLOSED)
+    assert import_rows("voices", HOTLINE, CLOSED, community=world.gh, by=world.worker) == (3, 0, 0)
 
     voices = Voice.objects.order_by("pk")
     assert list(voices.values_list("state", "speaker_name", "speaker_phone", "for_unit")) == [
@@ -154,7 +167,7 @@ def test_closed_and_confidential_tickets(world):
     assert voices[0].heard_at.isoformat() == "2025-11-03T00:05:00+00:00"
     assert "已拆除" in [sealed.text for sealed in Sealed.objects.all()]
     assert not Notification.objects.exists()
-    assert bring("voices", HOTLINE, dict.fromkeys(CLOSED, "keep"), community=world.gh) == (0, 0, 3)
+    assert import_rows("voices", HOTLINE, dict.fromkeys(CLOSED, "keep"), community=world.gh) == (0, 0, 3)
 
-    undo_last()
+    undo_last_import()
     assert set(voices.values_list("state", flat=True)) == {"mistake"}

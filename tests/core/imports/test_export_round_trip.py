@@ -24,7 +24,7 @@ from mulin.core.places.models import Facility
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.street_setup import NOW, TODAY, Street, build, client, group, place
+from tests.core.street_setup import NOW, TODAY, Street, build, make_group, make_place, sign_in_with_role
 from tests.prebuilt import prebuilt
 
 pytestmark = pytest.mark.django_db
@@ -48,22 +48,23 @@ PAGES = {
 }
 
 
-def bring(kind: str, data: bytes) -> ImportPlan:
-    sheet = read_spreadsheet(data)
+def import_file(kind: str, content: bytes) -> ImportPlan:
+    sheet = read_spreadsheet(content)
     import_type = IMPORT_TYPES[kind]
     return import_list(import_type, sheet, guess_column_mapping(import_type.fields, sheet.head), by=SYSTEM, now=NOW)
 
 
-def saved(browser: Client, address: str, form: str = "xlsx") -> bytes:
-    response = browser.get(f"{address}{'&' if '?' in address else '?'}save={form}", headers={"accept-language": "en"})
+def export_list(browser: Client, address: str, form: str = "xlsx") -> bytes:
+    separator = "&" if "?" in address else "?"
+    response = browser.get(f"{address}{separator}save={form}", headers={"accept-language": "en"})
     assert response.status_code == 200
     assert f".{form}" in response["Content-Disposition"]
 
     return response.content
 
 
-def rows_of(data: bytes) -> list[tuple[object, ...]]:
-    return list(openpyxl.load_workbook(io.BytesIO(data)).active.iter_rows(values_only=True))
+def read_xlsx_rows(content: bytes) -> list[tuple[object, ...]]:
+    return list(openpyxl.load_workbook(io.BytesIO(content)).active.iter_rows(values_only=True))
 
 
 @pytest.fixture
@@ -73,8 +74,9 @@ def town() -> Street:
     street = build()
     doors = []
     for code, name in (("B", "桂花北院"), ("C", "桂花南院")):
-        estate = place(street.gh, PlaceKind.COMPOUND, code, name)
-        doors.append(place(place(estate, PlaceKind.BUILDING, "5", "5幢"), PlaceKind.DOOR, "201", "5幢201"))
+        estate = make_place(street.gh, PlaceKind.COMPOUND, code, name)
+        building = make_place(estate, PlaceKind.BUILDING, "5", "5幢")
+        doors.append(make_place(building, PlaceKind.DOOR, "201", "5幢201"))
 
     add_person(name="王桂芳", place=street.door, phone="13800001234", birth_year=1944, by=SYSTEM, now=NOW)
     add_person(name="李志强", place=street.gh, by=SYSTEM, now=NOW)
@@ -82,7 +84,7 @@ def town() -> Street:
     add_person(name="王桂芳", place=doors[1], by=SYSTEM, now=NOW)
     add_person(name="张银", place=street.yx, by=SYSTEM, now=NOW)
 
-    group(estate, "GH:choir", GroupKind.TEAM, "南院合唱队")
+    make_group(estate, "GH:choir", GroupKind.TEAM, "南院合唱队")
     Group.objects.filter(key="GH:property").update(phone="0571-88001234", hours="每天 7:30-19:30", answers=False)
 
     facts = {"place_path": "BG/GH/", "lat_e7": 300159272, "lon_e7": 1200000000, "source": "演示", "starts_on": TODAY}
@@ -93,8 +95,8 @@ def town() -> Street:
         heard_at = NOW - timedelta(minutes=minutes)
         intake.record_voice(by=SYSTEM, now=NOW, words=words, channel="phone", place=street.door, heard_at=heard_at)
 
-    assert bring("helpers", HELPERS.encode()).new == 1
-    assert bring("homes", HOMES.encode()).new == 1
+    assert import_file("helpers", HELPERS.encode()).new == 1
+    assert import_file("homes", HOMES.encode()).new == 1
 
     return street
 
@@ -102,8 +104,8 @@ def town() -> Street:
 @pytest.mark.parametrize("form", ["xlsx", "csv"])
 @pytest.mark.parametrize("kind", PAGES)
 def test_a_saved_list_comes_in_as_nothing_new(town: Street, kind: str, form: str) -> None:
-    content = saved(client("secretary", town.gh), PAGES[kind], form)
-    plan = bring(kind, content)
+    content = export_list(sign_in_with_role("secretary", town.gh), PAGES[kind], form)
+    plan = import_file(kind, content)
 
     assert plan.problems == []
     assert (plan.new, plan.changed, plan.same) == (0, 0, len(read_spreadsheet(content).lines))
@@ -111,27 +113,30 @@ def test_a_saved_list_comes_in_as_nothing_new(town: Street, kind: str, form: str
 
 
 def test_everything_below_a_place_is_saved_from_its_page(town: Street) -> None:
-    content = saved(client("secretary", town.gh), f"/desk/places/{town.gh.uuid}/")
-    assert bring("places", content).same == 9
-    assert rows_of(content)[1][:4] == ("楼栋", "3", "3幢", "BG/GH")
+    content = export_list(sign_in_with_role("secretary", town.gh), f"/desk/places/{town.gh.uuid}/")
+    assert import_file("places", content).same == 9
+    assert read_xlsx_rows(content)[1][:4] == ("楼栋", "3", "3幢", "BG/GH")
 
 
 def test_a_name_that_begins_like_a_formula_stays_text(town: Street) -> None:
     add_person(name="=1+1", place=town.gh, by=SYSTEM, now=NOW)
-    book = openpyxl.load_workbook(io.BytesIO(saved(client("secretary", town.gh), "/desk/people/")))
+    content = export_list(sign_in_with_role("secretary", town.gh), "/desk/people/")
+    book = openpyxl.load_workbook(io.BytesIO(content))
     cells = {row[0].value: row[0] for row in book.active.iter_rows()}
 
     assert cells["=1+1"].data_type == "s"
     assert book.active.freeze_panes == "A2"
-    assert b"\n'=1+1," in saved(client("secretary", town.gh, "other"), "/desk/people/", "csv").replace(b"\r", b"")
+
+    csv_content = export_list(sign_in_with_role("secretary", town.gh, "other"), "/desk/people/", "csv")
+    assert b"\n'=1+1," in csv_content.replace(b"\r", b"")
 
 
 def test_telephones_stay_masked_and_an_import_keeps_the_real_ones(town: Street) -> None:
-    content = saved(client("secretary", town.gh), "/desk/people/")
-    assert "138****1234" in {row[3] for row in rows_of(content)}
+    content = export_list(sign_in_with_role("secretary", town.gh), "/desk/people/")
+    assert "138****1234" in {row[3] for row in read_xlsx_rows(content)}
 
     Person.objects.filter(birth_year=1944).update(birth_year=None)
-    assert bring("people", content).changed == 1
+    assert import_file("people", content).changed == 1
     assert Person.objects.get(birth_year=1944).phone == "13800001234"
 
 
@@ -147,13 +152,13 @@ def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
 
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())
     upload.name = "名单.csv"
-    page = client("secretary", town.gh).post("/desk/import/people/", {"file": upload}, follow=True)
+    page = sign_in_with_role("secretary", town.gh).post("/desk/import/people/", {"file": upload}, follow=True)
     assert "首次出现在第 2 行" in page.content.decode()
 
 
 def test_nobody_is_asked_which_map_saved_points_are_from(town: Street) -> None:
-    secretary = client("secretary", town.gh)
-    upload = io.BytesIO(saved(secretary, PAGES["facilities"]))
+    secretary = sign_in_with_role("secretary", town.gh)
+    upload = io.BytesIO(export_list(secretary, PAGES["facilities"]))
     upload.name = "设施名单.xlsx"
     page = secretary.post("/desk/import/facilities/", {"file": upload}, follow=True)
 
@@ -161,26 +166,33 @@ def test_nobody_is_asked_which_map_saved_points_are_from(town: Street) -> None:
     assert "确认导入" in page.content.decode()
 
 
-def test_days_go_out_as_days(town: Street) -> None:
-    due = rows_of(saved(client("secretary", town.gh), PAGES["homes"]))[1][8]
+def test_dates_are_exported_as_date_cells(town: Street) -> None:
+    rows = read_xlsx_rows(export_list(sign_in_with_role("secretary", town.gh), PAGES["homes"]))
+    due = rows[1][8]
     assert due == datetime.fromisoformat(LATER)
 
 
 def test_the_list_is_filtered_as_the_page_and_holds_only_ones_own(town: Street) -> None:
-    secretary = client("secretary", town.gh)
-    assert [row[0] for row in rows_of(saved(secretary, "/desk/people/?q=王桂芳"))] == ["姓名", *["王桂芳"] * 3]
-    assert "张银" not in {row[0] for row in rows_of(saved(secretary, "/desk/people/"))}
+    secretary = sign_in_with_role("secretary", town.gh)
+
+    filtered_rows = read_xlsx_rows(export_list(secretary, "/desk/people/?q=王桂芳"))
+    assert [row[0] for row in filtered_rows] == ["姓名", *["王桂芳"] * 3]
+
+    all_rows = read_xlsx_rows(export_list(secretary, "/desk/people/"))
+    assert "张银" not in {row[0] for row in all_rows}
+
     assert secretary.get("/desk/people/?save=exe").headers["Content-Type"].startswith("text/html")
 
 
 def test_who_may_not_see_a_list_does_not_get_it(town: Street) -> None:
-    callback = client("callback", town.gh)
-    pages = PAGES.values()
-    assert {callback.get(f"{page}{'&' if '?' in page else '?'}save=csv").status_code for page in pages} == {404}
+    callback = sign_in_with_role("callback", town.gh)
+    for page in PAGES.values():
+        separator = "&" if "?" in page else "?"
+        assert callback.get(f"{page}{separator}save=csv").status_code == 404
 
 
-def test_saving_what_households_need_is_written_down(town: Street) -> None:
-    saved(client("secretary", town.gh), PAGES["homes"])
+def test_exporting_care_needs_is_recorded_in_the_access_log(town: Street) -> None:
+    export_list(sign_in_with_role("secretary", town.gh), PAGES["homes"])
     assert Look.objects.filter(subject=Person.objects.get(birth_year=1944).uuid, field="care").exists()
 
 
@@ -188,11 +200,11 @@ def test_a_saved_voice_with_other_words_is_named_and_one_entered_by_mistake_is_n
     voice = Voice.objects.latest("pk")
     number = voice.thread.number
     csv_template = f"台账号,社区,说了什么\n{number},GH,%s\n"
-    plan = bring("voices", (csv_template % "五楼漏水").encode())
+    plan = import_file("voices", (csv_template % "五楼漏水").encode())
 
     assert [(problem.line, problem.column) for problem in plan.problems] == [(2, "说了什么")]
     assert number in plan.problems[0].what
-    assert bring("voices", (csv_template % "-3 楼漏水").encode()).same == 1
+    assert import_file("voices", (csv_template % "-3 楼漏水").encode()).same == 1
 
     Voice.objects.filter(pk=voice.pk).update(state=Voice.State.MISTAKE)
-    assert bring("voices", (csv_template % "-3 楼漏水").encode()).new == 1
+    assert import_file("voices", (csv_template % "-3 楼漏水").encode()).new == 1

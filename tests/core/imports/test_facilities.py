@@ -16,7 +16,7 @@ from mulin.core.places.models import Facility
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.browsers import signed_in
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
 LIST = (
@@ -28,27 +28,27 @@ LIST = (
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def run(text: str) -> ImportPlan:
+def import_facilities(text: str) -> ImportPlan:
     sheet = read_spreadsheet(text.encode())
     kind = IMPORT_TYPES["facilities"]
     return import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=NOON)
 
 
 def test_the_same_list_again_makes_no_doubles_and_a_better_one_corrects(world: World) -> None:
-    plan = run(LIST)
+    plan = import_facilities(LIST)
 
     assert (plan.new, plan.problems) == (2, [])
 
     market = Facility.objects.get(name="惠民菜场")
     assert (market.need, market.lat_e7, market.step_free, market.place_path) == ("market", 300010000, "yes", "BG/GH/")
 
-    repeated_plan = run(LIST)
+    repeated_plan = import_facilities(LIST)
     assert (repeated_plan.new, repeated_plan.changed, repeated_plan.same) == (0, 0, 2)
 
-    corrected_plan = run(LIST.replace("30.001,", "30.0015,"))
+    corrected_plan = import_facilities(LIST.replace("30.001,", "30.0015,"))
     assert (corrected_plan.changed, corrected_plan.same) == (1, 1)
 
     market.refresh_from_db()
@@ -57,14 +57,14 @@ def test_the_same_list_again_makes_no_doubles_and_a_better_one_corrects(world: W
 
 def test_kinds_are_known_by_what_people_call_them(world: World) -> None:
     text = '设施名称,类别,社区,经纬度\n大众药房,药房,GH,"120.002,30.001"\n东门公厕,公厕,GH,"30.002, 120.003"\n'
-    assert run(text).problems == []
+    assert import_facilities(text).problems == []
 
     stored_facilities = Facility.objects.order_by("pk").values_list("need", "lat_e7", "lon_e7")
     assert list(stored_facilities) == [("pharmacy", 300010000, 1200020000), ("toilet", 300020000, 1200030000)]
 
 
 def test_latitude_and_longitude_the_wrong_way_round_are_named(world: World) -> None:
-    plan = run(LIST.replace("30.001,120.002", "120.002,30.001"))
+    plan = import_facilities(LIST.replace("30.001,120.002", "120.002,30.001"))
     assert [(problem.line, problem.column) for problem in plan.problems] == [(2, "纬度")]
     assert "填反了" in plan.problems[0].what
 
@@ -74,11 +74,11 @@ def test_a_head_may_say_which_map_the_points_come_from() -> None:
     assert [detect_coordinate_system(head) for head in heads] == ["gcj02", "bd09", "", ""]
 
 
-def test_a_point_of_noughts_is_none(world: World) -> None:
-    assert bring("名称,哪一样,社区,纬度,经度\n药房,药店,GH,0,0\n").point is None
+def test_zero_coordinates_mean_no_point(world: World) -> None:
+    assert import_one_facility("名称,哪一样,社区,纬度,经度\n药房,药店,GH,0,0\n").point is None
 
 
-def bring(text: str) -> Facility:
+def import_one_facility(text: str) -> Facility:
     sheet = read_spreadsheet(text.encode())
     kind = IMPORT_TYPES["facilities"]
     importer = kind.make(by=SYSTEM, now=NOON)
@@ -90,14 +90,17 @@ def bring(text: str) -> Facility:
 
 
 def test_a_list_needs_no_coordinates_and_keeps_those_that_are_known(world: World) -> None:
-    assert bring("名称,类别,社区\n药房,药店,GH\n").point is None
-    assert bring("名称,类别,社区,纬度,经度\n药房,药店,GH,30.001,120.002\n").point == (1200020000, 300010000)
+    assert import_one_facility("名称,类别,社区\n药房,药店,GH\n").point is None
+    assert import_one_facility("名称,类别,社区,纬度,经度\n药房,药店,GH,30.001,120.002\n").point == (
+        1200020000,
+        300010000,
+    )
 
-    pharmacy = bring("名称,类别,社区,开放时间\n药房,药店,GH,每天 8:00-20:00\n")
+    pharmacy = import_one_facility("名称,类别,社区,开放时间\n药房,药店,GH,每天 8:00-20:00\n")
     assert (pharmacy.point, pharmacy.hours) == ((1200020000, 300010000), "Mo-Su 08:00-20:00")
 
 
-def test_points_of_a_map_app_are_put_right(world: World) -> None:
+def test_gcj02_coordinates_are_converted(world: World) -> None:
     sheet = read_spreadsheet("名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n".encode())
     kind = IMPORT_TYPES["facilities"]
     importer = kind.make(by=SYSTEM, now=NOON, coordinates="gcj02")
@@ -130,15 +133,17 @@ def test_the_page_asks_which_map_the_points_come_from(world: World) -> None:
     assert (pharmacy.lat_e7, pharmacy.lon_e7) == pytest.approx((302741000, 1201551000), abs=50)
 
 
-def test_every_mistake_is_said_and_nothing_is_stored(world: World) -> None:
-    plan = run(LIST + "饭馆,喝酒,GH,30,120,,,\n食堂,老年食堂,没有村,300,120,八点,,也许\n惠民菜场,买菜,GH,30,120,,,\n")
+def test_every_error_is_reported_and_nothing_is_stored(world: World) -> None:
+    plan = import_facilities(
+        LIST + "饭馆,喝酒,GH,30,120,,,\n食堂,老年食堂,没有村,300,120,八点,,也许\n惠民菜场,买菜,GH,30,120,,,\n"
+    )
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (4, "哪一样"), (5, "社区或村"), (5, "纬度"), (5, "开放时间"), (5, "轮椅进得去"), (6, "名称"),
     ]  # fmt: skip
     assert not Facility.objects.exists()
 
 
-def test_who_changes_the_map_finds_the_page_and_an_empty_list(world: World) -> None:
+def test_facilities_page_links_to_the_import_and_its_template(world: World) -> None:
     client = signed_in("office-1", "office", world.street)
     assert reverse("imports:facilities") in client.get(reverse("nearby:facilities")).content.decode()
     assert client.get(reverse("imports:facilities")).status_code == 200

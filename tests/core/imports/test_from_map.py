@@ -17,9 +17,9 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.practices.state import get_feature_switches
 from mulin.project import cli
 from tests import street_map
-from tests.apps.nearby.test_map_files import address, upload
+from tests.apps.nearby.test_map_files import get_latest_map_url, upload_map
 from tests.browsers import signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 FACILITIES = "/desk/nearby/from-map/facilities/"
@@ -62,15 +62,15 @@ MAP = "".join(
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    town = build()
+    town = build_world()
     Place.objects.update(lat_e7=None, lon_e7=None)
     walking_network.invalidate_walking_map()
     office = signed_in("office-1", "office", town.street)
-    upload(office, MAP)
+    upload_map(office, MAP)
 
     assert office.get(FACILITIES).status_code == 302, "the map is not in use yet"
 
-    office.post(address(), {"do": "adopt", "seen": "1"})
+    office.post(get_latest_map_url(), {"do": "adopt", "seen": "1"})
     return town
 
 
@@ -80,7 +80,7 @@ def list_ticks(client: Client, url: str) -> list[str]:
 
 def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    manual_facility = street_map.facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
+    manual_facility = street_map.add_map_facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
     Facility.objects.update(lat_e7=None, lon_e7=None)
     osm_keys = list_ticks(worker, FACILITIES)
 

@@ -7,8 +7,8 @@ import pytest
 from mulin.core.imports.models import Import
 from mulin.core.places.grids import GridMap
 from mulin.core.places.models import Grid, GridPlace
-from tests.core.imports.test_undoing import bring, undo
-from tests.core.street_setup import Street, build, client
+from tests.core.imports.test_undoing import import_and_record, undo_and_get_state
+from tests.core.street_setup import Street, build, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 HEAD = "姓名,社区,门牌,所属网格\n"
@@ -25,20 +25,22 @@ def list_links() -> dict[str, str]:
 
 
 def test_a_list_makes_grids_of_buildings_and_of_doors_that_differ(town: Street) -> None:
-    source, plan = bring("people", HEAD + ROWS, by=town.worker)
+    source, plan = import_and_record("people", HEAD + ROWS, by=town.worker)
 
     assert (plan.new, plan.problems) == (5, [])
     assert list_links() == {"3/": "第一网格", "3/303/": "第2网格", "4/": "第2网格"}
     assert Grid.objects.count() == 2
-    assert bring("people", HEAD + ROWS, by=town.worker)[1].same == 5
-    assert undo(source, by=town.worker) == Import.State.UNDONE
+    assert import_and_record("people", HEAD + ROWS, by=town.worker)[1].same == 5
+    assert undo_and_get_state(source, by=town.worker) == Import.State.UNDONE
     assert (Grid.objects.count(), GridPlace.objects.count()) == (0, 0)
 
 
 def test_a_later_list_moves_only_what_it_names_and_is_undone(town: Street) -> None:
-    bring("people", HEAD + ROWS)
+    import_and_record("people", HEAD + ROWS)
     links_before = list_links()
-    source, plan = bring("people", HEAD + "甲一,GH,3-301,第3网格\n乙一,GH,4-101,第1网格\n甲二,GH,3-302,无\n")
+    source, plan = import_and_record(
+        "people", HEAD + "甲一,GH,3-301,第3网格\n乙一,GH,4-101,第1网格\n甲二,GH,3-302,无\n"
+    )
 
     assert (plan.changed, plan.same) == (2, 1)
     assert [(change.who, change.old, change.new) for change in plan.changes] == [
@@ -46,26 +48,28 @@ def test_a_later_list_moves_only_what_it_names_and_is_undone(town: Street) -> No
         ("乙一", "第2网格", "第1网格"),
     ]
     assert list_links() == {"3/": "第一网格", "3/301/": "第3网格", "3/303/": "第2网格", "4/": "第一网格"}
-    assert undo(source) == Import.State.UNDONE
+    assert undo_and_get_state(source) == Import.State.UNDONE
     assert list_links() == links_before
 
 
 def test_one_door_has_one_grid_and_its_workers_name_is_no_grid(town: Street) -> None:
-    _source, plan = bring("people", HEAD + "甲一,GH,3-301,1\n甲二,GH,3-301,2\n")
+    _source, plan = import_and_record("people", HEAD + "甲一,GH,3-301,1\n甲二,GH,3-301,2\n")
     assert [(problem.line, problem.what) for problem in plan.problems] == [
         (3, "同一门牌在第 2 行属于第1网格，请核对网格。")
     ]
 
-    bring("people", "姓名,社区,门牌,网格员,网格员电话\n乙一,GH,4-101,白小雨,13800000001\n")
+    import_and_record("people", "姓名,社区,门牌,网格员,网格员电话\n乙一,GH,4-101,白小雨,13800000001\n")
     assert list_links() == {"3/": "第1网格"}
 
 
 def test_the_exported_list_comes_in_again_unchanged(town: Street) -> None:
-    bring("people", "姓名,社区,门牌,网格,性别,出生日期\n甲一,GH,3-301,1,女,1946-06-30\n甲二,GH,4-101,2,,1950\n")
-    exported_csv = client("worker", town.gh).get("/desk/people/?save=csv").getvalue().decode("utf-8-sig")
+    import_and_record(
+        "people", "姓名,社区,门牌,网格,性别,出生日期\n甲一,GH,3-301,1,女,1946-06-30\n甲二,GH,4-101,2,,1950\n"
+    )
+    exported_csv = sign_in_with_role("worker", town.gh).get("/desk/people/?save=csv").getvalue().decode("utf-8-sig")
 
     assert exported_csv.splitlines()[:2] == [
         "姓名,社区,门牌,电话,出生日期,编号,性别,网格",
         "甲一,桂花新村社区,3幢301,,1946-06-30,,女,第1网格",
     ]
-    assert bring("people", exported_csv)[1].same == 2
+    assert import_and_record("people", exported_csv)[1].same == 2

@@ -33,7 +33,11 @@ OLD_ROW = "姓名,门牌,出生年份,电话,与户主关系,备注\n甄一心,3
 
 def read_dwellings():
     dwellings = Dwelling.objects.order_by("door__path")
-    return [(row.door.name, row.use, row.owner and (row.owner.name, row.owner.phone)) for row in dwellings]
+    rows = []
+    for dwelling in dwellings:
+        owner = (dwelling.owner.name, dwelling.owner.phone) if dwelling.owner else None
+        rows.append((dwelling.door.name, dwelling.use, owner))
+    return rows
 
 
 def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):

@@ -39,7 +39,7 @@ def _community(db):
     add_place(parent=street, kind="community", code="GH", name="桂花社区", **by_and_now)
 
 
-def ask(text, **given):
+def prepare_draft(text, **given):
     sheet = read_spreadsheet(text.encode())
     community = Place.objects.get(code="GH")
     return prepare_import_draft(
@@ -52,8 +52,8 @@ def ask(text, **given):
     )
 
 
-def bring(text, **given):
-    draft = ask(text, **given)
+def import_residents(text, **given):
+    draft = prepare_draft(text, **given)
     by_and_now = {"by": SYSTEM, "now": timezone.now()}
     source = history.create_import_record(kind="people", name="名单", data=text.encode(), **by_and_now)
     plan = import_list(
@@ -68,12 +68,12 @@ def list_homes():
 
 
 def test_one_address_column_makes_the_tree_once_and_is_undone():
-    plan, source = bring(MIXED)
+    plan, source = import_residents(MIXED)
 
     assert (plan.problems, list_homes()) == ([], list(HOMES.values()))
     assert [find_place_by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
 
-    second_plan = bring(MIXED)[0]
+    second_plan, _source = import_residents(MIXED)
     assert (second_plan.problems, second_plan.same, Place.objects.count()) == ([], 6, 12)
 
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
@@ -82,25 +82,26 @@ def test_one_address_column_makes_the_tree_once_and_is_undone():
 
 def test_separate_columns_are_shown_as_a_tree():
     text = "姓名,小区,楼栋,单元,房号\n赵春兰,桂花园,3,2,201\n钱秋生,桂花园,3,2,201\n孙冬梅,桂花园,3,1,101\n"
-    assert ask(text).tree == [("桂花社区 · 桂花园", [("3幢", "1、2", 2, 3)])]
+    assert prepare_draft(text).tree == [("桂花社区 · 桂花园", [("3幢", "1、2", 2, 3)])]
 
 
 @pytest.mark.parametrize(("answer", "second"), [("same", "BG/GH/GHY/3/202/"), ("other", "BG/GH/GHYA/3/202/")])
 def test_two_spellings_of_an_estate_are_asked_about(answer, second):
     text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花院3幢202\n"
-    (question,) = ask(text).open_questions
-    bring(text, **{question.key: answer})
+    (question,) = prepare_draft(text).open_questions
+    import_residents(text, **{question.key: answer})
 
     assert list_homes() == ["BG/GH/GHY/3/201/", second]
 
 
 def test_a_later_list_adds_a_building_only_when_told_to():
-    bring("姓名,住址\n赵春兰,3-201\n")
+    import_residents("姓名,住址\n赵春兰,3-201\n")
     text = "姓名,住址\n钱秋生,33-201\n"
 
-    assert [problem.line for problem in bring(text)[0].problems] == [2]
+    plan, _source = import_residents(text)
+    assert [problem.line for problem in plan.problems] == [2]
 
-    bring(text, **{"buildings:GH": "create"})
+    import_residents(text, **{"buildings:GH": "create"})
     assert list_homes() == ["BG/GH/3/201/", "BG/GH/33/201/"]
 
 
@@ -125,30 +126,37 @@ def test_a_later_list_adds_a_building_only_when_told_to():
 )
 def test_an_address_makes_these_places_and_finds_them_again(written, names):
     text = f"姓名,住址\n赵春兰,{written}\n"
-    assert bring(text)[0].problems == []
+
+    plan, _source = import_residents(text)
+    assert plan.problems == []
     assert list(Place.objects.order_by("path").values_list("name", flat=True))[2:] == names
-    assert (bring(text)[0].same, Place.objects.count()) == (1, 2 + len(names))
+
+    second_plan, _source = import_residents(text)
+    assert (second_plan.same, Place.objects.count()) == (1, 2 + len(names))
 
 
 @pytest.mark.parametrize("written", ["201", "201室", "在外地", "3幢201、202", "12号", "1948"])
 def test_what_is_no_address_makes_no_place(written):
-    assert [problem.line for problem in bring(f"姓名,住址\n赵春兰,{written}\n")[0].problems] == [2]
+    plan, _source = import_residents(f"姓名,住址\n赵春兰,{written}\n")
+
+    assert [problem.line for problem in plan.problems] == [2]
     assert Place.objects.count() == 2
 
 
 def test_an_estate_is_not_taken_for_its_second_phase():
-    bring("姓名,住址\n赵春兰,桂花园二期3幢201\n")
-    bring("姓名,住址\n钱秋生,桂花园3幢201\n", **{"buildings:GH": "create"})
+    import_residents("姓名,住址\n赵春兰,桂花园二期3幢201\n")
+    import_residents("姓名,住址\n钱秋生,桂花园3幢201\n", **{"buildings:GH": "create"})
 
     assert list_homes() == ["BG/GH/GHYE/3/201/", "BG/GH/GHY/3/201/"]
     assert find_place_by_address("BG/GH/", "桂花园3幢201").path == "BG/GH/GHY/3/201/"
 
 
-def test_a_row_that_may_be_in_two_estates_goes_back_unless_she_says_which():
+def test_row_that_fits_two_estates_is_rejected_until_one_is_chosen():
     text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,银河湾3幢201\n孙冬梅,3-202\n"
-    assert [problem.line for problem in bring(text)[0].problems] == [4]
+    plan, _source = import_residents(text)
+    assert [problem.line for problem in plan.problems] == [4]
 
-    bring(text, **{"estate:桂花园|银河湾:1:GH": "银河湾"})
+    import_residents(text, **{"estate:桂花园|银河湾:1:GH": "银河湾"})
     assert list_homes()[-1] == "BG/GH/YHW/3/202/"
 
 
@@ -170,13 +178,14 @@ def test_the_address_may_name_the_community():
 
 
 def test_the_parts_of_a_long_list_share_their_buildings():
-    draft = ask("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
+    draft = prepare_draft("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
     for start in range(3):
         part = draft.sheet.slice_rows(start, start + 1)
         by_and_now = {"by": SYSTEM, "now": timezone.now()}
-        assert import_list(
+        plan = import_list(
             IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **by_and_now
-        ).new
+        )
+        assert plan.new
 
     assert list_homes() == ["BG/GH/GHY/3/201/", "BG/GH/GHY/3/202/", "BG/GH/YHW/3/201/"]
 
@@ -184,23 +193,19 @@ def test_the_parts_of_a_long_list_share_their_buildings():
 def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
     rows = "姓名,住址\n赵春兰,3幢201\n赵夏兰,同上\n赵秋兰,〃\n赵冬兰,3幢202\n,\n赵梅兰,同上\n"
 
-    assert [problem.line for problem in bring(rows)[0].problems] == [7]
+    plan, _source = import_residents(rows)
+    assert [problem.line for problem in plan.problems] == [7]
 
-    bring(rows.partition("\n,\n")[0])
-    assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == [
-        *["BG/GH/3/201/"] * 3,
-        "BG/GH/3/202/",
-    ]
+    import_residents(rows.partition("\n,\n")[0])
+    assert list_homes() == [*["BG/GH/3/201/"] * 3, "BG/GH/3/202/"]
 
 
 def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
     rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
     sheet = strip_error_column_and_example_rows(read_spreadsheet(rows.encode()))
-    by_and_now = {"by": SYSTEM, "now": timezone.now(), "community": Place.objects.get(code="GH")}
+    community = Place.objects.get(code="GH")
+    mapping = guess_column_mapping(PEOPLE, sheet.head)
 
-    assert [
-        problem.line
-        for problem in import_list(
-            IMPORT_TYPES["people"], sheet, guess_column_mapping(PEOPLE, sheet.head), **by_and_now
-        ).problems
-    ] == [3]
+    plan = import_list(IMPORT_TYPES["people"], sheet, mapping, by=SYSTEM, now=timezone.now(), community=community)
+
+    assert [problem.line for problem in plan.problems] == [3]

@@ -13,15 +13,15 @@ from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.imports import import_runner
-from tests.core.imports.test_deduplication import bring, counts
-from tests.world import NOON, World, build
+from tests.core.imports.test_deduplication import count_outcomes, import_voices
+from tests.world import NOON, World, build_world
 
 LIST = "工单编号,交办时间,办理期限,诉求内容\nDH2603020001,2026-03-02 09:05,{},井盖响\n"
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.mark.parametrize(
@@ -35,10 +35,10 @@ def world(db: None) -> World:
         ("24小时内", "03-03 09:05", "03-03 09:05"),
     ],
 )
-def test_the_deadline_is_read_and_rules_where_it_is_earlier(
+def test_ticket_deadline_is_read_and_applies_when_it_is_earlier(
     world: World, written: str, due: str, waits_until: str
 ) -> None:
-    assert counts(bring(LIST.format(written), world.gh)) == (1, 0, 0)
+    assert count_outcomes(import_voices(LIST.format(written), world.gh)) == (1, 0, 0)
 
     moments = Voice.objects.values_list("heard_at", "handed_at", "ticket_due_at", "due_at").get()
     assert [f"{moment.astimezone(ZONE):%m-%d %H:%M}" for moment in moments] == [
@@ -69,8 +69,8 @@ def test_secrecy_is_kept_with_or_without_the_telephone(world: World, answer: str
         "工单编号,诉求人,来电号码,是否保密,诉求内容,住址\nDH2603020001,甄女士,13900001234,是,甄女士说楼上搭建,3-201\n"
     )
 
-    assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
-    assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
+    assert import_runner.import_rows("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
+    assert import_runner.import_rows("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
 
     voice = Voice.objects.get()
     assert voice.words.text == "***说楼上搭建"

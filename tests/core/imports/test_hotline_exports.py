@@ -10,17 +10,17 @@ from mulin.core.dates import ZONE
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.imports.test_deduplication import bring, counts
-from tests.world import World, build
+from tests.core.imports.test_deduplication import count_outcomes, import_voices
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.mark.parametrize(
-    ("head", "row", "said"),
+    ("head", "row", "expected"),
     [
         (
             "受理单号,受理时间,来电号码,诉求人,诉求类型,诉求标题,诉求内容,事发地点,承办单位,办结时间",
@@ -39,18 +39,18 @@ def world(db: None) -> World:
         ),
     ],
 )
-def test_another_city_writes_other_heads(world: World, head: str, row: str, said: tuple[str, ...]) -> None:
-    assert counts(bring(f"{head}\n{row}\n", world.gh)) == (1, 0, 0)
+def test_headings_of_other_cities_are_recognized(world: World, head: str, row: str, expected: tuple[str, ...]) -> None:
+    assert count_outcomes(import_voices(f"{head}\n{row}\n", world.gh)) == (1, 0, 0)
 
     voice = Voice.objects.select_related("words").get()
-    when = f"{voice.heard_at.astimezone(ZONE):%m-%d %H:%M}"
-    assert (voice.ticket, when, voice.speaker_name, voice.speaker_phone, voice.where, voice.words.text) == said
+    heard_at = f"{voice.heard_at.astimezone(ZONE):%m-%d %H:%M}"
+    assert (voice.ticket, heard_at, voice.speaker_name, voice.speaker_phone, voice.where, voice.words.text) == expected
 
 
 @pytest.mark.parametrize("time", ["9:05", "下午3点", "上午", "11月3日 9:05"])
 def test_a_time_without_a_day_is_sent_back(world: World, time: str) -> None:
-    plan = bring(f"时间,内容\n{time},停水了\n", world.gh)
-    assert counts(plan) == (0, 0, 1)
+    plan = import_voices(f"时间,内容\n{time},停水了\n", world.gh)
+    assert count_outcomes(plan) == (0, 0, 1)
     assert time in plan.problems[0].what
     assert ("缺少具体日期" in plan.problems[0].what) == (time in {"9:05", "下午3点"})
 
@@ -59,14 +59,14 @@ def test_a_time_without_a_day_is_sent_back(world: World, time: str) -> None:
     "time", ["2025/11/3 下午3:05", "2025年11月3日 下午3时5分", "2025-11-03 03:05:00 PM", "2025.11.3 15:05"]
 )
 def test_the_afternoon_is_read(world: World, time: str) -> None:
-    assert counts(bring(f"受理时间,内容\n{time},停水了\n", world.gh)) == (1, 0, 0)
+    assert count_outcomes(import_voices(f"受理时间,内容\n{time},停水了\n", world.gh)) == (1, 0, 0)
     assert Voice.objects.get().heard_at.isoformat() == "2025-11-03T07:05:00+00:00"
 
 
 def test_morning_and_afternoon_are_two_calls(world: World) -> None:
     text = "日期,时间,内容\n2025-11-03,上午,停水了\n2025-11-03,下午,停水了\n"
-    assert counts(bring(text, world.gh)) == (2, 0, 0)
-    assert counts(bring(text, world.gh)) == (0, 2, 0)
+    assert count_outcomes(import_voices(text, world.gh)) == (2, 0, 0)
+    assert count_outcomes(import_voices(text, world.gh)) == (0, 2, 0)
 
 
 @pytest.mark.parametrize("callers", [("王女士", "李先生"), ("匿名", "匿名"), ("热心市民", "热心市民")])
@@ -74,8 +74,8 @@ def test_two_callers_may_say_the_same_in_the_same_minute(world: World, callers: 
     rows = [f"2025/11/14 9:05,{name},停水了\n" for name in callers]
     text = "时间,来电人,内容\n" + "".join(rows)
 
-    assert counts(bring(text, world.gh)) == (2, 0, 0)
-    assert counts(bring(text, world.gh)) == (0, 2, 0)
+    assert count_outcomes(import_voices(text, world.gh)) == (2, 0, 0)
+    assert count_outcomes(import_voices(text, world.gh)) == (0, 2, 0)
 
 
 @pytest.mark.parametrize(
@@ -95,31 +95,32 @@ def test_only_tickets_that_a_spreadsheet_rounded_are_left_out_and_named(
     text = f"工单编号,受理时间,诉求内容\n{rows}"
     sheet = read_spreadsheet(text.encode())
 
-    assert [
-        "2 行" in said for said in IMPORT_TYPES["voices"].remarks(sheet, guess_column_mapping(VOICES, sheet.head))
-    ] == [True] * ("" in left)
-    assert counts(bring(text, world.gh, size=1)) == (2, 0, 0)
+    remarks = IMPORT_TYPES["voices"].remarks(sheet, guess_column_mapping(VOICES, sheet.head))
+    has_rounded_tickets = "" in left
+    assert ["2 行" in remark for remark in remarks] == ([True] if has_rounded_tickets else [])
+
+    assert count_outcomes(import_voices(text, world.gh, size=1)) == (2, 0, 0)
     assert set(Voice.objects.values_list("ticket", flat=True)) == left
-    assert counts(bring(text, world.gh)) == (0, 2, 0)
+    assert count_outcomes(import_voices(text, world.gh)) == (0, 2, 0)
 
 
 @pytest.mark.parametrize("ticket", ["20251103001.0", '"20,251,103,001"', "２０２５１１０３００１", "'20251103001"])
 def test_a_ticket_is_known_however_a_program_saved_it_again(world: World, ticket: str) -> None:
     text = "工单编号,受理时间,诉求内容\n{},2025/11/3 9:05,停水了\n"
-    assert counts(bring(text.format("20251103001"), world.gh)) == (1, 0, 0)
-    assert counts(bring(text.format(ticket), world.gh)) == (0, 1, 0)
+    assert count_outcomes(import_voices(text.format("20251103001"), world.gh)) == (1, 0, 0)
+    assert count_outcomes(import_voices(text.format(ticket), world.gh)) == (0, 1, 0)
 
 
 def test_a_telephone_saved_as_a_decimal_gains_no_digit(world: World) -> None:
-    bring("来电号码,诉求内容\n13800001234.0,停水了\n", world.gh)
+    import_voices("来电号码,诉求内容\n13800001234.0,停水了\n", world.gh)
     assert Voice.objects.get().speaker_phone == "13800001234"
 
 
 def test_a_wrong_date_is_reported_in_its_own_column(world: World) -> None:
-    plan = bring("日期,时间,内容\n3/10/2025,9:05,停水了\n前些天,,停电了\n2025-10-03,饭后,停气了\n", world.gh)
+    plan = import_voices("日期,时间,内容\n3/10/2025,9:05,停水了\n前些天,,停电了\n2025-10-03,饭后,停气了\n", world.gh)
     assert [problem.column for problem in plan.problems] == ["哪一天", "哪一天", "什么时候说的"]
 
 
 def test_the_category_of_the_hotline_is_kept(world: World) -> None:
-    bring("问题类别,内容\n物业管理,没人管\n不认识的,停水了\n", world.gh)
+    import_voices("问题类别,内容\n物业管理,没人管\n不认识的,停水了\n", world.gh)
     assert list(Voice.objects.order_by("pk").values_list("category", flat=True)) == ["property", ""]

@@ -29,32 +29,33 @@ from mulin.core.records import checks
 from mulin.core.spreadsheet import file_formats  # noqa: F401 - loaded once, not by every child
 from mulin.operations.import_commands import message_import
 from tests.browsers import signed_in
-from tests.child_processes import nursery
-from tests.world import NOON, build
+from tests.child_processes import start_nursery
+from tests.world import NOON, build_world
 
 # -
-SOME = 10
-ALL = 70
+BATCH_SIZE = 10
+TOTAL_ROWS = 70
 
 
-def the_list(first: int, last: int) -> str:
+def build_hotline_csv(first: int, last: int) -> str:
     """Only every third message has a ticket number, and only every second a caller."""
-    rows = [
-        f"{'' if n % 3 else 20251103000 + n},{'' if n % 2 else f'来电人{n}'},2025/11/3 9:{n % 60:02},第 {n} 盏灯不亮"
-        for n in range(first, last)
-    ]
+    rows = []
+    for number in range(first, last):
+        ticket = "" if number % 3 else str(20251103000 + number)
+        caller = "" if number % 2 else f"来电人{number}"
+        rows.append(f"{ticket},{caller},2025/11/3 9:{number % 60:02},第 {number} 盏灯不亮")
     return "\n".join(["工单编号,来电人,受理时间,诉求内容", *rows, ""])
 
 
-def words() -> list[str]:
+def list_stored_words() -> list[str]:
     return sorted(Voice.objects.values_list("words__text", flat=True))
 
 
-def every(last: int) -> list[str]:
+def list_expected_words(last: int) -> list[str]:
     return sorted(f"第 {number} 盏灯不亮" for number in range(last))
 
 
-def bring(path: Path) -> message_import.MessageImportResult:
+def import_file(path: Path) -> message_import.MessageImportResult:
     place = Place.objects.get(path="BG/GH/")
     return message_import.import_messages_file(path, place=place, by=SYSTEM, now=NOON, chosen={}, dry=False)
 
@@ -68,19 +69,19 @@ def child(word: str) -> None:
 
     original_write = VoicesImport.write
 
-    def aloud(self: VoicesImport, journal: ImportJournal) -> None:
+    def write_and_report(self: VoicesImport, journal: ImportJournal) -> None:
         original_write(self, journal)
         sys.stdout.write("in step\n")
         sys.stdout.flush()
         time.sleep(0.02)
 
-    VoicesImport.write = aloud  # type: ignore[method-assign]
-    message_import.BATCH = SOME
-    registry.register(replace(IMPORT_TYPES["voices"], batch=SOME))
+    VoicesImport.write = write_and_report  # type: ignore[method-assign]
+    message_import.BATCH = BATCH_SIZE
+    registry.register(replace(IMPORT_TYPES["voices"], batch=BATCH_SIZE))
 
     hours, _, path = word.partition(" ")
     if hours == "command":
-        bring(Path(path))
+        import_file(Path(path))
     else:
         settings.MEDIA_ROOT = path
         run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
@@ -88,55 +89,57 @@ def child(word: str) -> None:
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.full
-def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path: Path, settings: Any) -> None:
-    worker = signed_in("gh-worker", "worker", build().gh)
+def test_killed_import_loses_and_duplicates_nothing(tmp_path: Path, settings: Any) -> None:
+    worker = signed_in("gh-worker", "worker", build_world().gh)
     path = tmp_path / "热线.csv"
-    path.write_text(the_list(0, ALL // 2), encoding="utf-8")
-    file = SimpleUploadedFile("热线.csv", the_list(ALL // 2 - SOME, ALL).encode())
+    path.write_text(build_hotline_csv(0, TOTAL_ROWS // 2), encoding="utf-8")
+    file = SimpleUploadedFile("热线.csv", build_hotline_csv(TOTAL_ROWS // 2 - BATCH_SIZE, TOTAL_ROWS).encode())
     staged_url = worker.post("/desk/import/voices/", {"file": file})["Location"]
     columns = {"id": "0", "user": "1", "time": "2", "words": "3", "whose": "GH", "key": "1"}
 
     assert "/jobs/" in worker.post(staged_url, columns)["Location"]
 
-    with nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
+    with start_nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
         for steps in (1, 3):
             assert cradle.killed_after(f"command {path}", steps)
-        assert 0 < Voice.objects.count() < ALL // 2
+        assert 0 < Voice.objects.count() < TOTAL_ROWS // 2
         list(cradle.child(f"command {path}"))
-        assert words() == every(ALL // 2)
+        assert list_stored_words() == list_expected_words(TOTAL_ROWS // 2)
 
         for hour in (1, 2, 3):
             assert cradle.killed_after(f"{hour} {settings.MEDIA_ROOT}", hour)
         list(cradle.child(f"4 {settings.MEDIA_ROOT}"))
 
-    assert words() == every(ALL)
-    assert sum(Import.objects.values_list("new", flat=True)) == ALL, "and every one can be undone"
+    assert list_stored_words() == list_expected_words(TOTAL_ROWS)
+    assert sum(Import.objects.values_list("new", flat=True)) == TOTAL_ROWS, "and every one can be undone"
     assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.django_db(transaction=True)
-def test_two_who_bring_in_overlapping_months_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(message_import, "BATCH", SOME)
-    build()
+def test_concurrent_imports_of_overlapping_lists_store_each_message_once(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(message_import, "BATCH", BATCH_SIZE)
+    build_world()
     barrier = threading.Barrier(2)
 
-    def clerk(path: Path) -> None:
+    def import_until_done(path: Path) -> None:
         barrier.wait()
         while True:
             with suppress(OperationalError):  # the database stayed busy for twenty seconds: try again
-                bring(path)
+                import_file(path)
                 break
         connections.close_all()
 
     threads = []
-    for first, last in ((0, 50), (20, ALL)):
+    for first, last in ((0, 50), (20, TOTAL_ROWS)):
         path = tmp_path / f"{first}.csv"
-        path.write_text(the_list(first, last), encoding="utf-8")
-        threads.append(threading.Thread(target=clerk, args=(path,)))
+        path.write_text(build_hotline_csv(first, last), encoding="utf-8")
+        threads.append(threading.Thread(target=import_until_done, args=(path,)))
 
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join()
 
-    assert words() == every(ALL)
+    assert list_stored_words() == list_expected_words(TOTAL_ROWS)

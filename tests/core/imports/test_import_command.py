@@ -17,7 +17,7 @@ def town():
 
 
 @pytest.fixture
-def import_(tmp_path):
+def run_import(tmp_path):
     parser = argparse.ArgumentParser()
     add_list_import_parsers(parser.add_subparsers(required=True))
 
@@ -30,13 +30,13 @@ def import_(tmp_path):
     return run
 
 
-def test_dry_run_then_real_then_again(import_, capsys):
+def test_dry_run_stores_nothing_and_a_repeated_import_changes_nothing(run_import, capsys):
     text = "姓名,门牌\n王桂芳,3-201\n"
 
-    assert import_(text, "--community", "GH", "--dry-run") == 0
+    assert run_import(text, "--community", "GH", "--dry-run") == 0
     assert not Person.objects.exists()
-    assert import_(text, "--community", "GH") == 0
-    assert import_(text, "--community", "GH") == 0
+    assert run_import(text, "--community", "GH") == 0
+    assert run_import(text, "--community", "GH") == 0
     assert Person.objects.get().place_path == "BG/GH/3/201/"
 
     output = capsys.readouterr().out
@@ -45,16 +45,16 @@ def test_dry_run_then_real_then_again(import_, capsys):
     assert "无变化 1" in output
 
 
-def test_mistakes_are_written_down(import_, capsys, tmp_path):
+def test_errors_are_printed_and_written_to_a_file(run_import, capsys, tmp_path):
     errors = tmp_path / "errors.csv"
-    assert import_("姓名,门牌\n王,3-201\n李,99-1\n", "--community", "GH", "--errors", str(errors)) == 1
+    assert run_import("姓名,门牌\n王,3-201\n李,99-1\n", "--community", "GH", "--errors", str(errors)) == 1
     assert not Person.objects.exists()
     assert "第 3 行 门牌" in capsys.readouterr().out
     assert "没有 99 幢" in errors.read_text("utf-8-sig")
 
 
-def test_columns_by_hand(import_):
-    assert import_("谁,哪\n王,3-201\n", "--community", "GH", "--map", "name=谁", "--map", "door=哪") == 0
+def test_columns_can_be_mapped_with_an_option(run_import):
+    assert run_import("谁,哪\n王,3-201\n", "--community", "GH", "--map", "name=谁", "--map", "door=哪") == 0
     assert Person.objects.get().name == "王"
 
 
@@ -66,12 +66,12 @@ def test_columns_by_hand(import_):
         ("", [], "为空"),
     ],
 )  # fmt: skip
-def test_what_cannot_be_read(import_, capsys, text, options, words):
-    assert import_(text, *options) == 2
+def test_unreadable_list_or_bad_option_exits_with_status_2(run_import, capsys, text, options, words):
+    assert run_import(text, *options) == 2
     assert words in capsys.readouterr().out
 
 
-def test_no_such_file(capsys, tmp_path):
+def test_missing_file_is_reported(capsys, tmp_path):
     parser = argparse.ArgumentParser()
     add_list_import_parsers(parser.add_subparsers(required=True))
     args = parser.parse_args(["units", str(tmp_path / "no.csv")])
@@ -80,25 +80,25 @@ def test_no_such_file(capsys, tmp_path):
     assert "文件不存在" in capsys.readouterr().out
 
 
-def test_good_rows_come_in_and_the_others_go_into_a_file(import_, capsys, tmp_path):
+def test_good_rows_come_in_and_the_others_go_into_a_file(run_import, capsys, tmp_path):
     errors = tmp_path / "errors.csv"
     text = "姓名,门牌,爱好\n王,3-201,跳舞\n李,99-1,\n"
 
-    assert import_(text, "--community", "GH", "--good-rows", "--errors", str(errors)) == 1
+    assert run_import(text, "--community", "GH", "--good-rows", "--errors", str(errors)) == 1
     assert Person.objects.get().name == "王"
 
     output = capsys.readouterr().out
     assert "未读取的列：爱好" in output
     assert "有 1 行未导入" in output
     assert errors.read_text("gb18030").splitlines()[0] == "姓名,门牌,爱好,哪里不对"
-    assert import_(errors.read_text("gb18030").replace("99-1", "3-202"), "--community", "GH") == 0
+    assert run_import(errors.read_text("gb18030").replace("99-1", "3-202"), "--community", "GH") == 0
     assert Person.objects.count() == 2
 
 
-def test_an_import_is_undone_by_its_number(import_, capsys):
+def test_an_import_is_undone_by_its_number(run_import, capsys):
     parser = argparse.ArgumentParser()
     add_list_import_parsers(parser.add_subparsers(required=True))
-    import_("姓名,门牌\n王桂芳,3-201\n", "--community", "GH")
+    run_import("姓名,门牌\n王桂芳,3-201\n", "--community", "GH")
     number = re.search(r"mulin import undo (\S+)", capsys.readouterr().out)[1]
 
     for arguments, status, expected_text in (

@@ -11,7 +11,7 @@ from mulin.core.imports.models import Import
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.project.urls import urlpatterns as root
-from tests.core.street_setup import build, client
+from tests.core.street_setup import build, sign_in_with_role
 from tests.queries import no_query_per_row
 
 handler404 = "mulin.portal.errors.handle_not_found"
@@ -28,7 +28,7 @@ def town():
 
 @pytest.fixture
 def worker(town):
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
 def upload(browser, text=LIST, address=ADDRESS):
@@ -36,34 +36,34 @@ def upload(browser, text=LIST, address=ADDRESS):
     return browser.post(address, {"file": SimpleUploadedFile("名单.csv", content)})
 
 
-def body(page):
+def get_body(page):
     return page.content.decode()
 
 
-def hidden(page):
-    form = re.search(r'<form method="post">.*?</form>', body(page), re.DOTALL).group(0)
+def read_form_fields(page):
+    form = re.search(r'<form method="post">.*?</form>', get_body(page), re.DOTALL).group(0)
     return dict(re.findall(r'name="(\w+)" value="(\d+|GH)"', form))
 
 
-def test_from_the_file_to_the_people(town, worker):
+def test_uploaded_list_is_mapped_previewed_and_imported(town, worker):
     staged_url = upload(worker)["Location"]
     page = worker.get(staged_url)
 
-    assert "前 20 行" in body(page)
-    assert "住在哪" in body(page)  # the heading is not recognized as the door
+    assert "前 20 行" in get_body(page)
+    assert "住在哪" in get_body(page)  # the heading is not recognized as the door
 
     mapped = {"mapped": "1", "name": "0", "door": "1", "phone": "2", "whose": "GH"}
     page = worker.get(staged_url, mapped)
-    assert "校验通过 2 行" in body(page)
+    assert "校验通过 2 行" in get_body(page)
     assert not Person.objects.exists()
 
-    result_page = worker.post(staged_url, hidden(page), follow=True)
-    assert "新增 2" in body(result_page)
+    result_page = worker.post(staged_url, read_form_fields(page), follow=True)
+    assert "新增 2" in get_body(result_page)
     assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == ["BG/GH/3/201/", "BG/GH/4/101/"]
 
-    page = result_page.redirect_chain[-1][0]
-    assert worker.post(staged_url, mapped)["Location"] == page  # pressed twice
-    assert "撤销本次导入" in body(worker.get(staged_url))  # the browser's way back
+    result_url = result_page.redirect_chain[-1][0]
+    assert worker.post(staged_url, mapped)["Location"] == result_url  # pressed twice
+    assert "撤销本次导入" in get_body(worker.get(staged_url))  # the browser's back button
     assert list(staging.get_uploads_folder().iterdir()) == []
 
 
@@ -72,14 +72,14 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
     staged_url = upload(worker, f"姓名,门牌,手机\n王桂芳,3-201,\n{rows}")["Location"]
     page = worker.get(staged_url)
 
-    assert "有 150 行需要修改" in body(page)
-    assert "第 3 行" in body(page)
-    assert "下一页" in body(page)
-    assert "第 152 行" in body(worker.get(staged_url, {"page": "2"}))
-    assert "确认导入" not in body(page)
+    assert "有 150 行需要修改" in get_body(page)
+    assert "第 3 行" in get_body(page)
+    assert "下一页" in get_body(page)
+    assert "第 152 行" in get_body(worker.get(staged_url, {"page": "2"}))
+    assert "确认导入" not in get_body(page)
 
     result_page = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"}, follow=True)
-    assert "有 150 行未导入" in body(result_page)
+    assert "有 150 行未导入" in get_body(result_page)
     assert Person.objects.get().name == "王桂芳"
 
     rejected_file = worker.get(f"{staged_url}left-out.csv")
@@ -90,12 +90,12 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
 
     corrected_content = rejected_file.content.decode("gb18030").replace("99-1", "3-305").encode("gb18030")
     staged_url = upload(worker, corrected_content)["Location"]
-    assert "新增 150" in body(worker.post(staged_url, hidden(worker.get(staged_url)), follow=True))
+    assert "新增 150" in get_body(worker.post(staged_url, read_form_fields(worker.get(staged_url)), follow=True))
 
 
 def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
     staged_url = upload(worker, "姓名,门牌\n王桂芳,99-1\n")["Location"]
-    assert "仅导入无误的行" not in body(worker.get(staged_url))
+    assert "仅导入无误的行" not in get_body(worker.get(staged_url))
     assert worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"}).status_code == 422
     assert (Person.objects.count(), Import.objects.count()) == (0, 0)
 
@@ -110,11 +110,11 @@ def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
 def test_files_that_are_no_lists_are_refused_kindly(town, worker, data, words):
     page = upload(worker, data)
     assert page.status_code == 422
-    assert words in body(page)
+    assert words in get_body(page)
     assert not staging.get_uploads_folder().exists() or not list(staging.get_uploads_folder().iterdir())
 
 
-def test_columns_that_make_no_sense(town, worker):
+def test_invalid_column_mapping_cannot_be_confirmed(town, worker):
     staged_url = upload(worker)["Location"]
     for invalid_mapping in (
         {"name": "99"},
@@ -125,14 +125,14 @@ def test_columns_that_make_no_sense(town, worker):
     ):
         page = worker.get(staged_url, {"mapped": "1", **invalid_mapping})
         assert page.status_code == 200
-        assert "确认导入" not in body(page)
+        assert "确认导入" not in get_body(page)
 
     assert worker.post(staged_url, {"name": "99"}).status_code == 422
 
 
-def test_uploads_are_for_whoever_brought_them(town, worker):
+def test_upload_is_visible_only_to_its_uploader(town, worker):
     staged_url = upload(worker)["Location"]
-    colleague = client("worker", town.gh, "colleague")
+    colleague = sign_in_with_role("worker", town.gh, "colleague")
 
     assert colleague.get(staged_url).status_code == 404
     assert colleague.post(staged_url, {"name": "0"}).status_code == 404
@@ -141,7 +141,7 @@ def test_uploads_are_for_whoever_brought_them(town, worker):
     assert worker.get(staged_url).status_code == 404
 
 
-def test_uploads_go_after_a_day(town, worker):
+def test_uploads_expire_after_a_day(town, worker):
     staged_url = upload(worker)["Location"]
     uuid = staged_url.rstrip("/").rpartition("/")[2]
     owner = "login:x"
@@ -156,15 +156,15 @@ def test_uploads_go_after_a_day(town, worker):
     assert staging.delete_expired_uploads(now=timezone.now()) == 1
 
 
-def test_who_is_let_in(town, worker, client):
+def test_import_pages_require_the_matching_permission(town, worker, client):
     assert worker.get("/desk/import/places/").status_code == 404
     assert worker.get("/desk/import/units/").status_code == 404
     assert client.get(ADDRESS).status_code == 302
-    assert "/desk/import/places/" not in body(worker.get(ADDRESS))
+    assert "/desk/import/places/" not in get_body(worker.get(ADDRESS))
 
 
-def test_the_empty_list_is_guessed_right_when_it_comes_back(town):
-    secretary = client("secretary", town.gh)
+def test_filled_in_template_is_mapped_and_imported(town):
+    secretary = sign_in_with_role("secretary", town.gh)
     for address, row in (
         ("/desk/import/people/people.csv", "王桂芳,桂花新村,3-201,,1944,A1"),
         ("/desk/import/form/places.csv", "楼栋,9,9幢,GH,,,,"),
@@ -175,22 +175,22 @@ def test_the_empty_list_is_guessed_right_when_it_comes_back(town):
         kind = re.search(r"(places|people|units)\.csv", address).group(1)
         staged_url = upload(secretary, template.content + row.encode(), f"/desk/import/{kind}/")["Location"]
         page = secretary.get(staged_url)
-        assert "校验通过 1 行" in body(page), address
-        assert "新增 1" in body(secretary.post(staged_url, hidden(page), follow=True))
+        assert "校验通过 1 行" in get_body(page), address
+        assert "新增 1" in get_body(secretary.post(staged_url, read_form_fields(page), follow=True))
 
     assert Place.objects.filter(path="BG/GH/9/").exists()
     assert secretary.get("/desk/import/form/castle.csv").status_code == 404
 
 
 def test_a_list_without_rows_is_named(town, worker):
-    page = body(worker.get(upload(worker, "姓名,门牌\n")["Location"]))
+    page = get_body(worker.get(upload(worker, "姓名,门牌\n")["Location"]))
     assert "没有数据" in page
     assert 'value="store"' not in page
 
 
 @pytest.mark.parametrize("rows", [5, 25])
-def test_checking_asks_the_same_few_questions(town, worker, rows):
+def test_preview_makes_no_query_per_row(town, worker, rows):
     text = "姓名,门牌\n" + "".join(f"人{index},3-{index + 300}\n" for index in range(rows))
     staged_url = upload(worker, text)["Location"]
     with no_query_per_row():
-        assert f"校验通过 {rows} 行" in body(worker.get(staged_url))
+        assert f"校验通过 {rows} 行" in get_body(worker.get(staged_url))

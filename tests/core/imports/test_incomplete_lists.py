@@ -4,7 +4,7 @@ import pytest
 
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.roll.person_columns import join_address_cells
-from tests.core.imports.import_runner import ask
+from tests.core.imports.import_runner import prepare_draft
 
 pytestmark = [pytest.mark.django_db, pytest.mark.once]
 
@@ -32,16 +32,16 @@ def read_texts(draft, code):
     ],
 )
 def test_a_heading_is_read_by_its_core_word(heading, code):
-    assert read_columns(ask("people", f"姓名,{heading}\n甄大海,1\n")) == {"name": "姓名", code: heading}
+    assert read_columns(prepare_draft("people", f"姓名,{heading}\n甄大海,1\n")) == {"name": "姓名", code: heading}
 
 
 @pytest.mark.parametrize("heading", ["工作单位地址", "工作人员联系电话", "退役证件号", "行政村代码", "配偶联系方式"])
 def test_a_heading_about_something_else_is_not_read(heading):
-    assert read_columns(ask("people", f"姓名,{heading}\n甄大海,无\n")) == {"name": "姓名"}
+    assert read_columns(prepare_draft("people", f"姓名,{heading}\n甄大海,无\n")) == {"name": "姓名"}
 
 
 def test_a_known_heading_wins_over_one_found_by_its_core_word():
-    draft = ask("people", "姓名,通讯地址,楼栋,房号\n甄大海,人民路1号,5,701\n")
+    draft = prepare_draft("people", "姓名,通讯地址,楼栋,房号\n甄大海,人民路1号,5,701\n")
 
     assert (read_columns(draft)["door"], draft.open_questions) == ("房号", [])
 
@@ -51,12 +51,12 @@ def test_a_known_heading_wins_over_one_found_by_its_core_word():
     [("姓名,在哪\n甄大海,5-701\n", "door", "在哪"), ("姓名,座别,单元,房号\n甄大海,5,2,701\n", "building", "座别")],
 )
 def test_an_unread_column_that_may_hold_the_address_stops_the_import_until_it_is_chosen(text, code, heading):
-    assert [question.key for question in ask("people", text).open_questions] == [f"column:{code}"]
-    assert read_columns(ask("people", text, {f"column:{code}": heading}))[code] == heading
+    assert [question.key for question in prepare_draft("people", text).open_questions] == [f"column:{code}"]
+    assert read_columns(prepare_draft("people", text, {f"column:{code}": heading}))[code] == heading
 
 
 def test_a_list_without_doors_is_asked_about():
-    assert ask("people", "姓名,电话\n甄大海,13900001235\n").asked["door:none"].origin == "default"
+    assert prepare_draft("people", "姓名,电话\n甄大海,13900001235\n").asked["door:none"].origin == "default"
 
 
 @pytest.mark.parametrize("door", ["701", "2-701", ""])
@@ -72,7 +72,7 @@ def test_a_door_that_names_its_building_gets_its_entrance(door, address):
 
 def test_one_answer_gives_rows_without_a_door_the_door_above():
     text = "姓名,楼栋,房号\n甄大海,5,701\n禹春兰,,\n甄小河,5,\n郦水根,6,\n"
-    draft = ask("people", text, {"door:empty": "above"})
+    draft = prepare_draft("people", text, {"door:empty": "above"})
 
     assert read_texts(draft, "door") == ["701", "701", "701", ""]
     assert list(draft.sheet.faults) == [5]
@@ -85,35 +85,40 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
 def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
     text = "姓名,住址\n甄大海,5栋2单元701\n禹春兰,5栋702\n甄小河,5栋2单元\n郦水根,6栋101\n"
 
-    assert ask("people", text).asked[key].question.text.startswith(question)
-    assert list(ask("people", text, {key: "back"}).sheet.faults) == [row]
+    assert prepare_draft("people", text).asked[key].question.text.startswith(question)
+    assert list(prepare_draft("people", text, {key: "back"}).sheet.faults) == [row]
 
 
 def test_rows_with_a_value_that_would_be_dropped_can_be_sent_back():
     text = "姓名,门牌,民族\n甄大海,5-701,汉\n禹春兰,5-701,看不清\n"
 
-    assert "无法导入：看不清" in ask("people", text).asked["dropped:民族"].question.text
-    assert list(ask("people", text, {"dropped:民族": "back"}).sheet.faults) == [3]
+    assert "无法导入：看不清" in prepare_draft("people", text).asked["dropped:民族"].question.text
+    assert list(prepare_draft("people", text, {"dropped:民族": "back"}).sheet.faults) == [3]
 
 
 def test_a_short_ticket_number_is_not_dropped_unasked():
-    assert "RX0001" in ask("voices", "工单编号,内容\nRX0001,停水了\n").asked["dropped:工单编号"].question.text
+    assert "RX0001" in prepare_draft("voices", "工单编号,内容\nRX0001,停水了\n").asked["dropped:工单编号"].question.text
 
 
 @pytest.mark.parametrize(("answer", "rent"), [("price", "10000"), ("total", "800")])
 def test_a_rent_beside_a_quantity_is_asked_about(answer, rent):
     text = "资产名称,承租方,面积（亩）,年租金（元）\n鱼塘,甄大海,12.5,800\n"
 
-    assert [question.key for question in ask("contracts", text).open_questions] == ["price:年租金（元）"]
-    assert read_texts(ask("contracts", text, {"price:年租金（元）": answer}), "yearly") == [rent]
+    assert [question.key for question in prepare_draft("contracts", text).open_questions] == ["price:年租金（元）"]
+    assert read_texts(prepare_draft("contracts", text, {"price:年租金（元）": answer}), "yearly") == [rent]
 
 
 def test_a_rent_beside_its_own_unit_price_is_the_whole_rent():
-    assert ask("contracts", "资产名称,承租方,亩数,单价,年租金（元）\n鱼塘,甄大海,12.5,800,10000\n").open_questions == []
+    assert (
+        prepare_draft(
+            "contracts", "资产名称,承租方,亩数,单价,年租金（元）\n鱼塘,甄大海,12.5,800,10000\n"
+        ).open_questions
+        == []
+    )
 
 
 def test_volumes_stay_apart_and_a_lent_book_is_asked_about():
-    draft = ask("books", "书名,卷次,状态\n红楼梦,上,在架\n红楼梦,下,借出\n")
+    draft = prepare_draft("books", "书名,卷次,状态\n红楼梦,上,在架\n红楼梦,下,借出\n")
 
     assert read_texts(draft, "title") == ["红楼梦（上）", "红楼梦（下）"]
     assert draft.asked["lent"].question.text.startswith("第 3 行的图书已借出")

@@ -13,7 +13,7 @@ from tests.core.street_setup import NOW, build
 pytestmark = pytest.mark.django_db
 
 
-def bring(kind, text):
+def import_with_journal(kind, text):
     sheet = read_spreadsheet(text.encode())
     journal = ImportJournal()
     importer = IMPORT_TYPES[kind].make(by=SYSTEM, now=NOW)
@@ -26,7 +26,7 @@ def bring(kind, text):
 
 def test_the_journal_knows_what_a_list_made_and_what_it_changed():
     build()
-    created_rows = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n李建国,GH,,\n")
+    created_rows = import_with_journal("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n李建国,GH,,\n")
 
     assert [(written_row.model, written_row.old) for written_row in created_rows] == [
         (Place, None),
@@ -34,21 +34,21 @@ def test_the_journal_knows_what_a_list_made_and_what_it_changed():
         (Person, None),
     ]
 
-    (changed_row,) = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n李建国,GH,,\n")
+    (changed_row,) = import_with_journal("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n李建国,GH,,\n")
     assert changed_row.pk == Person.objects.get(name="王桂芳").pk
     assert (changed_row.old, changed_row.new) == ({"phone": "13800001234"}, {"phone": "13900001234"})
 
 
-def test_a_place_and_a_unit_of_a_list_are_taken_down():
+def test_journal_records_places_and_units():
     build()
-    (created_row,) = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
-    (changed_row,) = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,九幢,GH\n")
+    (created_row,) = import_with_journal("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
+    (changed_row,) = import_with_journal("places", "类别,代号,名称,在哪里下面\n楼栋,9,九幢,GH\n")
 
-    assert (created_row.pk, created_row.old, changed_row.pk, changed_row.old) == (
-        changed_row.pk, None, created_row.pk, {"name": "9幢", "name_key": "9幢"},
-    )  # fmt: skip
+    assert changed_row.pk == created_row.pk
+    assert created_row.old is None
+    assert changed_row.old == {"name": "9幢", "name_key": "9幢"}
 
-    (unit_row,) = bring("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
+    (unit_row,) = import_with_journal("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
     assert unit_row.old is None
 
 

@@ -14,7 +14,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.street_setup import NOW, build, place
+from tests.core.street_setup import NOW, build, make_place
 
 pytestmark = pytest.mark.django_db
 
@@ -24,7 +24,7 @@ def town():
     return build()
 
 
-def run(kind, text, by=SYSTEM, community=None):
+def import_text(kind, text, by=SYSTEM, community=None):
     sheet = read_spreadsheet(text.encode())
     return import_list(
         IMPORT_TYPES[kind],
@@ -36,11 +36,11 @@ def run(kind, text, by=SYSTEM, community=None):
     )
 
 
-def said(plan):
+def list_problem_cells(plan):
     return [(problem.line, problem.column) for problem in plan.problems]
 
 
-def counts(plan):
+def count_outcomes(plan):
     return plan.new, plan.changed, plan.same
 
 
@@ -53,9 +53,9 @@ PEOPLE = (
 
 
 def test_people_come_in_with_their_doors_and_households(town):
-    plan = run("people", PEOPLE)
+    plan = import_text("people", PEOPLE)
 
-    assert (counts(plan), plan.problems) == ((3, 0, 0), [])
+    assert (count_outcomes(plan), plan.problems) == ((3, 0, 0), [])
 
     people = {person.name: person for person in Person.objects.select_related("place", "household__door")}
     assert {name: person.place_path for name, person in people.items()} == {
@@ -66,45 +66,45 @@ def test_people_come_in_with_their_doors_and_households(town):
 
 
 def test_the_same_list_again_makes_no_doubles(town):
-    run("people", PEOPLE)
+    import_text("people", PEOPLE)
 
-    assert counts(run("people", PEOPLE)) == (0, 0, 3)
+    assert count_outcomes(import_text("people", PEOPLE)) == (0, 0, 3)
     assert (Person.objects.count(), Household.objects.count()) == (3, 3)
 
-    plan = run("people", PEOPLE.replace("13800001234", "13900001234"))
-    assert counts(plan) == (0, 1, 2)
+    plan = import_text("people", PEOPLE.replace("13800001234", "13900001234"))
+    assert count_outcomes(plan) == (0, 1, 2)
     assert Person.objects.get(name="王桂芳").phone == "13900001234"
 
 
 def test_an_empty_cell_changes_nothing(town):
-    run("people", PEOPLE)
-    run("people", "姓名,社区,门牌,电话,出生年份\n王桂芳,GH,3-201,,\n")
+    import_text("people", PEOPLE)
+    import_text("people", "姓名,社区,门牌,电话,出生年份\n王桂芳,GH,3-201,,\n")
     person = Person.objects.get(name="王桂芳")
 
     assert (person.phone, person.birth_year) == ("13800001234", 1944)
 
 
-def test_a_number_of_the_list_finds_her_after_a_move(town):
-    run("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
-    assert counts(run("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,4-101\n")) == (0, 1, 0)
+def test_list_number_identifies_a_person_after_a_move(town):
+    import_text("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
+    assert count_outcomes(import_text("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,4-101\n")) == (0, 1, 0)
 
     person = Person.objects.select_related("household__door").get()
     assert (person.place_path, person.household.door.path) == ("BG/GH/4/101/", "BG/GH/4/101/")
 
 
 def test_a_number_with_another_name_is_asked_about(town):
-    run("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
-    plan = run("people", "编号,姓名,社区,门牌\nA001,王桂英,GH,4-101\n")
+    import_text("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
+    plan = import_text("people", "编号,姓名,社区,门牌\nA001,王桂英,GH,4-101\n")
 
-    assert said(plan) == [(2, "姓名")]
+    assert list_problem_cells(plan) == [(2, "姓名")]
     assert "王桂芳（3幢201）" in plan.problems[0].what
-    assert counts(run("people", "编号,姓名,社区,门牌,同一位\nA001,王桂英,GH,4-101,是\n")) == (0, 1, 0)
+    assert count_outcomes(import_text("people", "编号,姓名,社区,门牌,同一位\nA001,王桂英,GH,4-101,是\n")) == (0, 1, 0)
     assert Person.objects.get().name == "王桂英"
 
 
 def test_who_was_registered_by_hand_is_not_doubled(town):
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
-    assert counts(run("people", PEOPLE)) == (2, 1, 0)
+    assert count_outcomes(import_text("people", PEOPLE)) == (2, 1, 0)
 
     wang.refresh_from_db()
     assert wang.phone == "13800001234"
@@ -113,12 +113,12 @@ def test_who_was_registered_by_hand_is_not_doubled(town):
 def test_two_of_one_name_are_told_apart_by_year(town):
     for year in (1944, 1980):
         add_person(name="王桂芳", place=town.door, birth_year=year, by=SYSTEM, now=NOW)
-    assert counts(run("people", PEOPLE)) == (2, 1, 0)
-    assert said(run("people", "姓名,社区,门牌\n王桂芳,GH,3-201\n")) == [(2, "姓名")]
+    assert count_outcomes(import_text("people", PEOPLE)) == (2, 1, 0)
+    assert list_problem_cells(import_text("people", "姓名,社区,门牌\n王桂芳,GH,3-201\n")) == [(2, "姓名")]
 
 
-def test_every_mistake_is_told_and_nothing_comes_in(town):
-    plan = run(
+def test_every_error_is_reported_and_nothing_is_stored(town):
+    plan = import_text(
         "people",
         "姓名,社区,门牌,电话,出生年份\n"
         "好的,GH,3-201,,\n"
@@ -135,7 +135,7 @@ def test_every_mistake_is_told_and_nothing_comes_in(town):
         "好 的,GH,３幢２０１,,\n",
     )
 
-    assert said(plan) == [
+    assert list_problem_cells(plan) == [
         (3, "姓名"), (4, "姓名"), (5, "社区或村"), (6, "门牌"), (7, "门牌"), (8, "电话"), (9, "出生年份"),
         (10, "出生年份"), (11, "出生年份"), (12, "社区或村"), (13, "姓名"),
     ]  # fmt: skip
@@ -162,33 +162,33 @@ def test_every_mistake_is_told_and_nothing_comes_in(town):
         ),
     ],
 )
-def test_every_fault_of_a_row_is_told_at_once(town, kind, row, columns):
-    plan = run(kind, row)
-    assert {line for line, _column in said(plan)} == {2}
-    assert sorted(column for _line, column in said(plan)) == sorted(columns)
+def test_all_errors_of_a_row_are_reported_at_once(town, kind, row, columns):
+    plan = import_text(kind, row)
+    assert {line for line, _column in list_problem_cells(plan)} == {2}
+    assert sorted(column for _line, column in list_problem_cells(plan)) == sorted(columns)
     assert all(problem.what.endswith("。") for problem in plan.problems)
-    assert (plan.rows, counts(plan)) == (1, (0, 0, 0))
+    assert (plan.rows, count_outcomes(plan)) == (1, (0, 0, 0))
 
 
 def test_a_building_written_only_beside_its_first_household_is_asked_for(town):
-    plan = run("people", "姓名,社区,楼栋,房号\n王桂芳,GH,3幢,201\n李国强,GH,,202\n赵秀英,GH,,3-203\n")
-    assert said(plan) == [(3, "楼栋或组")]
+    plan = import_text("people", "姓名,社区,楼栋,房号\n王桂芳,GH,3幢,201\n李国强,GH,,202\n赵秀英,GH,,3-203\n")
+    assert list_problem_cells(plan) == [(3, "楼栋或组")]
     assert "请在每行补全" in plan.problems[0].what
 
 
 def test_rows_that_do_not_say_belong_to_the_chosen_community(town):
-    assert counts(run("people", "姓名\n王桂芳\n", community=town.gh)) == (1, 0, 0)
+    assert count_outcomes(import_text("people", "姓名\n王桂芳\n", community=town.gh)) == (1, 0, 0)
     assert Person.objects.get().place == town.gh
 
 
-def test_telephones_whose_nought_is_lost_must_be_text():
+def test_numeric_phone_that_lost_its_leading_zero_is_refused():
     head = ("姓名", "电话")
     cells = (SheetCell("王"), SheetCell("57188001234", number=True))
     plan = import_list(
         IMPORT_TYPES["people"], Sheet(head, (SheetRow(2, cells),)), {"name": 0, "phone": 1}, by=SYSTEM, now=NOW
     )
 
-    assert said(plan) == [(2, "社区或村"), (2, "电话")]
+    assert list_problem_cells(plan) == [(2, "社区或村"), (2, "电话")]
     assert "文本" in plan.problems[1].what
 
 
@@ -200,28 +200,32 @@ def test_other_telephones_may_be_numbers(town, number):
 
 
 def test_formulas_are_kept_as_text(town):
-    run("people", "姓名,社区\n=cmd|' /C calc'!A0,GH\n")
+    import_text("people", "姓名,社区\n=cmd|' /C calc'!A0,GH\n")
     assert Person.objects.get().name == "=cmd|' /C calc'!A0"
 
 
-def test_a_worker_brings_in_only_her_own(town):
-    plan = run("people", PEOPLE, by=town.worker)
-    assert said(plan) == [(4, "社区或村")]
+def test_worker_imports_only_into_her_own_community(town):
+    plan = import_text("people", PEOPLE, by=town.worker)
+    assert list_problem_cells(plan) == [(4, "社区或村")]
     assert "登记权限" in plan.problems[0].what
-    assert said(run("units", "名称,类别\n物业,物业\n", by=town.secretary)) == [(2, "在哪里")]
-    assert said(run("places", "类别,代号,名称\n社区,AB,新社区\n", by=town.secretary)) == [(2, "在哪里下面")]
+    assert list_problem_cells(import_text("units", "名称,类别\n物业,物业\n", by=town.secretary)) == [(2, "在哪里")]
+    assert list_problem_cells(import_text("places", "类别,代号,名称\n社区,AB,新社区\n", by=town.secretary)) == [
+        (2, "在哪里下面")
+    ]
 
 
 def test_somebody_of_another_place_is_not_taken_over(town):
-    run("people", "姓名,社区,电话\n王桂芳,YX,13800001234\n")
+    import_text("people", "姓名,社区,电话\n王桂芳,YX,13800001234\n")
     head = "姓名,社区,电话,同一位\n"
-    plan = run("people", f"{head}王桂芳,GH,13800001234,\n", by=town.worker)
+    plan = import_text("people", f"{head}王桂芳,GH,13800001234,\n", by=town.worker)
 
-    assert said(plan) == [(2, "姓名")]
+    assert list_problem_cells(plan) == [(2, "姓名")]
     assert "银杏" not in plan.problems[0].what
-    assert said(run("people", f"{head}王桂芳,GH,13800001234,是\n", by=town.worker)) == [(2, "社区或村")]
+    assert list_problem_cells(import_text("people", f"{head}王桂芳,GH,13800001234,是\n", by=town.worker)) == [
+        (2, "社区或村")
+    ]
     assert Person.objects.get().place == town.yx
-    assert counts(run("people", f"{head}王桂芳,GH,13800001234,不是\n", by=town.worker)) == (1, 0, 0)
+    assert count_outcomes(import_text("people", f"{head}王桂芳,GH,13800001234,不是\n", by=town.worker)) == (1, 0, 0)
 
 
 PLACES = (
@@ -236,8 +240,8 @@ PLACES = (
 )
 
 
-def test_a_tree_of_places(town):
-    assert counts(run("places", PLACES)) == (6, 0, 1)
+def test_place_tree_is_imported_once_and_can_be_corrected(town):
+    assert count_outcomes(import_text("places", PLACES)) == (6, 0, 1)
     assert queries.find_place_by_address("BG/HT/", "荷塘苑8-101").path == "BG/HT/A/8/101/"
 
     lotus_pond = Place.objects.get(code="HT")
@@ -247,20 +251,24 @@ def test_a_tree_of_places(town):
         "Lotus Pond",
         town.street,
     )
-    assert counts(run("places", PLACES)) == (0, 0, 7)
-    assert counts(run("places", PLACES.replace("荷塘苑", "荷花苑").replace("30.1", "30.2"))) == (0, 2, 5)
+    assert count_outcomes(import_text("places", PLACES)) == (0, 0, 7)
+    assert count_outcomes(import_text("places", PLACES.replace("荷塘苑", "荷花苑").replace("30.1", "30.2"))) == (
+        0,
+        2,
+        5,
+    )
 
     lotus_pond.refresh_from_db()
     assert (lotus_pond.lat_e7, Place.objects.get(path="BG/HT/A/").name) == (302000000, "荷花苑")
 
 
-def test_places_from_nothing():
-    assert counts(run("places", PLACES)) == (7, 0, 0)
+def test_places_are_imported_into_an_empty_database():
+    assert count_outcomes(import_text("places", PLACES)) == (7, 0, 0)
     assert queries.find_subdistrict().name == "百果街道"
 
 
-def test_what_is_wrong_with_places(town):
-    plan = run(
+def test_invalid_places_are_reported_by_line(town):
+    plan = import_text(
         "places",
         "类别,代号,名称,上级,纬度,经度\n"
         "城堡,AA,某处,,,\n"
@@ -276,7 +284,7 @@ def test_what_is_wrong_with_places(town):
         "小区,3,三幢变小区,GH,,\n",
     )
 
-    assert said(plan) == [
+    assert list_problem_cells(plan) == [
         (2, "类别"), (3, "代号"), (4, "名称"), (5, "在哪里下面"), (6, "在哪里下面"), (7, "类别"), (8, "纬度"),
         (9, "经度"), (11, "代号"), (12, "类别"),
     ]  # fmt: skip
@@ -291,19 +299,19 @@ UNITS = (
 )
 
 
-def test_units(town):
-    assert counts(run("units", UNITS)) == (2, 1, 0)
-    assert counts(run("units", UNITS)) == (0, 0, 3)
+def test_units_are_imported_once_and_can_be_corrected(town):
+    assert count_outcomes(import_text("units", UNITS)) == (2, 1, 0)
+    assert count_outcomes(import_text("units", UNITS)) == (0, 0, 3)
     assert Group.objects.get(key="GH:property").phone == "0571-88001234"
 
     water_works = Group.objects.get(name="水务所")
     assert (water_works.place, water_works.answers) == (town.street, True)
     assert Group.objects.get(name="邻里社团").answers is False
-    assert counts(run("units", UNITS.replace("8-17", "9-17"))) == (0, 1, 2)
+    assert count_outcomes(import_text("units", UNITS.replace("8-17", "9-17"))) == (0, 1, 2)
 
 
-def test_what_is_wrong_with_units(town):
-    plan = run(
+def test_invalid_units_are_reported_by_line(town):
+    plan = import_text(
         "units",
         "名称,类别,社区,代号,电话,承接事项\n"
         "甲,帮派,GH,,,\n"
@@ -317,19 +325,19 @@ def test_what_is_wrong_with_units(town):
         "庚,物业,3,,,\n",
     )
 
-    assert said(plan) == [
+    assert list_problem_cells(plan) == [
         (2, "类别"), (3, "名称"), (4, "在哪里"), (5, "电话"), (6, "承接事项"), (7, "代号"), (9, "名称"), (10, "在哪里"),
     ]  # fmt: skip
     assert Group.objects.count() == 4
 
 
 def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
-    def broken(**_):
+    def raise_refusal(**_):
         raise Refusal("断电")
 
-    monkeypatch.setattr("mulin.core.imports.roll.people.bulk_register_people", broken)
+    monkeypatch.setattr("mulin.core.imports.roll.people.bulk_register_people", raise_refusal)
     with pytest.raises(Refusal):
-        run("people", PEOPLE)
+        import_text("people", PEOPLE)
     assert Place.objects.filter(kind=Kind.DOOR).count() == 1
 
 
@@ -351,9 +359,10 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
         "甲苑3幢",
     ],
 )
-def test_the_atlas_finds_what_the_database_finds(town, text):
+def test_place_index_resolves_addresses_like_the_database(town, text):
     for code, name in (("A", "甲苑"), ("B", "乙苑")):
-        place(place(town.gh, Kind.COMPOUND, code, name), Kind.BUILDING, "8", "8幢")
+        compound = make_place(town.gh, Kind.COMPOUND, code, name)
+        make_place(compound, Kind.BUILDING, "8", "8幢")
 
     for address in ("4-1-101", "4-2-101", "甲苑8-1"):
         town.at(address)
@@ -366,7 +375,8 @@ def test_the_atlas_finds_what_the_database_finds(town, text):
 
     stored_place = queries.find_place_by_address("BG/GH/", text)
 
-    assert (home.place if home and home.door is None else None) == stored_place
+    indexed_place = home.place if home and home.door is None else None
+    assert indexed_place == stored_place
 
     if stored_place is None:
         if home is None:
@@ -376,9 +386,9 @@ def test_the_atlas_finds_what_the_database_finds(town, text):
             assert get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW).path == home.path
 
 
-def test_a_long_list_asks_few_questions(town, django_assert_max_num_queries):
+def test_long_list_needs_few_queries(town, django_assert_max_num_queries):
     text = "姓名,社区,门牌,电话\n" + "".join(
         f"居民{index},GH,3-{index + 300},1380000{index:04}\n" for index in range(1000)
     )
     with django_assert_max_num_queries(70):  # SQLite takes 999 values a statement: some forty residents
-        assert counts(run("people", text)) == (1000, 0, 0)
+        assert count_outcomes(import_text("people", text)) == (1000, 0, 0)

@@ -1,5 +1,6 @@
-"""Lists that an earlier version imported change nothing when they are imported again.\n\nThat version stored the
-row number with the person, but not which list it came from.
+"""Lists that an earlier version imported change nothing when they are imported again.
+
+That version stored the row number with the person, but not which list it came from.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ print(sorted(Person.records.values_list("pk", "name", "place_path", "birth_year"
 """
 
 
-def bring(home: Home, file: Path, people: list[tuple[str, ...]], community: str = "GH") -> str:
+def run_people_import(home: Home, file: Path, people: list[tuple[str, ...]], community: str = "GH") -> str:
     """Import these people, numbered from 1, with the command and return its output."""
     rows = [",".join([str(number), *person]) for number, person in enumerate(people, start=1)]
     file.write_text("\n".join(["编号,姓名,门牌,出生年份,电话", *rows, ""]))
@@ -59,17 +60,17 @@ def bring(home: Home, file: Path, people: list[tuple[str, ...]], community: str 
 @pytest.mark.django_db
 def test_a_roll_that_is_there_already_changes_nothing(tmp_path: Path) -> None:
     with new_home(tmp_path) as home:
-        schema_dump.furnish(home.folder, home.url)
+        schema_dump.create_home_tables(home.folder, home.url)
         home.ask(AS_THAT_VERSION)
         people_before = home.ask(PRINT)
 
         assert people_before.count("BG/GH/") == len(PEOPLE)
 
         for people in (PEOPLE, PEOPLE[::-1]):  # as it was, and numbered anew
-            assert "新增 0，更新 0，无变化 4" in bring(home, tmp_path / "roll.csv", people)
+            assert "新增 0，更新 0，无变化 4" in run_people_import(home, tmp_path / "roll.csv", people)
 
         assert home.ask(PRINT) == people_before
 
         other_people = [("周阿婆", "6-1", "1939", ""), ("竺大伯", "6-2", "1950", "")]  # 1 and 2 in another community
-        assert "新增 2，更新 0，无变化 0" in bring(home, tmp_path / "roll.csv", other_people, "YX")
+        assert "新增 2，更新 0，无变化 0" in run_people_import(home, tmp_path / "roll.csv", other_people, "YX")
         assert home.ask(PRINT).startswith(people_before[:-1])

@@ -8,12 +8,12 @@ from mulin.apps.voice.imports.location_parser import LocationResolver
 from mulin.core.gate import SYSTEM
 from mulin.core.imports.plan import Wrong
 from mulin.core.places.models import Place
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.mark.parametrize(
@@ -62,9 +62,9 @@ def test_the_longer_name_is_meant(world: World) -> None:
         kind="community", code="XC", path="BG/XC/", name="新村社区", name_key="新村社区", parent=world.street
     )
 
-    assert (
-        LocationResolver(by=SYSTEM, community=world.street).resolve_location("", "桂花新村社区门口", "")[0] == world.gh
-    )
+    resolver = LocationResolver(by=SYSTEM, community=world.street)
+    place, _where = resolver.resolve_location("", "桂花新村社区门口", "")
+    assert place == world.gh
 
 
 def test_the_street_takes_rows_that_name_no_community(world: World) -> None:

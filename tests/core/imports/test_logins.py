@@ -19,9 +19,9 @@ from mulin.core.imports.undo import undoing
 from mulin.core.records import checks
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.imports.test_import_pages import client
+from tests.core.imports.test_import_pages import sign_in_with_role
 from tests.markup import compact_markup
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 HEAD = "姓名,职务,所属社区,用户名,单位\n"
@@ -29,10 +29,10 @@ HEAD = "姓名,职务,所属社区,用户名,单位\n"
 
 @pytest.fixture
 def world():
-    return build()
+    return build_world()
 
 
-def bring(rows, by=SYSTEM):
+def import_logins(rows, by=SYSTEM):
     content = (HEAD + rows).encode()
     import_type = IMPORT_TYPES["logins"]
     now = timezone.now()
@@ -52,16 +52,16 @@ def bring(rows, by=SYSTEM):
     return plan, source
 
 
-def enters(username, password):
+def sign_in_with_password(username, password):
     return actions.sign_in_by_password(username=username, password=password, address="", now=timezone.now())
 
 
-def test_roles_places_and_namesakes(world):
+def test_roles_and_places_are_read_and_namesakes_need_a_username(world):
     rows = (
         "王芳,党委书记、主任兼回访员,GH,,\n王芳,社工,YX,,\n王芳,网格员,YX,ＷＦ2,\n王芳,社工,GH,wf2,\n李明,社工,,,\n"
         f"周强,街道办,,,\n吴师傅,单位人员,,,{world.property.name}\n郑好,主任,GH,,\n冯一,社工,GH,gh-worker,\n"
     )
-    plan, _source = bring(rows)
+    plan, _source = import_logins(rows)
     expected_problems = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
 
     assert [(problem.line, problem.column) for problem in plan.problems] == expected_problems
@@ -76,23 +76,23 @@ def test_roles_places_and_namesakes(world):
     }
     assert Login.objects.get(username="吴师傅").group == world.property
 
-    second_plan, _source = bring(rows)
+    second_plan, _source = import_logins(rows)
     assert (second_plan.new, second_plan.changed) == (0, 0)
 
 
 def test_a_steward_of_one_community_stays_in_it(world):
     local_steward = Viewer(ref=world.worker.ref, grants=(Grant("access.manage", world.gh.path),))
-    bring("周强,社工,GH,zq,\n周强,街道办,,zq,\n")
-    plan, _source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local_steward)
+    import_logins("周强,社工,GH,zq,\n周强,街道办,,zq,\n")
+    plan, _source = import_logins("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local_steward)
 
     assert [problem.line for problem in plan.problems] == [3, 4]
     assert {"王芳", "zq"} & {login.username for login in list_logins_without_password(local_steward)} == {"王芳"}
 
 
-def test_slips_open_the_door_until_the_list_is_undone(world):
+def test_printed_passwords_work_until_the_import_is_undone(world):
     Login.objects.update(password="their own")
-    steward = client("steward", world.street)
-    _plan, source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n")
+    steward = sign_in_with_role("steward", world.street)
+    _plan, source = import_logins("王芳,社工,GH,,\n李明,社工,YX,,\n")
     key = re.search(r'name="key" value="(.*?)"', steward.get("/desk/logins/slips/").text)[1]
     slips_page = steward.post("/desk/logins/slips/", {"key": key})
 
@@ -101,16 +101,16 @@ def test_slips_open_the_door_until_the_list_is_undone(world):
     passwords = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(slips_page.text)))
     assert steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title}).status_code == 302
 
-    actions.set_password(enters("王芳", passwords["王芳"]), password="桂花开了满街都很香啊", by=SYSTEM)
-    assert "王芳" not in {
-        one.username for one in list_logins_without_password(Viewer(grants=(Grant("access.manage", "BG/"),)))
-    }
+    login = sign_in_with_password("王芳", passwords["王芳"])
+    actions.set_password(login, password="桂花开了满街都很香啊", by=SYSTEM)
+    street_steward = Viewer(grants=(Grant("access.manage", "BG/"),))
+    assert "王芳" not in {waiting_login.username for waiting_login in list_logins_without_password(street_steward)}
 
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
     assert [row.who for row in undoing.list_unreverted_rows(source)] == ["王芳"]
     assert not RoleGrant.objects.filter(role="worker", ended_at=None).exists()
 
     with pytest.raises(WrongPassword):
-        enters("李明", passwords["李明"])
-    assert bring("李明,社工,GH,,\n")[0].new == 1
+        sign_in_with_password("李明", passwords["李明"])
+    assert import_logins("李明,社工,GH,,\n")[0].new == 1
     assert not [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]

@@ -19,7 +19,7 @@ from mulin.core.records import checks
 from mulin.core.spreadsheet import ALL_ROWS, read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.operations.import_commands import message_import
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
 ROWS = 2400
@@ -30,10 +30,10 @@ KINDS |= dict.fromkeys(("no words", "no time", "long ago", "next century", "no d
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
-def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
+def generate_message_rows(seed: int) -> tuple[list[list[str]], dict[int, str]]:
     """Return the rows of a message file, and the kind (from `KINDS`) of each row by its index."""
     rng = random.Random(seed)  # noqa: S311
     rows = []
@@ -64,15 +64,15 @@ def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
     return rows, kind_by_index
 
 
-def file_of(path: Path, rows: list[list[str]], encoding: str) -> Path:
+def write_csv(path: Path, rows: list[list[str]], encoding: str) -> Path:
     with path.open("w", encoding=encoding, newline="") as file:
         csv.writer(file).writerows([HEAD, *rows])
     return path
 
 
-def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> None:
-    rows, kind_by_index = broken(1)
-    path = file_of(tmp_path / "m.csv", rows, "gb18030")
+def test_invalid_messages_are_rejected_and_the_rest_is_imported_once(tmp_path: Path, world: World) -> None:
+    rows, kind_by_index = generate_message_rows(1)
+    path = write_csv(tmp_path / "m.csv", rows, "gb18030")
     options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
 
     outcome = message_import.import_messages_file(path, **options)
@@ -94,7 +94,7 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
+def test_every_invalid_resident_row_is_reported(world: World) -> None:
     """A list is all or nothing: every mistake is named with its line, and nothing of it comes in."""
     rng = random.Random(5)  # noqa: S311
     lines = ["姓名,社区,门牌,手机,出生年份"]

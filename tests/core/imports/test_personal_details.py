@@ -16,16 +16,16 @@ from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.people import encryption
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
-from tests.core.imports.import_runner import ask, bring, undo_last
+from tests.core.imports.import_runner import import_rows, prepare_draft, undo_last_import
 from tests.core.street_setup import NOW, build
 
-SHEN = "990101193503080124"
-LU = "990101194606300315"
-GU = "990101194607010248"
+SHEN_ID = "990101193503080124"
+LU_ID = "990101194606300315"
+GU_ID = "990101194607010248"
 ROLL = f"""姓名,性别,出生日期,身份证号,门牌,与户主关系,民族,户籍地址,标记,搬走的日子
-沈桂英,女,1935-03-08,{SHEN},3-101,户主,汉,桂花村六组,独居;低保,
-陆阿根,男,1946-06-30,{LU},3-102,01-户主,回族,,退役军人;党员,
-顾秀珍,2-女,,{GU},3-102,妻子,,,低保户、残疾（二级）,
+沈桂英,女,1935-03-08,{SHEN_ID},3-101,户主,汉,桂花村六组,独居;低保,
+陆阿根,男,1946-06-30,{LU_ID},3-102,01-户主,回族,,退役军人;党员,
+顾秀珍,2-女,,{GU_ID},3-102,妻子,,,低保户、残疾（二级）,
 蒋宝林,男,1932年11月2日,,3-302,本人,/,,独居（至2026-03-31）,
 杨小兰,女,19900816,,3-401,户主,,,流动人口,
 """
@@ -38,8 +38,8 @@ def town(db, time_machine):
 
 
 @pytest.fixture
-def take(town):
-    return lambda text, answers=None: bring("people", text, answers, community=town.gh)
+def import_people(town):
+    return lambda text, answers=None: import_rows("people", text, answers, community=town.gh)
 
 
 def list_people(*columns):
@@ -54,8 +54,8 @@ def list_numbers():
     return {number.person.name: encryption.decrypt_identity_number(number) for number in IdentityNumber.objects.all()}
 
 
-def test_a_whole_roll_comes_in_once_and_can_be_undone(take):
-    assert take(ROLL) == (5, 0, 0)
+def test_a_whole_roll_comes_in_once_and_can_be_undone(import_people):
+    assert import_people(ROLL) == (5, 0, 0)
     assert list_people("birth_date", "birth_year", "sex", "relation", "ethnicity", "hukou_kind", "hukou_address") == [
         ("沈桂英", date(1935, 3, 8), 1935, "female", "head", "汉族", "", "桂花村六组"),
         ("陆阿根", date(1946, 6, 30), 1946, "male", "head", "回族", "", ""),
@@ -63,7 +63,7 @@ def test_a_whole_roll_comes_in_once_and_can_be_undone(take):
         ("蒋宝林", date(1932, 11, 2), 1932, "male", "head", "", "", ""),
         ("杨小兰", date(1990, 8, 16), 1990, "female", "head", "", "newcomer", ""),
     ]
-    assert list_numbers() == {"沈桂英": SHEN, "陆阿根": LU, "顾秀珍": GU}
+    assert list_numbers() == {"沈桂英": SHEN_ID, "陆阿根": LU_ID, "顾秀珍": GU_ID}
     assert list_marks() == [
         ("沈桂英", "alone", "", None),
         ("沈桂英", "dibao", "", None),
@@ -72,23 +72,24 @@ def test_a_whole_roll_comes_in_once_and_can_be_undone(take):
         ("顾秀珍", "dibao", "", None),
         ("顾秀珍", "disabled", "二级", None),
     ]
-    assert take(ROLL) == (0, 0, 5)
+    assert import_people(ROLL) == (0, 0, 5)
 
-    undo_last()
+    undo_last_import()
     assert (list_people(), list_marks(), list_numbers()) == ([], [], {})
 
 
-def test_the_day_somebody_moved_away_is_read_under_the_heading_of_her_own_copy(take):
-    take(ROLL.replace("流动人口,", "流动人口,2026-02-01"), {"state:搬走的日子:是": "ended"})
+def test_the_day_somebody_moved_away_is_read_under_the_heading_of_her_own_copy(import_people):
+    import_people(ROLL.replace("流动人口,", "流动人口,2026-02-01"), {"state:搬走的日子:是": "ended"})
     assert list_people("left_on")[-2:] == [("蒋宝林", None), ("杨小兰", date(2026, 2, 1))]
 
 
 def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
-    draft = ask("people", ROLL, community=town.gh)
-    plan = (
-        IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
-    )
-    shown = {one.label: (one.text, one.value) for one in build_parsed_preview("people", draft, plan).rows[2][1]}
+    draft = prepare_draft("people", ROLL, community=town.gh)
+    importer = IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh)
+    plan = importer.check(draft.sheet, draft.mapped)
+
+    third_row_cells = build_parsed_preview("people", draft, plan).rows[2][1]
+    shown = {cell.label: (cell.text, cell.value) for cell in third_row_cells}
 
     assert shown["身份证号"] == ("990101********0248", "1946 年生")
     assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
@@ -97,12 +98,13 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     assert list(draft.asked) == ["dropped:标记"]
 
 
-def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(take):
-    take("姓名,门牌,出生年份,低保,残疾等级\n沈桂英,3-101,1935,是,三级\n陆阿根,3-102,1946,,\n")
-    before = list_people("birth_date", "birth_year", "sex"), list_marks()
-    later_list = f"姓名,门牌,身份证号,是否低保,残疾等级,独居\n沈桂英,3-101,{SHEN},否,二级,√\n陆阿根,3-102,,否,/,\n"
+def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(import_people):
+    import_people("姓名,门牌,出生年份,低保,残疾等级\n沈桂英,3-101,1935,是,三级\n陆阿根,3-102,1946,,\n")
+    people_before = list_people("birth_date", "birth_year", "sex")
+    marks_before = list_marks()
+    later_list = f"姓名,门牌,身份证号,是否低保,残疾等级,独居\n沈桂英,3-101,{SHEN_ID},否,二级,√\n陆阿根,3-102,,否,/,\n"
 
-    assert take(later_list) == (0, 1, 1)
+    assert import_people(later_list) == (0, 1, 1)
     assert list_marks() == [
         ("沈桂英", "alone", "", None),
         ("沈桂英", "dibao", "", date(2026, 6, 29)),
@@ -110,12 +112,14 @@ def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(take):
     ]
     assert list_people("birth_date", "sex")[0] == ("沈桂英", date(1935, 3, 8), "female")
 
-    undo_last()
-    assert ((list_people("birth_date", "birth_year", "sex"), list_marks()), list_numbers()) == (before, {})
+    undo_last_import()
+    assert list_people("birth_date", "birth_year", "sex") == people_before
+    assert list_marks() == marks_before
+    assert list_numbers() == {}
 
 
-def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
-    take(ROLL)
+def test_a_mark_that_was_checked_since_stays_with_its_resident(import_people):
+    import_people(ROLL)
     confirm_resident_marks_still_true(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
     source = undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
 
@@ -126,8 +130,8 @@ def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
     assert list_people() == [("陆阿根",)]
 
 
-def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(take):
-    take("姓名,门牌,出生年份\n沈桂英,3-101,1935\n")
+def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(import_people):
+    import_people("姓名,门牌,出生年份\n沈桂英,3-101,1935\n")
     person = Person.objects.get()
     values = [
         "沈桂英",
@@ -141,10 +145,10 @@ def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(take):
         "",
         person.added_at,
     ]
-    Made.objects.filter(model="people.Person").update(
-        rows=json.dumps({person.pk: [compute_row_checksum([*values, None, None, None]), ""]})
-    )
-    undo_last()
+    checksum = compute_row_checksum([*values, None, None, None])
+    Made.objects.filter(model="people.Person").update(rows=json.dumps({person.pk: [checksum, ""]}))
+
+    undo_last_import()
 
     assert list_people() == []
 
@@ -152,84 +156,92 @@ def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(take):
 @pytest.mark.parametrize(
     ("cell", "stored"),
     [
-        (f"'{SHEN}", SHEN),
-        ("990101 19350308 0124", SHEN),
-        ("９９０１０１１９３５０３０８０１２４", SHEN),
-        ("990101350308012", SHEN),
+        (f"'{SHEN_ID}", SHEN_ID),
+        ("990101 19350308 0124", SHEN_ID),
+        ("９９０１０１１９３５０３０８０１２４", SHEN_ID),
+        ("990101350308012", SHEN_ID),
         ("99010119350308028x", "99010119350308028X"),
         ("990101********0124", None),
         ("990101193503080125", None),
         ("E12345678", None),
     ],
 )
-def test_numbers_as_lists_write_them(take, cell, stored):
-    assert take(f"姓名,门牌,身份证号\n沈桂英,3-101,{cell}\n") == (1, 0, 0)
+def test_identity_numbers_are_normalized_or_dropped(import_people, cell, stored):
+    assert import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{cell}\n") == (1, 0, 0)
     assert list_numbers().get("沈桂英") == stored
 
 
-def test_rows_with_a_wrong_number_can_be_sent_back(take):
-    text = f"姓名,门牌,身份证号\n沈桂英,3-101,990101193503080125\n陆阿根,3-102,{LU}\n"
-    assert take(text, {"id_card:wrong": "back"}) == (1, 0, 0, "身份证号校验不通过，请对照证件核对。")
+def test_rows_with_a_wrong_number_can_be_sent_back(import_people):
+    text = f"姓名,门牌,身份证号\n沈桂英,3-101,990101193503080125\n陆阿根,3-102,{LU_ID}\n"
+    assert import_people(text, {"id_card:wrong": "back"}) == (1, 0, 0, "身份证号校验不通过，请对照证件核对。")
 
 
 @pytest.mark.parametrize(
     ("answer", "stored"), [("number", (date(1935, 3, 8), "female")), ("list", (date(1935, 8, 3), "male"))]
 )
-def test_a_day_or_sex_that_the_number_contradicts_is_asked_about(take, answer, stored):
-    take(f"姓名,门牌,性别,出生日期,身份证号\n沈桂英,3-101,男,1935-08-03,{SHEN}\n", {"id_card:differs": answer})
+def test_a_day_or_sex_that_the_number_contradicts_is_asked_about(import_people, answer, stored):
+    import_people(
+        f"姓名,门牌,性别,出生日期,身份证号\n沈桂英,3-101,男,1935-08-03,{SHEN_ID}\n", {"id_card:differs": answer}
+    )
     assert list_people("birth_date", "sex") == [("沈桂英", *stored)]
 
 
 @pytest.mark.parametrize(
     ("head", "cell"), [("出生年月", "1940.10"), ("出生年月", "1940-10-01"), ("出生日期（农历）", "1940-10-12")]
 )
-def test_a_month_or_a_lunar_day_gives_only_the_year(take, head, cell):
-    take(f"姓名,门牌,{head}\n周德明,3-201,{cell}\n")
+def test_a_month_or_a_lunar_day_gives_only_the_year(import_people, head, cell):
+    import_people(f"姓名,门牌,{head}\n周德明,3-201,{cell}\n")
     assert list_people("birth_year", "birth_date") == [("周德明", 1940, None)]
 
 
-def test_the_number_says_who_is_meant(take):
-    take(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN}\n")
+def test_identity_number_decides_which_person_is_meant(import_people):
+    import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN_ID}\n")
 
-    assert take(f"姓名,门牌,身份证号\n沈桂英,4-101,{SHEN}\n") == (0, 1, 0)  # she moved
-    assert take("姓名,门牌,身份证号\n沈桂英,4-102,99010119350308028X\n") == (1, 0, 0)  # a namesake of her year
-    assert "已登记在沈桂英名下" in take(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN}\n")[3]
-    assert take(f"姓名,门牌,身份证号,同一位\n沈桂瑛,4-101,{SHEN},是\n") == (0, 1, 0)
+    assert import_people(f"姓名,门牌,身份证号\n沈桂英,4-101,{SHEN_ID}\n") == (0, 1, 0)  # she moved
+    assert import_people("姓名,门牌,身份证号\n沈桂英,4-102,99010119350308028X\n") == (1, 0, 0)  # a namesake of her year
+    assert "已登记在沈桂英名下" in import_people(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN_ID}\n")[3]
+    assert import_people(f"姓名,门牌,身份证号,同一位\n沈桂瑛,4-101,{SHEN_ID},是\n") == (0, 1, 0)
     assert list_people("place_path") == [("沈桂瑛", "BG/GH/4/101/"), ("沈桂英", "BG/GH/4/102/")]
 
 
-def test_a_list_never_replaces_a_number_or_contradicts_one(take):
-    take(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN}\n")
-    assert "已登记的身份证号不一致。如为另一人" in take("姓名,门牌,身份证号\n沈桂英,3-101,99010119350308028X\n")[3]
-    assert "出生日期或性别与已登记的身份证号不一致" in take("姓名,门牌,性别\n沈桂英,3-101,男\n")[3]
-    assert take(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU}\n陆阿大,3-103,{LU}\n")[3] == "身份证号与第 2 行重复，请核对。"
-    assert list_numbers() == {"沈桂英": SHEN, "陆阿根": LU}
+def test_a_list_never_replaces_a_number_or_contradicts_one(import_people):
+    import_people(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN_ID}\n")
+    assert (
+        "已登记的身份证号不一致。如为另一人"
+        in import_people("姓名,门牌,身份证号\n沈桂英,3-101,99010119350308028X\n")[3]
+    )
+    assert "出生日期或性别与已登记的身份证号不一致" in import_people("姓名,门牌,性别\n沈桂英,3-101,男\n")[3]
+    assert (
+        import_people(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU_ID}\n陆阿大,3-103,{LU_ID}\n")[3]
+        == "身份证号与第 2 行重复，请核对。"
+    )
+    assert list_numbers() == {"沈桂英": SHEN_ID, "陆阿根": LU_ID}
 
 
-def test_a_number_whose_key_is_lost_is_taken_from_the_next_list(take, settings):
-    take(ROLL)
+def test_a_number_whose_key_is_lost_is_taken_from_the_next_list(import_people, settings):
+    import_people(ROLL)
     settings.SECRET_KEY = "another " * 8
 
-    assert take(ROLL) == (0, 3, 2)
-    assert list_numbers() == {"沈桂英": SHEN, "陆阿根": LU, "顾秀珍": GU}
+    assert import_people(ROLL) == (0, 3, 2)
+    assert list_numbers() == {"沈桂英": SHEN_ID, "陆阿根": LU_ID, "顾秀珍": GU_ID}
 
 
-def test_a_number_in_another_column_is_not_stored_in_clear(take):
-    take(f"编号,姓名,门牌,户籍地址,残疾等级\n{SHEN},沈桂英,3-101,六组 {SHEN},{SHEN}\n")
+def test_a_number_in_another_column_is_not_stored_in_clear(import_people):
+    import_people(f"编号,姓名,门牌,户籍地址,残疾等级\n{SHEN_ID},沈桂英,3-101,六组 {SHEN_ID},{SHEN_ID}\n")
     assert list_people("source_key", "hukou_address", "birth_year") == [("沈桂英", "", "", 1935)]
-    assert (list_numbers(), list_marks()) == ({"沈桂英": SHEN}, [])
+    assert (list_numbers(), list_marks()) == ({"沈桂英": SHEN_ID}, [])
 
 
-def test_a_word_that_is_not_understood_is_asked_about(take, town):
+def test_a_word_that_is_not_understood_is_asked_about(import_people, town):
     text = "姓名,门牌,与户主关系,低保\n沈桂英,3-101,侄女,A类\n陆阿根,3-102,户主,申请中\n"
 
-    assert set(ask("people", text, community=town.gh).asked) == {
+    assert set(prepare_draft("people", text, community=town.gh).asked) == {
         "word:与户主关系:侄女",
         "word:低保:A类",
         "word:低保:申请中",
     }
 
-    take(text, {"word:与户主关系:侄女": "other_kin", "word:低保:A类": "yes"})
+    import_people(text, {"word:与户主关系:侄女": "other_kin", "word:低保:A类": "yes"})
     assert list_people("relation") == [("沈桂英", "other_kin"), ("陆阿根", "head")]
     assert list_marks() == [("沈桂英", "dibao", "A类", None)]
 
@@ -237,55 +249,55 @@ def test_a_word_that_is_not_understood_is_asked_about(take, town):
 @pytest.mark.parametrize(
     "cell", ["低保边缘", "非低保", "低保（申请中）", "低保（已取消）", "上访人员", "残疾（精神分裂症）"]
 )
-def test_what_only_looks_like_a_mark_is_none(take, cell):
-    assert take(f"姓名,门牌,人员类别\n沈桂英,3-101,{cell}\n") == (1, 0, 0)
+def test_text_that_only_resembles_a_mark_is_not_stored(import_people, cell):
+    assert import_people(f"姓名,门牌,人员类别\n沈桂英,3-101,{cell}\n") == (1, 0, 0)
     assert list_marks() == []
 
 
-def test_columns_about_somebody_else_are_not_hers(take):
-    take("姓名,门牌,紧急联系人,性别,关系,民族（配偶）\n沈桂英,3-101,王建国,男,子,回族\n")
+def test_columns_about_another_person_are_not_read(import_people):
+    import_people("姓名,门牌,紧急联系人,性别,关系,民族（配偶）\n沈桂英,3-101,王建国,男,子,回族\n")
     assert list_people("sex", "relation", "ethnicity") == [("沈桂英", "", "", "")]
 
 
-def test_a_newcomer_stays_one_whatever_her_hukou_is_like(take):
-    take("姓名,门牌,户口性质,是否流动人口\n杨小兰,3-401,农业,是\n沈桂英,3-101,农业,否\n")
+def test_a_newcomer_stays_one_whatever_her_hukou_is_like(import_people):
+    import_people("姓名,门牌,户口性质,是否流动人口\n杨小兰,3-401,农业,是\n沈桂英,3-101,农业,否\n")
     assert list_people("hukou_kind", "hukou_area") == [("杨小兰", "newcomer", "rural"), ("沈桂英", "", "rural")]
 
 
-def test_a_communitys_own_column_is_read_by_its_name_once_it_is_approved(take, town):
+def test_a_communitys_own_column_is_read_by_its_name_once_it_is_approved(import_people, town):
     kind_fields = {"name": "楼道", "type": "text", "months": 6, "proposed_at": NOW}
     MarkKind.objects.create(code="own1", place_path=town.gh.path, **kind_fields)
     MarkKind.objects.create(code="own2", place_path=town.yx.path, approved_at=NOW, **kind_fields)
     text = "姓名,门牌,楼道\n沈桂英,3-101,东梯\n"
 
-    assert take(text) == (1, 0, 0)
+    assert import_people(text) == (1, 0, 0)
 
     MarkKind.objects.update(approved_at=NOW)
-    assert take(text) == (0, 1, 0)
+    assert import_people(text) == (0, 1, 0)
     assert list(Mark.objects.values_list("kind", "value", "check_due_on")) == [("own1", "东梯", date(2026, 12, 30))]
 
 
-def test_a_waiting_list_is_encrypted_and_gone_with_its_key(settings):
+def test_staged_upload_is_encrypted_and_lost_with_the_secret_key(settings):
     staged = staging.stage_upload(ROLL.encode(), kind="people", owner="login:a", name="名单.csv", now=NOW)
 
     assert staged.data == ROLL.encode()
-    assert SHEN.encode() not in staged.path.read_bytes()
+    assert SHEN_ID.encode() not in staged.path.read_bytes()
     assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) == staged
 
     settings.SECRET_KEY = "another " * 8
     assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) is None
 
 
-def test_checking_a_list_asks_nothing_for_each_row(
-    take, town, django_assert_num_queries, django_assert_max_num_queries
+def test_checking_a_list_makes_no_query_per_row(
+    import_people, town, django_assert_num_queries, django_assert_max_num_queries
 ):
-    take(ROLL)
+    import_people(ROLL)
 
-    def look(text):
-        draft = ask("people", text, community=town.gh)
+    def check_list(text):
+        draft = prepare_draft("people", text, community=town.gh)
         IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
 
     with django_assert_max_num_queries(50) as single_row_queries:
-        look("\n".join(ROLL.splitlines()[:2]))
+        check_list("\n".join(ROLL.splitlines()[:2]))
     with django_assert_num_queries(len(single_row_queries)):
-        look(ROLL)
+        check_list(ROLL)

@@ -19,7 +19,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.operations.import_commands.command import add_list_import_parsers
-from tests.core.street_setup import build, client
+from tests.core.street_setup import build, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 CHOICES = (("all", "都要"), ("first", "只要第一位"), ("back", "退回第二位"), ("born", "第二位生于 1950 年"))
@@ -30,10 +30,10 @@ LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
 def ask_which(draft):
     title = draft.sheet.title
     second_line = draft.sheet.lines[1].number
-    clear = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
-    answer = draft.ask_question(
-        ImportQuestion("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear)
-    )
+    preselection = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
+    default = "all" if "旧表" in title else ""
+    answer = draft.ask_question(ImportQuestion("which", "要哪几位？", CHOICES, default=default, **preselection))
+
     if answer == "first":
         draft.skip_rows([second_line])
     elif answer == "back":
@@ -50,14 +50,14 @@ def town(monkeypatch):
 
 @pytest.fixture
 def worker(town):
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
-def upload(browser, text=LIST):
+def upload_list(browser, text=LIST):
     return browser.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", text.encode())})["Location"]
 
 
-def press(browser, page, button, **answers):
+def press_button(browser, page, button, **answers):
     """Post the page's form as a browser does, with the ticked answers."""
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', page.text))
     fields |= dict(re.findall(r'<input type="radio" name="(\w+)" value="([^"]*)"[^>]* checked', page.text))
@@ -68,21 +68,21 @@ def press(browser, page, button, **answers):
     return browser.post(page.request["PATH_INFO"], {**fields, "do": button, **answers}, follow=True)
 
 
-def store(browser, answer, text=LIST):
-    page = press(browser, browser.get(upload(browser, text)), "check", **{FIELD: answer})
-    return press(browser, page, "store")
+def import_with_answer(browser, answer, text=LIST):
+    page = press_button(browser, browser.get(upload_list(browser, text)), "check", **{FIELD: answer})
+    return press_button(browser, page, "store")
 
 
-def ticked(page):
+def list_checked_answers(page):
     return re.findall(rf'name="{FIELD}" value="(\w+)"[^>]* checked', page.text)
 
 
-def names():
+def list_stored_names():
     return list(Person.objects.order_by("pk").values_list("name", flat=True))
 
 
 def test_an_open_question_stops_the_import(town, worker):
-    staged_url = upload(worker)
+    staged_url = upload_list(worker)
     page = worker.get(staged_url)
 
     assert "要哪几位？" in page.text
@@ -99,7 +99,7 @@ def test_an_open_question_stops_the_import(town, worker):
         community=town.gh,
     )
     assert [question.key for question in plan.questions] == ["which"]
-    assert names() == []
+    assert list_stored_names() == []
 
 
 @pytest.mark.parametrize("quick", [500, 0])
@@ -112,63 +112,70 @@ def test_an_open_question_stops_the_import(town, worker):
     ],
 )
 def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatch, *, quick, answer, stored, returned):
-    page = press(worker, worker.get(upload(worker)), "check", **{FIELD: answer})
+    page = press_button(worker, worker.get(upload_list(worker)), "check", **{FIELD: answer})
     monkeypatch.setattr(preview, "MAX_INLINE_ROWS", quick)
-    press(worker, page, "store")
+    press_button(worker, page, "store")
 
     assert (run_next_job(timezone.now) is not None) == (quick == 0)
     assert list(Person.objects.order_by("pk").values_list("name", "birth_year")) == stored
     assert Import.objects.get().left_out == returned
-    assert ticked(worker.get(upload(worker))) == [answer]
+    assert list_checked_answers(worker.get(upload_list(worker))) == [answer]
 
 
 def test_a_changed_answer_is_shown_before_it_is_stored(worker):
-    page = worker.get(upload(worker, f"都要\n{LIST}"))
+    page = worker.get(upload_list(worker, f"都要\n{LIST}"))
 
-    assert (ticked(page), "标题说都要。" in page.text) == (["all"], True)
+    assert list_checked_answers(page) == ["all"]
+    assert "标题说都要。" in page.text
 
-    page = press(worker, page, "store", **{FIELD: "first"})
-    assert ("选项已更改" in page.text, ticked(page), names()) == (True, ["first"], [])
+    page = press_button(worker, page, "store", **{FIELD: "first"})
+    assert "选项已更改" in page.text
+    assert list_checked_answers(page) == ["first"]
+    assert list_stored_names() == []
 
-    press(worker, page, "store")
-    assert names() == ["王桂芳"]
+    press_button(worker, page, "store")
+    assert list_stored_names() == ["王桂芳"]
 
 
 def test_a_default_has_to_be_chosen_on_the_page(worker):
-    page = worker.get(upload(worker, f"旧表\n{LIST}"))
+    page = worker.get(upload_list(worker, f"旧表\n{LIST}"))
 
-    assert ticked(page) == []
+    assert list_checked_answers(page) == []
 
-    page = press(worker, page, "store")
-    assert ("还有问题待确认" in page.text, names()) == (True, [])
+    page = press_button(worker, page, "store")
+    assert "还有问题待确认" in page.text
+    assert list_stored_names() == []
 
-    press(worker, page, "store", **{FIELD: "all"})
-    assert names() == ["王桂芳", "李四"]
+    press_button(worker, page, "store", **{FIELD: "all"})
+    assert list_stored_names() == ["王桂芳", "李四"]
 
 
 def test_a_remembered_answer_yields_to_new_evidence_and_is_forgotten_by_undoing(town, worker):
-    store(worker, "first")
-    page = worker.get(upload(worker))
+    import_with_answer(worker, "first")
+    page = worker.get(upload_list(worker))
 
-    assert (ticked(page), "上次导入同类表格" in page.text) == (["first"], True)
-    assert ticked(worker.get(upload(worker, f"都要\n{LIST}"))) == ["all"]
-    assert ticked(worker.get(upload(worker, LIST.replace("门牌", "住址")))) == []
+    assert list_checked_answers(page) == ["first"]
+    assert "上次导入同类表格" in page.text
+    assert list_checked_answers(worker.get(upload_list(worker, f"都要\n{LIST}"))) == ["all"]
+    assert list_checked_answers(worker.get(upload_list(worker, LIST.replace("门牌", "住址")))) == []
 
-    colleague = client("worker", town.gh, "colleague")
-    assert ticked(colleague.get(upload(colleague))) == []
+    colleague = sign_in_with_role("worker", town.gh, "colleague")
+    assert list_checked_answers(colleague.get(upload_list(colleague))) == []
 
     worker.post(f"/desk/import/past/{Import.objects.get().uuid}/undo/")
-    assert ticked(worker.get(upload(worker))) == []
+    assert list_checked_answers(worker.get(upload_list(worker))) == []
 
 
 def test_column_choices_are_remembered(worker):
     text = f"都要\n{LIST}".replace("门牌", "住在哪")
-    press(worker, worker.get(upload(worker, text), {"mapped": "1", "name": "0", "door": "1", "whose": "GH"}), "store")
-    page = worker.get(upload(worker, text.replace("王桂芳", "赵五")))
+    page = worker.get(upload_list(worker, text), {"mapped": "1", "name": "0", "door": "1", "whose": "GH"})
+    press_button(worker, page, "store")
+
+    page = worker.get(upload_list(worker, text.replace("王桂芳", "赵五")))
 
     assert "已沿用您上次导入同类表格时的列对应关系" in page.text
 
-    press(worker, page, "store")
+    press_button(worker, page, "store")
     assert Person.objects.get(name="赵五").place_path == "BG/GH/3/201/"
 
 
@@ -188,8 +195,17 @@ def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
         (("--answer", "which=all", "--answer", "what=all"), "没有“what”这个问题"),
         (("--answer", "which"), "要写成 问题=回答"),
     ]:
-        status, said = run(*options)
-        assert (status, expected_text in said, names()) == (2, True, [])
-    assert (run("--answer", "which=只要第一位")[0], names()) == (0, ["王桂芳"])
-    assert "只要第一位。沿用上次导入同类表格的选择。" in run()[1]
-    assert run("--afresh")[0] == 2
+        status, output = run(*options)
+        assert status == 2
+        assert expected_text in output
+        assert list_stored_names() == []
+
+    status, _output = run("--answer", "which=只要第一位")
+    assert status == 0
+    assert list_stored_names() == ["王桂芳"]
+
+    _status, output = run()
+    assert "只要第一位。沿用上次导入同类表格的选择。" in output
+
+    status, _output = run("--afresh")
+    assert status == 2

@@ -10,7 +10,7 @@ from mulin.core.spreadsheet import read_spreadsheet
 LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"
 
 
-def workbook(rows):
+def build_workbook(rows):
     book = openpyxl.Workbook()
     buffer = io.BytesIO()
     for row in rows:
@@ -21,7 +21,7 @@ def workbook(rows):
 
 @pytest.mark.parametrize("encoding", ["gb18030", "utf-8", "utf-8-sig"])
 @pytest.mark.parametrize("separator", [",", "\t"])
-def test_rows_go_back_in_the_file_they_came_in(encoding, separator):
+def test_rejected_rows_keep_the_encoding_and_separator_of_the_upload(encoding, separator):
     content = LIST.replace(",", separator).encode(encoding)
     problems = [RowProblem(2, "姓名", "重复了。"), RowProblem(2, "", "看不懂。"), RowProblem(3, "姓名", "重复了。")]
     file = build_rejected_rows_file(content, read_spreadsheet(content), problems)
@@ -37,8 +37,8 @@ def test_rows_go_back_in_the_file_they_came_in(encoding, separator):
     assert "姓名：重复了。；看不懂。" in text
 
 
-def test_a_workbook_goes_back_as_a_workbook_with_its_noughts():
-    content = workbook([["编号", "姓名", "户数"], ["007", "王桂芳", 3], ["008", "李建国", 4]])
+def test_rejected_rows_of_a_workbook_keep_their_leading_zeros():
+    content = build_workbook([["编号", "姓名", "户数"], ["007", "王桂芳", 3], ["008", "李建国", 4]])
     file = build_rejected_rows_file(
         content, read_spreadsheet(content), [RowProblem(2, "姓名", "重复了。")], more=["同一位"]
     )
@@ -49,12 +49,12 @@ def test_a_workbook_goes_back_as_a_workbook_with_its_noughts():
     assert rows == [("编号", "姓名", "户数", "同一位", "哪里不对"), ("007", "王桂芳", "3", None, "姓名：重复了。")]
 
 
-def test_a_formula_goes_back_as_words():
-    content = workbook([["姓名", "备注"], ["王桂芳", "x"]])
+def test_formula_in_a_rejected_row_is_written_as_text():
+    content = build_workbook([["姓名", "备注"], ["王桂芳", "x"]])
     sheet = read_spreadsheet("姓名,备注\n王桂芳,=1+1\n".encode())
-    book = openpyxl.load_workbook(
-        io.BytesIO(build_rejected_rows_file(content, sheet, [RowProblem(2, "", "看不懂。")]).data)
-    )
+
+    file = build_rejected_rows_file(content, sheet, [RowProblem(2, "", "看不懂。")])
+    book = openpyxl.load_workbook(io.BytesIO(file.data))
 
     assert book.active["B2"].data_type == "s"
 

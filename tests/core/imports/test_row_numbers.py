@@ -16,7 +16,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def bring():
+def import_lines():
     community = build().gh
 
     def run(code, head, *rows):
@@ -31,55 +31,55 @@ def bring():
 
 
 @pytest.mark.parametrize("prefix", ["", "00", "A00"])
-def test_residents_of_a_second_form_are_other_people(bring, prefix):
+def test_residents_of_a_second_form_are_other_people(import_lines, prefix):
     head = "编号,姓名,门牌"
-    bring("people", head, f"{prefix}1,王秀兰,3-201", f"{prefix}2,李建国,3-202")
+    import_lines("people", head, f"{prefix}1,王秀兰,3-201", f"{prefix}2,李建国,3-202")
     second_rows = (f"{prefix}1,赵小明,4-101", f"{prefix}2,孙玉梅,4-102")
 
-    assert bring("people", head, *second_rows) == (2, 0, 0)
-    assert bring("people", head, *second_rows) == (0, 0, 2)
+    assert import_lines("people", head, *second_rows) == (2, 0, 0)
+    assert import_lines("people", head, *second_rows) == (0, 0, 2)
 
-    outcome = bring("people", head, f"{prefix}1,王秀兰,4-301", f"{prefix}2,周大伯,4-302")
+    outcome = import_lines("people", head, f"{prefix}1,王秀兰,4-301", f"{prefix}2,周大伯,4-302")
     assert "门牌不同" in outcome[3]
     assert Person.objects.get(name="王秀兰").place_path == "BG/GH/3/201/"
 
 
-def test_a_row_number_moves_a_resident_only_within_its_own_list(bring):
+def test_a_row_number_moves_a_resident_only_within_its_own_list(import_lines):
     head = "编号,姓名,门牌"
-    bring("people", head, "1,王秀兰,3-201", "2,李建国,3-202")
+    import_lines("people", head, "1,王秀兰,3-201", "2,李建国,3-202")
 
-    assert "门牌不同" in bring("people", head, "1,王秀兰,4-301")[3]
-    assert bring("people", head, "1,王秀兰,4-301", "2,李建国,3-202") == (0, 1, 1)
+    assert "门牌不同" in import_lines("people", head, "1,王秀兰,4-301")[3]
+    assert import_lines("people", head, "1,王秀兰,4-301", "2,李建国,3-202") == (0, 1, 1)
 
 
-def test_units_of_a_second_form_are_other_units(bring):
+def test_units_of_a_second_form_are_other_units(import_lines):
     head = "代号,名称,类别,电话"
     first_rows = ("1,青松超市,企业,88001111", "2,白云药房,企业,88002222")
-    bring("units", head, *first_rows, "3,红叶饭店,企业,88003333")
+    import_lines("units", head, *first_rows, "3,红叶饭店,企业,88003333")
     second_rows = ("1,金桥修车行,企业,", "2,蓝天干洗店,企业,")
 
-    assert bring("units", head, *second_rows) == (2, 0, 0)
-    assert bring("units", head, *second_rows) == (0, 0, 2)
-    assert "代号 3 已被红叶饭店使用" in bring("units", head, *first_rows, "3,绿地花店,企业,88004444")[3]
-    assert bring("units", head, *first_rows, "3,绿地花店,企业,", "4,红叶饭店,企业,") == (1, 0, 3)
-    assert bring("units", head, *first_rows, "3,红叶酒楼,企业,88003333") == (0, 1, 2)
+    assert import_lines("units", head, *second_rows) == (2, 0, 0)
+    assert import_lines("units", head, *second_rows) == (0, 0, 2)
+    assert "代号 3 已被红叶饭店使用" in import_lines("units", head, *first_rows, "3,绿地花店,企业,88004444")[3]
+    assert import_lines("units", head, *first_rows, "3,绿地花店,企业,", "4,红叶饭店,企业,") == (1, 0, 3)
+    assert import_lines("units", head, *first_rows, "3,红叶酒楼,企业,88003333") == (0, 1, 2)
 
     names = Group.objects.filter(key__in=["1", "2", "3"]).order_by("key").values_list("name", flat=True)
     assert list(names) == ["青松超市", "白云药房", "红叶酒楼"]
 
 
-def test_a_place_is_not_renamed_by_the_row_number_of_another_form(bring):
+def test_a_place_is_not_renamed_by_the_row_number_of_another_form(import_lines):
     head = "类别,代号,名称"
-    bring("places", head, "小区,1,桂花苑")
+    import_lines("places", head, "小区,1,桂花苑")
 
-    assert "代号 1 已被桂花苑使用" in bring("places", head, "小区,1,翠竹苑")[3]
-    assert "代号 3 已被3幢使用" in bring("places", head, "楼栋,3,13幢")[3]
-    assert bring("places", head, "小区,1,桂花苑小区", "楼栋,3,3号楼", "楼栋,4,敬老楼") == (0, 3, 0)
+    assert "代号 1 已被桂花苑使用" in import_lines("places", head, "小区,1,翠竹苑")[3]
+    assert "代号 3 已被3幢使用" in import_lines("places", head, "楼栋,3,13幢")[3]
+    assert import_lines("places", head, "小区,1,桂花苑小区", "楼栋,3,3号楼", "楼栋,4,敬老楼") == (0, 3, 0)
     assert Place.objects.get(path="BG/GH/1/").name == "桂花苑小区"
 
 
 @pytest.mark.parametrize(("surnames", "doors"), [("赵钱孙李周", 1), ("王" * 8, 1), ("赵钱孙李周吴", 3), ("赵钱", 1)])
-def test_one_telephone_for_a_care_home_does_not_make_its_newcomers_ambiguous(bring, surnames, doors):
+def test_one_telephone_for_a_care_home_does_not_make_its_newcomers_ambiguous(import_lines, surnames, doors):
     head = "姓名,门牌,出生年份,电话"
     given_names = ("春兰", "大海", "水根", "秋月", "冬青", "玉梅", "永康", "金宝")
     years = [1936] * 2 if len(surnames) == 2 else range(1936, 1944)
@@ -87,10 +87,10 @@ def test_one_telephone_for_a_care_home_does_not_make_its_newcomers_ambiguous(bri
         f"{surname}{given_names[index]},3-20{index % doors + 1},{years[index]},0571-88001234"
         for index, surname in enumerate(surnames)
     ]
-    bring("people", head, *rows)
+    import_lines("people", head, *rows)
 
-    assert bring("people", head, "缪志强,3-201,1936,0571-88001234") == (1, 0, 0)
-    assert bring("people", head, *rows) == (0, 0, len(rows))
+    assert import_lines("people", head, "缪志强,3-201,1936,0571-88001234") == (1, 0, 0)
+    assert import_lines("people", head, *rows) == (0, 0, len(rows))
 
-    misspelt_outcome = bring("people", head, f"{surnames[0]}春蓝,3-201,1936,0571-88001234")
+    misspelt_outcome = import_lines("people", head, f"{surnames[0]}春蓝,3-201,1936,0571-88001234")
     assert f"{surnames[0]}春兰" in misspelt_outcome[3]

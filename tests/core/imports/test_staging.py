@@ -23,30 +23,30 @@ def now(settings: object, tmp_path: Path) -> datetime:
     return timezone.now()
 
 
-def names() -> set[str]:
+def list_upload_suffixes() -> set[str]:
     return {path.suffix for path in staging.get_uploads_folder().iterdir()}
 
 
-def keep(now: datetime) -> staging.StagedUpload:
+def stage_list(now: datetime) -> staging.StagedUpload:
     return staging.stage_upload("姓名\n甲".encode(), kind="people", owner=OWNER, name="名单.csv", now=now)
 
 
 @pytest.mark.django_db
-def test_what_nobody_confirmed_goes_by_itself_after_a_day(now: datetime) -> None:
+def test_unconfirmed_upload_is_deleted_after_a_day(now: datetime) -> None:
     build()
-    staged = keep(now)
+    staged = stage_list(now)
     staging.save_upload_problems(staged.uuid, [])
     run_minute_tick(now + timedelta(hours=23))
 
-    assert names() == {".data", ".json"}
+    assert list_upload_suffixes() == {".data", ".json"}
 
     run_minute_tick(now + staging.UPLOAD_LIFETIME)
-    assert names() == set()
+    assert list_upload_suffixes() == set()
 
 
-def test_what_a_killed_upload_left_goes_too(now: datetime) -> None:
+def test_orphaned_files_of_an_upload_are_deleted_too(now: datetime) -> None:
     """A process was killed between writing the two files, or the upload was dropped while its errors were saved."""
-    staged = keep(now)
+    staged = stage_list(now)
     (staging.get_uploads_folder() / f"{staged.uuid}.json").unlink()
     (staging.get_uploads_folder() / f"{staged.uuid}.problems").write_bytes(b"[]")
     for path in staging.get_uploads_folder().iterdir():
@@ -54,12 +54,12 @@ def test_what_a_killed_upload_left_goes_too(now: datetime) -> None:
 
     assert staging.delete_expired_uploads(now=now + timedelta(hours=1)) == 0, "perhaps it is only just being written"
     assert staging.delete_expired_uploads(now=now + staging.UPLOAD_LIFETIME + timedelta(minutes=1)) == 2
-    assert names() == set()
+    assert list_upload_suffixes() == set()
     assert staging.delete_expired_uploads(now=now) == 0
 
 
 def test_an_upload_being_written_is_not_swept_by_another(now: datetime) -> None:
-    staged = keep(now)
+    staged = stage_list(now)
     os.utime(staged.path, (0, 0))
 
     assert staging.delete_expired_uploads(now=now) == 0, "an old file of a young upload is its own"

@@ -3,25 +3,25 @@
 import pytest
 
 from mulin.core.imports.registry import IMPORT_TYPES
-from tests.core.imports.import_runner import ask
+from tests.core.imports.import_runner import prepare_draft
 
-FIRST = {"books": "书名", "voices": "内容", "contracts": "承租方"}
-PEOPLE = {"people", "helpers", "homes", "stakes", "logins"}
+FIRST_HEADINGS = {"books": "书名", "voices": "内容", "contracts": "承租方"}
+KINDS_ABOUT_PEOPLE = {"people", "helpers", "homes", "stakes", "logins"}
 
 pytestmark = pytest.mark.django_db  # a list of assets is compared with the stored ones
 
 
-def ask_column(kind, head, *cells, answers=None):
-    first_heading = FIRST.get(kind, "姓名" if kind in PEOPLE else "名称")
+def prepare_draft_with_column(kind, head, *cells, answers=None):
+    first_heading = FIRST_HEADINGS.get(kind, "姓名" if kind in KINDS_ABOUT_PEOPLE else "名称")
     rows = "".join(f'某{number},1,"{cell}"\n' for number, cell in enumerate(cells))
-    return ask(kind, f"{first_heading},股数,{head}\n{rows}", answers)
+    return prepare_draft(kind, f"{first_heading},股数,{head}\n{rows}", answers)
 
 
 def list_status_questions(draft):
     return [key for key in draft.asked if key.startswith("state:")]
 
 
-def test_every_kind_has_its_words():
+def test_every_import_type_has_ending_words():
     assert len(IMPORT_TYPES) == 13
     assert [kind.code for kind in IMPORT_TYPES.values() if not kind.statuses.endings] == []
 
@@ -79,7 +79,7 @@ def test_every_kind_has_its_words():
     ],
 )
 def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offered):
-    question = ask_column(kind, head, "", cell).asked[f"state:{head}:{word}"].question
+    question = prepare_draft_with_column(kind, head, "", cell).asked[f"state:{head}:{word}"].question
     assert " ".join(dict(question.choices)) == offered
     assert f"“{head}”的内容为“{cell}”（第 3 行）" in question.text
 
@@ -107,30 +107,37 @@ def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offere
     ],
 )
 def test_a_harmless_word_is_not_asked_about(kind, head, cells):
-    assert list_status_questions(ask_column(kind, head, *cells.split())) == []
+    assert list_status_questions(prepare_draft_with_column(kind, head, *cells.split())) == []
 
 
 def test_an_ended_lease_is_not_imported_unasked():
-    assert [question.key for question in ask_column("contracts", "合同状态", "已解除").open_questions] == [
-        "state:合同状态:已解除"
-    ]
+    assert [
+        question.key for question in prepare_draft_with_column("contracts", "合同状态", "已解除").open_questions
+    ] == ["state:合同状态:已解除"]
 
 
 def test_thousands_of_remarks_make_one_question_for_each_word():
     remarks = [f"第{number}次走访，{('情况良好', '已去世', '已迁出')[number % 3]}" for number in range(3000)]
-    assert list_status_questions(ask_column("people", "备注", *remarks)) == ["state:备注:去世", "state:备注:迁出"]
+    assert list_status_questions(prepare_draft_with_column("people", "备注", *remarks)) == [
+        "state:备注:去世",
+        "state:备注:迁出",
+    ]
 
 
 def test_a_widow_and_a_death_get_different_answers():
     remarks = ("老伴2019年去世", "老伴去世", "已于2024年3月去世", "去世了")
-    draft = ask_column("people", "备注", *remarks, answers={"state:备注:老伴去世": "keep", "state:备注:去世": "ended"})
+    draft = prepare_draft_with_column(
+        "people", "备注", *remarks, answers={"state:备注:老伴去世": "keep", "state:备注:去世": "ended"}
+    )
 
     assert list_status_questions(draft) == ["state:备注:老伴去世", "state:备注:去世"]
     assert [line for line, texts in draft.sheet.texts.items() if texts.get("ended")] == [4, 5]
 
 
 def test_rare_remarks_that_share_a_question_cannot_all_be_called_deaths():
-    draft = ask_column("people", "备注", *(f"{chr(0x4E00 + number)}某告知去世" for number in range(100, 140)))
+    draft = prepare_draft_with_column(
+        "people", "备注", *(f"{chr(0x4E00 + number)}某告知去世" for number in range(100, 140))
+    )
 
     keys = list_status_questions(draft)
     assert len(keys) == 31
@@ -139,20 +146,20 @@ def test_rare_remarks_that_share_a_question_cannot_all_be_called_deaths():
 
 def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_not_inherit():
     words = [f"代码{number}" for number in range(2000)]
-    draft = ask_column("people", "状态", *words, "代码1999")
+    draft = prepare_draft_with_column("people", "状态", *words, "代码1999")
     keys = list_status_questions(draft)
 
     assert (len(keys), keys[0]) == (9, "state:状态:代码1999")
     assert "等 1992 行" in draft.asked[keys[-1]].question.text
-    assert keys[-1] not in ask_column("people", "状态", *words[1:]).asked
+    assert keys[-1] not in prepare_draft_with_column("people", "状态", *words[1:]).asked
 
 
 def test_a_row_is_asked_about_once():
-    draft = ask("people", "姓名,备注,死亡日期,状态\n孙一,去世,2025-03-01,死亡\n孙二,去世,,正常\n")
+    draft = prepare_draft("people", "姓名,备注,死亡日期,状态\n孙一,去世,2025-03-01,死亡\n孙二,去世,,正常\n")
     assert list_status_questions(draft) == ["state:状态:死亡", "state:备注:去世"]
 
 
 def test_rows_that_are_left_out_are_named():
     answers = {"state:馆藏状态:丢失": "skip", "state:馆藏状态:剔旧": "keep"}
-    sheet = ask_column("books", "馆藏状态", "在馆", "丢失", "剔旧", "丢失", answers=answers).sheet
+    sheet = prepare_draft_with_column("books", "馆藏状态", "在馆", "丢失", "剔旧", "丢失", answers=answers).sheet
     assert ([line.number for line in sheet.lines], sheet.told) == ([2, 4], ("已按您的选择跳过：第 3、5 行。",))

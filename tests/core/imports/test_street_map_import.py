@@ -15,7 +15,7 @@ from mulin.core.places.models import Facility, Kind, Place, Survey
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.operations.import_commands.streets import run_import_streets_command
-from tests.world import build
+from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
 MAP = """<?xml version="1.0" encoding="UTF-8"?><osm version="0.6">
@@ -39,14 +39,14 @@ def file(tmp_path: Path) -> Path:
     return tmp_path / "valley.osm"
 
 
-def bring(file: Path, **overrides: object) -> int:
+def run_import_streets(file: Path, **overrides: object) -> int:
     return run_import_streets_command(
         argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **overrides})
     )
 
 
-def test_a_fresh_installation_walks_at_once(file: Path) -> None:
-    assert bring(file) == 0
+def test_fresh_installation_gets_buildings_facilities_and_walking_times(file: Path) -> None:
+    assert run_import_streets(file) == 0
 
     home = Place.objects.get(kind=Kind.BUILDING)
     assert (home.name, home.path) == ("长街 7号", "SG/SGA/1/")
@@ -58,17 +58,15 @@ def test_a_fresh_installation_walks_at_once(file: Path) -> None:
     assert walking_map
     assert walking_map.credit == "© OpenStreetMap contributors"
 
-    near = {
-        one.need.code: one
-        for one in walking_times.list_nearest_facilities(walking_times.compute_walking_times(walking_map, "adult"), 0)
-    }
-    assert near["pharmacy"].facility == shop
-    assert 4 <= near["pharmacy"].minutes <= 6, "four hundred metres"
+    adult_times = walking_times.compute_walking_times(walking_map, "adult")
+    nearest_by_need = {nearest.need.code: nearest for nearest in walking_times.list_nearest_facilities(adult_times, 0)}
+    assert nearest_by_need["pharmacy"].facility == shop
+    assert 4 <= nearest_by_need["pharmacy"].minutes <= 6, "four hundred metres"
     assert not list(checks.run_integrity_checks())
 
 
-def test_again_nothing_comes_twice_and_own_buildings_stay(file: Path) -> None:
-    assert bring(file) == bring(file) == 0
+def test_second_import_duplicates_no_building_or_facility(file: Path) -> None:
+    assert run_import_streets(file) == run_import_streets(file) == 0
     assert Survey.objects.count() == 2, "the newest holds, the one before stays"
     assert (Facility.objects.count(), Place.objects.filter(kind=Kind.BUILDING).count()) == (1, 1)
     assert list(Entry.objects.filter(verb="ways_read_in").values_list("thread__place_path", flat=True)) == [
@@ -77,25 +75,25 @@ def test_again_nothing_comes_twice_and_own_buildings_stay(file: Path) -> None:
     ]
 
 
-def test_a_neighbourhood_that_lives_keeps_its_own_houses(file: Path) -> None:
-    build()
+def test_existing_installation_gets_no_new_places(file: Path) -> None:
+    build_world()
     places_before = Place.objects.count()
 
-    assert bring(file) == 0
+    assert run_import_streets(file) == 0
     assert Place.objects.count() == places_before
     assert Facility.objects.get().place_path in {"BG/GH/", "BG/YX/"}
 
 
 def test_a_dry_run_and_a_broken_file_store_nothing(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert bring(file, dry_run=True) == 0
+    assert run_import_streets(file, dry_run=True) == 0
 
     file.write_text(MAP[: len(MAP) // 2], encoding="utf-8")
-    assert bring(file) == 2
+    assert run_import_streets(file) == 2
     assert "无法读取" in capsys.readouterr().out
 
     file.write_text(MAP.replace("highway", "railway"), encoding="utf-8")
-    assert bring(file) == 2
+    assert run_import_streets(file) == 2
     assert "没有可以步行的路" in capsys.readouterr().out
-    assert bring(file.with_name("nowhere.osm.pbf")) == 2
+    assert run_import_streets(file.with_name("nowhere.osm.pbf")) == 2
     assert not Survey.objects.exists()
     assert not Place.objects.exists()

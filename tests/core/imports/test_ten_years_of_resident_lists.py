@@ -1,7 +1,7 @@
-"""Ten years of rolls of two communities: nobody is lost, nobody is there twice, nobody turns into somebody else.
+"""A simulation of ten years of rolls in two communities: no resident is lost, duplicated or mistaken for another.
 
-People move, marry, die, are born, come back and have second homes; every roll is numbered anew and may lack a column.
-What the import asks is answered as a worker would who knows everybody.
+People move, marry, die, are born, come back and have second homes; every roll is renumbered and may lack a column.
+The import's questions are answered as by a worker who knows everybody.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ COLUMNS = ["姓名", "门牌", "出生年份", "电话"]
 
 @dataclass(eq=False)
 class Neighbour:
-    """Somebody as she really is; `record` is the key of her row once she is registered."""
+    """The true facts about a resident; `record` is the primary key of her `Person`, or 0 until she is registered."""
 
     name: str
     born: int
@@ -42,17 +42,17 @@ class Neighbour:
     homes: dict[str, str]  # doors by community
     record: int = 0
 
-    def row(self, community: str) -> dict[str, str]:
+    def build_row(self, community: str) -> dict[str, str]:
         return {"姓名": self.name, "门牌": self.homes[community], "出生年份": str(self.born), "电话": self.phone}
 
 
-Told = tuple[Neighbour, str]  # somebody, and whether she is the one who was asked about
-Asked = tuple[Neighbour, MatchResult]
+Reply = tuple[Neighbour, str]  # a resident, and what the worker writes in her 同一位 ("same person") cell
+Question = tuple[Neighbour, MatchResult]
 
 
 @dataclass
 class Town:
-    """The truth, and the rolls that are made from it."""
+    """The true population, and the rolls that are made from it."""
 
     street: Street
     chance: random.Random
@@ -61,196 +61,226 @@ class Town:
     now: datetime = NOW
     steps: int = 0
 
-    def place(self, community: str) -> Place:
+    def get_place(self, community: str) -> Place:
         return self.street.gh if community == "GH" else self.street.yx
 
-    def door(self, community: str) -> str:
-        return f"{self.chance.choice('34') if community == 'GH' else '6'}-{self.chance.randint(101, 999)}"
+    def draw_door(self, community: str) -> str:
+        building = self.chance.choice("34") if community == "GH" else "6"
+        return f"{building}-{self.chance.randint(101, 999)}"
 
-    def phone(self) -> str:
+    def draw_phone(self) -> str:
         return f"139{self.chance.randint(0, 99999999):08}"
 
-    def add(self, community: str, born: int, door: str = "", phone: str = "") -> None:
-        taken = {one.name for one in self.everybody + self.gone if one.born == born}
-        name = self.chance.choice([name for name in NAMES if name not in taken])
-        homes = {community: door or self.door(community)}
-        self.everybody.append(Neighbour(name, born, phone or self.phone(), homes))
+    def add_neighbour(self, community: str, born: int, door: str = "", phone: str = "") -> None:
+        taken_names = {neighbour.name for neighbour in self.everybody + self.gone if neighbour.born == born}
+        name = self.chance.choice([name for name in NAMES if name not in taken_names])
+        homes = {community: door or self.draw_door(community)}
+        self.everybody.append(Neighbour(name, born, phone or self.draw_phone(), homes))
 
-    def happen(self, year: int) -> None:
-        """One thing that happens to somebody whose record is up to date."""
+    def simulate_event(self, year: int) -> None:
+        """Let somebody arrive or return, or change the life of a resident whose record is up to date."""
         self.steps += 1
-        one = self.chance.choice(self.everybody)
-        what = self.chance.random()
-        [community, *second] = one.homes
-        other = "YX" if community == "GH" else "GH"
-        if what < 0.2:
-            child = what < 0.1
-            self.add(community, year if child else year - self.chance.randint(20, 80), child * one.homes[community])
-        elif what >= 0.95:
-            self.everybody += [self.gone.pop(self.chance.randrange(len(self.gone)))] if self.gone else []
-        elif second or not self.up_to_date(one, community):
-            return
-        elif what < 0.4:
-            one.homes[community] = self.door(community)
-        elif what < 0.5:  # she moves in with somebody
-            one.homes[community] = self.chance.choice(self.everybody).homes.get(community) or self.door(community)
-        elif what < 0.65:
-            one.phone = self.phone()
-        elif what < 0.7:
-            one.homes[other] = self.door(other)
-        else:
-            self.leave(one, self.door(other) if what < 0.8 else "", other, told=what < 0.9)
+        neighbour = self.chance.choice(self.everybody)
+        draw = self.chance.random()
+        [community, *second_homes] = neighbour.homes
 
-    def leave(self, one: Neighbour, door: str, other: str, *, told: bool) -> None:
-        """She moves to the other community, or out of the town; not every worker hears of it."""
-        if told:
-            record_departure(person=Person.objects.get(pk=one.record), on=self.now.date(), by=SYSTEM, now=self.now)
+        if draw < 0.1:  # a child is born
+            self.add_neighbour(community, year, neighbour.homes[community])
+        elif draw < 0.2:  # an adult moves in
+            self.add_neighbour(community, year - self.chance.randint(20, 80))
+        elif draw >= 0.95:  # somebody comes back
+            if self.gone:
+                self.everybody.append(self.gone.pop(self.chance.randrange(len(self.gone))))
+        elif not second_homes and self.is_up_to_date(neighbour, community):
+            self.change_life(neighbour, community, draw)
+
+    def change_life(self, neighbour: Neighbour, community: str, draw: float) -> None:
+        other_community = "YX" if community == "GH" else "GH"
+        if draw < 0.4:
+            neighbour.homes[community] = self.draw_door(community)
+        elif draw < 0.5:  # moves in with somebody
+            host = self.chance.choice(self.everybody)
+            neighbour.homes[community] = host.homes.get(community) or self.draw_door(community)
+        elif draw < 0.65:
+            neighbour.phone = self.draw_phone()
+        elif draw < 0.7:  # gets a second home
+            neighbour.homes[other_community] = self.draw_door(other_community)
+        else:
+            new_door = self.draw_door(other_community) if draw < 0.8 else ""
+            self.leave(neighbour, new_door, other_community, is_reported=draw < 0.9)
+
+    def leave(self, neighbour: Neighbour, door: str, other_community: str, *, is_reported: bool) -> None:
+        """Move a resident to the other community or, without a door, out of the town."""
+        if is_reported:
+            person = Person.objects.get(pk=neighbour.record)
+            record_departure(person=person, on=self.now.date(), by=SYSTEM, now=self.now)
+
         if door:
-            one.homes = {other: door}
+            neighbour.homes = {other_community: door}
         else:
-            self.everybody.remove(one)
-            self.gone.append(one)
+            self.everybody.remove(neighbour)
+            self.gone.append(neighbour)
 
-    def up_to_date(self, one: Neighbour, community: str) -> bool:
-        row = Person.objects.filter(pk=one.record, birth_year=one.born, phone=one.phone).first()
-        return row is not None and row.place_path.startswith(self.place(community).path)
+    def is_up_to_date(self, neighbour: Neighbour, community: str) -> bool:
+        person = Person.objects.filter(pk=neighbour.record, birth_year=neighbour.born, phone=neighbour.phone).first()
+        return person is not None and person.place_path.startswith(self.get_place(community).path)
 
-    def roll(self, community: str) -> None:
-        """Bring in this year's roll; who is asked about comes in with a second list that has every column."""
-        people = [one for one in self.everybody if community in one.homes]
+    def import_roll(self, community: str) -> None:
+        """Import this year's roll; rows that raise a question are imported again, if need be with every column."""
+        people = [neighbour for neighbour in self.everybody if community in neighbour.homes]
         self.chance.shuffle(people)
+
         columns = [name for name in COLUMNS if name != self.chance.choice(["", "", "门牌", "出生年份", "电话"])]
-        if columns == ["姓名"]:  # by her name alone nobody can tell a newcomer from the one resident who has it
+        if columns == ["姓名"]:  # a name alone cannot tell a newcomer from the one resident who has it
             columns.append("门牌")
         if self.chance.random() < 0.7:
             columns.insert(0, "编号")
 
-        first = self.chance.randint(1, 9000)  # these are some of the people of a large community
-        rows = [{**one.row(community), "编号": str(at)} for at, one in enumerate(people, start=first)]
-        asked = self.bring(community, columns, people, rows)
-        for _round in range(3):
-            answered = list[Told]()
-            more = list[Told]()
-            for one, answer in asked:
-                same = "是" if self.is_she(one, answer, community) else "不是"
-                if answer == MatchResult() or (answer.why is MatchDoubt.SEVERAL and columns != COLUMNS):
-                    more.append((one, ""))
-                else:
-                    (answered if answer.ask else more).append((one, same))
+        first_number = self.chance.randint(1, 9000)  # these are some of the people of a large community
+        rows = [
+            {**neighbour.build_row(community), "编号": str(number)}
+            for number, neighbour in enumerate(people, start=first_number)
+        ]
+        questions = self.import_rows(community, columns, people, rows)
 
-            asked = self.again(community, columns, answered) + self.again(community, COLUMNS, more)
+        for _round in range(3):
+            with_same_columns = list[Reply]()
+            with_all_columns = list[Reply]()
+            for neighbour, match in questions:
+                reply = "是" if self.is_same_person(neighbour, match, community) else "不是"
+                if match == MatchResult() or (match.why is MatchDoubt.SEVERAL and columns != COLUMNS):
+                    with_all_columns.append((neighbour, ""))
+                elif match.ask:
+                    with_same_columns.append((neighbour, reply))
+                else:
+                    with_all_columns.append((neighbour, reply))
+
+            questions = self.import_replies(community, columns, with_same_columns)
+            questions += self.import_replies(community, COLUMNS, with_all_columns)
             columns = COLUMNS
 
-        assert not asked, asked
+        assert not questions, questions
 
-    def again(self, community: str, columns: list[str], told: list[Told]) -> list[Asked]:
-        """Bring in rows that came back, with what the worker wrote beside them."""
-        rows = [{**one.row(community), "同一位": same} for one, same in told]
+    def import_replies(self, community: str, columns: list[str], replies: list[Reply]) -> list[Question]:
+        """Import rejected rows again, with the worker's replies beside them."""
+        if not replies:
+            return []
+
+        people = [neighbour for neighbour, _reply in replies]
+        rows = [{**neighbour.build_row(community), "同一位": reply} for neighbour, reply in replies]
         columns = [*(name for name in columns if name != "编号"), "同一位"]
-        return self.bring(community, columns, [one for one, _same in told], rows) if told else []
+        return self.import_rows(community, columns, people, rows)
 
-    def is_she(self, one: Neighbour, answer: MatchResult, community: str) -> bool:
-        if not answer.ask:
-            return answer.person is not None and answer.person.pk == one.record
-        second_home = len(one.homes) > 1 and not any(
-            known.path.startswith(self.place(community).path) for known in answer.ask if known.pk == one.record
-        )
-        return not second_home and one.record in {known.pk for known in answer.ask}
+    def is_same_person(self, neighbour: Neighbour, match: MatchResult, community: str) -> bool:
+        if not match.ask:
+            return match.person is not None and match.person.pk == neighbour.record
 
-    def bring(
+        own_records = [candidate for candidate in match.ask if candidate.pk == neighbour.record]
+        is_registered_here = any(record.path.startswith(self.get_place(community).path) for record in own_records)
+        is_second_home = len(neighbour.homes) > 1 and not is_registered_here
+        return bool(own_records) and not is_second_home
+
+    def import_rows(
         self, community: str, columns: list[str], people: list[Neighbour], rows: list[dict[str, str]]
-    ) -> list[Asked]:
-        """Import a list as the desk does, and look whom it took everybody for; gives who was asked about."""
-        text = "\n".join([",".join(columns), *(",".join(row[name] for name in columns) for row in rows), ""])
-        sheet = read_spreadsheet(text.encode())
-        job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
-        answers = list[MatchResult]()
-        meant = ResidentIndex.match_row
+    ) -> list[Question]:
+        """Import a list as the desk does, check the record that each row matched, and return the open questions."""
+        lines = [",".join(row[name] for name in columns) for row in rows]
+        sheet = read_spreadsheet("\n".join([",".join(columns), *lines, ""]).encode())
+        importer = PeopleImport(by=SYSTEM, now=self.now, community=self.get_place(community))
+        matches = list[MatchResult]()
+        match_row = ResidentIndex.match_row
 
-        def heard(residents: ResidentIndex, said: PersonInRow, *, gone: bool) -> MatchResult:
-            answers.append(meant(residents, said, gone=gone))
-            return answers[-1]
+        def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, gone: bool) -> MatchResult:
+            matches.append(match_row(residents, person_in_row, gone=gone))
+            return matches[-1]
 
-        last = max(Person.records.values_list("pk", flat=True), default=0)
-        with patch.object(ResidentIndex, "match_row", heard):
-            plan = job.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
-        job.write(ImportJournal())
-        new = list(Person.objects.filter(pk__gt=last).order_by("pk"))
+        last_pk = max(Person.records.values_list("pk", flat=True), default=0)
+        with patch.object(ResidentIndex, "match_row", match_and_record):
+            plan = importer.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
+        importer.write(ImportJournal())
+        new_people = list(Person.objects.filter(pk__gt=last_pk).order_by("pk"))
         self.steps += len(rows)
+
         for problem in plan.problems:
-            if "名单中有多位" in problem.what:  # refused before anybody is looked for
-                answers.insert(problem.line - 2, MatchResult())
-        asked = {problem.line - 2 for problem in plan.problems}
-        for at, (one, answer) in enumerate(zip(people, answers, strict=True)):
-            if at in asked:
+            if "名单中有多位" in problem.what:  # refused before `match_row` is called
+                matches.insert(problem.line - 2, MatchResult())
+        rejected_indexes = {problem.line - 2 for problem in plan.problems}
+
+        for index, (neighbour, match) in enumerate(zip(people, matches, strict=True)):
+            if index in rejected_indexes:
                 continue
-            if answer.person is not None:
-                alike = [
-                    who.record
-                    for who, row in zip(people, rows, strict=True)
-                    if _facts(row, columns) == _facts(rows[at], columns)
+            if match.person is not None:
+                records_with_same_facts = [
+                    other.record
+                    for other, row in zip(people, rows, strict=True)
+                    if _list_facts(row, columns) == _list_facts(rows[index], columns)
                 ]
-                assert answer.person.pk in alike, f"{one} was taken for {answer.person}"
+                assert match.person.pk in records_with_same_facts, f"{neighbour} was taken for {match.person}"
             else:
-                self.registered(one, new.pop(0), denied=rows[at].get("同一位") == "不是")
-        assert new == []
-        return [(people[at], answers[at]) for at in sorted(asked)]
+                self.check_new_record(neighbour, new_people.pop(0), denied=rows[index].get("同一位") == "不是")
 
-    def registered(self, one: Neighbour, row: Person, *, denied: bool) -> None:
-        """A second record is made where she has a second home, or where the list says nothing that tells it is she.
+        assert new_people == []
+        return [(people[index], matches[index]) for index in sorted(rejected_indexes)]
 
-        After 不是 a door alone does not tell that: a mother and a daughter may share a name and a door.
+    def check_new_record(self, neighbour: Neighbour, new_person: Person, *, denied: bool) -> None:
+        """Allow a second record only for a second home, or where nothing in the list identifies the resident; merge it.
+
+        After 不是 a door alone does not identify her: a mother and a daughter may share a name and a door.
         """
-        assert row.name == one.name
+        assert new_person.name == neighbour.name
 
-        if not one.record:
-            one.record = row.pk
+        if not neighbour.record:
+            neighbour.record = new_person.pk
             return
 
-        kept = Person.objects.get(pk=one.record)
-        taken = list[str]()
-        if len(one.homes) == 1:
-            agree = [name for name in ("place_id", "phone") if getattr(kept, name) == getattr(row, name) != ""]
-            assert not agree or (denied and kept.birth_year is None and agree == ["place_id"]), (
-                f"{one} is registered twice"
-            )
-            taken = ["home", *(["phone"] if row.phone else [])]
+        kept_person = Person.objects.get(pk=neighbour.record)
+        taken_fields = list[str]()
+        if len(neighbour.homes) == 1:
+            equal_fields = [
+                name for name in ("place_id", "phone") if getattr(kept_person, name) == getattr(new_person, name) != ""
+            ]
+            may_be_namesake = denied and kept_person.birth_year is None and equal_fields == ["place_id"]
+            assert not equal_fields or may_be_namesake, f"{neighbour} is registered twice"
+            taken_fields = ["home", "phone"] if new_person.phone else ["home"]
 
-        merge_people(keep=kept, other=row, taken=taken, by=SYSTEM, now=self.now)
+        merge_people(keep=kept_person, other=new_person, taken=taken_fields, by=SYSTEM, now=self.now)
 
 
-def _facts(row: dict[str, str], columns: list[str]) -> list[str]:
+def _list_facts(row: dict[str, str], columns: list[str]) -> list[str]:
     return [row[name] for name in columns if name != "编号"]
 
 
-def live(seed: int, years: int, people: int) -> int:
+def simulate_town(seed: int, years: int, people: int) -> int:
+    """Run the simulation and return the number of events and imported rows."""
     town = Town(build(), random.Random(seed))  # noqa: S311
     for number in range(people):
-        town.add("GH" if number % 2 else "YX", town.chance.randint(1930, 2015))
+        town.add_neighbour("GH" if number % 2 else "YX", town.chance.randint(1930, 2015))
 
     for year in range(years):
         for community in ("GH", "YX"):
-            town.roll(community)
+            town.import_roll(community)
 
         for _event in range(people // 5):
-            town.happen(NOW.year + year)
+            town.simulate_event(NOW.year + year)
 
         town.now += timedelta(days=365)
-        here = {one.record: one for one in town.everybody if one.record}
-        rows = {row.pk: row for row in Person.objects.filter(pk__in=here)}
+        neighbours_by_pk = {neighbour.record: neighbour for neighbour in town.everybody if neighbour.record}
+        people_by_pk = {person.pk: person for person in Person.objects.filter(pk__in=neighbours_by_pk)}
 
-        assert len(here) == len(rows) == sum(one.record > 0 for one in town.everybody)
-        assert all(row.name == here[pk].name and row.birth_year in {None, here[pk].born} for pk, row in rows.items())
+        assert len(neighbours_by_pk) == len(people_by_pk) == sum(neighbour.record > 0 for neighbour in town.everybody)
+        for pk, person in people_by_pk.items():
+            assert person.name == neighbours_by_pk[pk].name
+            assert person.birth_year in {None, neighbours_by_pk[pk].born}
 
     return town.steps
 
 
 @pytest.mark.full
-def test_nobody_is_lost_doubled_or_somebody_else() -> None:
-    assert live(seed=0, years=10, people=120) > 1000
+def test_no_resident_is_lost_duplicated_or_mistaken_in_ten_years() -> None:
+    assert simulate_town(seed=0, years=10, people=120) > 1000
 
 
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(1, 100))
-def test_many_towns(seed: int) -> None:
-    live(seed=seed, years=10, people=150)
+def test_simulation_holds_for_many_seeds(seed: int) -> None:
+    simulate_town(seed=seed, years=10, people=150)

@@ -26,7 +26,7 @@ def town():
     return build()
 
 
-def bring(kind, text, by=SYSTEM):
+def import_and_record(kind, text, by=SYSTEM):
     content = text.encode()
     source = history.create_import_record(kind=kind, name="名单.csv", data=content, by=by, now=NOW)
     sheet = read_spreadsheet(content)
@@ -36,94 +36,103 @@ def bring(kind, text, by=SYSTEM):
     return source, plan
 
 
-def undo(source, by=SYSTEM):
+def undo_and_get_state(source, by=SYSTEM):
     return undoing.undo_whole_import(source, by=by, now=LATER).state
 
 
-def whys(source):
+def list_unreverted_reasons(source):
     return [(row.who, row.why) for row in undoing.list_unreverted_rows(source)]
 
 
-def test_a_wrong_list_of_residents_is_gone_with_its_doors(town):
+def test_undo_deletes_imported_residents_and_their_doors(town):
     counts_before = Place.objects.count(), Household.objects.count()
-    source, _plan = bring("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n赵六,YX,\n")
+    source, _plan = import_and_record("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n赵六,YX,\n")
 
     assert (source.place_path, source.new, Person.objects.count()) == ("BG/", 3, 3)
-    assert undo(source) == Import.State.UNDONE
+    assert undo_and_get_state(source) == Import.State.UNDONE
     assert (Place.objects.count(), Household.objects.count()) == counts_before
     assert (Person.objects.count(), Made.objects.count()) == (0, 0)
 
 
 def test_changed_values_go_back_and_new_people_are_gone(town):
-    bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
-    source, plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n")
+    import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
+    source, plan = import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n")
 
     assert (plan.new, plan.changed, source.place_path) == (1, 1, "BG/GH/")
-    assert undo(source) == Import.State.UNDONE
+    assert undo_and_get_state(source) == Import.State.UNDONE
     assert Person.objects.get().phone == "13800001234"
 
 
-def test_what_somebody_changed_since_stays_and_is_named(town):
-    bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
-    source, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n李四,GH,,\n")
+def test_records_changed_since_the_import_stay_and_are_reported(town):
+    import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
+    source, _plan = import_and_record(
+        "people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n李四,GH,,\n"
+    )
     for name in ("王桂芳", "张三"):
         person = Person.objects.get(name=name)
         update_person(person=person, name=name, phone="13700001234", by=SYSTEM, now=NOW)
 
-    assert undo(source) == Import.State.PARTLY
-    assert sorted(whys(source)) == [("张三", "导入后已被修改"), ("王桂芳", "导入后已被修改")]
+    assert undo_and_get_state(source) == Import.State.PARTLY
+    assert sorted(list_unreverted_reasons(source)) == [("张三", "导入后已被修改"), ("王桂芳", "导入后已被修改")]
     assert sorted(Person.objects.values_list("name", "phone")) == [("张三", "13700001234"), ("王桂芳", "13700001234")]
 
 
-def test_nobody_is_removed_who_was_used(town):
-    source, _plan = bring("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n")
+def test_person_with_a_consent_is_not_removed(town):
+    source, _plan = import_and_record("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n")
     person = Person.objects.get(name="王桂芳")
     consent = record_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
 
-    assert undo(source) == Import.State.PARTLY
-    assert whys(source) == [("王桂芳", "已登记本人的授权同意")]
+    assert undo_and_get_state(source) == Import.State.PARTLY
+    assert list_unreverted_reasons(source) == [("王桂芳", "已登记本人的授权同意")]
 
     consent.delete()
-    assert undo(source) == Import.State.UNDONE  # pressed again when nothing stands in the way any more
+    assert undo_and_get_state(source) == Import.State.UNDONE  # pressed again when nothing stands in the way any more
     assert not Person.objects.exists()
 
 
 def test_two_lists_are_undone_one_after_the_other(town):
-    first_import, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n")
-    second_import, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n")
+    first_import, _plan = import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n")
+    second_import, _plan = import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n")
 
-    assert undo(second_import) == undo(first_import) == Import.State.UNDONE
+    assert undo_and_get_state(second_import) == undo_and_get_state(first_import) == Import.State.UNDONE
     assert not Person.objects.exists()
 
 
 def test_places_and_units_and_facilities_are_taken_back(town):
     places_before = Place.objects.count()
-    places_import, _plan = bring(
+    places_import, _plan = import_and_record(
         "places", "类别,代号,名称,在哪里下面\n小区,XX,新小区,GH\n楼栋,9,9幢,GH/XX\n楼栋,3,三号楼,GH\n"
     )
-    units_import, _plan = bring("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
-    facilities_import, _plan = bring("facilities", "名称,哪一样,社区,纬度,经度\n老王药店,药店,GH,31.2,121.4\n")
+    units_import, _plan = import_and_record("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
+    facilities_import, _plan = import_and_record(
+        "facilities", "名称,哪一样,社区,纬度,经度\n老王药店,药店,GH,31.2,121.4\n"
+    )
 
     assert (Place.objects.count(), Facility.objects.filter(ends_on=None).count()) == (places_before + 2, 1)
-    assert undo(places_import) == undo(units_import) == undo(facilities_import) == Import.State.UNDONE
+    assert (
+        undo_and_get_state(places_import)
+        == undo_and_get_state(units_import)
+        == undo_and_get_state(facilities_import)
+        == Import.State.UNDONE
+    )
     assert (Place.objects.count(), Place.objects.get(path="BG/GH/3/").name) == (places_before, "3幢")
     assert not Facility.objects.filter(ends_on=None).exists()
     assert not Group.objects.filter(name="好邻居物业").exists()
 
 
 def test_a_place_where_something_is_registered_stays(town):
-    source, _plan = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
-    bring("people", "姓名,社区,门牌\n王桂芳,GH,9-101\n")
+    source, _plan = import_and_record("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
+    import_and_record("people", "姓名,社区,门牌\n王桂芳,GH,9-101\n")
 
-    assert undo(source) == Import.State.PARTLY
-    assert whys(source) == [("9幢", "已有下级地点")]
+    assert undo_and_get_state(source) == Import.State.PARTLY
+    assert list_unreverted_reasons(source) == [("9幢", "已有下级地点")]
 
 
 def test_an_import_is_undone_once_and_not_while_it_is_written(town):
-    source, _plan = bring("people", "姓名,社区\n王桂芳,GH\n")
+    source, _plan = import_and_record("people", "姓名,社区\n王桂芳,GH\n")
     Import.objects.update(state=Import.State.WRITING)
     with pytest.raises(Refusal, match="正在导入"):
-        undo(source)
+        undo_and_get_state(source)
 
     Import.objects.update(state=Import.State.DONE)
 
@@ -131,9 +140,9 @@ def test_an_import_is_undone_once_and_not_while_it_is_written(town):
     assert not undoing.begin_import_undo(source, by=SYSTEM, now=LATER)  # two presses
 
 
-def test_old_values_go_with_whom_they_are_about(town):
-    bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
-    bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n")
+def test_journalled_old_values_are_deleted_with_their_person(town):
+    import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
+    import_and_record("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n")
 
     assert Changed.objects.get().person == Person.objects.get()
 

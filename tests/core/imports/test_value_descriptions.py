@@ -20,9 +20,9 @@ from mulin.core.imports.remembered_choices import RememberedChoices
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.spreadsheet import read_spreadsheet
 from tests.apps.collective.village import Village
-from tests.core.spreadsheet.files import xlsx
+from tests.core.spreadsheet.files import build_xlsx
 from tests.prebuilt import prebuilt
-from tests.world import build
+from tests.world import build_world
 
 # Heads and three rows of each kind, then what is shown for the first row
 LISTS = {
@@ -91,15 +91,15 @@ NOTES = ("", "注：金额单位为万元", "单位：平方米", "合计,9")
 @pytest.fixture
 @prebuilt
 def village(db):
-    build()
+    build_world()
     return Village()
 
 
-def rows_of(kind):
+def get_sample_rows(kind):
     return [line.split(",") for line in LISTS[kind][0].split("|")]
 
 
-def as_csv(rows, encoding="utf-8"):
+def encode_csv(rows, encoding="utf-8"):
     buffer = io.StringIO()
     csv.writer(buffer).writerows(rows)
     return buffer.getvalue().encode(encoding)
@@ -109,11 +109,9 @@ def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     """Return the sheet, its draft and its plan. `choose`, if given, answers each question that is still unanswered."""
     sheet = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data))
     answers = dict(given)
-    columns = (
-        (memory or RememberedChoices())
-        .with_returned_columns(sheet)
-        .choose_columns(IMPORT_TYPES[kind].fields, sheet.head)
-    )
+    remembered = (memory or RememberedChoices()).with_returned_columns(sheet)
+    columns = remembered.choose_columns(IMPORT_TYPES[kind].fields, sheet.head)
+
     while True:
         draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
         unanswered = (
@@ -137,7 +135,7 @@ def test_every_kind_shows_its_values_where_they_differ(village):
     shown = {}
     figures = {}
     for kind in IMPORT_TYPES:
-        *_rest, draft, plan = read_list(kind, as_csv(rows_of(kind)), village.place)
+        *_rest, draft, plan = read_list(kind, encode_csv(get_sample_rows(kind)), village.place)
         parsed_preview = build_parsed_preview(kind, draft, plan)
         shown[kind] = [f"{cell.text} → {cell.value}" for cell in parsed_preview.rows[0][1] if cell.value]
         figures[kind] = [tuple(figure) for figure in parsed_preview.figures]
@@ -148,9 +146,9 @@ def test_every_kind_shows_its_values_where_they_differ(village):
 
 
 @st.composite
-def files(draw, kind):
+def sample_files(draw, kind):
     """The sample of a kind as an office might have it: with a title, odd cells, formats, merged cells and a note."""
-    head, *rows = rows_of(kind)
+    head, *rows = get_sample_rows(kind)
     rows = [[float(text) if text.replace(".", "", 1).isdecimal() else text for text in row] for row in rows]
     first_free_column = 2 if kind == "places" else 1  # the cells before it tell the rows apart
 
@@ -168,7 +166,7 @@ def files(draw, kind):
 
     if draw(st.booleans()):
         plain_table = [[f"{cell:.15g}" if isinstance(cell, float) else cell for cell in row] for row in table]
-        return as_csv(plain_table, draw(st.sampled_from(("utf-8", "gb18030", "utf-16"))))
+        return encode_csv(plain_table, draw(st.sampled_from(("utf-8", "gb18030", "utf-16"))))
 
     formats = draw(st.dictionaries(cell_positions, st.sampled_from(FORMATS), max_size=3))
     merged_columns = draw(st.sets(st.integers(first_free_column + 1, len(head) - 1), max_size=2))
@@ -176,24 +174,27 @@ def files(draw, kind):
     def change(book):
         for (row, column), cell_format in formats.items():
             cell = book.active.cell(row + 3, column + 1)
-            setattr(cell, *(("font", Font(strike=True)) if cell_format == "struck" else ("number_format", cell_format)))
+            if cell_format == "struck":
+                cell.font = Font(strike=True)
+            else:
+                cell.number_format = cell_format
         for column in merged_columns:
             book.active.merge_cells(start_row=3, end_row=4, start_column=column, end_column=column)
 
-    return xlsx(*table, change=change)
+    return build_xlsx(*table, change=change)
 
 
-def values_of(kind, draft, plan):
+def read_parsed_values(kind, draft, plan):
     """By the text of its first cell, what each row was read as and which of its cells are mistakes."""
     rows = zip(draft.sheet.lines, build_parsed_preview(kind, draft, plan).rows, plan.first_rows, strict=True)
-    return {
-        line.cells[0].text + line.cells[1].text * (kind == "places"): (
-            {cell.label: cell.value or cell.text for cell in cells if cell.text or cell.value},
-            sorted(row.faults),
-            row.text("ended"),
-        )
-        for line, (_number, cells), row in rows
-    }
+    values_by_name = {}
+    for line, (_number, cells), row in rows:
+        name = line.cells[0].text
+        if kind == "places":
+            name += line.cells[1].text
+        values = {cell.label: cell.value or cell.text for cell in cells if cell.text or cell.value}
+        values_by_name[name] = (values, sorted(row.faults), row.text("ended"))
+    return values_by_name
 
 
 @pytest.mark.parametrize("kind", IMPORT_TYPES)
@@ -205,11 +206,10 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     def choose(question):
         return data.draw(st.sampled_from([value for value, _label in question.choices]), label=question.key)
 
-    original = data.draw(files(kind))
+    original = data.draw(sample_files(kind))
     optional_codes = [field.code for field in IMPORT_TYPES[kind].fields if not field.required and field.code != "term"]
-    manual_choices = RememberedChoices(
-        columns=dict.fromkeys(data.draw(st.sets(st.sampled_from(optional_codes), max_size=1)))
-    )
+    unmapped_codes = data.draw(st.sets(st.sampled_from(optional_codes), max_size=1))
+    manual_choices = RememberedChoices(columns=dict.fromkeys(unmapped_codes))
     sheet, draft, plan = read_list(kind, original, village.place, choose, manual_choices)
 
     rejected_lines = [
@@ -231,8 +231,8 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     *_rest, second_draft, second_plan = read_list(
         kind, file.data, village.place, memory=manual_choices, given=repeated_answers
     )
-    original_values = values_of(kind, draft, plan)
-    reread_values = values_of(kind, second_draft, second_plan)
+    original_values = read_parsed_values(kind, draft, plan)
+    reread_values = read_parsed_values(kind, second_draft, second_plan)
 
     assert second_draft.open_questions == []
     assert len(reread_values) >= len(
@@ -242,7 +242,7 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
 
 
 def test_a_returned_file_asks_again_before_it_creates_a_building(village):
-    original = as_csv([["姓名", "门牌"], ["赵五", "9幢101"]])
+    original = encode_csv([["姓名", "门牌"], ["赵五", "9幢101"]])
     create_answer = {"buildings:HT": "create"}
     sheet, draft, plan = read_list("people", original, village.place, given=create_answer)
     file = rejected_rows.build_rejected_rows_file(
@@ -254,8 +254,8 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
 
     _sheet, unanswered_draft, refused_plan = read_list("people", file.data, village.place)
     assert unanswered_draft.asked["buildings:HT"][1:] == ("back", "preselected")
-    assert values_of("people", unanswered_draft, refused_plan)["赵五"][1] == ["door"]
+    assert read_parsed_values("people", unanswered_draft, refused_plan)["赵五"][1] == ["door"]
 
     _sheet, answered_draft, accepted_plan = read_list("people", file.data, village.place, given=create_answer)
-    assert values_of("people", answered_draft, accepted_plan) == values_of("people", draft, plan)
-    assert values_of("people", answered_draft, accepted_plan)["赵五"][1] == []
+    assert read_parsed_values("people", answered_draft, accepted_plan) == read_parsed_values("people", draft, plan)
+    assert read_parsed_values("people", answered_draft, accepted_plan)["赵五"][1] == []

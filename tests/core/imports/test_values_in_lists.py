@@ -11,8 +11,8 @@ from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from tests import world
-from tests.core.imports.test_deduplication import bring
-from tests.core.imports.test_lists import run
+from tests.core.imports.test_deduplication import import_voices
+from tests.core.imports.test_lists import import_text
 from tests.core.street_setup import NOW, build
 
 pytestmark = pytest.mark.django_db
@@ -28,7 +28,7 @@ def test_a_row_that_would_be_misread_is_sent_back_with_the_cause() -> None:
         "GH,3-201,999999195103050113": "身份证号",
         "GH,3-201,0571-880012": "“0571-880012”不是有效的电话号码",
     }
-    plan = run(
+    plan = import_text(
         "people",
         "姓名,社区,门牌,联系方式\n" + "".join(f"甄{'甲乙丙丁戊己'[index]},{row}\n" for index, row in enumerate(causes)),
     )
@@ -40,8 +40,8 @@ def test_a_row_that_would_be_misread_is_sent_back_with_the_cause() -> None:
 def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
     town = build()
 
-    assert not run("people", "姓名,门牌\n甄大海,6组52-1号\n禹春兰,6-53-7\n", community=town.yx).problems
-    assert not run("people", "姓名,门牌\n郦水根,6组7号\n", community=town.yx).problems
+    assert not import_text("people", "姓名,门牌\n甄大海,6组52-1号\n禹春兰,6-53-7\n", community=town.yx).problems
+    assert not import_text("people", "姓名,门牌\n郦水根,6组7号\n", community=town.yx).problems
     assert dict(Person.objects.values_list("name", "place__name")) == {
         "甄大海": "6组52-1号",
         "禹春兰": "6组53-7号",
@@ -62,10 +62,11 @@ def test_a_committee_stands_for_its_place() -> None:
 
 
 def test_a_small_hour_is_asked_about_unless_the_list_has_a_24_hour_clock() -> None:
-    gh = world.build().gh
+    gh = world.build_world().gh
     head = "受理时间,内容,电话\n"
-    plan = bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 9:10,停电了,999999195103050113\n", gh)
+    plan = import_voices(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 9:10,停电了,999999195103050113\n", gh)
 
-    assert ["03:05 还是 15:05" in plan.problems[0].what, "身份证号" in plan.problems[1].what] == [True, True]
-    assert not bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 15:10,停电了,\n", gh).problems
+    assert "03:05 还是 15:05" in plan.problems[0].what
+    assert "身份证号" in plan.problems[1].what
+    assert not import_voices(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 15:10,停电了,\n", gh).problems
     assert sorted(f"{voice.heard_at.astimezone(ZONE):%H:%M}" for voice in Voice.objects.all()) == ["03:05", "15:10"]

@@ -18,17 +18,17 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import checks
 from tests.browsers import signed_in
-from tests.world import World, build
+from tests.world import World, build_world
 
 HEAD = "工单编号,来电人,联系电话,所属社区,事发地址,受理时间,诉求内容\n"
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
-def bring(browser: Client, text: str) -> tuple[str, str]:
+def import_in_browser(browser: Client, text: str) -> tuple[str, str]:
     """Upload a list, confirm it and run its job. Return the URLs of the staged upload and of the job."""
     response = browser.post("/desk/import/voices/", {"file": SimpleUploadedFile("12345.csv", text.encode("gb18030"))})
     staged_url = str(response["Location"])
@@ -37,7 +37,8 @@ def bring(browser: Client, text: str) -> tuple[str, str]:
 
     assert form, page
 
-    job_url = str(browser.post(staged_url, dict(re.findall(r'name="(\w+)" value="(\w+)"', form[0])))["Location"])
+    fields = dict(re.findall(r'name="(\w+)" value="(\w+)"', form[0]))
+    job_url = str(browser.post(staged_url, fields)["Location"])
     run_next_job(timezone.now)
     return staged_url, job_url
 
@@ -54,7 +55,7 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     rows[11] = rows[11].replace("第 11 户漏水", "长" * 20_001)
 
     worker = signed_in("gh-worker", "worker", world.gh)
-    staged_url, job_url = bring(worker, HEAD + "\n".join(rows))
+    staged_url, job_url = import_in_browser(worker, HEAD + "\n".join(rows))
     page = worker.get(job_url).content.decode()
 
     assert re.findall(r"<b>(\d+)</b>", page) == ["9", "0", "0", "3"]
@@ -74,10 +75,10 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
 
     corrected_text = rejected_text.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
     corrected_text = corrected_text.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
-    bring(worker, corrected_text)
+    import_in_browser(worker, corrected_text)
     assert Voice.objects.count() == 12
 
-    _staged, job_url = bring(worker, HEAD + "\n".join(valid_rows))
+    _staged, job_url = import_in_browser(worker, HEAD + "\n".join(valid_rows))
     assert re.findall(r"<b>(\d+)</b>", worker.get(job_url).content.decode()) == ["0", "0", "12", "0"]
     # The first upload is kept for a day, for corrections.
     assert list(staging.get_uploads_folder().glob("*.json")) != []
@@ -87,14 +88,14 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
 def test_a_community_is_meant_where_a_compound_bears_its_name(world: World) -> None:
     name = {"name": "桂花新村", "name_key": build_name_key("桂花新村")}
     Place.objects.create(kind=Kind.COMPOUND, code="BY", path=f"{world.gh.path}BY/", parent=world.gh, **name)
-    bring(signed_in("gh-worker", "worker", world.gh), "内容,社区\n路灯坏了,桂花新村\n")
+    import_in_browser(signed_in("gh-worker", "worker", world.gh), "内容,社区\n路灯坏了,桂花新村\n")
 
     assert Voice.objects.get().place == world.gh
 
 
-def test_rows_of_another_community_are_not_hers_to_bring(world: World) -> None:
+def test_rows_of_another_community_are_rejected(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    staged_url, _job = bring(worker, "内容,社区\n路灯坏了,桂花新村\n路灯坏了,银杏里\n")
+    staged_url, _job = import_in_browser(worker, "内容,社区\n路灯坏了,桂花新村\n路灯坏了,银杏里\n")
 
     assert Voice.objects.get().place == world.gh
     assert "您没有银杏里社区的登记权限" in worker.get(staged_url).content.decode()

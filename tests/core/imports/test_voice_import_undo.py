@@ -16,8 +16,8 @@ from mulin.core.imports.undo import undoing
 from mulin.core.records import checks
 from mulin.operations.import_commands import message_import
 from tests.browsers import signed_in
-from tests.core.imports.test_voice_import import HEAD, bring
-from tests.world import NOON, World, build, later
+from tests.core.imports.test_voice_import import HEAD, import_in_browser
+from tests.world import NOON, World, build_world, later
 
 ROWS = "".join(f"2025110{n:03},来电人{n},,桂花新村,小广场,2025/11/3 9:{n:02},第 {n} 盏灯不亮\n" for n in range(3))
 
@@ -42,12 +42,12 @@ OTHERS = (
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 def test_a_worker_undoes_the_wrong_file(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    bring(worker, HEAD + ROWS)
+    import_in_browser(worker, HEAD + ROWS)
     numbers = set(Voice.objects.values_list("thread__number", flat=True))
     answered_voice = Voice.objects.order_by("pk")[1]
     intake.answer_voice_directly(
@@ -61,25 +61,30 @@ def test_a_worker_undoes_the_wrong_file(world: World) -> None:
     assert set(Voice.objects.values_list("thread__number", flat=True)) == numbers
     assert list(checks.run_integrity_checks()) == []
 
-    bring(worker, HEAD + ROWS)
+    import_in_browser(worker, HEAD + ROWS)
     assert Voice.objects.filter(state="waiting").count() == 2, "the right file after all"
 
 
-def test_no_page_counts_them(world: World) -> None:
+def test_undone_voices_leave_no_trace_on_any_page(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     clerk = signed_in("office-1", "office", world.street)
 
-    def pages() -> dict[str, str]:
-        answers = {one: (clerk if one.startswith("/office") else worker).get(one) for one in (*LISTS, *OTHERS)}
-        assert {answer.status_code for answer in answers.values()} == {200}
-        return {one: re.sub(r"<[^>]*>|T[\d:.+]+", "", answer.content.decode()) for one, answer in answers.items()}
+    def read_pages() -> dict[str, str]:
+        text_by_url = {}
+        for url in (*LISTS, *OTHERS):
+            browser = clerk if url.startswith("/office") else worker
+            response = browser.get(url)
+            assert response.status_code == 200
+            text_by_url[url] = re.sub(r"<[^>]*>|T[\d:.+]+", "", response.content.decode())
+        return text_by_url
 
-    before = pages()
-    bring(worker, HEAD + ROWS)
-    alive = pages()
-    assert [one for one in LISTS if alive[one] == before[one]] == []
+    pages_before = read_pages()
+    import_in_browser(worker, HEAD + ROWS)
+    pages_with_voices = read_pages()
+    assert [url for url in LISTS if pages_with_voices[url] == pages_before[url]] == []
+
     undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
-    assert pages() == before
+    assert read_pages() == pages_before
 
 
 def test_what_the_command_brought_in_can_be_undone(world: World, tmp_path: Path) -> None:

@@ -17,52 +17,52 @@ from mulin.core.jobs.work import JobRun
 from mulin.core.records.models import Series
 
 KIND = "test.count"
-EACH = 3
+ROWS_PER_STEP = 3
 
 
-def count(row: int) -> None:
+def count_row(row: int) -> None:
     """Increment the row's counter, so that a repeated effect shows."""
     Series.objects.get_or_create(place_code="COUNT", year=row)
     Series.objects.filter(place_code="COUNT", year=row).update(last=F("last") + 1)
 
 
-def counted() -> list[int]:
+def list_row_counts() -> list[int]:
     return list(Series.objects.filter(place_code="COUNT").order_by("year").values_list("last", flat=True))
 
 
-def say(*words: object) -> None:
+def write_line(*words: object) -> None:
     sys.stdout.write(" ".join(map(str, words)) + "\n")
     sys.stdout.flush()
 
 
-def in_steps(work: JobRun) -> None:
+def count_in_steps(work: JobRun) -> None:
     rows = work.facts["rows"]
-    for start in range(work.cursor.get("row", 0), rows, EACH):
-        end = min(start + EACH, rows)
+    for start in range(work.cursor.get("row", 0), rows, ROWS_PER_STEP):
+        end = min(start + ROWS_PER_STEP, rows)
         with work.step(done=end, size=rows, row=end):
             for row in range(start, end):
-                count(row)
+                count_row(row)
             if work.facts.get("aloud"):
-                say("in step", start)
+                write_line("in step", start)
                 time.sleep(0.01)
 
         if work.facts.get("aloud"):
-            say("after step", start)
+            write_line("after step", start)
 
     work.report_counters(rows=rows)
 
 
-def know(run: object = in_steps, **options: object) -> None:
+def register_counting_job(run: object = count_in_steps, **options: object) -> None:
     jobs.register(KIND, run, title="数一数", tells={"rows": "行"}, **options)
 
 
-def ask(rows: int = 9, **options: object) -> Job:
+def enqueue_counting_job(rows: int = 9, **options: object) -> Job:
     return jobs.enqueue_job(KIND, by=SYSTEM, now=timezone.now(), facts={"rows": rows, "aloud": True}, **options)
 
 
 def child(word: str) -> None:
     """Run jobs in a child process, with the clock `word` hours ahead so that every lease has expired."""
-    know()
+    register_counting_job()
     clock_offset = timedelta(hours=int(word))
     while run_next_job(lambda: timezone.now() + clock_offset):
         pass

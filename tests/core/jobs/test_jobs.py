@@ -20,7 +20,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import claim_next_job, compute_retry_delay, run_next_job
 from mulin.core.jobs.work import JobRun, LostLease
 from mulin.core.refusals import Refusal
-from tests.core.jobs.counting_job import KIND, ask, count, counted, know
+from tests.core.jobs.counting_job import KIND, count_row, enqueue_counting_job, list_row_counts, register_counting_job
 
 NOW = timezone.now()
 
@@ -40,13 +40,14 @@ class Clock:
 
 @pytest.mark.django_db
 def test_a_job_is_done_in_steps_and_tells_its_figures() -> None:
-    know()
-    job = run_next_job(Clock()) if ask(7) else None
+    register_counting_job()
+    assert enqueue_counting_job(7)
+    job = run_next_job(Clock())
 
     assert job is not None
     assert (job.state, job.done, job.size, job.taken) == (State.DONE, 7, 7, 1)
     assert list_job_counters(job) == [("行", 7)]
-    assert counted() == [1] * 7
+    assert list_row_counts() == [1] * 7
     assert run_next_job(Clock()) is None
 
 
@@ -55,8 +56,8 @@ def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.Monk
     pauses: list[float] = []
     moments = iter(range(100))  # every step takes a second
     monkeypatch.setattr(work, "time", SimpleNamespace(monotonic=lambda: next(moments), sleep=pauses.append))
-    know()
-    ask()
+    register_counting_job()
+    enqueue_counting_job()
     run_next_job(timezone.now)
 
     assert len(pauses) == (3 if connection.vendor == "sqlite" else 0)
@@ -64,61 +65,66 @@ def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.Monk
 
 
 @pytest.mark.django_db
-def test_the_askers_rollback_leaves_no_job() -> None:
-    know()
+def test_rolled_back_transaction_leaves_no_job() -> None:
+    register_counting_job()
 
-    def undone() -> None:
+    def enqueue_and_roll_back() -> None:
         with transaction.atomic():
-            ask()
+            enqueue_counting_job()
             raise Refusal("doch nicht")
 
     with pytest.raises(Refusal):
-        undone()
+        enqueue_and_roll_back()
     assert not Job.objects.exists()
 
 
 @pytest.mark.django_db
 def test_the_same_key_is_the_same_job() -> None:
-    know()
-    first_job = ask(5, key="night:2026-11-24")
-    second_job = ask(8, key="night:2026-11-24")
+    register_counting_job()
+    first_job = enqueue_counting_job(5, key="night:2026-11-24")
+    second_job = enqueue_counting_job(8, key="night:2026-11-24")
 
     assert first_job.pk == second_job.pk
     assert second_job.asked["rows"] == 5
-    assert ask().pk != ask().pk
+    assert enqueue_counting_job().pk != enqueue_counting_job().pk
 
 
 @pytest.mark.django_db(transaction=True)
-def test_eight_askers_with_one_key_get_one_job() -> None:
-    know()
-    together(8, lambda: ask(key="once"))
+def test_concurrent_enqueueing_with_one_key_makes_one_job() -> None:
+    register_counting_job()
+    run_in_threads(8, lambda: enqueue_counting_job(key="once"))
     assert Job.objects.count() == 1
 
 
 @pytest.mark.django_db(transaction=True)
 def test_workers_never_run_the_same_job() -> None:
-    know()
+    register_counting_job()
     for _ in range(20):
-        ask(4)
-    together(4, lambda: [None for _ in iter(lambda: run_next_job(timezone.now), None)])
+        enqueue_counting_job(4)
+
+    def run_all_jobs() -> None:
+        while run_next_job(timezone.now) is not None:
+            pass
+
+    run_in_threads(4, run_all_jobs)
 
     assert set(Job.objects.values_list("state", "taken")) == {(State.DONE, 1)}
-    assert counted() == [20] * 4
+    assert list_row_counts() == [20] * 4
 
 
-def together(many: int, do: object) -> None:
+def run_in_threads(thread_count: int, function: object) -> None:
     """Call a function from several threads at once, and assert that none raised."""
     errors: list[BaseException] = []
 
-    def one() -> None:
+    def call_and_close() -> None:
         try:
-            do()  # type: ignore[operator]
+            function()  # type: ignore[operator]
         except BaseException as error:  # noqa: BLE001 - told below
             errors.append(error)
         finally:
             connection.close()
 
-    threads = [threading.Thread(target=one) for _ in range(many)]
+    threads = [threading.Thread(target=call_and_close) for _ in range(thread_count)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -131,9 +137,9 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
     clock = Clock()
     events: list[str] = []
 
-    def slow(work: JobRun) -> None:
+    def run_slowly(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
-            count(0)
+            count_row(0)
 
         clock.forward(minutes=5)
         claimed_job = claim_next_job(clock())
@@ -144,17 +150,17 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
         try:
             with work.step(done=2, size=2, row=2):
                 events.append("in")
-                count(1)
+                count_row(1)
         except LostLease:
             events.append("lost")
             raise
 
-    know(slow)
-    ask()
+    register_counting_job(run_slowly)
+    enqueue_counting_job()
     job = run_next_job(clock)
 
     assert events == ["lost"]
-    assert counted() == [1]
+    assert list_row_counts() == [1]
     assert job is not None
     assert (job.state, job.done, job.taken) == (State.RUNNING, 1, 2)
 
@@ -164,16 +170,20 @@ def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
     clock = Clock()
     claimed_jobs: list[Job | None] = []
 
-    def slow(work: JobRun) -> None:
+    def try_to_claim() -> None:
+        claimed_jobs.append(claim_next_job(clock()))
+        connection.close()
+
+    def run_slowly(work: JobRun) -> None:
         with work.step(done=1, size=1):
-            count(0)
+            count_row(0)
             clock.forward(minutes=5)
-            thread = threading.Thread(target=lambda: (claimed_jobs.append(claim_next_job(clock())), connection.close()))
+            thread = threading.Thread(target=try_to_claim)
             thread.start()
         thread.join()
 
-    know(slow)
-    ask()
+    register_counting_job(run_slowly)
+    enqueue_counting_job()
     job = run_next_job(clock)
 
     assert claimed_jobs == [None]
@@ -182,16 +192,16 @@ def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
 
 
 @pytest.mark.django_db
-def test_what_is_raised_is_tried_again_later_and_its_text_is_kept_nowhere() -> None:
+def test_failed_job_is_retried_later_and_the_error_text_is_not_stored() -> None:
     clock = Clock()
 
-    def broken(work: JobRun) -> None:
+    def run_and_fail(work: JobRun) -> None:
         with work.step(done=1):
-            count(0)
+            count_row(0)
             raise ValueError("王桂芳的电话")
 
-    know(broken, attempts=3)
-    ask()
+    register_counting_job(run_and_fail, attempts=3)
+    enqueue_counting_job()
 
     for failures in (1, 2):
         job = run_next_job(clock)
@@ -203,7 +213,7 @@ def test_what_is_raised_is_tried_again_later_and_its_text_is_kept_nowhere() -> N
     job = run_next_job(clock)
     assert job is not None
     assert (job.state, job.failures, job.failure) == (State.FAILED, 3, "ValueError")
-    assert counted() == []
+    assert list_row_counts() == []
     assert "王桂芳" not in str(list(Job.objects.values_list()))
 
 
@@ -212,8 +222,8 @@ def test_a_refusal_ends_a_job_at_once_with_its_sentence() -> None:
     def refuse(_work: JobRun) -> None:
         raise Refusal("名单已经不在了。")
 
-    know(refuse)
-    ask()
+    register_counting_job(refuse)
+    enqueue_counting_job()
     job = run_next_job(Clock())
 
     assert job is not None
@@ -225,9 +235,9 @@ def test_a_refusal_speaks_the_language_of_the_asker() -> None:
     def refuse(_work: JobRun) -> None:
         raise Refusal(gettext("上传的名单已失效，请重新上传。"))
 
-    know(refuse)
+    register_counting_job(refuse)
     with translation.override("en"):
-        ask()
+        enqueue_counting_job()
     with translation.override("zh-hans"):
         job = run_next_job(Clock())
 
@@ -237,8 +247,8 @@ def test_a_refusal_speaks_the_language_of_the_asker() -> None:
 
 @pytest.mark.django_db
 def test_a_stopping_worker_hands_the_job_on_between_two_steps() -> None:
-    know()
-    ask(9)
+    register_counting_job()
+    enqueue_counting_job(9)
     stop_signals = iter([False, True])
     job = run_next_job(Clock(), lambda: next(stop_signals))
 
@@ -248,13 +258,13 @@ def test_a_stopping_worker_hands_the_job_on_between_two_steps() -> None:
     resumed_job = run_next_job(Clock())
     assert resumed_job is not None
     assert resumed_job.state == State.DONE
-    assert counted() == [1] * 9
+    assert list_row_counts() == [1] * 9
 
 
 @pytest.mark.django_db
 def test_a_job_that_kills_its_worker_every_time_is_given_up() -> None:
-    know(attempts=3)
-    ask()
+    register_counting_job(attempts=3)
+    enqueue_counting_job()
     clock = Clock()
     for _ in range(3):
         assert claim_next_job(clock()) is not None
@@ -266,9 +276,9 @@ def test_a_job_that_kills_its_worker_every_time_is_given_up() -> None:
 
 
 @pytest.mark.django_db
-def test_killed_workers_are_forgiven_when_a_step_was_finished() -> None:
-    know(attempts=2)
-    job = ask(9)
+def test_finished_step_resets_the_count_of_killed_workers() -> None:
+    register_counting_job(attempts=2)
+    job = enqueue_counting_job(9)
     clock = Clock()
     for step in (3, 6):
         claimed_job = claim_next_job(clock())
@@ -281,13 +291,13 @@ def test_killed_workers_are_forgiven_when_a_step_was_finished() -> None:
     finished_job = run_next_job(clock)
 
     assert finished_job is not None
-    assert (finished_job.pk, finished_job.state, counted()) == (job.pk, State.DONE, [1] * 3)
+    assert (finished_job.pk, finished_job.state, list_row_counts()) == (job.pk, State.DONE, [1] * 3)
 
 
 @pytest.mark.django_db
-def test_a_job_nobody_knows_any_more_is_given_up() -> None:
-    know()
-    ask()
+def test_job_of_an_unknown_kind_fails() -> None:
+    register_counting_job()
+    enqueue_counting_job()
     Job.objects.update(kind="test.gone")
     job = run_next_job(Clock())
 
@@ -299,9 +309,9 @@ def test_a_job_nobody_knows_any_more_is_given_up() -> None:
 
 
 @pytest.mark.django_db
-def test_the_operator_lets_a_job_that_was_given_up_go_on() -> None:
-    know(attempts=1)
-    job = ask(6)
+def test_operator_retries_a_failed_job_from_its_last_step() -> None:
+    register_counting_job(attempts=1)
+    job = enqueue_counting_job(6)
     clock = Clock()
     claimed_job = claim_next_job(clock())
 
@@ -325,12 +335,12 @@ def test_the_operator_lets_a_job_that_was_given_up_go_on() -> None:
 
     finished_job = run_next_job(clock)
     assert finished_job is not None
-    assert (finished_job.state, counted()) == (State.DONE, [1] * 3)
+    assert (finished_job.state, list_row_counts()) == (State.DONE, [1] * 3)
 
 
 @pytest.mark.django_db
-def test_a_later_moment_is_waited_for() -> None:
-    know()
+def test_scheduled_job_waits_for_its_time() -> None:
+    register_counting_job()
     clock = Clock()
     jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1}, at=clock() + timedelta(hours=1))
 
@@ -344,19 +354,19 @@ def test_a_later_moment_is_waited_for() -> None:
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("facts", [{"name": "王桂芳"}, {"list": [1, {"deep": "two words"}]}, {"share": 0.5}, {"王": 1}])
-def test_no_names_and_no_words_in_a_job(facts: dict[str, object]) -> None:
-    know()
+def test_job_facts_may_not_contain_names_or_free_text(facts: dict[str, object]) -> None:
+    register_counting_job()
     with pytest.raises(ValueError, match=r"no words|canonical form"):
         jobs.enqueue_job(KIND, by=SYSTEM, now=NOW, facts=facts)
 
 
 @pytest.mark.django_db
 def test_jobs_that_ended_long_ago_are_forgotten() -> None:
-    know()
+    register_counting_job()
     clock = Clock()
-    ask(1)
+    enqueue_counting_job(1)
     run_next_job(clock)
-    ask(1)
+    enqueue_counting_job(1)
 
     assert queueing.delete_old_jobs(now=clock() + timedelta(days=89)) == 0
     assert queueing.delete_old_jobs(now=clock() + timedelta(days=91)) == 1
@@ -364,8 +374,8 @@ def test_jobs_that_ended_long_ago_are_forgotten() -> None:
 
 
 @pytest.mark.django_db
-def test_jobs_of_a_clock_that_ran_ahead_do_not_wait_for_the_day_it_showed() -> None:
-    know()
+def test_jobs_enqueued_while_the_clock_ran_ahead_are_reset() -> None:
+    register_counting_job()
     clock = Clock()
     clock.forward(days=400)
     claimed_job = jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})

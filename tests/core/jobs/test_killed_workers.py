@@ -7,17 +7,17 @@ from pathlib import Path
 import pytest
 
 from mulin.core.jobs.models import Job, State
-from tests.child_processes import nursery
-from tests.core.jobs.counting_job import ask, counted, know
+from tests.child_processes import start_nursery
+from tests.core.jobs.counting_job import enqueue_counting_job, list_row_counts, register_counting_job
 
 
-def kill(times: int, home: Path) -> None:
+def kill_workers_and_check(times: int, home: Path) -> None:
     """Each worker is killed after an odd or an even number of lines: within a step, or just after one."""
-    know()
+    register_counting_job()
     rows = 6 * times
-    job = ask(rows)
+    job = enqueue_counting_job(rows)
     kill_count = 0
-    with nursery("core.jobs.counting_job", "child", home) as cradle:
+    with start_nursery("core.jobs.counting_job", "child", home) as cradle:
         for index in range(times):
             output_lines = cradle.killed_after(str(index + 1), 1 + index % 4)
             kill_count += bool(output_lines)
@@ -30,17 +30,17 @@ def kill(times: int, home: Path) -> None:
     assert kill_count == times
     assert job.state == State.DONE
     assert job.taken == times + 1
-    assert counted() == [1] * rows
+    assert list_row_counts() == [1] * rows
     assert Job.objects.exclude(state=State.DONE).count() == 0
 
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.full
-def test_twelve_kills(tmp_path: Path) -> None:
-    kill(12, tmp_path)
+def test_twelve_killed_workers_count_every_row_once(tmp_path: Path) -> None:
+    kill_workers_and_check(12, tmp_path)
 
 
 @pytest.mark.soak
 @pytest.mark.django_db(transaction=True)
-def test_five_hundred_kills(tmp_path: Path) -> None:
-    kill(500, tmp_path)
+def test_five_hundred_killed_workers_count_every_row_once(tmp_path: Path) -> None:
+    kill_workers_and_check(500, tmp_path)

@@ -15,8 +15,14 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import claim_next_job, list_claimable_jobs, run_next_job
 from mulin.core.jobs.work import JobRun
 from mulin.operations import nightly
-from tests.child_processes import nursery
-from tests.core.jobs.counting_job import ask, count, counted, know, say
+from tests.child_processes import start_nursery
+from tests.core.jobs.counting_job import (
+    count_row,
+    enqueue_counting_job,
+    list_row_counts,
+    register_counting_job,
+    write_line,
+)
 
 SOON = timedelta(minutes=5)
 
@@ -26,15 +32,15 @@ def reckon_for_long(_word: str) -> None:
 
     def run(work: JobRun) -> None:
         with work.keep_lease_alive():
-            say("reckoning")
+            write_line("reckoning")
             time.sleep(600)
 
-    know(run)
+    register_counting_job(run)
     run_next_job(timezone.now)
 
 
 @pytest.mark.django_db(transaction=True)
-def test_the_lease_is_renewed_while_it_reckons() -> None:
+def test_lease_is_renewed_during_a_long_computation() -> None:
     lease_ends = []
 
     def run(work: JobRun) -> None:
@@ -47,13 +53,14 @@ def test_the_lease_is_renewed_while_it_reckons() -> None:
                 time.sleep(0.01)
         lease_ends.append(first_lease_end)
 
-    know(run, lease=timedelta(milliseconds=200))
-    ask()
+    register_counting_job(run, lease=timedelta(milliseconds=200))
+    enqueue_counting_job()
     job = run_next_job(timezone.now)
 
     assert job is not None
     assert job.state == State.DONE
-    assert lease_ends[-2] > lease_ends[-1]
+    last_lease_end, initial_lease_end = lease_ends[-2:]
+    assert last_lease_end > initial_lease_end
     assert not [thread for thread in threading.enumerate() if thread.name == "lease"]
 
 
@@ -64,35 +71,35 @@ def test_whoever_lost_the_lease_meanwhile_has_no_effect() -> None:
             claimed_job = claim_next_job(timezone.now() + SOON)
             assert claimed_job is not None
             assert claimed_job.pk == work.job.pk
-        count(0)
+        count_row(0)
 
-    know(run)
-    job = ask()
+    register_counting_job(run)
+    job = enqueue_counting_job()
     run_next_job(timezone.now)
     job.refresh_from_db()
 
     assert job.state == State.RUNNING
     assert job.taken == 2
-    assert counted() == []
+    assert list_row_counts() == []
 
 
 @pytest.mark.django_db(transaction=True)
 def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
-    know()
-    job = ask()
-    with nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as cradle:
+    register_counting_job()
+    job = enqueue_counting_job()
+    with start_nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as cradle:
         assert cradle.killed_after("", 1) == ["reckoning"]
 
     assert not list_claimable_jobs(timezone.now()).exists()
 
-    know(lambda work: count(0))
+    register_counting_job(lambda work: count_row(0))
     finished_job = run_next_job(lambda: timezone.now() + SOON)
     assert finished_job is not None
     assert (finished_job.pk, finished_job.state, finished_job.taken, finished_job.lost) == (job.pk, State.DONE, 2, 1)
-    assert counted() == [1]
+    assert list_row_counts() == [1]
 
 
-def test_no_job_of_the_night_waits_out_a_long_lease() -> None:
+def test_no_job_type_has_a_long_lease() -> None:
     assert nightly.VERIFY in _kinds
 
     for name in _kinds:
@@ -105,12 +112,12 @@ def test_no_job_of_the_night_waits_out_a_long_lease() -> None:
 def test_a_stopping_worker_does_not_begin() -> None:
     def run(work: JobRun) -> None:
         with work.keep_lease_alive():
-            count(0)
+            count_row(0)
 
-    know(run)
-    ask()
+    register_counting_job(run)
+    enqueue_counting_job()
     job = run_next_job(timezone.now, lambda: True)
 
     assert job is not None
     assert job.state == State.WAITING
-    assert counted() == []
+    assert list_row_counts() == []

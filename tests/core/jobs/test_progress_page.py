@@ -14,14 +14,14 @@ from mulin.core.jobs import queries
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from tests.browsers import signed_in
-from tests.core.jobs.counting_job import KIND, know
+from tests.core.jobs.counting_job import KIND, register_counting_job
 from tests.markup import compact_markup
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -31,17 +31,17 @@ def worker(world: World) -> Client:
 
 @pytest.fixture
 def job(worker: Client) -> Job:
-    know()
+    register_counting_job()
     owner = Login.objects.get(username="gh-worker")
     by = Viewer(ref=f"login:{owner.uuid}")
     return jobs.enqueue_job(KIND, by=by, now=timezone.now(), facts={"rows": 9})
 
 
-def address(job: Job) -> str:
+def get_progress_url(job: Job) -> str:
     return reverse("jobs:progress", args=[job.uuid])
 
 
-def test_only_the_asker_and_the_operator_see_it(world: World, worker: Client, job: Job) -> None:
+def test_only_the_requester_and_the_operator_see_the_progress_page(world: World, worker: Client, job: Job) -> None:
     status_by_client = {
         signed_in("yx-worker", "worker", world.yx): 404,
         signed_in("office-1", "office", world.street): 404,
@@ -50,29 +50,31 @@ def test_only_the_asker_and_the_operator_see_it(world: World, worker: Client, jo
         Client(): 302,
     }
 
-    assert [client.get(address(job)).status_code for client in status_by_client] == list(status_by_client.values())
+    assert [client.get(get_progress_url(job)).status_code for client in status_by_client] == list(
+        status_by_client.values()
+    )
 
 
-def test_it_shows_how_far_it_is_without_and_with_a_script(worker: Client, job: Job) -> None:
+def test_progress_is_shown_with_and_without_javascript(worker: Client, job: Job) -> None:
     Job.objects.update(state=State.RUNNING, done=3, size=9)
-    page = worker.get(address(job)).content.decode()
+    page = worker.get(get_progress_url(job)).content.decode()
 
     assert '<noscript><meta http-equiv="refresh"' in compact_markup(page)
     assert 'value="3" max="9"' in page
     assert 'hx-trigger="every 2s"' in page
 
-    fragment = worker.get(address(job), headers={"HX-Request": "true"})
+    fragment = worker.get(get_progress_url(job), headers={"HX-Request": "true"})
     assert fragment.content.decode().lstrip().startswith("<p")
     assert "HX-Refresh" not in fragment
 
     run_next_job(timezone.now)
     Job.objects.update(state=State.DONE)
-    assert worker.get(address(job), headers={"HX-Request": "true"})["HX-Refresh"] == "true"
+    assert worker.get(get_progress_url(job), headers={"HX-Request": "true"})["HX-Refresh"] == "true"
 
 
-def test_it_shows_what_came_of_it(worker: Client, job: Job) -> None:
+def test_finished_job_shows_its_counters_and_stops_polling(worker: Client, job: Job) -> None:
     run_next_job(timezone.now)
-    page = worker.get(address(job)).content.decode()
+    page = worker.get(get_progress_url(job)).content.decode()
 
     assert "已完成。" in page
     assert "<b>9</b><span>行</span>" in page
@@ -81,7 +83,7 @@ def test_it_shows_what_came_of_it(worker: Client, job: Job) -> None:
 
 
 @pytest.mark.parametrize(
-    ("failure", "refused", "said"),
+    ("failure", "refused", "expected_text"),
     [
         ("名单已经不在了。", True, "名单已经不在了。"),
         ("ValueError", False, "与您填写的内容无关"),
@@ -89,11 +91,13 @@ def test_it_shows_what_came_of_it(worker: Client, job: Job) -> None:
         ("Http404", False, "您已无权处理"),
     ],
 )
-def test_it_says_why_it_failed(worker: Client, job: Job, failure: str, refused: object, said: str) -> None:
+def test_failed_job_shows_the_reason(
+    worker: Client, job: Job, failure: str, refused: object, expected_text: str
+) -> None:
     Job.objects.update(state=State.FAILED, failure=failure, refused=refused)
-    page = worker.get(address(job)).content.decode()
+    page = worker.get(get_progress_url(job)).content.decode()
 
-    assert said in page
+    assert expected_text in page
     assert "ValueError" not in page
 
 

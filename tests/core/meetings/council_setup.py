@@ -17,7 +17,7 @@ from tests.core.street_setup import NOW, SYSTEM, Street, build
 START = NOW + timedelta(days=4, hours=9)  # seven in the evening
 
 
-def at(minutes: float) -> datetime:
+def at_minute(minutes: float) -> datetime:
     return START + timedelta(minutes=minutes)
 
 
@@ -40,10 +40,10 @@ class Hall:
 
     def come(self, *people: Person, minute: float = -5) -> None:
         for person in people:
-            self.seats[person] = self.does(actions.sign_in_attendee, at(minute), person=person).uuid
+            self.seats[person] = self.does(actions.sign_in_attendee, at_minute(minute), person=person).uuid
 
 
-def council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
+def call_council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
     """Create and call a meeting with an agenda item and a full roll; by default its notice is posted in time."""
     town = build()
     meeting = actions.create_meeting(

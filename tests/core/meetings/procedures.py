@@ -21,15 +21,15 @@ COUNCIL = Procedure(
 )
 
 
-def minutes(count):
+def minutes_after_start(count):
     return START + timedelta(minutes=count)
 
 
-def seats(count, **seat_fields):
+def build_seats(count, **seat_fields):
     return {f"s{index}": Seat("member", "", START, **seat_fields) for index in range(count)}
 
 
-def meeting(present=14, entitled=21, **overrides):
+def build_meeting_state(present=14, entitled=21, **overrides):
     facts = {
         "phase": MeetingPhase.OPEN,
         "kind": "council",
@@ -40,15 +40,17 @@ def meeting(present=14, entitled=21, **overrides):
         "procedure": COUNCIL,
         "entitled": entitled,
         "items": {1: AgendaItemState("路灯", purpose="decide")},
-        "seats": seats(present),
+        "seats": build_seats(present),
         "notices": (PostedNotice(START - timedelta(days=3), "大门口"),),
     }
     return MeetingState(**facts | overrides)
 
 
-def left(held, *leaving_seats, at):
+def mark_seats_left(state, *leaving_seats, at):
     """Return a copy of the meeting state in which the given seats left at that moment."""
     return replace(
-        held,
-        seats={uuid: replace(seat, left_at=at) if uuid in leaving_seats else seat for uuid, seat in held.seats.items()},
+        state,
+        seats={
+            uuid: replace(seat, left_at=at) if uuid in leaving_seats else seat for uuid, seat in state.seats.items()
+        },
     )

@@ -36,7 +36,7 @@ UNCHECKED = {actions.request_meeting: Step(actions.cancel_meeting)}
         procedures.override_procedure_locally: CALLER,
     }
 )
-def test_calling_a_meeting(s: Scene) -> None:
+def test_who_may_prepare_a_meeting(s: Scene) -> None:
     open_meeting = partial(s.do, actions.create_meeting, title="停车", place=s.world.gh, by=s.secretary)
     meeting = open_meeting(procedure="council", convenor=s.world.committee)
     do = partial(s.do, number=meeting.thread.number, by=s.secretary)
@@ -49,16 +49,20 @@ def test_calling_a_meeting(s: Scene) -> None:
     do(actions.remove_agenda_item, order=2, reason="下次再议")
     do(actions.classify_agenda_item, order=1, subject="everyday")
     do(actions.call_meeting, starts_at=s.now + timedelta(days=9), room="二楼")
-    hers, other = do(
-        actions.add_to_meeting_roll, lines=[actions.NewRollLine("member", one) for one in (s.world.wang, s.world.li)]
-    )
-    do(actions.set_roll_name_public, listed=hers.uuid, named=True)
-    do(actions.remove_from_meeting_roll, listed=other.uuid)
-    do(actions.answer_invitation, invited=do(actions.invite_to_meeting, unit=s.world.property).uuid, answer="comes")
+
+    roll_lines = [actions.NewRollLine("member", person) for person in (s.world.wang, s.world.li)]
+    wangs_line, lis_line = do(actions.add_to_meeting_roll, lines=roll_lines)
+    do(actions.set_roll_name_public, listed=wangs_line.uuid, named=True)
+    do(actions.remove_from_meeting_roll, listed=lis_line.uuid)
+
+    invitation = do(actions.invite_to_meeting, unit=s.world.property)
+    do(actions.answer_invitation, invited=invitation.uuid, answer="comes")
     do(actions.publish_agenda_item_material, order=1, text="两种报价")
     do(actions.record_notice_posted, posted_at=s.now, where="东门")
     do(actions.cancel_meeting, reason="改期")
-    do(actions.record_mediation_consent, number=open_meeting(procedure="mediation").thread.number, given=True)
+
+    mediation = open_meeting(procedure="mediation")
+    do(actions.record_mediation_consent, number=mediation.thread.number, given=True)
 
     version_fields = {"code": "council", "starts_on": s.today + timedelta(days=30), "source": "街道的办法"}
     s.do(procedures.create_procedure_version, figures={"notice_days": 8}, **version_fields, by=s.clerk)
@@ -91,7 +95,7 @@ def test_calling_a_meeting(s: Scene) -> None:
         actions.adjourn_without_quorum: CALLER,
     }
 )
-def test_holding_a_meeting(s: Scene) -> None:
+def test_who_may_hold_a_meeting(s: Scene) -> None:
     talk, council = (
         actions.create_meeting(procedure=code, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system)
         for code in ("talk", "council")
@@ -133,14 +137,14 @@ def test_holding_a_meeting(s: Scene) -> None:
 
 
 @who_may({recording.record_past_meeting: CALLER, recording.withdraw_recorded_meeting: CALLER})
-def test_a_meeting_recorded_afterwards(s: Scene) -> None:
+def test_who_may_record_a_past_meeting(s: Scene) -> None:
     past = recording.PastMeeting(kind="talk", title="恳谈会", starts_at=s.now - timedelta(days=1), place=s.world.gh)
     meeting = s.do(recording.record_past_meeting, past=past, by=s.secretary)
     s.do(recording.withdraw_recorded_meeting, number=meeting.thread.number, by=s.secretary)
 
 
 @who_may({invitations.enlist_branch_members: CALLER})
-def test_a_branchs_roll(s: Scene) -> None:
+def test_who_may_enlist_branch_members(s: Scene) -> None:
     branch = create_group(key="GH:branch", kind="branch", name="党支部", place=s.world.gh, **s.system)
     add_group_member(group=branch, person=s.world.wang, **s.system)
     meeting = actions.create_meeting(

@@ -14,68 +14,77 @@ from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.places.models import Facility, FormerHours
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
-from tests.apps.culture.activity_setup import at, room
-from tests.apps.voice.test_matter_workflow import heard, opened
-from tests.pending_notifications import read_call_list, ring, ring_everybody
-from tests.world import build
+from tests.apps.culture.activity_setup import at_day_hour, get_or_create_room
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
+from tests.pending_notifications import deliver_all_notifications, deliver_pending_notifications, read_call_list
+from tests.world import build_world
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
 @pytest.fixture
 def meeting(world):
-    room("活动室", None)
-    talk = actions.create_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at(0, 9))
-    actions.add_agenda_item(number=talk.thread.number, title="划车位", by=SYSTEM, now=at(0, 9))
-    actions.call_meeting(number=talk.thread.number, starts_at=at(9, 14), room="活动室", by=SYSTEM, now=at(0, 9))
+    get_or_create_room("活动室", None)
+    talk = actions.create_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at_day_hour(0, 9))
+    actions.add_agenda_item(number=talk.thread.number, title="划车位", by=SYSTEM, now=at_day_hour(0, 9))
+    actions.call_meeting(
+        number=talk.thread.number, starts_at=at_day_hour(9, 14), room="活动室", by=SYSTEM, now=at_day_hour(0, 9)
+    )
     return talk
 
 
-def test_who_comes_hears_that_the_room_is_closed_and_that_it_is_open_again(world, meeting):
-    following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
-    Facility.objects.update(ends_on=at(0, 12).date())
-    arrangement_checks.check_arrangements(now=at(1, 9))
+def test_attendees_are_told_when_the_room_closes_and_reopens(world, meeting):
+    following.follow_thread(
+        thread=meeting.thread, person=world.wang, by=world.worker, now=at_day_hour(0, 10), comes=True
+    )
+    Facility.objects.update(ends_on=at_day_hour(0, 12).date())
+    arrangement_checks.check_arrangements(now=at_day_hour(1, 9))
 
-    assert [
-        task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.setback")
-    ] == ["停车 · 场地已停用"]
-    assert ring(world.wang, at(1, 9)) == ["“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"]
+    tasks = records_tasks.list_open_tasks(world.clerk, now=at_day_hour(1, 9), only="meetings.setback")
+    assert [task.text for task in tasks] == ["停车 · 场地已停用"]
+    assert deliver_pending_notifications(world.wang, at_day_hour(1, 9)) == [
+        "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"
+    ]
 
     Facility.objects.update(ends_on=None)
-    arrangement_checks.check_arrangements(now=at(2, 9))
-    assert ring(world.wang, at(2, 9)) == ["活动室已恢复使用，“停车”在原地点照常召开。"]
+    arrangement_checks.check_arrangements(now=at_day_hour(2, 9))
+    assert deliver_pending_notifications(world.wang, at_day_hour(2, 9)) == [
+        "活动室已恢复使用，“停车”在原地点照常召开。"
+    ]
 
 
 def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_closed_room(world, meeting):
-    meeting_args = {"number": meeting.thread.number, "by": SYSTEM, "now": at(0, 10)}
-    receipt = heard(world, speaker=intake.Speaker(phone="00000007777"), place=world.gh)
-    opened(world, receipt.voice.thread.number)
+    meeting_args = {"number": meeting.thread.number, "by": SYSTEM, "now": at_day_hour(0, 10)}
+    receipt = record_sample_voice(world, speaker=intake.Speaker(phone="00000007777"), place=world.gh)
+    open_sample_matter(world, receipt.voice.thread.number)
     actions.add_agenda_item(title="楼道灯", about=receipt.voice.thread.number, **meeting_args)
     actions.invite_to_meeting(unit=world.property, **meeting_args)
-    ring_everybody(at(0, 11))
+    deliver_all_notifications(at_day_hour(0, 11))
 
     for day, ends_on, words in [
-        (1, at(0, 12).date(), "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"),
+        (1, at_day_hour(0, 12).date(), "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"),
         (2, None, "活动室已恢复使用，“停车”在原地点照常召开。"),
     ]:
         Facility.objects.update(ends_on=ends_on)
         for _tick in range(2):
-            arrangement_checks.check_arrangements(now=at(day, 9))
-        assert read_call_list(world.worker, at(day, 9)) == [("匿名", words), (world.property.name, words)]
+            arrangement_checks.check_arrangements(now=at_day_hour(day, 9))
+        assert read_call_list(world.worker, at_day_hour(day, 9)) == [("匿名", words), (world.property.name, words)]
         assert list(Notification.objects.filter(done_at=None).values_list("person", "way")) == [(None, "call")] * 2
-        ring_everybody(at(day, 10))
+        deliver_all_notifications(at_day_hour(day, 10))
 
 
-def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, meeting):
-    following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
-    FormerHours.objects.create(facility=Facility.objects.get(), hours="", replaced_at=at(0, 12))
+def test_attendees_are_told_when_the_rooms_hours_change(world, meeting):
+    following.follow_thread(
+        thread=meeting.thread, person=world.wang, by=world.worker, now=at_day_hour(0, 10), comes=True
+    )
+    FormerHours.objects.create(facility=Facility.objects.get(), hours="", replaced_at=at_day_hour(0, 12))
     Facility.objects.update(hours="08:00-12:00")
-    arrangement_checks.check_arrangements(now=at(1, 9))
+    arrangement_checks.check_arrangements(now=at_day_hour(1, 9))
 
-    assert ring(world.wang, at(1, 9)) == [
+    assert deliver_pending_notifications(world.wang, at_day_hour(1, 9)) == [
         "“停车”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     ]
 
@@ -84,30 +93,33 @@ def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, mee
     ("capacity", "died", "asked"), [("resident", False, True), ("owner", False, False), ("owner", True, True)]
 )
 def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, meeting, capacity, died, asked):
-    def tasks():
-        return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.gone")]
+    def list_task_texts():
+        return [
+            task.text
+            for task in records_tasks.list_open_tasks(world.clerk, now=at_day_hour(1, 9), only="meetings.gone")
+        ]
 
-    by_and_now = {"by": SYSTEM, "now": at(0, 10)}
+    by_and_now = {"by": SYSTEM, "now": at_day_hour(0, 10)}
     lines = [actions.NewRollLine(capacity, person) for person in (world.wang, world.li)]
     wangs_line, _lis_line = actions.add_to_meeting_roll(number=meeting.thread.number, lines=lines, **by_and_now)
 
     record_departure(person=world.wang, died=died, **by_and_now)
-    assert tasks() == ["停车"] * asked
+    assert list_task_texts() == ["停车"] * asked
 
     undo_departure(person=world.wang, **by_and_now)
-    assert tasks() == []
+    assert list_task_texts() == []
 
     record_departure(person=world.wang, died=died, **by_and_now)
     actions.remove_from_meeting_roll(number=meeting.thread.number, listed=wangs_line.uuid, **by_and_now)
-    assert tasks() == []
+    assert list_task_texts() == []
 
 
 def test_a_unit_cannot_accept_an_invitation_after_the_hours_of_the_meeting(world, meeting):
     number = meeting.thread.number
-    actions.invite_to_meeting(number=number, unit=world.property, by=SYSTEM, now=at(0, 10))
+    actions.invite_to_meeting(number=number, unit=world.property, by=SYSTEM, now=at_day_hour(0, 10))
     invitation_uuid = Invitation.objects.get(unit=world.property).uuid
     answer_args = {"number": number, "invited": invitation_uuid, "answer": "comes", "by": world.unit}
 
-    actions.answer_invitation(now=at(9, 15.9), **answer_args)
+    actions.answer_invitation(now=at_day_hour(9, 15.9), **answer_args)
     with pytest.raises(Refusal, match="会议时间已过"):
-        actions.answer_invitation(now=at(9, 16), **answer_args)
+        actions.answer_invitation(now=at_day_hour(9, 16), **answer_args)

@@ -18,7 +18,7 @@ from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
-from tests.core.meetings.council_setup import at, council
+from tests.core.meetings.council_setup import at_minute, call_council
 from tests.core.meetings.headcount import compute_meeting_headcount
 from tests.core.street_setup import NOW
 
@@ -26,39 +26,41 @@ pytestmark = pytest.mark.django_db
 
 
 def test_a_long_sheet_takes_no_more_queries_than_a_short_one():
-    hall = council(12)
+    hall = call_council(12)
     hall.come(hall.people[0])
     query_counts = []
     for minute, people in enumerate((hall.people[1:2], hall.people[2:])):
         with CaptureQueriesContext(connection) as captured_queries:
-            hall.does(actions.record_sign_in_sheet, at(minute), lines=[SignInLine(person=person) for person in people])
+            hall.does(
+                actions.record_sign_in_sheet, at_minute(minute), lines=[SignInLine(person=person) for person in people]
+            )
         query_counts.append(len(captured_queries))
 
     assert query_counts[0] == query_counts[1]
-    assert compute_meeting_headcount(hall.row, at(5)).present == 12
+    assert compute_meeting_headcount(hall.row, at_minute(5)).present == 12
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
-    hall = council(2)
+def test_sheet_lines_see_earlier_lines_and_are_refused_individually():
+    hall = call_council(2)
     first_person, second_person = hall.people
     lines = [
-        SignInLine(person=first_person, at=at(0), went=at(10)),
-        SignInLine(person=first_person, at=at(20)),
-        SignInLine(person=first_person, at=at(21)),
+        SignInLine(person=first_person, at=at_minute(0), went=at_minute(10)),
+        SignInLine(person=first_person, at=at_minute(20)),
+        SignInLine(person=first_person, at=at_minute(21)),
         SignInLine(listed=uuid4()),
         SignInLine(name="周老师", capacity="guest"),
         SignInLine(name="周老师", unit=hall.town.committee),
-        SignInLine(person=second_person, at=at(5), went=at(4)),
+        SignInLine(person=second_person, at=at_minute(5), went=at_minute(4)),
     ]
     arrival, return_seat, *refusals, guest, namesake, too_early = hall.does(
-        actions.record_sign_in_sheet, at(30), lines=lines
+        actions.record_sign_in_sheet, at_minute(30), lines=lines
     )
 
     assert arrival == return_seat == refusals[0].seat
     assert [type(outcome) for outcome in (*refusals, namesake, too_early)] == [AlreadyThere, Refusal, Namesake, Refusal]
     assert namesake.seat == guest
-    assert queries.load_meeting_state(hall.row).seats[str(arrival.uuid)].away == ((at(10), at(20)),)
+    assert queries.load_meeting_state(hall.row).seats[str(arrival.uuid)].away == ((at_minute(10), at_minute(20)),)
     assert list(Attendance.objects.order_by("pk").values_list("person", flat=True)) == [
         first_person.pk,
         None,
@@ -67,20 +69,20 @@ def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_refused_line_can_be_sent_again_and_a_done_one_changes_nothing():
-    hall = council(1)
+def test_refused_line_can_be_resent_and_a_stored_one_is_idempotent():
+    hall = call_council(1)
     lines = [SignInLine(person=hall.people[0], act=uuid4())]
 
     assert "尚未到签到时间" in str(hall.does(actions.record_sign_in_sheet, NOW, lines=lines)[0])
 
-    seats = hall.does(actions.record_sign_in_sheet, at(0), lines=lines)
+    seats = hall.does(actions.record_sign_in_sheet, at_minute(0), lines=lines)
     entry_count = Entry.objects.count()
-    assert hall.does(actions.record_sign_in_sheet, at(9), lines=lines) == seats == [Attendance.objects.get()]
-    assert (Entry.objects.count(), hall.row.thread.changed_at) == (entry_count, at(0))
+    assert hall.does(actions.record_sign_in_sheet, at_minute(9), lines=lines) == seats == [Attendance.objects.get()]
+    assert (Entry.objects.count(), hall.row.thread.changed_at) == (entry_count, at_minute(0))
 
 
-def test_a_kept_meeting_is_read_once():
-    hall = council(1)
+def test_batch_reads_the_meeting_once():
+    hall = call_council(1)
     with (
         CaptureQueriesContext(connection) as captured_queries,
         actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW),
@@ -92,8 +94,8 @@ def test_a_kept_meeting_is_read_once():
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_kept_meeting_forgets_what_was_undone():
-    hall = council(1)
+def test_batch_discards_the_state_of_a_rolled_back_action():
+    hall = call_council(1)
     by = hall.town.secretary
     with actions.batch_meeting_actions(hall.number, by=by, now=NOW):
         with pytest.raises(KeyError), write_to_register(by=by, now=NOW):  # noqa: PT012
@@ -104,8 +106,8 @@ def test_a_kept_meeting_forgets_what_was_undone():
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_actions_on_a_kept_meeting_ask_the_gate_and_fail_together():
-    hall = council(1)
+def test_batched_actions_check_permissions_and_fail_together():
+    hall = call_council(1)
     with pytest.raises(Http404), actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW):  # noqa: PT012
         hall.does(actions.add_agenda_item, NOW, title="路灯")
         actions.add_agenda_item(number=hall.number, title="车棚", by=ANONYMOUS, now=NOW)

@@ -8,10 +8,10 @@ import pytest
 from mulin.core.meetings.rules import RollLineState, list_meeting_action_violations
 from mulin.core.meetings.rules.composition import list_meeting_announcement_faults, list_representative_roll_violations
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
-from tests.core.meetings.procedures import START, meeting
+from tests.core.meetings.procedures import START, build_meeting_state
 
 
-def roll(**capacities):
+def build_roll(**capacities):
     return {
         f"{capacity}{index}": RollLineState(capacity)
         for capacity, count in capacities.items()
@@ -33,7 +33,7 @@ def roll(**capacities):
 )
 def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
     violations = list_representative_roll_violations(
-        SHIPPED["village_delegates"], meeting(roll=roll(**lines), women=women)
+        SHIPPED["village_delegates"], build_meeting_state(roll=build_roll(**lines), women=women)
     )
     assert [words in violation for violation in violations] == ([True] if words else [])
 
@@ -41,7 +41,7 @@ def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
 def test_a_hearing_says_how_many_affected_are_missing():
     lines = {str(index): RollLineState("representative", affected=index < 5) for index in range(16)}
     (finding,) = list_meeting_action_violations(
-        SHIPPED["major_hearing"], meeting(roll=lines), "notice", START - timedelta(days=15)
+        SHIPPED["major_hearing"], build_meeting_state(roll=lines), "notice", START - timedelta(days=15)
     )
 
     assert finding.words == "利害关系人不足：16 名代表中至少需 6 名，现有 5 名。"
@@ -56,12 +56,9 @@ def test_a_hearing_says_how_many_affected_are_missing():
         ("council", {}, {"urgent": "围墙要倒"}),
     ],
 )
-def test_what_a_call_has_to_say(code, accepted, refused):
-    called = meeting(**accepted)
+def test_announcement_needs_the_facts_that_its_procedure_requires(code, accepted, refused):
+    valid_meeting = build_meeting_state(**accepted)
+    invalid_meeting = replace(valid_meeting, **refused)
 
-    assert [
-        len(list(list_meeting_announcement_faults(SHIPPED[code], one))) for one in (called, replace(called, **refused))
-    ] == [
-        0,
-        1,
-    ]
+    assert len(list(list_meeting_announcement_faults(SHIPPED[code], valid_meeting))) == 0
+    assert len(list(list_meeting_announcement_faults(SHIPPED[code], invalid_meeting))) == 1

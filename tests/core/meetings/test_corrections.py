@@ -18,14 +18,14 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from tests.core.meetings.council_setup import NOW, at, council
-from tests.world import NOON, build, later
+from tests.core.meetings.council_setup import NOW, at_minute, call_council
+from tests.world import NOON, build_world, later
 
 pytestmark = pytest.mark.django_db
 
 
-def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
-    hall = council(3, posted=False)
+def test_item_reworded_after_the_notice_counts_as_unannounced() -> None:
+    hall = call_council(3, posted=False)
     hall.does(actions.correct_agenda_item, NOW, order=1, title="南门装道闸")
     hall.does(actions.add_agenda_item, NOW, title="写错了")
     hall.does(actions.remove_agenda_item, NOW, order=2, reason="写错了")
@@ -34,52 +34,52 @@ def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
         hall.does(actions.remove_agenda_item, NOW, order=1, reason="不想议")
 
     for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
-        hall.does(actions.correct_agenda_item, at(-60), order=1, title=title)
+        hall.does(actions.correct_agenda_item, at_minute(-60), order=1, title=title)
         assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
 
     assert hall.does(actions.add_agenda_item, NOW, title="再一项").order == 3
     assert not list(checks.run_integrity_checks())
 
 
-def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
-    hall = council(3)
+def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
+    hall = call_council(3)
     absentee, mover, seconder = hall.people
     absentee_seat = uuid4()
-    hall.does(actions.sign_in_attendee, at(-5), person=absentee, act=absentee_seat)
+    hall.does(actions.sign_in_attendee, at_minute(-5), person=absentee, act=absentee_seat)
     hall.come(mover, seconder)
-    hall.does(actions.open_meeting_sitting, at(0))
+    hall.does(actions.open_meeting_sitting, at_minute(0))
 
-    meeting_args = {"number": hall.number, "by": hall.town.secretary, "now": at(5)}
+    meeting_args = {"number": hall.number, "by": hall.town.secretary, "now": at_minute(5)}
     motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **meeting_args).uuid
     room.second_motion(motion=motion, seat=hall.seats[seconder], **meeting_args)
     room.close_debate(motion=motion, **meeting_args)
     room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **meeting_args)
 
     with pytest.raises(Refusal, match="已开始审议"):
-        hall.does(actions.correct_agenda_item, at(6), order=1, title="别的")
+        hall.does(actions.correct_agenda_item, at_minute(6), order=1, title="别的")
 
     with pytest.raises(Refusal, match="已有发言、动议或评议记录"):
-        hall.does(actions.remove_sign_in, at(6), seat=hall.seats[mover])
+        hall.does(actions.remove_sign_in, at_minute(6), seat=hall.seats[mover])
 
-    hall.does(actions.remove_sign_in, at(6), seat=absentee_seat)
+    hall.does(actions.remove_sign_in, at_minute(6), seat=absentee_seat)
     state = queries.load_meeting_state(hall.row)
 
     assert find_reason_vote_is_invalid(state, load_meeting_room_state(hall.row).motions[str(motion)])
 
-    attendees = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at(6))
+    attendees = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at_minute(6))
     assert ([attendee.n for attendee in attendees], get_attendee_by_name(attendees, "3").name) == (
         [2, 3],
         seconder.name,
     )
 
     with pytest.raises(Refusal, match="已删除"):
-        hall.does(actions.sign_in_attendee, at(7), person=absentee, act=absentee_seat)
+        hall.does(actions.sign_in_attendee, at_minute(7), person=absentee, act=absentee_seat)
     assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("heard", [False, True])
-def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> None:
-    world = build()
+def test_speaker_invited_through_a_mistyped_number_is_uninvited(*, heard: bool) -> None:
+    world = build_world()
     by_and_now = {"by": world.clerk, "now": later(minutes=1)}
     speaker = Speaker(person=world.wang)
     slip = intake.record_voice(

@@ -33,8 +33,8 @@ def test_adults_and_their_doors_are_counted_until_the_day_they_leave():
     assert count_electorate(town.three.path, date(2027, 1, 1)) == {"adults": 3, "households": 2}
 
 
-def test_a_voter_is_eighteen_and_has_not_left_by_that_day():
-    def ask(born, left_on=None, *, of_age=False):
+def test_voter_must_be_eighteen_and_not_have_left():
+    def get_refusal_type(born, left_on=None, *, of_age=False):
         person = Person(pk=1, birth_year=born, left_on=left_on, place_path="BG/GH/")
         try:
             require_eligible_voter(person, path="BG/GH/", age=18, day=TODAY, of_age=of_age)
@@ -42,6 +42,6 @@ def test_a_voter_is_eighteen_and_has_not_left_by_that_day():
             return type(refusal)
         return None
 
-    assert [ask(born) for born in (2007, 2008, 2009, None)] == [None, AgeUnclear, NoVote, None]
-    assert [ask(born, of_age=True) for born in (2008, 2009)] == [None, NoVote]
-    assert [ask(1960, date(2026, 11, day)) for day in (24, 25)] == [NoVote, None]
+    assert [get_refusal_type(born) for born in (2007, 2008, 2009, None)] == [None, AgeUnclear, NoVote, None]
+    assert [get_refusal_type(born, of_age=True) for born in (2008, 2009)] == [None, NoVote]
+    assert [get_refusal_type(1960, date(2026, 11, day)) for day in (24, 25)] == [NoVote, None]

@@ -34,7 +34,7 @@ def test_which_figures_fall_short_of_the_law(code, name, allowed, lax):
     assert verdicts == [False] * len(allowed) + [True] * len(lax)
 
 
-def test_what_the_sub_district_made_stricter_binds_where_a_law_sets_the_figure():
+def test_stricter_subdistrict_figure_binds_only_where_a_law_sets_it():
     statutory_procedure, local_procedure = (
         replace(SHIPPED[code], notice_days=12, sources={}) for code in ("assembly", "delegates")
     )

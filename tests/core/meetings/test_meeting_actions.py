@@ -57,30 +57,30 @@ def matter(town):
 
 
 @pytest.fixture
-def heard():
+def decided_events():
     """The `MeetingDecided` events published during the test."""
     published_events = []
     with event_bus._handlers.override({MeetingDecided: (published_events.append,)}):
         yield published_events
 
 
-def wanted(matter):
+def request_meeting_for(matter):
     events.publish_event(MeetingWanted(matter, "路灯", "BG/GH/3/", NOW))
     return Meeting.objects.select_related("thread").get()
 
 
-def called(town, matter):
-    number = wanted(matter).thread.number
+def call_meeting_for(town, matter):
+    number = request_meeting_for(matter).thread.number
     call_meeting(number=number, starts_at=START, room="二楼", notice="都来", by=town.secretary, now=NOW)
     return number
 
 
-def nothing_found():
+def assert_integrity():
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_matter_at_the_top_gets_a_meeting(town, matter):
-    meeting = wanted(matter)
+def test_fully_escalated_matter_gets_one_meeting(town, matter):
+    meeting = request_meeting_for(matter)
 
     assert (meeting.state, meeting.kind, meeting.place, meeting.convenor) == ("wanted", "council", town.gh, town.office)
     assert meeting.thread.number.startswith("GH-2026-")
@@ -89,11 +89,11 @@ def test_a_matter_at_the_top_gets_a_meeting(town, matter):
     assert request_meeting(number=matter, title="路灯", place_path="BG/GH/3/", now=NOW) == meeting  # not a second one
     assert Meeting.objects.count() == 1
 
-    nothing_found()
+    assert_integrity()
 
 
-def test_who_has_to_move_is_asked_by_one_press(town, matter):
-    meeting = wanted(matter)
+def test_responsible_unit_is_suggested_until_it_is_invited(town, matter):
+    meeting = request_meeting_for(matter)
     Thread.objects.filter(number=matter).update(holder_ref=str(town.property.uuid))
 
     assert list(queries.list_uninvited_responsible_units(meeting, Group.objects.all())) == [town.property]
@@ -102,8 +102,8 @@ def test_who_has_to_move_is_asked_by_one_press(town, matter):
     assert not queries.list_uninvited_responsible_units(meeting, Group.objects.all())
 
 
-def test_a_whole_meeting(town, matter, heard):
-    number = called(town, matter)
+def test_meeting_runs_from_call_to_close_without_naming_anybody_in_the_register(town, matter, decided_events):
+    number = call_meeting_for(town, matter)
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)
     sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
@@ -113,7 +113,9 @@ def test_a_whole_meeting(town, matter, heard):
         number=number, order=1, text="换声控灯", by=town.secretary, now=START + timedelta(hours=1)
     )
 
-    assert heard == [MeetingDecided(number, matter, "换声控灯", town.secretary.ref, START + timedelta(hours=1))]
+    assert decided_events == [
+        MeetingDecided(number, matter, "换声控灯", town.secretary.ref, START + timedelta(hours=1))
+    ]
 
     close_meeting(number=number, summary="定了换灯。", by=town.secretary, now=START + timedelta(hours=2))
     meeting = Meeting.objects.select_related("thread").get()
@@ -128,7 +130,7 @@ def test_a_whole_meeting(town, matter, heard):
     assert "王桂芳" not in payloads  # nobody is named in the register
     assert "俞主任" not in payloads
 
-    nothing_found()
+    assert_integrity()
 
 
 @pytest.mark.parametrize(
@@ -148,25 +150,25 @@ def test_a_whole_meeting(town, matter, heard):
         lambda: Meeting.objects.all().delete(),
     ],
 )
-def test_verify_finds_what_was_changed_behind_the_register(town, matter, heard, tamper):
-    number = called(town, matter)
+def test_verify_finds_what_was_changed_behind_the_register(town, matter, decided_events, tamper):
+    number = call_meeting_for(town, matter)
     sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
     record_agenda_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
     close_meeting(number=number, summary="定了", by=town.secretary, now=START)
-    nothing_found()
+    assert_integrity()
     tamper()
 
     assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
 
-def test_what_was_left_over_waits_for_another_meeting(town, matter, heard):
-    number = called(town, matter)
+def test_postponed_item_moves_to_a_new_meeting(town, matter, decided_events):
+    number = call_meeting_for(town, matter)
     sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
     record_agenda_item_result(
         number=number, order=1, text="材料不全,下次再议", postponed=True, by=town.secretary, now=START
     )
 
-    assert heard == []
+    assert decided_events == []
 
     close_meeting(number=number, summary="留到下次", by=town.secretary, now=START)
     next_meeting = Meeting.objects.get(state="wanted")
@@ -176,25 +178,25 @@ def test_what_was_left_over_waits_for_another_meeting(town, matter, heard):
     assert Meeting.objects.get(state="wanted").agenda.get().about == matter
     assert Meeting.objects.count() == 3
 
-    nothing_found()
+    assert_integrity()
 
 
 def test_a_handler_that_fails_undoes_the_decision(town, matter):
-    def broken(event):
+    def failing_handler(event):
         raise RuntimeError
 
-    with event_bus._handlers.override({MeetingDecided: (broken,)}):
-        number = called(town, matter)
+    with event_bus._handlers.override({MeetingDecided: (failing_handler,)}):
+        number = call_meeting_for(town, matter)
         sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
         entries_before = Entry.objects.count()
         with pytest.raises(RuntimeError):
             record_agenda_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
         assert Entry.objects.count() == entries_before
         assert AgendaItem.objects.get().disposition == ""
-        nothing_found()
+        assert_integrity()
 
 
-def test_a_meeting_nobody_asked_for(town):
+def test_creating_a_meeting_is_idempotent_and_validated(town):
     meeting = create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k")
 
     assert create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k") == meeting
@@ -202,7 +204,7 @@ def test_a_meeting_nobody_asked_for(town):
     item = add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i")
     assert add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i") == item
 
-    nothing_found()
+    assert_integrity()
     for invalid_fields in ({"kind": "ball"}, {"title": ""}, {"title": "长" * 500}, {"place": town.three}):
         with pytest.raises(Refusal):
             create_meeting(**{"kind": "talk", "title": "会", "place": town.gh, **invalid_fields}, by=SYSTEM, now=NOW)
@@ -211,10 +213,8 @@ def test_a_meeting_nobody_asked_for(town):
 def test_agenda_items_name_threads_that_exist(town, matter):
     number = create_meeting(kind="talk", title="恳谈", place=town.gh, by=town.secretary, now=NOW).thread.number
 
-    assert (
-        add_agenda_item(number=number, title="路灯", about=f" {matter.lower()} ", by=town.secretary, now=NOW).about
-        == matter
-    )
+    item = add_agenda_item(number=number, title="路灯", about=f" {matter.lower()} ", by=town.secretary, now=NOW)
+    assert item.about == matter
 
     for about in ("GH-2026-999999-0", "GH-2026-000999-9", "随便"):
         with pytest.raises(Refusal):
@@ -222,7 +222,7 @@ def test_agenda_items_name_threads_that_exist(town, matter):
 
 
 def test_nobody_signs_in_twice(town, matter):
-    number = called(town, matter)
+    number = call_meeting_for(town, matter)
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     seat = sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a")
 
@@ -238,26 +238,26 @@ def test_nobody_signs_in_twice(town, matter):
         sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
 
     sign_in_attendee(number=number, name="同名的人 3-201", by=town.secretary, now=START)
-    nothing_found()
+    assert_integrity()
 
 
 @pytest.mark.parametrize(
     "wrong",
     [{"name": ""}, {"name": "长" * 500}, {"name": "某人", "capacity": "king"}, {"name": "某人", "capacity": "office"}],
 )
-def test_who_cannot_be_signed_in(town, matter, wrong):
+def test_invalid_sign_in_is_refused(town, matter, wrong):
     with pytest.raises(Refusal):
-        sign_in_attendee(number=called(town, matter), **wrong, by=town.secretary, now=START)
+        sign_in_attendee(number=call_meeting_for(town, matter), **wrong, by=town.secretary, now=START)
 
 
-def test_names_at_the_door(town, matter):
-    number = called(town, matter)
+def test_unusual_names_can_sign_in(town, matter):
+    number = call_meeting_for(town, matter)
     for name in ("𠮷田", "👵", "阿依古丽·买买提", "长" * 120):
         assert sign_in_attendee(number=number, name=name, by=town.secretary, now=START).name == name
 
 
-def test_calling_again_tells_when_somebody_was_faster(town, matter):
-    meeting = wanted(matter)
+def test_call_based_on_a_stale_version_is_refused(town, matter):
+    meeting = request_meeting_for(matter)
     number = meeting.thread.number
     old_version = compute_meeting_version(meeting)
     call_meeting(number=number, starts_at=START, room="二楼", by=town.secretary, now=NOW, based_on=old_version)
@@ -270,15 +270,18 @@ def test_calling_again_tells_when_somebody_was_faster(town, matter):
 @pytest.mark.parametrize(
     "wrong", [{"room": ""}, {"room": "长" * 81}, {"title": "长" * 121}, {"kind": "x"}, {"notice": "长" * 2001}]
 )
-def test_what_is_no_call(town, matter, wrong):
+def test_invalid_call_is_refused(town, matter, wrong):
     with pytest.raises(Refusal):
         call_meeting(
-            number=wanted(matter).thread.number, **{"starts_at": START, "room": "r", **wrong}, by=SYSTEM, now=NOW
+            number=request_meeting_for(matter).thread.number,
+            **{"starts_at": START, "room": "r", **wrong},
+            by=SYSTEM,
+            now=NOW,
         )
 
 
-def test_who_may(town, matter):
-    number = called(town, matter)
+def test_unauthorized_viewers_get_404_from_every_action(town, matter):
+    number = call_meeting_for(town, matter)
     for viewer in (ANONYMOUS, town.worker, town.stranger):
         for action in (
             lambda: call_meeting(number=number, starts_at=START, room="r", by=viewer, now=NOW),  # noqa: B023

@@ -12,7 +12,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.records import checks
 from mulin.core.records.writing import write_to_register
 from mulin.project.urls import urlpatterns as root
-from tests.core.street_setup import NOW, build, client
+from tests.core.street_setup import NOW, build, sign_in_with_role
 from tests.queries import no_query_per_row
 
 handler404 = "mulin.portal.errors.handle_not_found"
@@ -27,7 +27,7 @@ def town():
 
 @pytest.fixture
 def secretary(town):
-    return client("secretary", town.gh)
+    return sign_in_with_role("secretary", town.gh)
 
 
 @pytest.fixture
@@ -56,12 +56,12 @@ def number(town, matter):
     return number
 
 
-def body(page):
+def get_body(page):
     return page.content.decode()
 
 
 @pytest.mark.parametrize("rows", [5, 25])
-def test_a_page_asks_the_same_few_questions(town, number, secretary, rows):
+def test_meeting_pages_make_no_query_per_row(town, number, secretary, rows):
     for index in range(rows):
         person = add_person(name=f"王{index:02}", place=town.at(f"3-{301 + index}"), by=SYSTEM, now=NOW)
         sign_in_attendee(number=number, person=person, by=SYSTEM, now=timezone.now())
@@ -94,10 +94,12 @@ def test_a_meeting_without_a_procedure_is_called_and_leads_to_the_room(town, sec
     assert secretary.post(f"{address}call/", form_data).status_code == 302
     assert secretary.post(f"{address}item/", {"title": "停车"}).status_code == 302
 
-    page = body(secretary.get(address))
+    page = get_body(secretary.get(address))
     assert f'href="{address}room/"' in page
     assert "未选规程" in page
-    assert "张贴通知" not in page.partition('class="steps')[2].partition("</ol>")[0], "no notice is asked for"
+    steps = page.partition('class="steps')[2].partition("</ol>")[0]
+    assert "张贴通知" not in steps, "no notice is asked for"
+
     assert secretary.post(f"{address}cancel/", {"reason": "下雨"}).status_code == 302
     assert secretary.post(f"{address}cancel/", {"reason": "晚了"}).status_code == 422
     assert list(checks.run_integrity_checks()) == []
@@ -110,26 +112,26 @@ def test_a_meeting_without_a_procedure_is_called_and_leads_to_the_room(town, sec
         ("cancel/", {"reason": ""}, "取消原因"),
     ],
 )
-def test_what_is_wrong_is_said(number, secretary, act, typed, words):
+def test_invalid_form_shows_the_error_and_keeps_the_input(number, secretary, act, typed, words):
     page = secretary.post(f"/desk/meetings/{number}/{act}", typed)
     assert page.status_code == 422
-    assert words in body(page)
+    assert words in get_body(page)
     for value in typed.values():
-        assert value in body(page)
+        assert value in get_body(page)
 
 
 @pytest.mark.parametrize("year", ["1899", "2999"])
-def test_years_that_are_mistyped(town, number, secretary, year):
+def test_mistyped_year_is_refused(town, number, secretary, year):
     form_data = {"way": "free:talk", "title": "会", "starts_at": f"{year}-01-01T09:00", "room": "活动室"}
     page = secretary.post(f"/desk/meetings/{number}/call/", form_data)
 
     assert page.status_code == 422
-    assert re.search("请(检查|核对).*年份", body(page))
+    assert re.search("请(检查|核对).*年份", get_body(page))
 
 
-def test_two_secretaries_call_one_meeting(town, number, secretary):
+def test_concurrent_call_is_refused_until_it_is_resubmitted(town, number, secretary):
     address = f"/desk/meetings/{number}/call/"
-    first_version = re.search(r'name="based_on" value="(\w{16})"', body(secretary.get(address))).group(1)
+    first_version = re.search(r'name="based_on" value="(\w{16})"', get_body(secretary.get(address))).group(1)
     starts_at = f"{timezone.localdate() + timedelta(days=20)}T09:00"
     form_data = {"way": "free:talk", "title": "会", "starts_at": starts_at, "room": "活动室", "based_on": first_version}
 
@@ -137,17 +139,17 @@ def test_two_secretaries_call_one_meeting(town, number, secretary):
 
     stale_response = secretary.post(address, {**form_data, "room": "二楼大厅"})
     assert stale_response.status_code == 422
-    assert "活动室" in body(stale_response)
-    assert 'value="二楼大厅"' in body(stale_response)
+    assert "活动室" in get_body(stale_response)
+    assert 'value="二楼大厅"' in get_body(stale_response)
 
-    current_version = re.search(r'name="based_on" value="(\w{16})"', body(stale_response)).group(1)
+    current_version = re.search(r'name="based_on" value="(\w{16})"', get_body(stale_response)).group(1)
     assert secretary.post(address, {**form_data, "room": "二楼大厅", "based_on": current_version}).status_code == 302
     assert Meeting.objects.get().room == "二楼大厅"
 
 
-def test_who_is_let_in(town, number):
-    worker = client("worker", town.gh)
-    stranger = client("secretary", town.yx)
+def test_only_the_communitys_secretary_opens_the_meeting_pages(town, number):
+    worker = sign_in_with_role("worker", town.gh)
+    stranger = sign_in_with_role("secretary", town.yx)
     for browser in (worker, stranger):
         for address in (f"/desk/meetings/{number}/", f"/desk/meetings/{number}/call/"):
             assert browser.get(address).status_code == 404
@@ -155,4 +157,4 @@ def test_who_is_let_in(town, number):
             assert browser.post(f"/desk/meetings/{number}/{act}/").status_code == 404
 
     assert worker.get("/desk/meetings/").status_code == 404
-    assert number not in body(stranger.get("/desk/meetings/"))
+    assert number not in get_body(stranger.get("/desk/meetings/"))

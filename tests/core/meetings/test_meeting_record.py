@@ -4,8 +4,8 @@ import lxml.html
 import pytest
 
 from mulin.core.meetings.models import Listed, Meeting
-from tests.core.meetings.test_preparation_pages import begun, in_days
-from tests.core.street_setup import build, client
+from tests.core.meetings.test_preparation_pages import create_and_call_meeting, format_time_in_days
+from tests.core.street_setup import build, sign_in_with_role
 from tests.staff_pages import read_filled_button, read_rows
 
 pytestmark = pytest.mark.django_db
@@ -18,15 +18,15 @@ def town():
 
 @pytest.fixture
 def desk(town):
-    return client("secretary", town.gh)
+    return sign_in_with_role("secretary", town.gh)
 
 
-def test_the_filled_button_follows_the_steps(town, desk):
-    meeting_url = begun(desk, town)
+def test_primary_button_leads_to_the_next_step(town, desk):
+    meeting_url = create_and_call_meeting(desk, town)
     steps = (
         ("新增议题", "item/", {"title": "北门装道闸"}),
         ("应到名单", "roll/", {"names": "周师傅\n吴阿姨", "capacity": "member"}),
-        ("张贴通知", "posted/", {"posted_at": in_days(0), "where": "东门宣传栏"}),
+        ("张贴通知", "posted/", {"posted_at": format_time_in_days(0), "where": "东门宣传栏"}),
     )
 
     for label, part, form_data in steps:
@@ -44,7 +44,7 @@ def test_the_filled_button_follows_the_steps(town, desk):
 
 
 def test_a_cancelled_meeting_offers_no_change(town, desk):
-    meeting_url = begun(desk, town, way="free:talk")
+    meeting_url = create_and_call_meeting(desk, town, way="free:talk")
     desk.post(meeting_url + "cancel/", {"reason": "下大雪"})
     html = desk.get(meeting_url).text
 
@@ -54,7 +54,7 @@ def test_a_cancelled_meeting_offers_no_change(town, desk):
 
 
 def test_the_list_is_filtered_by_state_and_kind(town, desk):
-    begun(desk, town)
+    create_and_call_meeting(desk, town)
     desk.post("/desk/meetings/new/", {"way": "free:talk", "title": "春季恳谈", "place": town.gh.pk})
 
     for query, expected in (("state=wanted", "待安排"), ("kind=council", "待召开")):
@@ -63,7 +63,7 @@ def test_the_list_is_filtered_by_state_and_kind(town, desk):
 
 
 def test_several_lines_of_the_roll_are_named_and_removed_at_once(town, desk):
-    roll_url = begun(desk, town) + "roll/"
+    roll_url = create_and_call_meeting(desk, town) + "roll/"
     desk.post(roll_url, {"names": "周师傅\n吴阿姨\n李老师", "capacity": "member"})
     selection_query = "&".join(f"id={line.uuid}" for line in Listed.objects.exclude(name="李老师"))
 

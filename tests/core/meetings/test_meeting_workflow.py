@@ -13,46 +13,46 @@ from mulin.core.records import checks, entry_text, retention
 from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
-from tests.core.meetings.council_setup import START, at, council
+from tests.core.meetings.council_setup import START, at_minute, call_council
 from tests.core.meetings.headcount import compute_meeting_headcount
 from tests.core.street_setup import NOW, SYSTEM
-from tests.world import photo
+from tests.world import build_jpeg
 
 pytestmark = pytest.mark.django_db
 
 
-def nothing_found():
+def assert_integrity():
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_council_loses_its_quorum_is_called_again_and_decides():
-    hall = council()
+    hall = call_council()
     hall.come(*hall.people[:14])
-    hall.does(actions.record_meeting_chair, at(-1), seat=hall.seats[hall.people[0]])
+    hall.does(actions.record_meeting_chair, at_minute(-1), seat=hall.seats[hall.people[0]])
 
-    assert hall.does(actions.open_meeting_sitting, at(0)).phase == "open"
-    assert queries.list_procedure_violations(hall.row, "vote", at(41), 1) == []
+    assert hall.does(actions.open_meeting_sitting, at_minute(0)).phase == "open"
+    assert queries.list_procedure_violations(hall.row, "vote", at_minute(41), 1) == []
     with pytest.raises(Refusal, match="已达法定人数"):
-        hall.does(actions.adjourn_without_quorum, at(41))
+        hall.does(actions.adjourn_without_quorum, at_minute(41))
 
-    hall.does(actions.sign_out_attendee, at(42), seat=hall.seats[hall.people[13]])
-    (quorum_violation,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
+    hall.does(actions.sign_out_attendee, at_minute(42), seat=hall.seats[hall.people[13]])
+    (quorum_violation,) = queries.list_procedure_violations(hall.row, "vote", at_minute(50), 1)
     assert quorum_violation.words == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
-    broken_sitting = hall.does(actions.adjourn_without_quorum, at(50)).broken[0]
+    broken_sitting = hall.does(actions.adjourn_without_quorum, at_minute(50)).broken[0]
     assert (broken_sitting.entitled, broken_sitting.present, hall.row.state) == (21, 13, "inquorate")
-    nothing_found()
+    assert_integrity()
 
     with pytest.raises(Refusal, match="另定时间"):
-        hall.does(actions.sign_in_attendee, at(55), person=hall.people[20])
+        hall.does(actions.sign_in_attendee, at_minute(55), person=hall.people[20])
 
     second_start = START + timedelta(days=7)
-    hall.does(actions.call_meeting, at(60), starts_at=second_start, room="二楼")
+    hall.does(actions.call_meeting, at_minute(60), starts_at=second_start, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
     assert queries.load_meeting_state(hall.row).sitting == 2
     with pytest.raises(Refusal, match="未登记通知张贴情况"):
         hall.does(actions.open_meeting_sitting, second_start)
 
-    hall.does(actions.record_notice_posted, at(70), posted_at=at(70), where="东门宣传栏")
+    hall.does(actions.record_notice_posted, at_minute(70), posted_at=at_minute(70), where="东门宣传栏")
     for person in hall.people:
         hall.does(actions.sign_in_attendee, second_start, person=person)
     assert compute_meeting_headcount(hall.row, second_start).words() == "应到 21 人，在场 21 人"
@@ -62,7 +62,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.does(actions.close_meeting, second_start + timedelta(hours=1))
     assert hall.row.state == "held"
     assert hall.row.thread.due is not None  # the deadline for the minutes
-    nothing_found()
+    assert_integrity()
 
     descriptions = [
         entry_text.describe_entry("meeting", entry)[1]
@@ -72,8 +72,8 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     assert descriptions == ["应到 21 人，在场 13 人"]
 
 
-def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew():
-    hall = council(3, posted=False)
+def test_late_notice_is_refused_and_a_new_date_needs_a_new_notice():
+    hall = call_council(3, posted=False)
     with pytest.raises(Refusal, match="通知期还差 2 天：须提前 3 天"):
         hall.does(
             actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"
@@ -82,121 +82,119 @@ def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew()
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.does(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
 
-    hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=photo())
+    hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=build_jpeg())
     (notice,) = queries.load_meeting_state(hall.row).notices
 
     assert Attachment.objects.get(role="notice", audience="public").sha256 == notice.photo
 
     hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
-    assert (
-        len(queries.load_meeting_state(hall.row).notices) == 1
-    )  # another room on the same evening: it still tells the day
+    # Only the room changed, so the notice still gives the right day.
+    assert len(queries.load_meeting_state(hall.row).notices) == 1
 
     hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert queries.load_meeting_state(hall.row).notices == ()
-    assert [
-        violation.code
-        for violation in queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1))
-        if violation.blocks
-    ] == ["posted"]
+    violations = queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1))
+    assert [violation.code for violation in violations if violation.blocks] == ["posted"]
 
-    nothing_found()
+    assert_integrity()
 
 
-def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
-    hall = council(3)
+def test_item_added_after_the_notice_cannot_be_voted_on():
+    hall = call_council(3)
     hall.does(actions.add_agenda_item, NOW, title="再加一件")
     hall.does(actions.publish_agenda_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
     hall.come(*hall.people)
-    hall.does(actions.open_meeting_sitting, at(0))
+    hall.does(actions.open_meeting_sitting, at_minute(0))
 
-    assert queries.list_procedure_violations(hall.row, "vote", at(1), 1) == []
-    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
+    assert queries.list_procedure_violations(hall.row, "vote", at_minute(1), 1) == []
+    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at_minute(1), 2)] == [
         "unannounced",
         "material",
     ]
 
 
-def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
-    hall = council(3)
+def test_material_handed_out_on_paper_counts_from_that_day():
+    hall = call_council(3)
     hall.does(actions.add_agenda_item, NOW, title="再加一件")
     day_before = START - timedelta(days=1)
     hall.does(actions.publish_agenda_item_material, day_before, order=2, text="上个月就发过", handed_at=NOW)
     hall.come(*hall.people)
-    hall.does(actions.open_meeting_sitting, at(0))
+    hall.does(actions.open_meeting_sitting, at_minute(0))
 
-    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
+    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at_minute(1), 2)] == [
         "unannounced"
     ]
 
     with pytest.raises(Refusal, match="不能晚于当前时间"):
-        hall.does(actions.publish_agenda_item_material, at(2), order=2, text="明天才发", handed_at=at(60))
+        hall.does(actions.publish_agenda_item_material, at_minute(2), order=2, text="明天才发", handed_at=at_minute(60))
 
 
-def test_people_leave_and_come_back_stand_aside_and_are_there_once():
-    hall = council(3)
+def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
+    hall = call_council(3)
     hall.come(*hall.people)
     person = hall.people[0]
     with pytest.raises(actions.AlreadyThere, match="已签到") as refusal:
-        hall.does(actions.sign_in_attendee, at(0), person=person, act=uuid4())
+        hall.does(actions.sign_in_attendee, at_minute(0), person=person, act=uuid4())
     assert refusal.value.seat.uuid == hall.seats[person]  # a second recorder can go on with the existing seat
 
-    hall.does(actions.open_meeting_sitting, at(0))
-    hall.does(actions.sign_out_attendee, at(10), seat=hall.seats[person])
-    returned_seat = hall.does(actions.sign_in_attendee, at(20), person=person)
+    hall.does(actions.open_meeting_sitting, at_minute(0))
+    hall.does(actions.sign_out_attendee, at_minute(10), seat=hall.seats[person])
+    returned_seat = hall.does(actions.sign_in_attendee, at_minute(20), person=person)
     assert returned_seat.uuid == hall.seats[person]  # signing in again records the return
 
     state = queries.load_meeting_state(hall.row)
-    assert [compute_meeting_headcount(state, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
+    assert [compute_meeting_headcount(state, at_minute(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
 
-    hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[person], order=1)
-    assert compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3 人，在场 3 人，其中回避 1 人"
+    hall.does(actions.record_attendee_recusal, at_minute(26), seat=hall.seats[person], order=1)
+    assert compute_meeting_headcount(hall.row, at_minute(27), 1).words() == "应到 3 人，在场 3 人，其中回避 1 人"
 
     act = uuid4()
     for _attempt in range(2):
-        guest = hall.does(actions.sign_in_attendee, at(30), name="路过的人", capacity="guest", at=at(3), act=act)
-    assert (guest.uuid, guest.came_at) == (act, at(3))
+        guest = hall.does(
+            actions.sign_in_attendee, at_minute(30), name="路过的人", capacity="guest", at=at_minute(3), act=act
+        )
+    assert (guest.uuid, guest.came_at) == (act, at_minute(3))
     assert Attendance.objects.count() == 4
 
-    nothing_found()
+    assert_integrity()
 
 
-def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
-    hall = council(3)
+def test_offline_sign_ins_are_accepted_until_the_minutes_are_posted():
+    hall = call_council(3)
     hall.come(*hall.people[:2])
-    hall.does(actions.open_meeting_sitting, at(0))
-    hall.does(actions.record_agenda_item_result, at(50), order=1, text="留到下次", postponed=True)
-    hall.does(actions.close_meeting, at(60))
-    late_seat = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
-    hall.does(actions.sign_out_attendee, at(90), seat=late_seat.uuid, at=at(30))
+    hall.does(actions.open_meeting_sitting, at_minute(0))
+    hall.does(actions.record_agenda_item_result, at_minute(50), order=1, text="留到下次", postponed=True)
+    hall.does(actions.close_meeting, at_minute(60))
+    late_seat = hall.does(actions.sign_in_attendee, at_minute(90), person=hall.people[2], at=at_minute(5))
+    hall.does(actions.sign_out_attendee, at_minute(90), seat=late_seat.uuid, at=at_minute(30))
 
-    assert compute_meeting_headcount(hall.row, at(20)).present == 3
+    assert compute_meeting_headcount(hall.row, at_minute(20)).present == 3
 
     with pytest.raises(Refusal, match="已结束"):
-        hall.does(actions.sign_in_attendee, at(95), name="后来的人")
+        hall.does(actions.sign_in_attendee, at_minute(95), name="后来的人")
 
-    hall.does(actions.post_minutes, at(100), text="到会三人。")
+    hall.does(actions.post_minutes, at_minute(100), text="到会三人。")
     with pytest.raises(Refusal, match="已结束"):
-        hall.does(actions.sign_in_attendee, at(110), name="又一位", at=at(6))
+        hall.does(actions.sign_in_attendee, at_minute(110), name="又一位", at=at_minute(6))
 
-    nothing_found()
+    assert_integrity()
 
 
-def test_one_vote_for_each_door_and_one_person_stands_for_one():
-    hall = council(2, "household_assembly", posted=False)
+def test_household_assembly_counts_one_per_door_and_allows_no_proxy():
+    hall = call_council(2, "household_assembly", posted=False)
     hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
 
-    assert compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
+    assert compute_meeting_headcount(hall.row, at_minute(0)).present == 1  # both live behind one door
 
     with pytest.raises(Refusal, match="不能委托他人参会"):
-        hall.does(actions.sign_in_attendee, at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
+        hall.does(actions.sign_in_attendee, at_minute(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 
 
-def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answered():
-    hall = council(3)
+def test_invitees_answers_and_attendance_are_listed():
+    hall = call_council(3)
     head_invitation = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
     bureau_invitation = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
     for invalid_target in ({"office": hall.town.head}, {}, {"office": hall.town.head, "unit": hall.town.bureau}):
@@ -222,11 +220,11 @@ def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answer
     assert not Sealed.objects.filter(text="一定到").exists()  # the answer that no longer holds is not kept
     assert "区里" not in "".join(Entry.objects.values_list("payload", flat=True))
 
-    nothing_found()
+    assert_integrity()
 
 
-def test_on_another_day_those_who_had_said_yes_are_asked_again():
-    hall = council(3)
+def test_new_date_clears_acceptances_but_not_refusals():
+    hall = call_council(3)
     head_invitation = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
     bureau_invitation = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
     hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
@@ -240,52 +238,51 @@ def test_on_another_day_those_who_had_said_yes_are_asked_again():
     hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert [invitee.answer for invitee in queries.list_meeting_invitees(hall.row)] == ["", "不参加"]
 
-    nothing_found()
+    assert_integrity()
 
 
-def held(hall):
+def hold_meeting(hall):
     hall.come(*hall.people)
-    hall.does(actions.open_meeting_sitting, at(0))
-    hall.does(actions.record_agenda_item_result, at(30), order=1, text="装")
-    hall.does(actions.close_meeting, at(40))
+    hall.does(actions.open_meeting_sitting, at_minute(0))
+    hall.does(actions.record_agenda_item_result, at_minute(30), order=1, text="装")
+    hall.does(actions.close_meeting, at_minute(40))
 
 
 def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
-    hall = council(3)
-    held(hall)
+    hall = call_council(3)
+    hold_meeting(hall)
     seat = hall.seats[hall.people[0]]
     with pytest.raises(Refusal, match="纪要尚未公布"):
-        hall.does(actions.confirm_minutes, at(50), version=1)
+        hall.does(actions.confirm_minutes, at_minute(50), version=1)
 
-    hall.does(actions.post_minutes, at(50), text="定了装道闸。")
-    hall.does(actions.object_to_minutes, at(60), seat=seat, text="我说的是先试三个月")
+    hall.does(actions.post_minutes, at_minute(50), text="定了装道闸。")
+    hall.does(actions.object_to_minutes, at_minute(60), seat=seat, text="我说的是先试三个月")
     with pytest.raises(Changed):
-        hall.does(actions.post_minutes, at(61), text="别人改的", based_on=0)
+        hall.does(actions.post_minutes, at_minute(61), text="别人改的", based_on=0)
 
-    hall.does(actions.post_minutes, at(62), text="定了装道闸，先试三个月。", based_on=1)
+    hall.does(actions.post_minutes, at_minute(62), text="定了装道闸，先试三个月。", based_on=1)
     with pytest.raises(Refusal, match="已被修改"):
-        hall.does(actions.confirm_minutes, at(70), version=1)
+        hall.does(actions.confirm_minutes, at_minute(70), version=1)
 
     with pytest.raises(Refusal, match="尚未确认"):
-        hall.does(actions.annotate_minutes, at(70), text="补一句")
+        hall.does(actions.annotate_minutes, at_minute(70), text="补一句")
 
-    confirmed_minutes = hall.does(actions.confirm_minutes, at(70), version=2, signed=[seat]).minutes
+    confirmed_minutes = hall.does(actions.confirm_minutes, at_minute(70), version=2, signed=[seat]).minutes
 
     assert confirmed_minutes.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
     assert len(confirmed_minutes.objections) == 1
 
     with pytest.raises(Refusal, match="已确认，不能修改，可以补充说明"):
-        hall.does(actions.post_minutes, at(80), text="偷偷改")
+        hall.does(actions.post_minutes, at_minute(80), text="偷偷改")
 
     with pytest.raises(Refusal, match="不能修改"):
-        hall.does(actions.object_to_minutes, at(80), seat=seat, text="晚了")
-    assert (
-        hall.does(actions.annotate_minutes, at(80), text="道闸 12 月 1 日装好。").annotations[0].text
-        == "道闸 12 月 1 日装好。"
-    )
+        hall.does(actions.object_to_minutes, at_minute(80), seat=seat, text="晚了")
+
+    state = hall.does(actions.annotate_minutes, at_minute(80), text="道闸 12 月 1 日装好。")
+    assert state.annotations[0].text == "道闸 12 月 1 日装好。"
     assert hall.row.state == "confirmed"
 
-    nothing_found()
+    assert_integrity()
 
 
 @pytest.mark.parametrize(
@@ -300,32 +297,32 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
     ],
 )
 def test_verify_finds_what_was_changed_behind_the_register(tamper):
-    hall = council(3)
+    hall = call_council(3)
     hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
-    held(hall)
+    hold_meeting(hall)
     for text in ("甲", "乙"):
-        hall.does(actions.post_minutes, at(50), text=text)
+        hall.does(actions.post_minutes, at_minute(50), text=text)
 
-    hall.does(actions.object_to_minutes, at(60), seat=hall.seats[hall.people[0]], text="不对")
-    nothing_found()
+    hall.does(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="不对")
+    assert_integrity()
     tamper()
 
     assert {finding.where for finding in checks.run_integrity_checks()} == {hall.number}
 
 
-def test_a_person_is_forgotten_and_names_go_after_their_years():
-    hall = council(3)
-    held(hall)
-    hall.does(actions.post_minutes, at(50), text="甲")
-    hall.does(actions.object_to_minutes, at(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
+def test_personal_data_is_erased_on_request_and_names_after_retention():
+    hall = call_council(3)
+    hold_meeting(hall)
+    hall.does(actions.post_minutes, at_minute(50), text="甲")
+    hall.does(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
     store = personal_data.find_personal_data_store("meetings")
 
     assert {line.text for line in store.lines(hall.people[0])} >= {"我没有这样说"}
 
-    store.erase(hall.people[0], SYSTEM, at(90))
+    store.erase(hall.people[0], SYSTEM, at_minute(90))
     assert list(store.lines(hall.people[0])) == []
 
-    nothing_found()
+    assert_integrity()
 
     category = retention.find_retention_category("meetings.names")
     after_retention = START + timedelta(days=category.days + 1)
@@ -334,10 +331,10 @@ def test_a_person_is_forgotten_and_names_go_after_their_years():
     assert set(Attendance.objects.values_list("name", flat=True)) == {"（已删除）"}
     assert set(Listed.objects.values_list("name", flat=True)) == {"（已删除）"}
 
-    nothing_found()
+    assert_integrity()
 
 
-def test_the_usual_procedures_stand_in_the_table_with_their_sources():
+def test_shipped_procedures_are_in_force_with_their_sources():
     procedures_by_code = {procedure.code: procedure for procedure in queries.list_procedures_in_force(NOW.date())}
 
     assert procedures_by_code["council"].source("quorum").startswith("?")
@@ -355,7 +352,7 @@ def test_the_usual_procedures_stand_in_the_table_with_their_sources():
         queries.get_procedure_in_force("council", NOW.date())
 
 
-def test_only_who_may_convene_calls_it():
-    hall = council(3)
+def test_only_an_allowed_convenor_may_call_the_meeting():
+    hall = call_council(3)
     with pytest.raises(Refusal, match="由居（村）委会、党支部、街道办事处召集"):
         hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", convenor=hall.town.property)

@@ -14,9 +14,9 @@ from mulin.core.meetings import queries
 from mulin.core.meetings.models import Listed, Meeting
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks
-from tests.core.street_setup import NOW, build, client
+from tests.core.street_setup import NOW, build, sign_in_with_role
 from tests.queries import no_query_per_row
-from tests.world import photo
+from tests.world import build_jpeg
 
 pytestmark = pytest.mark.django_db
 
@@ -28,35 +28,41 @@ def town():
 
 @pytest.fixture
 def desk(town):
-    return client("secretary", town.gh)
+    return sign_in_with_role("secretary", town.gh)
 
 
-def body(page):
-    return page.content.decode()
+def get_body(meeting_url):
+    return meeting_url.content.decode()
 
 
-def in_days(days):
+def format_time_in_days(days):
     return (timezone.localtime(timezone.now()) + timedelta(days=days)).strftime("%Y-%m-%dT%H:%M")
 
 
-def begun(desk, town, way="council", days=5, **overrides):
+def create_and_call_meeting(desk, town, way="council", days=5, **overrides):
     """Create and call a meeting through the pages, and return its URL."""
     desk.post("/desk/meetings/new/", {"way": way, "title": "停车", "place": town.gh.pk})
     meeting_url = f"/desk/meetings/{Meeting.objects.latest('pk').thread.number}/"
-    call_form = {"way": way, "title": "停车", "starts_at": in_days(days), "room": "二楼", "convenor": town.committee.pk}
+    call_form = {
+        "way": way,
+        "title": "停车",
+        "starts_at": format_time_in_days(days),
+        "room": "二楼",
+        "convenor": town.committee.pk,
+    }
     desk.post(meeting_url + "call/", call_form | overrides)
     return meeting_url
 
 
-def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
-    text = body(desk.get("/desk/meetings/new/?way=council"))
+def test_meeting_is_prepared_from_choosing_a_procedure_to_posting_the_notice(town, desk):
+    text = get_body(desk.get("/desk/meetings/new/?way=council"))
     for word in ("居（村）委会、党支部、街道办事处", "至少三分之二", "罗伯特议事规则", "未核对原文", "本地规定"):
         assert word in text  # every figure with where it comes from
 
-    meeting_url = begun(desk, town)
-    assert "新增至少一项议题" in body(desk.get(meeting_url))
+    meeting_url = create_and_call_meeting(desk, town)
+    assert "新增至少一项议题" in get_body(desk.get(meeting_url))
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
-    assert "登记应到名单" in body(desk.get(meeting_url))
+    assert "登记应到名单" in get_body(desk.get(meeting_url))
 
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     member = add_person(name="李老师", place=town.door, by=SYSTEM, now=NOW)
@@ -65,61 +71,67 @@ def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
     assert desk.post(meeting_url + "roll/?q=王", roll_form).status_code == 302
     assert set(Listed.objects.values_list("name", flat=True)) == {"王桂芳", "李老师", "周师傅", "吴阿姨"}
     repeated_response = desk.post(meeting_url + "roll/", {"group": town.committee.pk, "capacity": "member"})
-    assert (repeated_response.status_code, "均已在名单中" in body(repeated_response)) == (422, True)
+    assert repeated_response.status_code == 422
+    assert "均已在名单中" in get_body(repeated_response)
     desk.post(f"{meeting_url}roll/{Listed.objects.get(name='吴阿姨').uuid}/off/")
 
-    assert "打印通知并张贴" in body(desk.get(meeting_url))
-    notice_form = {"posted_at": in_days(0), "where": "东门宣传栏", "photo": BytesIO(photo())}
+    assert "打印通知并张贴" in get_body(desk.get(meeting_url))
+    notice_form = {"posted_at": format_time_in_days(0), "where": "东门宣传栏", "photo": BytesIO(build_jpeg())}
     assert desk.post(meeting_url + "posted/", notice_form).status_code == 302
-    text = body(desk.get(meeting_url + "posted/"))
+    text = get_body(desk.get(meeting_url + "posted/"))
     assert "东门宣传栏" in text
     assert "/photo/" in text
-    assert "会前准备已完成" in body(desk.get(meeting_url))
+    assert "会前准备已完成" in get_body(desk.get(meeting_url))
     assert list(checks.run_integrity_checks()) == []
 
-    second_meeting_url = begun(desk, town)
-    assert "沿用上次名单（3 人）" in body(desk.get(second_meeting_url + "roll/?do=add"))
+    second_meeting_url = create_and_call_meeting(desk, town)
+    assert "沿用上次名单（3 人）" in get_body(desk.get(second_meeting_url + "roll/?do=add"))
     desk.post(second_meeting_url + "roll/", {"last": "on", "capacity": "member"})
     assert Listed.objects.count() == 6
 
 
-def test_a_name_is_published_and_taken_back_as_she_says(town, desk):
-    meeting_url = begun(desk, town, way="hearing", days=9)
+def test_name_on_the_roll_is_public_only_while_the_person_agrees(town, desk):
+    meeting_url = create_and_call_meeting(desk, town, way="hearing", days=9)
 
-    assert 'value="guest"' not in body(desk.get(meeting_url + "roll/?do=add")), "only those who count stand on the list"
+    assert 'value="guest"' not in get_body(desk.get(meeting_url + "roll/?do=add")), (
+        "only those who count stand on the list"
+    )
 
     desk.post(meeting_url + "roll/", {"names": "周师傅\n吴阿姨", "capacity": "representative", "affected": "on"})
     line = Listed.objects.get(name="周师傅")
     public_url = meeting_url.removeprefix("/desk")
-    assert "名单共 2 人，其中利害关系人 2 人" in body(Client().get(public_url))
+    assert "名单共 2 人，其中利害关系人 2 人" in get_body(Client().get(public_url))
 
     for named in (True, False):
         desk.post(f"{meeting_url}roll/{line.uuid}/name/", {"named": "yes"} if named else {})
         for address in (public_url, f"{public_url}paper/notice/"):
-            text = body(Client().get(address))
+            text = get_body(Client().get(address))
             assert ("周师傅" in text, "吴阿姨" in text) == (named, False)
-    assert client("worker", town.gh).post(f"{meeting_url}roll/{line.uuid}/name/", {"named": "yes"}).status_code == 404
+    assert (
+        sign_in_with_role("worker", town.gh).post(f"{meeting_url}roll/{line.uuid}/name/", {"named": "yes"}).status_code
+        == 404
+    )
 
 
-def test_what_speaks_against_a_notice_is_read_before_it_is_pressed(town, desk):
-    meeting_url = begun(desk, town, days=2)
+def test_late_notice_is_warned_about_and_refused(town, desk):
+    meeting_url = create_and_call_meeting(desk, town, days=2)
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
 
-    assert "通知期还差 1 天" in body(desk.get(meeting_url + "posted/"))
+    assert "通知期还差 1 天" in get_body(desk.get(meeting_url + "posted/"))
 
-    late_response = desk.post(meeting_url + "posted/", {"posted_at": in_days(0), "where": "东门"})
+    late_response = desk.post(meeting_url + "posted/", {"posted_at": format_time_in_days(0), "where": "东门"})
     assert late_response.status_code == 422
-    assert "通知期还差 1 天：须提前 3 天" in body(late_response)
-    assert 'value="东门"' in body(late_response)  # what was typed is kept
+    assert "通知期还差 1 天：须提前 3 天" in get_body(late_response)
+    assert 'value="东门"' in get_body(late_response)  # what was typed is kept
 
     bad_photo_response = desk.post(
-        meeting_url + "posted/", {"posted_at": in_days(-3), "where": "东门", "photo": BytesIO(b"no photo")}
+        meeting_url + "posted/", {"posted_at": format_time_in_days(-3), "where": "东门", "photo": BytesIO(b"no photo")}
     )
     assert bad_photo_response.status_code == 422
 
 
-def test_those_with_power_are_asked_and_answer(town, desk):
-    meeting_url = begun(desk, town)
+def test_office_holder_is_invited_and_the_answer_recorded(town, desk):
+    meeting_url = create_and_call_meeting(desk, town)
     desk.post(meeting_url + "invitations/", {"office": town.head.uuid})
 
     assert desk.post(meeting_url + "invitations/", {}).status_code == 422
@@ -130,32 +142,32 @@ def test_those_with_power_are_asked_and_answer(town, desk):
     assert desk.post(answer_url, {"answer": "perhaps"}).status_code == 422
 
     desk.post(answer_url, {"answer": "declines", "words": "那天在区里开会"})
-    assert "那天在区里开会" in body(desk.get(meeting_url + "invitations/"))
+    assert "那天在区里开会" in get_body(desk.get(meeting_url + "invitations/"))
     assert desk.post(f"{meeting_url}invitations/{town.gh.pk:032x}/", {"answer": "comes"}).status_code == 404
 
 
-def test_material_that_comes_too_late_is_said_before_it_is_sent(town, desk):
-    meeting_url = begun(desk, town, days=1)
+def test_late_material_is_warned_about_before_it_is_sent(town, desk):
+    meeting_url = create_and_call_meeting(desk, town, days=1)
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
 
-    assert "只能讨论，不能表决" in body(desk.get(meeting_url + "items/1/material/"))
+    assert "只能讨论，不能表决" in get_body(desk.get(meeting_url + "items/1/material/"))
     assert desk.post(meeting_url + "items/1/material/", {}).status_code == 422
     assert desk.post(meeting_url + "items/1/material/", {"text": "两家的报价"}).status_code == 302
-    assert "两家的报价" in body(desk.get(meeting_url + "items/1/material/"))
+    assert "两家的报价" in get_body(desk.get(meeting_url + "items/1/material/"))
     assert desk.get(meeting_url + "items/2/material/").status_code == 404
 
 
-def test_only_who_keeps_the_meeting_sees_its_list(town, desk):
-    meeting_url = begun(desk, town)
-    worker = client("worker", town.gh)
+def test_only_the_organiser_sees_the_preparation_pages(town, desk):
+    meeting_url = create_and_call_meeting(desk, town)
+    worker = sign_in_with_role("worker", town.gh)
 
     for part in ("", "roll/", "invitations/", "posted/"):
         assert desk.get(meeting_url + part).status_code == 200
         assert worker.get(meeting_url + part).status_code == 404
 
 
-def test_long_lists_ask_the_same_few_questions(town, desk):
-    meeting_url = begun(desk, town)
+def test_preparation_pages_make_no_query_per_row(town, desk):
+    meeting_url = create_and_call_meeting(desk, town)
     desk.post(meeting_url + "item/", {"title": "北门装道闸"})
     desk.post(meeting_url + "roll/", {"names": "\n".join(f"成员{index}" for index in range(40)), "capacity": "member"})
     for guest in ({"office": town.head.uuid}, {"unit": town.bureau.uuid}, {"unit": town.property.uuid}):
@@ -169,13 +181,13 @@ def test_long_lists_ask_the_same_few_questions(town, desk):
 
 def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     reader = Client()
-    office = client("office", town.street)
+    office = sign_in_with_role("office", town.street)
 
-    assert "四议两公开" in body(reader.get("/procedures/"))
+    assert "四议两公开" in get_body(reader.get("/procedures/"))
     assert reader.get("/procedures/four_steps/").status_code == reader.get("/procedures/nothing/").status_code == 404
     assert desk.get("/desk/procedures/council/").status_code == 404
 
-    meeting_url = begun(desk, town)
+    meeting_url = create_and_call_meeting(desk, town)
     form_data = {
         "notice_days": 5, "material_days": 2, "representatives_least": 0, "quorum": "2/3", "majority": "1/2+",
         "speech_seconds": 120, "speeches_each": 2, "proxies": 0, "summary_days": 7, "posting_days": 15,
@@ -184,14 +196,16 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     assert office.post("/desk/procedures/council/", form_data | {"source": " "}).status_code == 422
     assert office.post("/desk/procedures/council/", form_data | {"notice_days": -1}).status_code == 422
     assert office.post("/desk/procedures/council/", form_data).status_code == 302
-    assert "内容未修改" in body(office.post("/desk/procedures/council/", form_data | {"starts_on": "2099-01-01"}))
+    assert "内容未修改" in get_body(office.post("/desk/procedures/council/", form_data | {"starts_on": "2099-01-01"}))
 
-    text = body(reader.get("/procedures/council/"))
+    text = get_body(reader.get("/procedures/council/"))
     assert "提前 5 天张贴" in text
     assert "社区议事规则第五条" in text
 
     procedure = queries.load_meeting_state(Meeting.objects.get()).procedure
     assert procedure.notice_days == 3  # what was called before keeps its rules
 
-    desk.post(meeting_url + "call/", {"way": "council", "title": "停车", "starts_at": in_days(6), "room": "二楼"})
+    desk.post(
+        meeting_url + "call/", {"way": "council", "title": "停车", "starts_at": format_time_in_days(6), "room": "二楼"}
+    )
     assert queries.load_meeting_state(Meeting.objects.get()).procedure.notice_days == 5

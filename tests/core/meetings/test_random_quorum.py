@@ -8,91 +8,115 @@ from hypothesis import strategies as st
 from mulin.core.meetings.rules import apply_meeting_entry, compute_headcount_at, find_quorum_lost_time
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
-from tests.core.meetings.procedures import COUNCIL, meeting, minutes
+from tests.core.meetings.procedures import COUNCIL, build_meeting_state, minutes_after_start
 
 PROCEDURE = replace(COUNCIL, proxies=1)
 PEOPLE = st.integers(0, 8)
 ACTS = st.lists(st.tuples(st.sampled_from(["in", "out", "back", "aside", "proxy"]), PEOPLE, PEOPLE), max_size=40)
 
 
-def entry(what, who, other, minute):
-    at = minutes(minute).isoformat()
-    if what in {"in", "proxy"}:
-        fact = {"seat": f"p{who}", "capacity": "member", "office": "", "came_at": at}
-        return "signed_in", fact | ({"proxy": f"p{other}"} if what == "proxy" else {})
-    if what == "out":
-        return "signed_out", {"seat": f"p{who}", "left_at": at}
-    if what == "back":
-        return "came_back", {"seat": f"p{who}", "at": at}
+def build_entry(act, person, proxy, minute):
+    """Return the verb and payload of the register entry for an act."""
+    at = minutes_after_start(minute).isoformat()
+    seat = f"p{person}"
+    if act in {"in", "proxy"}:
+        payload = {"seat": seat, "capacity": "member", "office": "", "came_at": at}
+        if act == "proxy":
+            payload["proxy"] = f"p{proxy}"
+        return "signed_in", payload
+    if act == "out":
+        return "signed_out", {"seat": seat, "left_at": at}
+    if act == "back":
+        return "came_back", {"seat": seat, "at": at}
 
-    return "stood_aside", {"seat": f"p{who}", "order": 1, "at": at}
+    return "stood_aside", {"seat": seat, "order": 1, "at": at}
 
 
-class ByHand:
-    """Names on a slip of paper: who sits here, for whom, and who stands aside."""
+class AttendanceModel:
+    """A simple reference model of who is present, who is represented by whom, and who is recused."""
 
     def __init__(self):
-        self.here = set()
-        self.known = set()
-        self.stands = {}
-        self.aside = set()
+        self.present = set()
+        self.signed_in = set()
+        self.proxy_by_person = {}
+        self.recused = set()
 
-    def allows(self, what, who, other):
-        if what in {"in", "proxy"}:
-            if who in self.known:
+    def allows(self, act, person, proxy):
+        if act in {"in", "proxy"}:
+            if person in self.signed_in:
                 return False
-            free = other in self.known and other not in self.stands and other not in self.stands.values()
-            return what == "in" or (free and other != who)
-        if who not in self.known:
+            proxy_is_free = (
+                proxy in self.signed_in
+                and proxy not in self.proxy_by_person
+                and proxy not in self.proxy_by_person.values()
+            )
+            return act == "in" or (proxy_is_free and proxy != person)
+
+        if person not in self.signed_in:
             return False
-        return {"out": who in self.here, "back": who not in self.here, "aside": who not in self.aside}[what]
+        allowed_by_act = {
+            "out": person in self.present,
+            "back": person not in self.present,
+            "aside": person not in self.recused,
+        }
+        return allowed_by_act[act]
 
-    def note(self, what, who, other):
-        if what in {"in", "proxy"}:
-            self.known.add(who)
-        if what == "proxy":
-            self.stands[who] = other
+    def apply(self, act, person, proxy):
+        if act in {"in", "proxy"}:
+            self.signed_in.add(person)
+        if act == "proxy":
+            self.proxy_by_person[person] = proxy
 
-        if what == "aside":
-            self.aside.add(who)
-        elif what == "out":
-            self.here.discard(who)
+        if act == "aside":
+            self.recused.add(person)
+        elif act == "out":
+            self.present.discard(person)
         else:
-            self.here.add(who)
+            self.present.add(person)
 
-    def counts(self):
-        present = {who for who in self.here if who not in self.stands or self.stands[who] in self.here}
-        return len(present), len({who for who in present if {who, self.stands.get(who)} & self.aside})
+    def count_present_and_recused(self):
+        counted_people = {
+            person
+            for person in self.present
+            if person not in self.proxy_by_person or self.proxy_by_person[person] in self.present
+        }
+        recused_people = {
+            person for person in counted_people if {person, self.proxy_by_person.get(person)} & self.recused
+        }
+        return len(counted_people), len(recused_people)
 
 
 @given(ACTS)
 @settings(max_examples=150, deadline=None, derandomize=True)
-def test_every_minute_counts_who_is_there_and_no_others(acts):
-    state = meeting(0, 9, procedure=PROCEDURE)
-    hand = ByHand()
-    seen = [(0, 0)]
-    for minute, (what, who, other) in enumerate(acts, start=1):
-        verb, fact = entry(what, who, other, minute)
-        allowed = hand.allows(what, who, other)
+def test_headcount_of_every_minute_matches_the_model(acts):
+    state = build_meeting_state(0, 9, procedure=PROCEDURE)
+    model = AttendanceModel()
+    counts_by_minute = [(0, 0)]
+    for minute, (act, person, proxy) in enumerate(acts, start=1):
+        verb, payload = build_entry(act, person, proxy, minute)
+        allowed = model.allows(act, person, proxy)
         try:
-            state = apply_meeting_entry(state, EntryData(verb, "login:x", "", minutes(minute), fact))
+            state = apply_meeting_entry(state, EntryData(verb, "login:x", "", minutes_after_start(minute), payload))
         except Refusal:
-            assert not allowed, (what, who, other)
+            assert not allowed, (act, person, proxy)
         else:
-            assert allowed, (what, who, other)
-            hand.note(what, who, other)
+            assert allowed, (act, person, proxy)
+            model.apply(act, person, proxy)
 
-        seen.append(hand.counts())
+        counts_by_minute.append(model.count_present_and_recused())
 
-    for minute, (present, _aside) in enumerate(seen):
-        assert compute_headcount_at(PROCEDURE, state, minutes(minute)).present == present
+    for minute, (present, _recused) in enumerate(counts_by_minute):
+        assert compute_headcount_at(PROCEDURE, state, minutes_after_start(minute)).present == present
 
-    last = compute_headcount_at(PROCEDURE, state, minutes(len(acts)), 1)
-    assert (last.present, last.conflicted) == seen[-1]
+    final_headcount = compute_headcount_at(PROCEDURE, state, minutes_after_start(len(acts)), 1)
+    assert (final_headcount.present, final_headcount.conflicted) == counts_by_minute[-1]
 
-    few = [present < 6 for present, _aside in seen]  # two thirds of nine
-    since = find_quorum_lost_time(PROCEDURE, state, minutes(len(acts)))
-    if not few[-1]:
-        assert since is None
+    # The quorum is two thirds of nine.
+    quorate_minutes = [minute for minute, (present, _recused) in enumerate(counts_by_minute) if present >= 6]
+    lost_at = find_quorum_lost_time(PROCEDURE, state, minutes_after_start(len(acts)))
+    if not quorate_minutes:
+        assert lost_at == minutes_after_start(0)
+    elif quorate_minutes[-1] == len(acts):
+        assert lost_at is None
     else:
-        assert since == minutes(len(few) - few[::-1].index(False) if False in few else 0)
+        assert lost_at == minutes_after_start(quorate_minutes[-1] + 1)

@@ -13,35 +13,42 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.merging import merge_people
 from mulin.core.people.erasure import erase_person
 from mulin.core.records import checks, tasks
-from tests.apps.culture.activity_setup import at, room
+from tests.apps.culture.activity_setup import at_day_hour, get_or_create_room
 from tests.browsers import signed_in
-from tests.pending_notifications import read_call_list, ring, ring_everybody, waiting_for
-from tests.world import build
+from tests.pending_notifications import (
+    deliver_all_notifications,
+    deliver_pending_notifications,
+    list_pending_texts,
+    read_call_list,
+)
+from tests.world import build_world
 
-OFF = "开会通知有误：您已不在“停车”的参会名单中，无需到会。"
+UNINVITED_TEXT = "开会通知有误：您已不在“停车”的参会名单中，无需到会。"
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
 @pytest.fixture
-def how(world):
-    arguments = {"by": SYSTEM, "now": at(0, 9)}
+def meeting_args(world):
+    arguments = {"by": SYSTEM, "now": at_day_hour(0, 9)}
     arguments["number"] = actions.create_meeting(title="停车", place=world.gh, kind="talk", **arguments).thread.number
     actions.add_agenda_item(title="划车位", **arguments)
-    actions.call_meeting(starts_at=at(9, 14), room="活动室", **arguments)
+    actions.call_meeting(starts_at=at_day_hour(9, 14), room="活动室", **arguments)
     return arguments
 
 
-def enlist(how, *people):
-    return actions.add_to_meeting_roll(lines=[actions.NewRollLine("resident", person) for person in people], **how)
+def enlist(meeting_args, *people):
+    return actions.add_to_meeting_roll(
+        lines=[actions.NewRollLine("resident", person) for person in people], **meeting_args
+    )
 
 
-def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
+def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, meeting_args):
     worker = signed_in("gh-colleague", "secretary", world.gh)
-    roll_url = f"/desk/meetings/{how['number']}/roll/"
+    roll_url = f"/desk/meetings/{meeting_args['number']}/roll/"
     form_data = {"names": "马兰 138 0000 1234 不在册\n王桂芳 不在册\n王桂芳 3-201", "capacity": "resident"}
 
     assert [worker.post(roll_url, form_data).status_code for _press in range(2)] == [302, 422]
@@ -50,102 +57,109 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
     guest, namesake, resident = (line.person for line in Listed.objects.order_by("pk"))
     assert [(person.name, person.guest) for person in (guest, namesake)] == [("马兰", True), ("王桂芳", True)]
     assert resident == world.wang
-    assert "在活动室召开" in ring(guest, at(0, 10))[0]
+    assert "在活动室召开" in deliver_pending_notifications(guest, at_day_hour(0, 10))[0]
 
-    actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
-    assert "在食堂召开" in ring(guest, at(0, 11))[0]
-    assert len(tasks.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
+    actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
+    assert "在食堂召开" in deliver_pending_notifications(guest, at_day_hour(0, 11))[0]
+    assert len(tasks.list_open_tasks(world.worker, now=at_day_hour(0, 11), only="notifications.unreachable")) == 1
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(world, how):
-    lines = enlist(how, world.wang, world.li)
-    ring(world.wang, at(0, 9))
+def test_person_taken_off_the_roll_is_uninvited_only_if_already_told(world, meeting_args):
+    lines = enlist(meeting_args, world.wang, world.li)
+    deliver_pending_notifications(world.wang, at_day_hour(0, 9))
     for line in lines:
-        actions.remove_from_meeting_roll(listed=line.uuid, **how)
+        actions.remove_from_meeting_roll(listed=line.uuid, **meeting_args)
 
-    assert [waiting_for(person, at(1, 9)) for person in (world.wang, world.li)] == [[OFF], []]
-    assert waiting_for(world.wang, at(9, 14)) == []
+    assert [list_pending_texts(person, at_day_hour(1, 9)) for person in (world.wang, world.li)] == [
+        [UNINVITED_TEXT],
+        [],
+    ]
+    assert list_pending_texts(world.wang, at_day_hour(9, 14)) == []
 
-    enlist(how, world.wang, world.li)
+    enlist(meeting_args, world.wang, world.li)
     for person in (world.wang, world.li):
-        assert [text[-5:] for text in waiting_for(person, at(1, 9))] == ["请您参加。"]
+        assert [text[-5:] for text in list_pending_texts(person, at_day_hour(1, 9))] == ["请您参加。"]
 
 
-def test_somebody_who_said_that_she_comes_keeps_her_call(world, how):
-    (line,) = enlist(how, world.wang)
-    following.follow_thread(thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at(0, 9))
-    actions.remove_from_meeting_roll(listed=line.uuid, **how)
+def test_somebody_who_said_that_she_comes_keeps_her_call(world, meeting_args):
+    (line,) = enlist(meeting_args, world.wang)
+    following.follow_thread(
+        thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at_day_hour(0, 9)
+    )
+    actions.remove_from_meeting_roll(listed=line.uuid, **meeting_args)
 
-    assert [text[-5:] for text in waiting_for(world.wang, at(1, 9))] == ["请您参加。"]
+    assert [text[-5:] for text in list_pending_texts(world.wang, at_day_hour(1, 9))] == ["请您参加。"]
 
 
-def test_taking_her_second_record_off_the_list_does_not_send_her_away(world, how):
-    _kept_line, duplicate_line = enlist(how, world.wang, world.li)
+def test_removing_a_duplicate_record_from_the_roll_does_not_uninvite_the_person(world, meeting_args):
+    _kept_line, duplicate_line = enlist(meeting_args, world.wang, world.li)
     for person in (world.wang, world.li):
-        ring(person, at(0, 9))
-    actions.remove_from_meeting_roll(listed=duplicate_line.uuid, **how)
-    merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=at(0, 10))
+        deliver_pending_notifications(person, at_day_hour(0, 9))
+    actions.remove_from_meeting_roll(listed=duplicate_line.uuid, **meeting_args)
+    merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=at_day_hour(0, 10))
 
-    assert waiting_for(world.wang, at(0, 11)) == []
-
-
-def enlist_name(how, name="马兰"):
-    return actions.add_to_meeting_roll(lines=[actions.NewRollLine("resident", name=name)], **how)[0]
+    assert list_pending_texts(world.wang, at_day_hour(0, 11)) == []
 
 
-def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
-    enlist_name(how)
+def enlist_name(meeting_args, name="马兰"):
+    return actions.add_to_meeting_roll(lines=[actions.NewRollLine("resident", name=name)], **meeting_args)[0]
+
+
+def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, meeting_args):
+    enlist_name(meeting_args)
     worker = signed_in("gh-colleague", "worker", world.gh)
     number = Notification.objects.get().number
 
     assert "马兰" in worker.get("/desk/told/?reach=no").text
     assert worker.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
 
-    enlist(how, world.wang)
-    assert [name for name, _words in read_call_list(world.worker, at(0, 10))] == ["王桂芳"]
+    enlist(meeting_args, world.wang)
+    assert [name for name, _words in read_call_list(world.worker, at_day_hour(0, 10))] == ["王桂芳"]
 
-    actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
-    assert "在食堂召开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
-    assert len(tasks.list_open_tasks(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
+    actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
+    assert "在食堂召开" in dict(read_call_list(world.worker, at_day_hour(0, 10)))["马兰"]
+    assert len(tasks.list_open_tasks(world.worker, now=at_day_hour(0, 10), only="notifications.unreachable")) == 1
 
-    actions.cancel_meeting(reason="停电", **how)
-    assert "停电" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
+    actions.cancel_meeting(reason="停电", **meeting_args)
+    assert "停电" in dict(read_call_list(world.worker, at_day_hour(0, 10)))["马兰"]
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, how):
-    called_line = enlist_name(how)
-    ring_everybody(at(0, 9))
-    for line in (called_line, enlist_name(how, "周青")):
-        actions.remove_from_meeting_roll(listed=line.uuid, **how)
+def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, meeting_args):
+    called_line = enlist_name(meeting_args)
+    deliver_all_notifications(at_day_hour(0, 9))
+    for line in (called_line, enlist_name(meeting_args, "周青")):
+        actions.remove_from_meeting_roll(listed=line.uuid, **meeting_args)
 
-    assert read_call_list(world.worker, at(0, 10)) == [
+    assert read_call_list(world.worker, at_day_hour(0, 10)) == [
         ("已移出名单的人员", "开会通知有误：请转告马兰，“停车”的参会名单已调整，本人无需到会。")
     ]
 
-    enlist_name(how)
-    assert [(name, words[-5:]) for name, words in read_call_list(world.worker, at(0, 10))] == [("马兰", "请您参加。")]
+    enlist_name(meeting_args)
+    assert [(name, words[-5:]) for name, words in read_call_list(world.worker, at_day_hour(0, 10))] == [
+        ("马兰", "请您参加。")
+    ]
 
 
-def test_an_erased_line_is_told_nothing(world, how):
-    enlist(how, world.wang)
-    erase_person(person=world.wang, by=SYSTEM, now=at(0, 9))
-    actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
+def test_an_erased_line_is_told_nothing(world, meeting_args):
+    enlist(meeting_args, world.wang)
+    erase_person(person=world.wang, by=SYSTEM, now=at_day_hour(0, 9))
+    actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
 
     assert not Notification.objects.exists()
 
 
-def test_a_bare_name_is_warned_of_a_closed_room(world, how):
-    hall = room("议事厅", None)
-    actions.call_meeting(starts_at=at(9, 14), room="议事厅", **how)
-    enlist_name(how)
-    ring_everybody(at(0, 9))
-    close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
+def test_a_bare_name_is_warned_of_a_closed_room(world, meeting_args):
+    hall = get_or_create_room("议事厅", None)
+    actions.call_meeting(starts_at=at_day_hour(9, 14), room="议事厅", **meeting_args)
+    enlist_name(meeting_args)
+    deliver_all_notifications(at_day_hour(0, 9))
+    close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 10))
     for _tick in range(2):
-        arrangement_checks.check_arrangements(now=at(0, 10))
+        arrangement_checks.check_arrangements(now=at_day_hour(0, 10))
 
     warning = "“停车”原定的议事厅已停用，请暂勿前往，新地点确定后另行通知。"
 
-    assert read_call_list(world.worker, at(0, 10)) == [("马兰", warning)]
+    assert read_call_list(world.worker, at_day_hour(0, 10)) == [("马兰", warning)]
     assert Notification.objects.filter(text=warning).count() == 1

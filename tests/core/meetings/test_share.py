@@ -20,7 +20,7 @@ THIRD = Share(1, 3)
         (Share(1, 1), 20, 21, False), (Share(1, 1), 21, 21, True),
     ],
 )  # fmt: skip
-def test_the_edge_is_exact(share, n, total, enough):
+def test_share_is_reached_exactly_at_its_threshold(share, n, total, enough):
     assert share.reached(n, total) is enough
 
 
@@ -37,6 +37,6 @@ def test_the_least_number_is_the_first_that_reaches_it(strictly):
 
 
 @pytest.mark.parametrize(("of", "out_of", "strictly"), [(0, 2, False), (3, 2, False), (1, 0, False), (2, 2, True)])
-def test_what_nobody_can_reach_is_no_share(of, out_of, strictly):
+def test_impossible_share_is_rejected(of, out_of, strictly):
     with pytest.raises(ValueError, match="no share"):
         Share(of, out_of, strictly)

@@ -23,26 +23,26 @@ from mulin.core.meetings.rules import (
 from mulin.core.meetings.rules.preconditions import is_meeting_in_session
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
-from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes
+from tests.core.meetings.procedures import COUNCIL, START, build_meeting_state, mark_seats_left, minutes_after_start
 
 SECOND = timedelta(seconds=1)
 YEAR = timedelta(days=366)
-NOTICED = meeting(phase=MeetingPhase.NOTICED, opened_at=None)
+NOTICED = build_meeting_state(phase=MeetingPhase.NOTICED, opened_at=None)
 CALLED = replace(NOTICED, seats={}, notices=())
-HELD = meeting(phase=MeetingPhase.HELD, closed_at=minutes(60))
+HELD = build_meeting_state(phase=MeetingPhase.HELD, closed_at=minutes_after_start(60))
 AFTER_MIDNIGHT = datetime(2026, 11, 23, 16, 0, tzinfo=UTC)  # the first moment of 24 November in local time
 
 
-def wall(text):
+def parse_local_time(text):
     return datetime.fromisoformat(f"2026-{text}+08:00").astimezone(UTC)
 
 
-def do(state, verb, written=START, **facts):
+def apply_entry(state, verb, written=START, **facts):
     payload = {name: value.isoformat() if isinstance(value, date) else value for name, value in facts.items()}
     return apply_meeting_entry(state, EntryData(verb, "login:x", "", written, payload))
 
 
-def call(state=CALLED, starts_at=START, **overrides):
+def apply_call(state=CALLED, starts_at=START, **overrides):
     defaults = {
         "room": "二楼",
         "kind": "council",
@@ -51,20 +51,20 @@ def call(state=CALLED, starts_at=START, **overrides):
         "notice": "",
         "procedure": COUNCIL.facts(),
     }
-    return do(state, "called", starts_at=starts_at, **defaults | overrides)
+    return apply_entry(state, "called", starts_at=starts_at, **defaults | overrides)
 
 
-def post(state, posted_at):
-    return do(state, "notice_posted", posted_at=posted_at, where="东门", photo="")
+def apply_notice(state, posted_at):
+    return apply_entry(state, "notice_posted", posted_at=posted_at, where="东门", photo="")
 
 
 def sign_in(state, came_at, written=None, seat="new", **extra_facts):
-    return do(
+    return apply_entry(
         state, "signed_in", written or came_at, seat=seat, capacity="member", office="", came_at=came_at, **extra_facts
     )
 
 
-def codes(procedure, state, act, at=START, item=None):
+def list_violation_codes(procedure, state, act, at=START, item=None):
     return [
         (violation.code, violation.blocks)
         for violation in list_meeting_action_violations(procedure, state, act, at, item)
@@ -75,14 +75,14 @@ def codes(procedure, state, act, at=START, item=None):
     ("accepted", "beyond", "words"), [(START + YEAR, SECOND, "过晚"), (START - YEAR, -SECOND, "过早")]
 )
 def test_a_meeting_is_called_for_a_day_within_a_year(accepted, beyond, words):
-    assert call(starts_at=accepted).starts_at == accepted
+    assert apply_call(starts_at=accepted).starts_at == accepted
     with pytest.raises(Refusal, match=words):
-        call(starts_at=accepted + beyond)
+        apply_call(starts_at=accepted + beyond)
 
 
 def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
-    default_state = call()
-    full_state = call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
+    default_state = apply_call()
+    full_state = apply_call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
 
     assert (default_state.entitled, default_state.women, default_state.area, default_state.material_by) == (
         0,
@@ -96,80 +96,84 @@ def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
         3000,
         date(2026, 11, 22),
     )
-    assert call(entitled=0).entitled == 0
+    assert apply_call(entitled=0).entitled == 0
 
     with pytest.raises(Refusal, match="不能小于 0"):
-        call(entitled=-1)
+        apply_call(entitled=-1)
 
 
 def test_another_hour_needs_a_new_notice_and_another_room_does_not():
     posted_state = replace(CALLED, notices=NOTICED.notices, items={1: AgendaItemState("路灯", unannounced=True)})
-    other_room_state = call(posted_state, room="三楼")
-    other_hour_state = call(posted_state, START + SECOND)
+    other_room_state = apply_call(posted_state, room="三楼")
+    other_hour_state = apply_call(posted_state, START + SECOND)
 
     assert (other_room_state.notices, other_room_state.items[1].unannounced) == (NOTICED.notices, True)
     assert (other_hour_state.notices, other_hour_state.items[1].unannounced) == ((), False)
 
 
-def test_notice_days_are_whole_days_of_the_wall():
-    too_late = wall("11-22T00:00")
-    last_in_time = wall("11-21T23:59:59")
+def test_notice_period_counts_whole_local_days():
+    too_late = parse_local_time("11-22T00:00")
+    last_in_time = parse_local_time("11-21T23:59:59")
 
-    assert [
-        count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last_in_time, too_late)
-    ] == [
-        0,
-        0,
-        1,
-    ]
+    moments = (parse_local_time("11-01T00:00"), last_in_time, too_late)
+    assert [count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in moments] == [0, 0, 1]
     assert (
         describe_short_notice_period(COUNCIL, START, too_late)
         == "通知期还差 1 天：须提前 3 天通知，最早可于 11月25日 召开。"
     )
-    assert post(CALLED, last_in_time).notices == (PostedNotice(last_in_time, "东门"),)
+    assert apply_notice(CALLED, last_in_time).notices == (PostedNotice(last_in_time, "东门"),)
 
     with pytest.raises(Refusal, match="通知期还差 1 天"):
-        post(CALLED, too_late)
+        apply_notice(CALLED, too_late)
 
 
 def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
     for accepted, beyond, words in ((START, SECOND, "不能晚于"), (START - YEAR, -SECOND, "过早")):
-        assert post(NOTICED, accepted).notices[-1].posted_at == accepted
+        assert apply_notice(NOTICED, accepted).notices[-1].posted_at == accepted
         with pytest.raises(Refusal, match=words):
-            post(NOTICED, accepted + beyond)
+            apply_notice(NOTICED, accepted + beyond)
 
 
 def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added_items():
-    state_with_item = do(NOTICED, "item_added", order=2, title="停车", about="")
-    late_state = post(state_with_item, wall("11-22T00:00"))
-    timely_state = post(state_with_item, wall("11-21T23:59"))
+    state_with_item = apply_entry(NOTICED, "item_added", order=2, title="停车", about="")
+    late_state = apply_notice(state_with_item, parse_local_time("11-22T00:00"))
+    timely_state = apply_notice(state_with_item, parse_local_time("11-21T23:59"))
 
     assert [state.items[2].unannounced for state in (state_with_item, late_state, timely_state)] == [True, True, False]
-    assert codes(COUNCIL, late_state, "open") == []
-    assert codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
+    assert list_violation_codes(COUNCIL, late_state, "open") == []
+    assert list_violation_codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
 
 
 def test_short_notice_still_comes_before_the_meeting():
     urgent = replace(CALLED, urgent="围墙要倒")
-    assert [codes(COUNCIL, urgent, "notice", at) for at in (START - SECOND, START)] == [[], [("notice", True)]]
+    assert [list_violation_codes(COUNCIL, urgent, "notice", at) for at in (START - SECOND, START)] == [
+        [],
+        [("notice", True)],
+    ]
 
 
-@pytest.mark.parametrize(("sent", "late"), [(wall("11-22T23:59:59"), False), (wall("11-23T00:00"), True), (None, True)])
+@pytest.mark.parametrize(
+    ("sent", "late"),
+    [(parse_local_time("11-22T23:59:59"), False), (parse_local_time("11-23T00:00"), True), (None, True)],
+)
 def test_material_is_in_time_until_the_end_of_its_last_day(sent, late):
     facts = {"material_by": date(2026, 11, 22), "items": {1: AgendaItemState("路灯", material_at=sent)}}
     expected = [("material", True)] if late else []
 
-    assert codes(COUNCIL, meeting(**facts), "vote", item=1) == expected
-    assert codes(replace(COUNCIL, material_first=True), replace(NOTICED, **facts), "open") == expected
-    assert codes(COUNCIL, replace(NOTICED, **facts), "open") == []
+    assert list_violation_codes(COUNCIL, build_meeting_state(**facts), "vote", item=1) == expected
+    assert list_violation_codes(replace(COUNCIL, material_first=True), replace(NOTICED, **facts), "open") == expected
+    assert list_violation_codes(COUNCIL, replace(NOTICED, **facts), "open") == []
 
 
 def test_material_that_is_added_to_counts_from_the_later_day():
     def send(state, **extra_facts):
-        return do(state, "material_sent", order=1, text="报价", files=[], **extra_facts)
+        return apply_entry(state, "material_sent", order=1, text="报价", files=[], **extra_facts)
 
-    early_state = send(CALLED, handed_at=wall("11-20T10:00"))
-    assert [state.items[1].material_at for state in (early_state, send(early_state))] == [wall("11-20T10:00"), START]
+    early_state = send(CALLED, handed_at=parse_local_time("11-20T10:00"))
+    assert [state.items[1].material_at for state in (early_state, send(early_state))] == [
+        parse_local_time("11-20T10:00"),
+        START,
+    ]
     assert send(CALLED, handed_at=START).items[1].material_at == START
     with pytest.raises(Refusal, match="不能晚于"):
         send(CALLED, handed_at=START + SECOND)
@@ -178,7 +182,7 @@ def test_material_that_is_added_to_counts_from_the_later_day():
 def test_the_party_organisation_discussed_it_today_at_the_latest():
     def classify(party_on):
         facts = {"subject": "everybody", "party_record": "", "mandate": "M", "mandate_until": date(2027, 1, 1)}
-        return do(CALLED, "item_classified", AFTER_MIDNIGHT, order=1, party_on=party_on, **facts).items[1]
+        return apply_entry(CALLED, "item_classified", AFTER_MIDNIGHT, order=1, party_on=party_on, **facts).items[1]
 
     item = classify(date(2026, 11, 24))
     assert (item.party_on, item.mandate_until) == (date(2026, 11, 24), date(2027, 1, 1))
@@ -193,15 +197,15 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
 def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(party_on, mandate_until, blocked):
     item = AgendaItemState("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
     delegates = replace(COUNCIL, powers="delegated")
-    state = meeting(items={1: item})
+    state = build_meeting_state(items={1: item})
     expected = [("powers", True)] if blocked else []
 
-    assert codes(delegates, state, "vote", item=1) == expected
-    assert codes(delegates, state, "resolve", START + timedelta(days=5), 1) == expected
+    assert list_violation_codes(delegates, state, "vote", item=1) == expected
+    assert list_violation_codes(delegates, state, "resolve", START + timedelta(days=5), 1) == expected
 
 
-def test_the_doors_open_three_hours_before():
-    doors_open_at = wall("11-24T16:00")
+def test_sign_in_opens_three_hours_before_the_start():
+    doors_open_at = parse_local_time("11-24T16:00")
 
     assert sign_in(CALLED, doors_open_at).seats["new"].came_at == doors_open_at
 
@@ -210,52 +214,54 @@ def test_the_doors_open_three_hours_before():
             sign_in(CALLED, doors_open_at - SECOND, written)
 
     procedure_without_quorum = replace(COUNCIL, quorum=None)
-    assert [codes(procedure_without_quorum, NOTICED, "open", at) for at in (doors_open_at - SECOND, doors_open_at)] == [
-        [("early", True)],
-        [],
-    ]
+    assert [
+        list_violation_codes(procedure_without_quorum, NOTICED, "open", at)
+        for at in (doors_open_at - SECOND, doors_open_at)
+    ] == [[("early", True)], []]
 
 
 def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end():
-    for accepted, beyond in ((minutes(-180), -SECOND), (minutes(60), SECOND)):
-        assert sign_in(HELD, accepted, minutes(90)).seats["new"].came_at == accepted
+    for accepted, beyond in ((minutes_after_start(-180), -SECOND), (minutes_after_start(60), SECOND)):
+        assert sign_in(HELD, accepted, minutes_after_start(90)).seats["new"].came_at == accepted
         with pytest.raises(Refusal, match="已结束"):
-            sign_in(HELD, accepted + beyond, minutes(90))
+            sign_in(HELD, accepted + beyond, minutes_after_start(90))
 
     with pytest.raises(Refusal, match="已结束"):
-        sign_in(replace(HELD, phase=MeetingPhase.MINUTES), START, minutes(90))
+        sign_in(replace(HELD, phase=MeetingPhase.MINUTES), START, minutes_after_start(90))
 
 
 def test_a_meeting_sits_from_its_opening_to_its_end():
-    moments = (START - SECOND, START, minutes(60), minutes(60) + SECOND)
+    moments = (START - SECOND, START, minutes_after_start(60), minutes_after_start(60) + SECOND)
 
-    assert [is_meeting_in_session(meeting(), at) for at in moments] == [False, True, True, True]
+    assert [is_meeting_in_session(build_meeting_state(), at) for at in moments] == [False, True, True, True]
     assert [is_meeting_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
     assert (is_meeting_in_session(HELD, START), is_meeting_in_session(NOTICED, START)) == (False, False)
 
-    settled = meeting(items={1: AgendaItemState("路灯", disposition="换")})
-    for state, act, item in ((meeting(), "vote", 1), (settled, "close", None)):
-        assert [codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
+    settled = build_meeting_state(items={1: AgendaItemState("路灯", disposition="换")})
+    for state, act, item in ((build_meeting_state(), "vote", 1), (settled, "close", None)):
+        assert [list_violation_codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
 
 
 def test_going_and_coming_back_follow_each_other():
-    def go(state, at):
-        return do(state, "signed_out", minutes(60), seat="s0", left_at=at)
+    def leave_at(state, at):
+        return apply_entry(state, "signed_out", minutes_after_start(60), seat="s0", left_at=at)
 
     def return_at(state, at):
-        return do(state, "came_back", minutes(60), seat="s0", at=at)
+        return apply_entry(state, "came_back", minutes_after_start(60), seat="s0", at=at)
 
-    left_state = go(meeting(), minutes(10))
-    returned_state = return_at(left_state, minutes(20))
-    assert returned_state.seats["s0"] == Seat("member", "", START, away=((minutes(10), minutes(20)),))
-    assert go(meeting(), START).seats["s0"].left_at == START
-    assert return_at(left_state, minutes(10)).seats["s0"].left_at is None
+    left_state = leave_at(build_meeting_state(), minutes_after_start(10))
+    returned_state = return_at(left_state, minutes_after_start(20))
+    assert returned_state.seats["s0"] == Seat(
+        "member", "", START, away=((minutes_after_start(10), minutes_after_start(20)),)
+    )
+    assert leave_at(build_meeting_state(), START).seats["s0"].left_at == START
+    assert return_at(left_state, minutes_after_start(10)).seats["s0"].left_at is None
 
-    returned_twice_state = return_at(go(returned_state, minutes(20)), minutes(30))
+    returned_twice_state = return_at(leave_at(returned_state, minutes_after_start(20)), minutes_after_start(30))
     for act, state, at in (
-        (go, meeting(), START),
-        (return_at, left_state, minutes(10)),
-        (go, returned_twice_state, minutes(30)),
+        (leave_at, build_meeting_state(), START),
+        (return_at, left_state, minutes_after_start(10)),
+        (leave_at, returned_twice_state, minutes_after_start(30)),
     ):
         with pytest.raises(Refusal, match="不能早于"):
             act(state, at - SECOND)
@@ -269,39 +275,53 @@ def test_going_and_coming_back_follow_each_other():
 def test_too_few_stop_the_opening_of_a_hearing_and_of_representatives_only(figures, blocks):
     procedure = replace(COUNCIL, **figures)
     capacity = "representative" if figures.get("eligible") else "member"
-    states = (replace(NOTICED, seats={str(n): Seat(capacity, "", START) for n in range(there)}) for there in (13, 14))
+    states = []
+    for present in (13, 14):
+        attendees = {str(index): Seat(capacity, "", START) for index in range(present)}
+        states.append(replace(NOTICED, seats=attendees))
 
-    assert [codes(procedure, state, "open") for state in states] == [[("quorum", blocks)], []]
+    assert [list_violation_codes(procedure, state, "open") for state in states] == [[("quorum", blocks)], []]
 
 
 def break_off(state, at, present):
-    return do(state, "broken_off", minutes(60), at=at, entitled=21, present=present)
+    return apply_entry(state, "broken_off", minutes_after_start(60), at=at, entitled=21, present=present)
 
 
 def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
-    inquorate_state = left(meeting(), "s0", at=minutes(30))
+    inquorate_state = mark_seats_left(build_meeting_state(), "s0", at=minutes_after_start(30))
     for state, at, present, words in (
-        (inquorate_state, minutes(30) - SECOND, 14, "已达法定人数"),
-        (inquorate_state, minutes(30), 14, "人数有误"),
-        (meeting(13), START - SECOND, 0, "尚未开始"),
-        (replace(inquorate_state, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数要求"),
+        (inquorate_state, minutes_after_start(30) - SECOND, 14, "已达法定人数"),
+        (inquorate_state, minutes_after_start(30), 14, "人数有误"),
+        (build_meeting_state(13), START - SECOND, 0, "尚未开始"),
+        (
+            replace(inquorate_state, procedure=replace(COUNCIL, quorum=None)),
+            minutes_after_start(30),
+            13,
+            "没有法定人数要求",
+        ),
     ):
         with pytest.raises(Refusal, match=words):
             break_off(state, at, present)
 
-    assert break_off(meeting(13), START, 13).phase is MeetingPhase.INQUORATE
+    assert break_off(build_meeting_state(13), START, 13).phase is MeetingPhase.INQUORATE
 
-    broken_state = break_off(inquorate_state, minutes(40), 13)
+    broken_state = break_off(inquorate_state, minutes_after_start(40), 13)
     assert broken_state.broken == (
-        AdjournedSitting(sitting=1, at=minutes(40), entitled=21, present=13, begun_at=START),
+        AdjournedSitting(sitting=1, at=minutes_after_start(40), entitled=21, present=13, begun_at=START),
     )
-    assert [broken_state.seats[name].left_at for name in ("s0", "s1")] == [minutes(30), minutes(40)]
+    assert [broken_state.seats[name].left_at for name in ("s0", "s1")] == [
+        minutes_after_start(30),
+        minutes_after_start(40),
+    ]
 
 
 def test_nobody_of_a_broken_sitting_counts_in_the_next():
-    recalled_state = call(break_off(meeting(13), minutes(40), 13), minutes(45), entitled=21)
+    recalled_state = apply_call(
+        break_off(build_meeting_state(13), minutes_after_start(40), 13), minutes_after_start(45), entitled=21
+    )
     signed_in_at_break, signed_in_after_break = (
-        sign_in(recalled_state, at, minutes(60)) for at in (minutes(40), minutes(40) + SECOND)
+        sign_in(recalled_state, at, minutes_after_start(60))
+        for at in (minutes_after_start(40), minutes_after_start(40) + SECOND)
     )
 
     assert (recalled_state.sitting, recalled_state.notices, recalled_state.opened_at, recalled_state.sitting_seats) == (
@@ -310,27 +330,30 @@ def test_nobody_of_a_broken_sitting_counts_in_the_next():
         None,
         {},
     )
-    assert (signed_in_at_break.seats["new"].sitting, signed_in_at_break.seats["new"].left_at) == (1, minutes(40))
-    assert (signed_in_after_break.seats["new"].sitting, signed_in_after_break.seats["new"].left_at) == (2, None)
-    assert do(recalled_state, "signed_out", minutes(60), seat="s0", left_at=minutes(39)).seats["s0"].left_at == minutes(
-        39
+    assert (signed_in_at_break.seats["new"].sitting, signed_in_at_break.seats["new"].left_at) == (
+        1,
+        minutes_after_start(40),
     )
+    assert (signed_in_after_break.seats["new"].sitting, signed_in_after_break.seats["new"].left_at) == (2, None)
+    assert apply_entry(
+        recalled_state, "signed_out", minutes_after_start(60), seat="s0", left_at=minutes_after_start(39)
+    ).seats["s0"].left_at == minutes_after_start(39)
 
     with pytest.raises(Refusal, match="已签退"):
-        do(recalled_state, "signed_out", minutes(60), seat="s0", left_at=minutes(40))
+        apply_entry(recalled_state, "signed_out", minutes_after_start(60), seat="s0", left_at=minutes_after_start(40))
 
 
 def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_called():
-    opened_late = meeting(13, opened_at=minutes(10))
-    unopened = meeting(13, phase=MeetingPhase.NOTICED, opened_at=None)
-    assert [break_off(state, minutes(30), 13).broken[0].begun_at for state in (opened_late, unopened)] == [
-        minutes(10),
+    opened_late = build_meeting_state(13, opened_at=minutes_after_start(10))
+    unopened = build_meeting_state(13, phase=MeetingPhase.NOTICED, opened_at=None)
+    assert [break_off(state, minutes_after_start(30), 13).broken[0].begun_at for state in (opened_late, unopened)] == [
+        minutes_after_start(10),
         START,
     ]
 
 
 def test_a_line_of_the_list_is_one_seat_in_each_sitting():
-    state = meeting(0, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
+    state = build_meeting_state(0, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
     state = sign_in(sign_in(state, START, seat="a", listed="r1"), START, seat="b", listed="r2")
     for line, words in (("r1", "已签到"), ("r3", "没有此人")):
         with pytest.raises(Refusal, match=words):
@@ -341,43 +364,41 @@ def test_a_line_of_the_list_is_one_seat_in_each_sitting():
 
 def test_no_notice_is_hung_once_the_meeting_is_open():
     with pytest.raises(Refusal, match="尚未确定会议的时间"):
-        post(meeting(), wall("11-20T10:00"))
+        apply_notice(build_meeting_state(), parse_local_time("11-20T10:00"))
 
 
 def test_one_person_stands_for_as_many_as_the_procedure_allows():
-    state = meeting(procedure=replace(COUNCIL, proxies=3))
+    state = build_meeting_state(procedure=replace(COUNCIL, proxies=3))
     for name, holder in (("a", "s1"), ("b", "s0"), ("c", "s0"), ("d", "s0")):
         state = sign_in(state, START, seat=name, proxy=holder)
 
-    for held, holder, words in (
+    for meeting_state, holder, words in (
         (state, "s0", "最多接受 3 人委托"),
         (state, "a", "须本人在场"),
-        (meeting(), "s0", "不能委托他人参会"),
-        (meeting(procedure=None), "s0", "不能委托他人参会"),
+        (build_meeting_state(), "s0", "不能委托他人参会"),
+        (build_meeting_state(procedure=None), "s0", "不能委托他人参会"),
     ):
         with pytest.raises(Refusal, match=words):
-            sign_in(held, START, proxy=holder)
+            sign_in(meeting_state, START, proxy=holder)
 
 
 def test_minutes_are_late_from_the_day_after_their_last():
-    state = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
-    assert list_meeting_action_violations(COUNCIL, state, "post_minutes", wall("12-01T23:59:59")) == []
+    state = apply_entry(build_meeting_state(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
+    assert list_meeting_action_violations(COUNCIL, state, "post_minutes", parse_local_time("12-01T23:59:59")) == []
 
-    (violation,) = list_meeting_action_violations(COUNCIL, state, "post_minutes", wall("12-02T00:00"))
+    (violation,) = list_meeting_action_violations(COUNCIL, state, "post_minutes", parse_local_time("12-02T00:00"))
     assert violation.words == "纪要已逾期 1 天，应于 2026-12-01 前公布。"
-    assert projection._get_meeting_deadline(state) == wall("12-02T00:00")
+    assert projection._get_meeting_deadline(state) == parse_local_time("12-02T00:00")
 
 
-def test_days_are_reckoned_from_the_day_on_the_wall():
+def test_deadlines_are_counted_from_the_local_date():
     procedure = replace(COUNCIL, material_days=2, summary_days=7, posting_days=15)
 
     assert deadlines.compute_meeting_papers_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
     assert deadlines.compute_minutes_deadline(procedure, AFTER_MIDNIGHT) == "2026-12-01"
     assert deadlines.compute_resolution_posting_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
-    assert (
-        deadlines.compute_meeting_papers_deadline(COUNCIL, START),
-        deadlines.compute_minutes_deadline(COUNCIL, START),
-    ) == ("", "")
+    assert deadlines.compute_meeting_papers_deadline(COUNCIL, START) == ""
+    assert deadlines.compute_minutes_deadline(COUNCIL, START) == ""
     assert compute_earliest_meeting_day(COUNCIL, now=AFTER_MIDNIGHT) == date(2026, 11, 27)
     assert compute_earliest_meeting_day(replace(COUNCIL, notice_days=0), now=START) is None
 

@@ -31,7 +31,7 @@ UNCHECKED = {
         following.unfollow_thread: EDITOR_OR_HERSELF,
     }
 )
-def test_being_told(s: Scene) -> None:
+def test_who_may_manage_a_persons_notifications(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     own_viewer = s.party("herself", wang)
@@ -49,6 +49,6 @@ def test_being_told(s: Scene) -> None:
 
 
 @who_may({arrangement_checks.mark_setback_handled: "meeting.call"})
-def test_a_setback(s: Scene) -> None:
+def test_who_may_mark_a_setback_handled(s: Scene) -> None:
     setback = Setback.objects.create(watch="meetings.setback", place_path=s.world.gh.path, since=s.now, due_on=s.today)
     s.do(arrangement_checks.mark_setback_handled, setback=setback, by=s.clerk)

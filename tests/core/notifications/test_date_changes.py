@@ -23,17 +23,17 @@ from mulin.core.people.models import Person
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.care import town
-from tests.apps.sharing.station_setup import facility
-from tests.core.notifications.test_delivery import at, work
-from tests.core.notifications.test_quiet_hours_and_digests import Recorder, gateway, wishes  # noqa: F401 - a fixture
-from tests.world import World, build
+from tests.apps.sharing.station_setup import create_facility
+from tests.core.notifications.test_delivery import at, run_delivery
+from tests.core.notifications.test_quiet_hours_and_digests import Recorder, gateway, set_preference  # noqa: F401 - a fixture
+from tests.world import World, build_world
 
 MARCH_10 = "3月10日（星期二）"
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 class Course:
@@ -51,38 +51,42 @@ class Course:
             **overrides,
         }
         self.number = planning.announce_activity(by=SYSTEM, now=self.now, **facts).number
-        self.code = sign_ups.sign_up_party(party=[world.wang], **self.how())
+        self.code = sign_ups.sign_up_party(party=[world.wang], **self.next_arguments())
 
-    def how(self) -> dict[str, Any]:
+    def next_arguments(self) -> dict[str, Any]:
+        """Advance the clock by a minute and return the arguments that every action on the course takes."""
         self.now += timedelta(minutes=1)
         return {"number": self.number, "by": self.world.worker, "now": self.now}
 
     def move(self, starts: int, ends: int, spot: str = "东门", order: int = 1, day: int = 10) -> None:
         dates.reschedule_activity_occasion(
-            order=order, to=OccasionPlan(at(starts, day=day), at(ends, day=day), spot=spot), why="有事", **self.how()
+            order=order,
+            to=OccasionPlan(at(starts, day=day), at(ends, day=day), spot=spot),
+            why="有事",
+            **self.next_arguments(),
         )
 
     def cancel(self, *orders: int) -> None:
         for order in orders:
-            dates.cancel_activity_occasion(order=order, why="停电", **self.how())
+            dates.cancel_activity_occasion(order=order, why="停电", **self.next_arguments())
 
     def hear(self) -> str:
         """Return what a worker would read out to her now, and mark it as told."""
-        return ring(self.world, self.now)
+        return call_and_mark_told(self.world, self.now)
 
 
-def lines(world: World, now: datetime) -> list[queries.RecipientRow]:
+def list_call_rows(world: World, now: datetime) -> list[queries.RecipientRow]:
     return queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)), world.worker, now)
 
 
-def ring(world: World, now: datetime, person: Person | None = None) -> str:
-    own_rows = [line for line in lines(world, now) if line.contact.subject == (person or world.wang).uuid]
+def call_and_mark_told(world: World, now: datetime, person: Person | None = None) -> str:
+    own_rows = [line for line in list_call_rows(world, now) if line.contact.subject == (person or world.wang).uuid]
     for line in own_rows:
         actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=now)
     return "".join(line.words for line in own_rows)
 
 
-def test_moved_twice_she_hears_the_time_she_knows_and_all_that_holds(world: World) -> None:
+def test_message_after_two_moves_names_the_known_and_the_current_time(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
     course.move(9, 10, "西门")
@@ -96,7 +100,7 @@ def test_moved_twice_she_hears_the_time_she_knows_and_all_that_holds(world: Worl
     assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点到10点的场次改在{MARCH_10}上午9点到中午12点，北门。有事。"
 
 
-def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
+def test_restored_date_is_announced_only_if_the_change_was_told(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
     course.cancel(1)
@@ -114,7 +118,7 @@ def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
 def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None:
     course = Course(world, 10, 11, 12)
     course.move(9, 10, order=2, day=11)
-    dates.move_or_cancel_activity_day(day=None, why="停电", **course.how())
+    dates.move_or_cancel_activity_day(day=None, why="停电", **course.next_arguments())
     course.move(15, 16)
 
     assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场已取消，请勿前往。停电。"
@@ -122,7 +126,7 @@ def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None
 
 def test_a_whole_series_is_named_by_its_first_date(world: World) -> None:
     course = Course(world, 10, 11, 12, 13)
-    dates.move_or_cancel_activity_day(day=None, why="停办", **course.how())
+    dates.move_or_cancel_activity_day(day=None, why="停办", **course.next_arguments())
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点起的4场全部取消，请勿前往。停办。"
 
 
@@ -130,10 +134,11 @@ def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -
     course = Course(world, 10, 50)
     course.cancel(1, 2)
     actions.expire_stale_notifications(now=at(12, day=40))  # older than a month, but the second date is still to come
-    (line,) = lines(world, at(12, day=40))
+    (line,) = list_call_rows(world, at(12, day=40))
 
     assert line.words == "“剪纸”：4月19日（星期日）下午3点的一场已取消，请勿前往。停电。"
-    assert (lines(world, at(16, day=50)), actions.expire_stale_notifications(now=at(16, day=50))) == ([], 1)
+    assert list_call_rows(world, at(16, day=50)) == []
+    assert actions.expire_stale_notifications(now=at(16, day=50)) == 1
 
 
 def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: World) -> None:
@@ -148,7 +153,7 @@ def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: Wo
 def test_who_has_left_the_course_is_not_rung(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
-    sign_ups.cancel_sign_up(code=course.code, **course.how())
+    sign_ups.cancel_sign_up(code=course.code, **course.next_arguments())
 
     assert "改在" not in course.hear()
 
@@ -157,7 +162,7 @@ def test_who_has_left_the_course_is_not_rung(world: World) -> None:
 def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[int, int], rest: str) -> None:
     course = Course(world, 10)
     course.move(9, 10)
-    (line,) = lines(world, course.now)
+    (line,) = list_call_rows(world, course.now)
     course.move(*then)
     actions.record_contact_attempt(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
 
@@ -165,39 +170,38 @@ def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[
 
 
 def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
-    wishes(world, Channel.SMS)
+    set_preference(world, Channel.SMS)
     course = Course(world, 10)
     gateway.down = 1
     course.move(9, 10)
-    work(course.now)
+    run_delivery(course.now)
     course.move(15, 16)
-    work(course.now)
+    run_delivery(course.now)
     ((_to, text, _key),) = gateway.sent
 
     assert f"原定{MARCH_10}上午9点的场次改在{MARCH_10}下午3点到4点" in text
 
 
-def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
-    wishes(world, Channel.SMS, Pace.WEEK)
+def test_urgent_change_skips_the_digest_and_a_dead_gateway(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
+    set_preference(world, Channel.SMS, Pace.WEEK)
     course = Course(world, 3)
     gateway.down = 1
     course.move(9, 10, day=3)
-    work(at(16))
+    run_delivery(at(16))
 
-    assert [(task.kind.name, task.due.day) for task in records_tasks.list_open_tasks(world.worker, now=at(16))][:1] == [
-        ("notifications.tell", 2)
-    ]
-    assert "改在3月3日（星期二）上午9点" in ring(world, at(16))
+    first_task = next(iter(records_tasks.list_open_tasks(world.worker, now=at(16))))
+    assert (first_task.kind.name, first_task.due.day) == ("notifications.tell", 2)
+    assert "改在3月3日（星期二）上午9点" in call_and_mark_told(world, at(16))
 
 
 def test_who_was_entered_as_gone_hears_what_changed_meanwhile(world: World) -> None:
     course = Course(world, 10)
-    record_departure(person=world.wang, by=world.worker, now=course.how()["now"])
+    record_departure(person=world.wang, by=world.worker, now=course.next_arguments()["now"])
     course.move(9, 10)
 
     assert course.hear() == ""
 
-    undo_departure(person=world.wang, by=world.worker, now=course.how()["now"])
+    undo_departure(person=world.wang, by=world.worker, now=course.next_arguments()["now"])
     assert f"改在{MARCH_10}上午9点" in course.hear()
 
 
@@ -209,15 +213,15 @@ def test_a_meeting_is_called_once_for_its_last_date_and_not_after_it(world: Worl
     for day, room in ((11, "二楼"), (10, "三楼")):
         meetings.call_meeting(number=thread.number, starts_at=at(19, day=day), room=room, **by_and_now)
 
-    assert [line.words for line in lines(world, at(13))] == [
+    assert [line.words for line in list_call_rows(world, at(13))] == [
         f"开会通知：{MARCH_10}晚上7点，在三楼召开“停车”，请您参加。时间或地点有变，请重新回复是否参加。"
     ]
-    assert lines(world, at(19, day=10)) == []
+    assert list_call_rows(world, at(19, day=10)) == []
 
 
 def test_nobody_is_called_to_a_room_that_is_closed(world: World) -> None:
     by_and_now: dict[str, Any] = {"by": world.clerk, "now": at(12)}
-    facilities.close_facility(facility=facility("礼堂", world.gh, "activity"), by=SYSTEM, now=at(12))
+    facilities.close_facility(facility=create_facility("礼堂", world.gh, "activity"), by=SYSTEM, now=at(12))
     number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **by_and_now).thread.number
     with pytest.raises(Refusal, match="礼堂当天不可用"):
         meetings.call_meeting(number=number, starts_at=at(19, day=9), room="礼堂", **by_and_now)
@@ -236,24 +240,24 @@ def test_the_parties_hear_of_a_public_sitting(world: World) -> None:
     for day in (9, 10):
         meetings.call_meeting(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **by_and_now)
 
-    assert re.findall("开会通知：(.*?)，", ring(world, at(12), world.li)) == [f"{MARCH_10}晚上7点"]
+    assert re.findall("开会通知：(.*?)，", call_and_mark_told(world, at(12), world.li)) == [f"{MARCH_10}晚上7点"]
 
 
 def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -> None:
-    town.needs(world.wang, world.worker)
-    town.helps(world.li, world.worker)
-    (pair,) = town.paired(world)
+    town.record_need(world.wang, world.worker)
+    town.enlist_as_helper(world.li, world.worker)
+    (pair,) = town.pair_everybody(world)
     visits.plan_visit(pair=pair, starts_at=at(9, day=10), minutes=60, service="company", by=world.worker, now=at(12))
 
-    assert "3月10日 09:00 去王桂芳家" in ring(world, at(12), world.li)
+    assert "3月10日 09:00 去王桂芳家" in call_and_mark_told(world, at(12), world.li)
 
     follow_up_outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
-    assert "3月10日 09:00 去王桂芳家的走访已取消" in ring(world, at(14), world.li)
+    assert "3月10日 09:00 去王桂芳家的走访已取消" in call_and_mark_told(world, at(14), world.li)
 
 
-def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:
-    def tasks() -> set[str]:
+def test_unreachable_person_becomes_a_task(world: World) -> None:
+    def list_unreachable_uuids() -> set[str]:
         open_tasks = records_tasks.list_open_tasks(world.worker, now=at(13), only="notifications.unreachable")
         return {task.person.replace("-", "") for task in open_tasks}
 
@@ -267,11 +271,11 @@ def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:
 
     wangs_number = direct_recipients.build_person_addressee(world.wang).number
     for _call in range(3):
-        assert tasks() == {world.li.uuid.hex}
+        assert list_unreachable_uuids() == {world.li.uuid.hex}
         actions.record_contact_attempt(numbers=[wangs_number], reached=False, by=world.worker, now=at(12))
-    assert tasks() == {world.li.uuid.hex, world.wang.uuid.hex}
-    assert [line.reach for line in lines(world, at(13))] == ["no", "no"]
+    assert list_unreachable_uuids() == {world.li.uuid.hex, world.wang.uuid.hex}
+    assert [line.reach for line in list_call_rows(world, at(13))] == ["no", "no"]
 
     actions.record_contact_attempt(numbers=[wangs_number], reached=True, by=world.worker, now=at(13))
-    assert tasks() == {world.li.uuid.hex}
+    assert list_unreachable_uuids() == {world.li.uuid.hex}
     assert Notification.objects.filter(done_at=None).count() == 2

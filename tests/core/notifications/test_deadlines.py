@@ -35,7 +35,7 @@ def test_working_days_count_where_a_worker_rings(allowance: TimeAllowance, told:
     assert compute_response_deadline(allowance, moment(told), rung=rung) == moment(ends)
 
 
-def test_no_deadline_outlasts_the_thing_itself() -> None:
+def test_deadline_never_exceeds_the_latest_possible_time() -> None:
     bus_departure = moment("2026-12-17 08:00")
     assert (
         compute_response_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus_departure) == bus_departure

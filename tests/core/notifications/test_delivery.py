@@ -23,7 +23,7 @@ from mulin.core.notifications.models import Channel, Notification, Pace, Wish
 from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 WORDS = "原话里的秘密甲乙丙"
 FACTS = {"title": "楼道灯", "description": "三楼不亮", "category": "shared", "klass": "ordinary"}
@@ -31,7 +31,7 @@ FACTS = {"title": "楼道灯", "description": "三楼不亮", "category": "share
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 @pytest.fixture
@@ -41,7 +41,7 @@ def outbox(settings: Any, tmp_path: Path) -> Path:
     return tmp_path / "outbox" / "sms"
 
 
-def said(world: World, speaker: Speaker, now: datetime = NOON) -> str:
+def create_promised_matter(world: World, speaker: Speaker, now: datetime = NOON) -> str:
     """Record a voice, open a matter from it and let the property unit commit to it. Return its number."""
     slip = intake.record_voice(
         by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker
@@ -58,14 +58,14 @@ def at(hour: int, minute: int = 0, day: int = 2) -> datetime:
     return datetime(2026, 3, 1, hour, minute, tzinfo=ZONE) + timedelta(days=day - 1)
 
 
-def work(now: datetime) -> None:
+def run_delivery(now: datetime) -> None:
     """Do what the background worker does each minute: schedule the delivery job if it is due, and run it."""
     delivery.schedule_delivery_if_due(now)
     running.run_next_job(lambda: now)
 
 
 def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
-    number = said(world, Speaker(person=world.wang))
+    number = create_promised_matter(world, Speaker(person=world.wang))
     unit_actions.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
 
     assert list(Notification.objects.order_by("pk").values_list("text", flat=True)) == [
@@ -92,12 +92,12 @@ def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
         (at(19, day=6), Pace.WEEK, at(18, day=13)),
     ],
 )
-def test_when_word_goes_out(moment: datetime, pace: str, goes: datetime) -> None:
+def test_send_time_follows_the_pace_and_avoids_the_night(moment: datetime, pace: str, goes: datetime) -> None:
     assert rules.compute_send_time(moment, pace) == goes
 
 
 def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> None:
-    number = said(world, Speaker(person=world.wang))
+    number = create_promised_matter(world, Speaker(person=world.wang))
     world.wang.refresh_from_db()
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
 
@@ -121,7 +121,7 @@ def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> N
 
 
 def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> None:
-    number = said(world, Speaker(person=world.wang))
+    number = create_promised_matter(world, Speaker(person=world.wang))
     for words in ("还是不亮", "又不亮了"):
         slip = intake.record_voice(
             by=world.worker,
@@ -139,33 +139,31 @@ def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> Non
     assert Notification.objects.count() == count_before + 1
 
 
-def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world: World, outbox: Path) -> None:
-    number = said(world, Speaker(person=world.wang))
-    said(world, Speaker(person=world.li))
+def test_departed_person_is_told_nothing_until_the_departure_is_undone(world: World, outbox: Path) -> None:
+    number = create_promised_matter(world, Speaker(person=world.wang))
+    create_promised_matter(world, Speaker(person=world.li))
     actions.set_notification_preference(
         person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
     )
     record_departure(person=world.wang, by=world.worker, now=NOON)
     unit_actions.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
-    work(at(13))
+    run_delivery(at(13))
 
     assert not outbox.exists()
-    assert [
-        line.contact.name
-        for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
-    ] == ["李志强"]
+    call_rows = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
+    assert [row.contact.name for row in call_rows] == ["李志强"]
 
     undo_departure(person=world.wang, by=world.worker, now=at(13))
-    work(at(14))
+    run_delivery(at(14))
     assert "明天来装" in "".join(file.read_text() for file in outbox.iterdir())
 
 
 def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_slip(world: World) -> None:
     world.li.phone = ""
     world.li.save()
-    said(world, Speaker(person=world.li))
-    said(world, Speaker(name="过路人"))
-    phone_callers_number = said(world, Speaker(name="过路人", phone="00000001234"))
+    create_promised_matter(world, Speaker(person=world.li))
+    create_promised_matter(world, Speaker(name="过路人"))
+    phone_callers_number = create_promised_matter(world, Speaker(name="过路人", phone="00000001234"))
     ways = {
         recipient["first"]: recipient["way"] for recipient in queries.list_recipients_to_call_or_visit(world.worker)
     }
@@ -174,8 +172,8 @@ def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_sl
     assert ways[phone_callers_number] == Channel.CALL
 
 
-def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> None:
-    said(world, Speaker(person=world.wang))
+def test_preference_applies_to_pending_notifications_too(world: World, outbox: Path) -> None:
+    create_promised_matter(world, Speaker(person=world.wang))
     own_viewer = Viewer(ref="login:x", person=str(world.wang.uuid))
     actions.set_notification_preference(
         person=world.wang, way=Channel.SMS, address="", pace=Pace.DAY, by=own_viewer, now=NOON
@@ -189,7 +187,7 @@ def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> 
     )
     assert not Notification.objects.filter(done_at=None)
 
-    said(world, Speaker(person=world.wang))
+    create_promised_matter(world, Speaker(person=world.wang))
     assert not Notification.objects.filter(done_at=None)
 
     with pytest.raises(Http404):
@@ -206,7 +204,7 @@ def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> 
         {"way": Channel.CALL, "pace": "hourly"},
     ],
 )
-def test_what_cannot_be_is_refused_in_words(world: World, asked: dict[str, str]) -> None:
+def test_invalid_preference_is_refused(world: World, asked: dict[str, str]) -> None:
     preference = {"address": "", "pace": Pace.ONCE, **asked}
     with pytest.raises(Refusal, match="请"):
         actions.set_notification_preference(person=world.wang, by=world.worker, now=NOON, **preference)
@@ -217,7 +215,7 @@ def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: 
     actions.set_notification_preference(
         person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
     )
-    number = said(world, Speaker(person=world.wang), now=at(22))
+    number = create_promised_matter(world, Speaker(person=world.wang), now=at(22))
     delivery.schedule_delivery_if_due(at(23))
 
     assert not Job.objects.exists()  # it is night
@@ -243,7 +241,7 @@ def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: 
 
 def test_texts_go_out_while_the_clock_runs_on(world: World, outbox: Path) -> None:
     Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
-    said(world, Speaker(person=world.wang))
+    create_promised_matter(world, Speaker(person=world.wang))
     delivery.schedule_delivery_if_due(NOON)
     ticks = count()
     running.run_next_job(lambda: NOON + timedelta(microseconds=next(ticks)))
@@ -252,17 +250,17 @@ def test_texts_go_out_while_the_clock_runs_on(world: World, outbox: Path) -> Non
     assert not Notification.objects.filter(done_at=None)
 
 
-def test_what_a_port_cannot_send_a_person_says(world: World, outbox: Path) -> None:
+def test_message_that_the_gateway_cannot_send_falls_back_to_a_call(world: World, outbox: Path) -> None:
     actions.set_notification_preference(
         person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
     )
-    said(world, Speaker(person=world.wang))
+    create_promised_matter(world, Speaker(person=world.wang))
     outbox.parent.mkdir(parents=True)
     outbox.write_text("a file where the folder should be", encoding="utf-8")
     now = at(12)
     for tries in range(1, delivery.MAX_TRIES + 1):
         assert not list(queries.list_recipients_to_call_or_visit(world.worker))
-        work(now)
+        run_delivery(now)
         now = rules.compute_retry_time(now, tries)
 
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
@@ -271,27 +269,27 @@ def test_what_a_port_cannot_send_a_person_says(world: World, outbox: Path) -> No
 
 
 @pytest.mark.parametrize("name", ["flie", "tests.nowhere:Port", "mulin.core.notifications.backends:Misspelt"])
-def test_a_misspelt_port_stops_nobody_and_a_person_says_it(world: World, settings: Any, name: str) -> None:
+def test_misspelt_gateway_setting_falls_back_to_a_call(world: World, settings: Any, name: str) -> None:
     Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
     settings.MULIN_SMS = name
-    said(world, Speaker(person=world.wang))
+    create_promised_matter(world, Speaker(person=world.wang))
 
     assert {notification.way for notification in Notification.objects.all()} == {Channel.CALL}
     assert signed_in("gh-worker", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/told/").status_code == 200
 
 
-def test_a_month_old_word_lapses(world: World) -> None:
-    said(world, Speaker(person=world.wang))
+def test_notifications_expire_after_a_month(world: World) -> None:
+    create_promised_matter(world, Speaker(person=world.wang))
     assert actions.expire_stale_notifications(now=NOON + timedelta(days=29)) == 0
     assert actions.expire_stale_notifications(now=NOON + timedelta(days=31)) == 2
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))
 
 
-def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
-    number = said(world, Speaker(person=world.wang))
+def test_call_list_hides_phones_and_logs_access_to_phones_and_doors(world: World) -> None:
+    number = create_promised_matter(world, Speaker(person=world.wang))
     world.li.phone = ""
     world.li.save()
-    said(world, Speaker(person=world.li))
+    create_promised_matter(world, Speaker(person=world.li))
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get("/desk/told/").content.decode()
 
@@ -309,7 +307,7 @@ def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
     assert "暂无需要上门通知的居民" in stranger.get("/desk/told/doors.pdf", follow=True).content.decode()
 
 
-def test_she_chooses_herself_or_at_the_counter(world: World) -> None:
+def test_worker_sets_a_preference_at_the_counter(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     url = f"/desk/people/{world.wang.uuid}/told/"
 
@@ -322,7 +320,9 @@ def test_she_chooses_herself_or_at_the_counter(world: World) -> None:
 
 
 def test_rows_are_settled_with_one_press_or_together(world: World) -> None:
-    first_number, second_number = (said(world, Speaker(person=person)) for person in (world.wang, world.li))
+    first_number, second_number = (
+        create_promised_matter(world, Speaker(person=person)) for person in (world.wang, world.li)
+    )
     client = signed_in("gh-worker", "worker", world.gh)
     list_url = "/desk/told/?sort=since"
     missed_url = f"/desk/told/{first_number}/?outcome=missed"

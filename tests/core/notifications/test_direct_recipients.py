@@ -11,7 +11,7 @@ pytestmark = pytest.mark.django_db
 
 
 def test_each_has_one_line_and_is_ticked_off_alone() -> None:
-    town = world.build()
+    town = world.build_world()
     drafts = [
         direct_recipients.build_person_addressee(town.wang),
         direct_recipients.build_person_addressee(town.li),

@@ -12,8 +12,8 @@ import pytest
 
 from mulin.core.notifications import actions, backends, private_notices
 from mulin.core.notifications.models import Channel, Notification, Pace
-from tests.core.notifications.test_delivery import at, work
-from tests.world import World, build
+from tests.core.notifications.test_delivery import at, run_delivery
+from tests.world import World, build_world
 
 
 class MailServer(TCPServer):
@@ -34,9 +34,9 @@ class Session(StreamRequestHandler):
                 self.wfile.write(b"354 go on\r\n")
                 data = b"".join(iter(self.rfile.readline, b".\r\n"))
                 self.server.mails.append(message_from_bytes(data, policy=policy.default))
-            self.wfile.write(
-                {b"RCPT": self.server.recipient_answer, b"QUIT": b"221 bye"}.get(verb, b"250 ok") + b"\r\n"
-            )
+
+            answers = {b"RCPT": self.server.recipient_answer, b"QUIT": b"221 bye"}
+            self.wfile.write(answers.get(verb, b"250 ok") + b"\r\n")
 
 
 @pytest.fixture
@@ -46,7 +46,9 @@ def server(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[MailServe
         settings.MULIN_EMAIL = "smtp"
         settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
         settings.MULIN_GATEWAYS = {"MULIN_EMAIL_HOST": "127.0.0.1", "MULIN_EMAIL_FROM": "mulin@example.org"}
-        settings.EMAIL_HOST, settings.EMAIL_PORT, settings.EMAIL_USE_SSL = *mail_server.server_address, False
+        settings.EMAIL_HOST, settings.EMAIL_PORT = mail_server.server_address
+        settings.EMAIL_USE_SSL = False
+
         Thread(target=mail_server.serve_forever, args=(0.01,), daemon=True).start()
         yield mail_server
         mail_server.shutdown()
@@ -54,22 +56,22 @@ def server(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[MailServe
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
-def tell(world: World, text: str, address: str = "wang@example.org") -> tuple[str, str]:
+def send_note_by_email(world: World, text: str, address: str = "wang@example.org") -> tuple[str, str]:
     actions.set_notification_preference(
         person=world.wang, way=Channel.EMAIL, address=address, pace=Pace.ONCE, by=world.worker, now=at(9)
     )
     private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-1", text)], now=at(10))
-    work(at(10))
+    run_delivery(at(10))
     return Notification.objects.values_list("way", "outcome").get()
 
 
 def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) -> None:
     text = "请不要坐电梯。" * 100
 
-    assert tell(world, text) == (Channel.EMAIL, "sent")
+    assert send_note_by_email(world, text) == (Channel.EMAIL, "sent")
 
     (mail,) = server.mails
     assert (mail["To"], mail["From"], mail["Subject"]) == (
@@ -82,13 +84,16 @@ def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) 
 
 
 @pytest.mark.parametrize(("answer", "way"), [(b"550 no such user", Channel.CALL), (b"451 try later", Channel.EMAIL)])
-def test_a_refused_mail_is_rung_or_tried_again(world: World, server: MailServer, answer: bytes, way: str) -> None:
+def test_refused_mail_falls_back_to_a_call_or_is_retried(
+    world: World, server: MailServer, answer: bytes, way: str
+) -> None:
     server.recipient_answer = answer
-    assert tell(world, "书到了") == (way, "")
+    assert send_note_by_email(world, "书到了") == (way, "")
 
 
-def test_what_is_no_address_is_rung(world: World, server: MailServer) -> None:
-    assert (tell(world, "书到了", "wang1950"), server.mails) == ((Channel.CALL, ""), [])
+def test_invalid_address_falls_back_to_a_call(world: World, server: MailServer) -> None:
+    assert send_note_by_email(world, "书到了", "wang1950") == (Channel.CALL, "")
+    assert server.mails == []
 
 
 @pytest.mark.usefixtures("server")

@@ -22,8 +22,8 @@ from mulin.core.notifications.models import Channel, Notification, Pace, Wish
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.core.notifications.test_delivery import at, said, work
-from tests.world import World, build
+from tests.core.notifications.test_delivery import at, create_promised_matter, run_delivery
+from tests.world import World, build_world
 
 OPENID = "o" + "A1_-" * 6 + "xyz"
 ACCOUNTS = {
@@ -48,10 +48,9 @@ class Provider(HTTPServer):
         return self.answers.pop(0) if self.answers else usual
 
     def sms(self, query: dict[str, str], headers: Any) -> object:
-        names = headers["Authorization"].partition("SignedHeaders=")[2].partition(",")[0].split(";")
-        if headers["Authorization"] != aliyun.build_authorization_header(
-            "id", "secret", query, {n: headers[n] for n in names}
-        ):
+        signed_headers = headers["Authorization"].partition("SignedHeaders=")[2].partition(",")[0]
+        signed_values = {name: headers[name] for name in signed_headers.split(";")}
+        if headers["Authorization"] != aliyun.build_authorization_header("id", "secret", query, signed_values):
             return {"Code": "SignatureDoesNotMatch"}
 
         if headers["x-acs-action"] == "SendSms":
@@ -104,22 +103,22 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
 
 @pytest.fixture
 def world(db: None) -> World:
-    town = build()
+    town = build_world()
     town.wang.phone = "13900000000"
     town.wang.save()
     return town
 
 
-def news(world: World, way: str, hour: int = 10) -> str:
+def deliver_matter_news(world: World, way: str, hour: int = 10) -> str:
     actions.set_notification_preference(
         person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9)
     )
-    number = said(world, Speaker(person=world.wang), now=at(hour))
-    work(at(hour))
+    number = create_promised_matter(world, Speaker(person=world.wang), now=at(hour))
+    run_delivery(at(hour))
     return number
 
 
-def states() -> set[tuple[str, str]]:
+def read_delivery_states() -> set[tuple[str, str]]:
     return set(Notification.objects.values_list("way", "outcome"))
 
 
@@ -139,7 +138,7 @@ def test_signature_of_the_providers_worked_example() -> None:
 
 
 def test_sms_fills_the_template(world: World, provider: Provider) -> None:
-    number = news(world, Channel.SMS)
+    number = deliver_matter_news(world, Channel.SMS)
     (message,) = provider.sent
 
     assert (message["PhoneNumbers"], message["SignName"], message["TemplateCode"]) == (
@@ -148,11 +147,14 @@ def test_sms_fills_the_template(world: World, provider: Provider) -> None:
         "template",
     )
     assert json.loads(message["TemplateParam"]) == {"no": number, "news": "楼道灯：社区已受理。承诺3月4日前办好。换灯"}
-    assert states() == {(Channel.SMS, "sent")}
+    assert read_delivery_states() == {(Channel.SMS, "sent")}
 
 
 def test_each_matter_gets_a_message_of_its_own(world: World, provider: Provider) -> None:
-    numbers = [said(world, Speaker(person=world.wang), now=at(8)), news(world, Channel.SMS)]
+    numbers = [
+        create_promised_matter(world, Speaker(person=world.wang), now=at(8)),
+        deliver_matter_news(world, Channel.SMS),
+    ]
     assert [json.loads(message["TemplateParam"])["no"] for message in provider.sent] == numbers
 
 
@@ -166,33 +168,33 @@ def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> N
 @pytest.mark.parametrize("answer", [None, "Bad Gateway"])
 def test_sms_whose_answer_was_lost_is_sent_once(world: World, provider: Provider, answer: object) -> None:
     provider.answers = [answer]
-    news(world, Channel.SMS)
+    deliver_matter_news(world, Channel.SMS)
 
-    assert states() == {(Channel.SMS, "")}
+    assert read_delivery_states() == {(Channel.SMS, "")}
 
-    work(at(10, 2))
-    assert (len(provider.sent), states()) == (1, {(Channel.SMS, "sent")})
+    run_delivery(at(10, 2))
+    assert (len(provider.sent), read_delivery_states()) == (1, {(Channel.SMS, "sent")})
 
 
 def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplog: pytest.LogCaptureFixture) -> None:
     settings.MULIN_GATEWAYS["MULIN_SMS_SECRET"] = "mistyped"
-    news(world, Channel.SMS)
+    deliver_matter_news(world, Channel.SMS)
 
-    assert states() == {(Channel.SMS, "")}
+    assert read_delivery_states() == {(Channel.SMS, "")}
     assert "SignatureDoesNotMatch" in caplog.text
     assert world.wang.phone not in caplog.text
 
 
 def test_a_landline_is_called_instead(world: World, provider: Provider) -> None:
     Person.objects.filter(pk=world.wang.pk).update(phone="051200000000")
-    news(world, Channel.SMS)
-    assert (provider.sent, states()) == ([], {(Channel.CALL, "")})
+    deliver_matter_news(world, Channel.SMS)
+    assert (provider.sent, read_delivery_states()) == ([], {(Channel.CALL, "")})
 
 
 def test_wechat_fills_the_template_and_renews_its_token(world: World, provider: Provider) -> None:
-    news(world, Channel.WECHAT)
+    deliver_matter_news(world, Channel.WECHAT)
     provider.token = "second"
-    number = news(world, Channel.WECHAT, hour=11)
+    number = deliver_matter_news(world, Channel.WECHAT, hour=11)
     _first_message, second_message = provider.sent
 
     assert second_message["touser"] == OPENID
@@ -203,19 +205,19 @@ def test_wechat_fills_the_template_and_renews_its_token(world: World, provider: 
     }
 
 
-def test_who_does_not_follow_the_account_is_called(world: World, provider: Provider) -> None:
+def test_person_who_does_not_follow_the_account_is_called(world: World, provider: Provider) -> None:
     provider.answers = [{"errcode": 43004}]
-    news(world, Channel.WECHAT)
-    assert states() == {(Channel.CALL, "")}
+    deliver_matter_news(world, Channel.WECHAT)
+    assert read_delivery_states() == {(Channel.CALL, "")}
 
 
-def link_at_the_counter(world: World) -> str:
+def get_wechat_link(world: World) -> str:
     client = signed_in("gh-worker", "worker", world.gh)
     return client.get(reverse("notifications:hers", args=[world.wang.uuid])).context["link"]
 
 
 def test_linking_works_once(world: World, client: Client) -> None:
-    link = link_at_the_counter(world)
+    link = get_wechat_link(world)
 
     assert dict(parse_qsl(urlsplit(client.get(link)["Location"]).query))["redirect_uri"] == link
     assert world.wang.name not in client.get(f"{link}&code=good").text
@@ -231,7 +233,7 @@ def test_linking_works_once(world: World, client: Client) -> None:
 
 
 def test_an_old_or_altered_link_links_nobody(world: World, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    link = link_at_the_counter(world)
+    link = get_wechat_link(world)
     client.post(f"{link}x&code=good")
     monkeypatch.setattr(wechat_linking, "LINK_LIFETIME", timedelta(seconds=-1))
     client.post(f"{link}&code=good")

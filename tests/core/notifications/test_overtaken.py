@@ -15,32 +15,32 @@ from mulin.core.gate import SYSTEM
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Notification, Wish
 from tests.apps.election.election_setup import Poll
-from tests.apps.reports.briefs import a_matter, done
-from tests.pending_notifications import waiting_for
-from tests.world import NOON, build, later
+from tests.apps.reports.briefs import create_matter, deliver_matter
+from tests.pending_notifications import list_pending_texts
+from tests.world import NOON, build_world, later
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
-def test_a_report_that_is_passed_on_after_the_case_closed_loses_its_request(world):
-    done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
+def test_pending_report_drops_its_request_for_evaluation_once_the_matter_closes(world):
+    deliver_matter(world, create_matter(world, "灯不亮", Speaker(person=world.wang)))
 
     assert (
-        waiting_for(world.wang, later(days=5))[-1]
+        list_pending_texts(world.wang, later(days=5))[-1]
         == "您反映的“楼道灯”，桂花新村物业说已办好：换了。请问解决了吗？期待您的评价。"
     )
     assert evaluations.close_evaluation_windows(now=later(days=25)) == 1
-    assert waiting_for(world.wang, later(days=25))[-3] == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
+    assert list_pending_texts(world.wang, later(days=25))[-3] == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
     assert Notification.objects.get(text__contains="换了").short["news"] == "单位说已办好"
 
 
 def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypatch):
     monkeypatch.setattr(backends, "find_channel_backend", lambda _way: object())
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", pace="week", set_at=NOON)
-    done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
+    deliver_matter(world, create_matter(world, "灯不亮", Speaker(person=world.wang)))
     commitment_notification, completion_notification = (
         Notification.objects.get(text__contains=word) for word in ("换灯", "换了")
     )
@@ -51,10 +51,10 @@ def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypa
 
 def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelled(world):
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
-    assert "您已被提名为候选人" in waiting_for(world.li, poll.now)[0]
+    assert "您已被提名为候选人" in list_pending_texts(world.li, poll.now)[0]
 
     scheduling.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
-    assert ["已取消" in text for text in waiting_for(world.li, poll.now)] == [True]
+    assert ["已取消" in text for text in list_pending_texts(world.li, poll.now)] == [True]
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
@@ -63,8 +63,8 @@ def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypa
     skills.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **by_and_now)
     help_request = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **by_and_now)
 
-    assert "社区会和您约时间" in waiting_for(world.li, NOON)[0]
+    assert "社区会和您约时间" in list_pending_texts(world.li, NOON)[0]
 
     plan = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
     helping.schedule_help_session(plan=plan, row=help_request, place_path=world.gh.path, **by_and_now)
-    assert [text[:3] for text in waiting_for(world.li, NOON)] == ["已约好"]
+    assert [text[:3] for text in list_pending_texts(world.li, NOON)] == ["已约好"]

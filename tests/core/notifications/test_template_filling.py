@@ -23,63 +23,68 @@ from mulin.operations import gateway_check
 from mulin.operations.upkeep import alerts
 from mulin.project import cli
 from tests.child_processes import ROOT
-from tests.core.notifications.test_date_changes import Course, lines
-from tests.core.notifications.test_delivery import at, work
-from tests.core.notifications.test_gateways import OPENID, Provider, news, provider, world  # noqa: F401 - fixtures
+from tests.core.notifications.test_date_changes import Course, list_call_rows
+from tests.core.notifications.test_delivery import at, run_delivery
+from tests.core.notifications.test_gateways import OPENID, Provider, deliver_matter_news, provider, world  # noqa: F401 - fixtures
 from tests.world import World
 
 # ruff: noqa: F811
 LIFT = "换线，那天上午停电两小时，请不要坐电梯，有急事请打物业的电话"
 
 
-def choose(world: World, way: str) -> None:
+def choose_channel(world: World, way: str) -> None:
     actions.set_notification_preference(
         person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9)
     )
 
 
-def values(sent: dict[str, Any]) -> dict[str, str]:
-    if "TemplateParam" in sent:
-        return json.loads(sent["TemplateParam"])
-    return {name: field["value"] for name, field in sent["data"].items()}
+def read_template_values(message: dict[str, Any]) -> dict[str, str]:
+    if "TemplateParam" in message:
+        return json.loads(message["TemplateParam"])
+    return {name: field["value"] for name, field in message["data"].items()}
 
 
-def tell(world: World, text: str) -> None:
+def send_personal_note(world: World, text: str) -> None:
     private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-1", text)], now=at(10))
-    work(at(10))
+    run_delivery(at(10))
 
 
-def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
+def test_overlong_message_links_to_a_page_and_stays_on_the_call_list_until_read(
     world: World, provider: Provider, settings: Any, client: Client
 ) -> None:
     settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "character_string1:number,thing2:news,time3:time"
-    number = news(world, Channel.WECHAT)
+    number = deliver_matter_news(world, Channel.WECHAT)
     unit_actions.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
-    work(at(11))
+    run_delivery(at(11))
 
-    assert values(provider.sent[-1])["thing2"] == "楼道灯：有新进展，另有说明"
-    assert [line.words for line in lines(world, at(11))] == [f"您反映的“楼道灯”，桂花新村物业反馈了进展：{LIFT}。"]
+    assert read_template_values(provider.sent[-1])["thing2"] == "楼道灯：有新进展，另有说明"
+    assert [line.words for line in list_call_rows(world, at(11))] == [
+        f"您反映的“楼道灯”，桂花新村物业反馈了进展：{LIFT}。"
+    ]
 
     path = provider.sent[-1]["url"].removeprefix("http://127.0.0.1:8000")
     page = client.get(path)
     assert LIFT in page.text
-    assert len(lines(world, at(11))) == 1
+    assert len(list_call_rows(world, at(11))) == 1
 
     unit_actions.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
-    work(at(12))  # it fits, but the worker must not say the older news last
-    assert [len(line.texts) for line in lines(world, at(12))] == [2]
+    run_delivery(at(12))  # it fits, but the worker must not say the older news last
+    assert [len(line.texts) for line in list_call_rows(world, at(12))] == [2]
     assert client.post(path, {"said": page.context["said"]}).status_code == 302
-    assert [line.words for line in lines(world, at(12))] == ["您反映的“楼道灯”，桂花新村物业反馈了进展：改到下午。"]
+    assert [line.words for line in list_call_rows(world, at(12))] == [
+        "您反映的“楼道灯”，桂花新村物业反馈了进展：改到下午。"
+    ]
 
 
 def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
     world: World, client: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    tell(world, "书到了")
+    send_personal_note(world, "书到了")
     private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-2", "别的事")], now=at(10))
     path = links.build_message_path(Notification.objects.get(about="JY-1"))
 
-    assert ["书到了" in client.get(path).text, "别的事" in client.get(path).text] == [True, False]
+    assert "书到了" in client.get(path).text
+    assert "别的事" not in client.get(path).text
     assert "书到了" not in client.get(f"{path}x").text
 
     Notification.objects.update(person=world.li)
@@ -95,14 +100,14 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
         "MULIN_WECHAT_TEMPLATE_MOVED": "moved",
         "MULIN_WECHAT_VARIABLES_MOVED": "thing1:title,time2:was,time3:when,thing4:place,thing5:note,phrase6:event",
     }
-    choose(world, Channel.WECHAT)
+    choose_channel(world, Channel.WECHAT)
     course = Course(world, 10)
     course.move(9, 10, "西门")
-    work(course.now)
+    run_delivery(course.now)
     (message,) = provider.sent
 
-    assert (message["template_id"], lines(world, course.now)) == ("moved", [])
-    assert values(message) == {
+    assert (message["template_id"], list_call_rows(world, course.now)) == ("moved", [])
+    assert read_template_values(message) == {
         "thing1": "剪纸",
         "time2": "2026-03-10 15:00",
         "time3": "2026-03-10 09:00~10:00",
@@ -113,23 +118,26 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
 
 
 def test_the_general_template_names_the_course(world: World, provider: Provider) -> None:
-    choose(world, Channel.SMS)
+    choose_channel(world, Channel.SMS)
     course = Course(world, 10)
     course.cancel(1)
-    work(course.now)
+    run_delivery(course.now)
 
-    assert (values(provider.sent[0])["news"], lines(world, course.now)) == ("剪纸：3月10日15:00已取消。停电", [])
+    assert (read_template_values(provider.sent[0])["news"], list_call_rows(world, course.now)) == (
+        "剪纸：3月10日15:00已取消。停电",
+        [],
+    )
 
 
 @pytest.mark.parametrize(
     "text", ["请看 https://a.example/x", "请看qinghe.gov.cn", "请看10.0.0.1", "请打13800000001", "长" * 36]
 )
 def test_what_an_sms_variable_may_not_hold_goes_to_a_worker(world: World, provider: Provider, text: str) -> None:
-    choose(world, Channel.SMS)
-    tell(world, text)
+    choose_channel(world, Channel.SMS)
+    send_personal_note(world, text)
 
-    assert values(provider.sent[0]) == {"no": "JY-1", "news": "有新消息，社区会联系您"}
-    assert [line.words for line in lines(world, at(10))] == [text]
+    assert read_template_values(provider.sent[0]) == {"no": "JY-1", "news": "有新消息，社区会联系您"}
+    assert [line.words for line in list_call_rows(world, at(10))] == [text]
 
 
 @pytest.mark.parametrize(
@@ -143,7 +151,7 @@ def test_what_an_sms_variable_may_not_hold_goes_to_a_worker(world: World, provid
         ("phone_number6", "0512-00000000", "无"),
     ],
 )
-def test_the_types_of_wechat(name: str, longest: str, wrong: str) -> None:
+def test_wechat_fields_accept_only_values_of_their_type(name: str, longest: str, wrong: str) -> None:
     assert [OfficialAccount.accepts(name, "news", value) for value in (longest, wrong)] == [True, False]
 
 
@@ -152,19 +160,19 @@ def test_nothing_of_a_mediation_goes_by_sms(
     world: World, provider: Provider, settings: Any, capfd: pytest.CaptureFixture[str], back_end: str
 ) -> None:
     settings.MULIN_SMS = back_end
-    choose(world, Channel.SMS)
+    choose_channel(world, Channel.SMS)
     parties = {"first": world.wang, "second": "老周", "mediator": "吴调解"}
     case = mediation.open_mediation_case(place=world.gh, text="漏水", by=world.clerk, now=at(10), **parties)
-    work(at(10))
-    sent_text = str([values(message) for message in provider.sent]) + capfd.readouterr().err
+    run_delivery(at(10))
+    sent_text = str([read_template_values(message) for message in provider.sent]) + capfd.readouterr().err
 
     assert "社区会联系您" in sent_text
     assert not [word for word in ("调解", "纠纷", case.thread.number) if word in sent_text]
-    assert "调解" in lines(world, at(10))[0].words
+    assert "调解" in list_call_rows(world, at(10))[0].words
 
 
 @kinds._kinds.override(clear=True)
-def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) -> None:
+def test_on_told_hook_runs_once_and_only_after_the_message_is_told(world: World) -> None:
     hook_calls = []
     kind = kinds.NotificationKind(
         "test.offer",
@@ -172,15 +180,15 @@ def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) 
         on_told=lambda row, now: hook_calls.append((row.text[40:], now)),
     )
     kinds.register(kind)
-    choose(world, Channel.SMS)
+    choose_channel(world, Channel.SMS)
     private_notices.queue_personal_notes(
         [private_notices.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10)
     )
-    work(at(10))
+    run_delivery(at(10))
 
     assert (hook_calls, find_first_delivery_time("BM-1", world.wang)) == ([], None)
 
-    (line,) = lines(world, at(14))
+    (line,) = list_call_rows(world, at(14))
     actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
     private_notices.mark_notifications_told_in_person(["BM-1"], by=world.worker, now=at(16))
     assert (hook_calls, find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
@@ -199,7 +207,9 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
     for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
         sender.send_due_alerts(at(12))
 
-    assert [values(message).get("news") or values(message)["title"] for message in provider.sent] == [
+    assert [
+        read_template_values(message).get("news") or read_template_values(message)["title"] for message in provider.sent
+    ] == [
         "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
         "连不上 （略），请看",
     ]
@@ -211,7 +221,7 @@ def test_a_test_message_leaves_no_trace(
     entry_count = Entry.objects.count()
 
     assert cli.main(["send-test", "13800000001"]) == 0
-    assert values(provider.sent[0])["news"] == "测试消息，请忽略"
+    assert read_template_values(provider.sent[0])["news"] == "测试消息，请忽略"
 
     provider.answers = [{"errcode": 43004}]
     assert cli.main(["send-test", OPENID, "--form", "moved"]) == 1
@@ -221,10 +231,8 @@ def test_a_test_message_leaves_no_trace(
     assert cli.main(["send-test", "li@example.org"]) == 2
     assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
     assert (Entry.objects.count(), Notification.objects.count()) == (entry_count, 0)
-    assert (set(gateway_check.FORMS), set(gateway_check.CHANNELS)) == (
-        set(TemplateKind),
-        set(backends.GATEWAY_SETTINGS),
-    )
+    assert set(gateway_check.FORMS) == set(TemplateKind)
+    assert set(gateway_check.CHANNELS) == set(backends.GATEWAY_SETTINGS)
 
 
 def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:

@@ -52,7 +52,7 @@ UNCHECKED = {
         undoing.delete_unused_people: EDITOR,
     }
 )
-def test_the_register_of_residents(s: Scene) -> None:
+def test_who_may_change_resident_records(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     door = s.world.door
@@ -86,7 +86,7 @@ def test_the_register_of_residents(s: Scene) -> None:
 
 
 @who_may({})
-def test_changes_between_two_communities(s: Scene) -> None:
+def test_changes_across_communities_need_both_permissions(s: Scene) -> None:
     do = partial(s.do, allowed=BOTH_PLACES, by=s.clerk)
     door = s.world.door
     first, second, third, fourth, fifth = (s.person(f"银杏里的{suffix}", s.world.yx) for suffix in "甲乙丙丁戊")
@@ -112,7 +112,7 @@ def test_changes_between_two_communities(s: Scene) -> None:
         actions.grant_erasure_request: "people.erase",
     }
 )
-def test_consents_and_rights(s: Scene) -> None:
+def test_who_may_handle_consents_and_data_requests(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     s.party("herself", wang)
@@ -159,7 +159,7 @@ KEEPER = "people.sensitive"
         mark_kinds.retire_resident_mark_kind: "marks.approve",
     }
 )
-def test_particulars_numbers_and_marks(s: Scene) -> None:
+def test_who_may_change_details_identity_numbers_and_marks(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     number = "990101193503080124"
@@ -204,7 +204,7 @@ def test_particulars_numbers_and_marks(s: Scene) -> None:
         mark_kinds.add_resident_column: KEEPER,
     }
 )
-def test_households_and_columns(s: Scene) -> None:
+def test_who_may_change_households_and_columns(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     door = s.world.door
@@ -221,6 +221,6 @@ def test_households_and_columns(s: Scene) -> None:
 
 
 @who_may({calls.record_call: "care.work", calls.delete_call: "care.work"})
-def test_calls(s: Scene) -> None:
+def test_who_may_record_and_delete_calls(s: Scene) -> None:
     s.do(calls.record_call, person=s.world.wang, reached=True, by=s.worker)
     s.do(calls.delete_call, call=ContactRecord.objects.get(), by=s.worker)

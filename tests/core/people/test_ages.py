@@ -13,13 +13,11 @@ from mulin.core.people.models import Person
 from tests import world as worlds
 
 
-def born(day):
+def build_person_born(day):
     """Somebody with a birth date, or with only a year."""
-    return (
-        Person(name="小沈", birth_year=day)
-        if isinstance(day, int)
-        else Person(name="小沈", birth_year=day.year, birth_date=day)
-    )
+    if isinstance(day, int):
+        return Person(name="小沈", birth_year=day)
+    return Person(name="小沈", birth_year=day.year, birth_date=day)
 
 
 @pytest.mark.django_db
@@ -37,8 +35,8 @@ def born(day):
     ],
 )
 def test_python_and_sql_agree(birth, day, age, adult):
-    world = worlds.build()
-    person = born(birth)
+    world = worlds.build_world()
+    person = build_person_born(birth)
     queryset = Person.objects.filter(pk=world.wang.pk)
     queryset.update(birth_year=person.birth_year, birth_date=person.birth_date)
 
@@ -51,10 +49,10 @@ def test_python_and_sql_agree(birth, day, age, adult):
 
 def test_a_voter_with_a_birth_date_is_not_asked_about_her_birthday():
     day = date(2026, 6, 30)
-    assert voters.describe_voter_ineligibility(born(date(2008, 6, 30)), day, of_age=False) == ""
-    assert "未满 18 周岁" in voters.describe_voter_ineligibility(born(date(2008, 7, 1)), day, of_age=True)
-    assert "请核实" in voters.describe_voter_ineligibility(born(2008), day, of_age=False)
-    assert "未满 18 周岁" in eligibility.describe_ineligibility_for_office(born(date(2008, 7, 1)), day)
+    assert voters.describe_voter_ineligibility(build_person_born(date(2008, 6, 30)), day, of_age=False) == ""
+    assert "未满 18 周岁" in voters.describe_voter_ineligibility(build_person_born(date(2008, 7, 1)), day, of_age=True)
+    assert "请核实" in voters.describe_voter_ineligibility(build_person_born(2008), day, of_age=False)
+    assert "未满 18 周岁" in eligibility.describe_ineligibility_for_office(build_person_born(date(2008, 7, 1)), day)
 
 
 def test_a_child_is_one_until_her_fourteenth_birthday():

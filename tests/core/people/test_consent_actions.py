@@ -30,16 +30,16 @@ def child(town):
     return add_person(name="王小小", place=town.door, birth_year=2016, by=SYSTEM, now=NOW)
 
 
-def agree(person, by, **options):
+def record_photo_consent(person, by, **options):
     return record_consent(person=person, purpose=Purpose.PHOTO, wording=SENTENCE, by=by, now=NOW, **options)
 
 
-def test_given_written_down_withdrawn(town, wang):
+def test_consent_is_recorded_once_and_kept_after_withdrawal(town, wang):
     assert not has_consented(wang, "photo", now=NOW)
 
-    consent = agree(wang, town.worker)
+    consent = record_photo_consent(wang, town.worker)
     assert (consent.wording, consent.recorded_by, consent.given_at) == (SENTENCE, town.worker.ref, NOW)
-    assert agree(wang, town.worker) == consent  # pressed twice
+    assert record_photo_consent(wang, town.worker) == consent  # pressed twice
     assert has_consented(wang, "photo", now=NOW)
     assert withdraw_consent(person=wang, purpose="photo", by=Viewer(person=str(wang.uuid)), now=later(days=1)) == 1
     assert not has_consented(wang, "photo", now=later(days=1))
@@ -47,17 +47,17 @@ def test_given_written_down_withdrawn(town, wang):
 
 
 def test_only_one_subject_is_withdrawn(town, wang):
-    agree(wang, town.worker, subject="GH-2026-000001-1")
-    agree(wang, town.worker)
+    record_photo_consent(wang, town.worker, subject="GH-2026-000001-1")
+    record_photo_consent(wang, town.worker)
 
     assert withdraw_consent(person=wang, purpose="photo", subject="", by=town.worker, now=NOW) == 1
     assert has_consented(wang, "photo", subject="GH-2026-000001-1", now=NOW)
 
 
-def test_who_may(town, wang):
+def test_strangers_can_neither_record_nor_withdraw_a_consent(town, wang):
     for viewer in (town.stranger, Viewer(), Viewer(person="somebody else")):
         with pytest.raises(Http404):
-            agree(wang, viewer)
+            record_photo_consent(wang, viewer)
         with pytest.raises(Http404):
             withdraw_consent(person=wang, purpose="photo", by=viewer, now=NOW)
 
@@ -65,7 +65,7 @@ def test_who_may(town, wang):
 @pytest.mark.parametrize(
     "wrong", [{"purpose": "party"}, {"wording": " "}, {"wording": "长" * 301}, {"subject": "长" * 41}]
 )
-def test_what_is_no_consent(town, wang, wrong):
+def test_invalid_consent_is_refused(town, wang, wrong):
     with pytest.raises(Refusal):
         record_consent(
             **{"person": wang, "purpose": "photo", "wording": SENTENCE, "by": town.worker, "now": NOW, **wrong}
@@ -74,15 +74,15 @@ def test_what_is_no_consent(town, wang, wrong):
 
 def test_a_childs_guardian_agrees(town, wang, child):
     with pytest.raises(Refusal, match="监护人"):
-        agree(child, town.worker)
+        record_photo_consent(child, town.worker)
 
     with pytest.raises(Refusal, match="委托"):
-        agree(child, town.worker, given_by=wang)
+        record_photo_consent(child, town.worker, given_by=wang)
 
     delegation = create_delegation(
         principal=child, delegate=wang, purposes=["photo"], starts_on=TODAY, by=town.worker, now=NOW
     )
-    agree(child, town.worker, given_by=wang)
+    record_photo_consent(child, town.worker, given_by=wang)
 
     assert has_consented(child, "photo", now=NOW)
     assert not has_consented(child, "words", now=NOW)
@@ -103,7 +103,7 @@ def test_a_childs_guardian_agrees(town, wang, child):
         {"starts_on": date(2999, 1, 1)}, {"ends_on": date(2026, 11, 23)},
     ],
 )  # fmt: skip
-def test_what_is_no_delegation(town, wang, child, wrong):
+def test_invalid_delegation_is_refused(town, wang, child, wrong):
     valid_fields = {"principal": child, "delegate": wang, "purposes": ["photo"], "starts_on": TODAY}
     with pytest.raises(Refusal):
         create_delegation(**{**valid_fields, **wrong}, by=town.worker, now=NOW)
@@ -128,7 +128,7 @@ def test_a_delegation_ends_once(town, wang, child):
         end_delegation(delegation=delegation, by=town.stranger, now=NOW)
 
 
-def test_the_database_itself_refuses_nonsense(town, wang, child):
+def test_database_constraints_refuse_invalid_delegations(town, wang, child):
     for invalid_fields in ({"delegate": child}, {"delegate": wang, "ends_on": date(2026, 1, 1)}):
         with pytest.raises(IntegrityError), transaction.atomic():
             Delegation.objects.create(

@@ -21,86 +21,84 @@ def town():
     return build()
 
 
-def add(town, name, **details):
+def add_resident(town, name, **details):
     return actions.add_person(name=name, place=town.door, by=SYSTEM, now=NOW, **details)
 
 
-def reads(person, purpose, now, subject=""):
+def has_consent(person, purpose, now, subject=""):
     return queries.has_consented(person, purpose, now=now, subject=subject)
 
 
-def yes(person, purpose, town, **more):
-    return actions.record_consent(
-        person=person, purpose=purpose, wording="可以", by=town.worker, now=more.pop("now", NOW), **more
-    )
+def give_consent(person, purpose, town, *, now=NOW, **options):
+    return actions.record_consent(person=person, purpose=purpose, wording="可以", by=town.worker, now=now, **options)
 
 
-def test_without_a_yes_nothing_is_read(town, purpose):
-    wang = add(town, "王桂芳", birth_year=1944)
-    assert not reads(wang, purpose, NOW)
+def test_consent_to_other_purposes_does_not_count(town, purpose):
+    wang = add_resident(town, "王桂芳", birth_year=1944)
+    assert not has_consent(wang, purpose, NOW)
 
     for other_purpose in set(Purpose.values) - {purpose}:
-        yes(wang, other_purpose, town)
-    assert not reads(wang, purpose, NOW), "a yes to something else"
+        give_consent(wang, other_purpose, town)
+    assert not has_consent(wang, purpose, NOW), "a yes to something else"
 
 
-def test_taken_back_the_next_read_is_refused(town, purpose):
-    wang = add(town, "王桂芳", birth_year=1944)
-    yes(wang, purpose, town)
+def test_withdrawn_consent_ends_at_once_and_can_be_given_again(town, purpose):
+    wang = add_resident(town, "王桂芳", birth_year=1944)
+    give_consent(wang, purpose, town)
 
-    assert reads(wang, purpose, later(days=1))
+    assert has_consent(wang, purpose, later(days=1))
 
     actions.withdraw_consent(person=wang, purpose=purpose, by=town.worker, now=later(days=2))
-    assert not reads(wang, purpose, later(days=2))
+    assert not has_consent(wang, purpose, later(days=2))
     assert queries.has_withdrawn_consent(wang, purpose, now=later(days=2))
 
-    yes(wang, purpose, town, now=later(days=3))
-    assert reads(wang, purpose, later(days=3))
+    give_consent(wang, purpose, town, now=later(days=3))
+    assert has_consent(wang, purpose, later(days=3))
     assert not queries.has_withdrawn_consent(wang, purpose, now=later(days=3)), "her last word is a yes again"
 
 
-def test_who_never_said_yes_did_not_take_it_back(town, purpose):
-    wang = add(town, "王桂芳", birth_year=1944)
+def test_never_consenting_is_not_a_withdrawal(town, purpose):
+    wang = add_resident(town, "王桂芳", birth_year=1944)
     assert not queries.has_withdrawn_consent(wang, purpose, now=NOW)
 
 
-def test_a_yes_for_one_thing_is_none_for_another(town, purpose):
-    wang = add(town, "王桂芳", birth_year=1944)
-    yes(wang, purpose, town, subject="GH-2026-000001-1")
+def test_consent_for_one_subject_does_not_cover_another(town, purpose):
+    wang = add_resident(town, "王桂芳", birth_year=1944)
+    give_consent(wang, purpose, town, subject="GH-2026-000001-1")
 
-    assert reads(wang, purpose, NOW, "GH-2026-000001-1")
-    assert not reads(wang, purpose, NOW, "GH-2026-000002-2")
-    assert not reads(wang, purpose, NOW)
+    assert has_consent(wang, purpose, NOW, "GH-2026-000001-1")
+    assert not has_consent(wang, purpose, NOW, "GH-2026-000002-2")
+    assert not has_consent(wang, purpose, NOW)
 
 
 def test_under_fourteen_only_a_guardian_agrees(town, purpose):
-    child = add(town, "小雨", birth_year=TODAY.year - 13)
-    mother = add(town, "小雨妈妈", birth_year=1985)
+    child = add_resident(town, "小雨", birth_year=TODAY.year - 13)
+    mother = add_resident(town, "小雨妈妈", birth_year=1985)
     with pytest.raises(Refusal):
-        yes(child, purpose, town)
+        give_consent(child, purpose, town)
 
     with pytest.raises(Refusal):
-        yes(child, purpose, town, given_by=mother)
+        give_consent(child, purpose, town, given_by=mother)
 
     actions.create_delegation(
         principal=child, delegate=mother, purposes=[purpose], starts_on=TODAY, by=town.worker, now=NOW
     )
-    yes(child, purpose, town, given_by=mother)
+    give_consent(child, purpose, town, given_by=mother)
 
-    assert reads(child, purpose, NOW)
+    assert has_consent(child, purpose, NOW)
 
 
 def test_a_delegate_agrees_only_inside_her_days(town, purpose):
-    wang = add(town, "王桂芳", birth_year=1944)
-    son = add(town, "王小明", birth_year=1970)
+    wang = add_resident(town, "王桂芳", birth_year=1944)
+    son = add_resident(town, "王小明", birth_year=1970)
     period = {"starts_on": TODAY + timedelta(days=1), "ends_on": TODAY + timedelta(days=2)}
     actions.create_delegation(principal=wang, delegate=son, purposes=[purpose], by=town.worker, now=NOW, **period)
     for day, is_allowed in ((0, False), (1, True), (2, True), (3, False)):
         if is_allowed:
-            assert yes(wang, purpose, town, given_by=son, now=later(days=day))
+            assert give_consent(wang, purpose, town, given_by=son, now=later(days=day))
         else:
             with pytest.raises(Refusal):
-                yes(wang, purpose, town, given_by=son, now=later(days=day))
+                give_consent(wang, purpose, town, given_by=son, now=later(days=day))
 
 
 def test_every_purpose_may_be_entrusted(town, purpose):

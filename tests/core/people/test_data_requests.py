@@ -15,7 +15,7 @@ from mulin.core.people.models import DataRequest, Person
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.core.street_setup import NOW, TODAY, build, later, viewer
+from tests.core.street_setup import NOW, TODAY, build, later, make_viewer
 
 pytestmark = pytest.mark.django_db
 
@@ -30,22 +30,20 @@ def wang(town):
     return actions.add_person(name="王桂芳", place=town.door, phone="13800001234", birth_year=1944, by=SYSTEM, now=NOW)
 
 
-def add(town, name, **details):
+def add_resident(town, name, **details):
     return actions.add_person(name=name, place=town.door, by=SYSTEM, now=NOW, **details)
 
 
-def ask(person, by, kind="copy", **more):
-    return actions.create_data_request(
-        person=person, kind=kind, by=by, now=more.pop("now", NOW), **{"proof": "identity", **more}
-    )
+def create_request(person, by, kind="copy", *, now=NOW, proof="identity", **options):
+    return actions.create_data_request(person=person, kind=kind, by=by, now=now, proof=proof, **options)
 
 
-def verbs(row):
-    return list(Entry.objects.filter(thread=row.thread).order_by("seq").values_list("verb", flat=True))
+def list_entry_verbs(data_request):
+    return list(Entry.objects.filter(thread=data_request.thread).order_by("seq").values_list("verb", flat=True))
 
 
 def test_a_request_has_a_number_a_due_day_and_an_entry_without_her_name(town, wang):
-    data_request = ask(wang, town.worker, note="要给儿子看")
+    data_request = create_request(wang, town.worker, note="要给儿子看")
 
     assert data_request.due_on == TODAY + timedelta(days=ANSWER_DAYS)
     assert data_request.thread.number.startswith("GH-2026-")
@@ -57,75 +55,75 @@ def test_a_request_has_a_number_a_due_day_and_an_entry_without_her_name(town, wa
     assert data_request.words.text == "要给儿子看"
 
 
-def test_the_same_form_asks_once(town, wang):
-    assert ask(wang, town.worker, key="k").pk == ask(wang, town.worker, key="k").pk
+def test_resubmitted_form_creates_one_request(town, wang):
+    assert create_request(wang, town.worker, key="k").pk == create_request(wang, town.worker, key="k").pk
     assert DataRequest.objects.count() == 1
 
 
-def test_who_may_ask(town, wang):
+def test_only_the_person_or_her_workers_may_create_a_request(town, wang):
     herself = Viewer(ref="login:w", person=str(wang.uuid))
 
-    assert ask(wang, herself, proof="card", channel="card").pk
+    assert create_request(wang, herself, proof="card", channel="card").pk
     assert Entry.objects.latest("seq").on_behalf_of == ""
 
     with pytest.raises(Refusal):
-        ask(wang, herself, proof="identity")
-    for other_viewer in (town.stranger, Viewer(), Viewer(ref="login:x", person=str(add(town, "李四").uuid))):
+        create_request(wang, herself, proof="identity")
+    for other_viewer in (town.stranger, Viewer(), Viewer(ref="login:x", person=str(add_resident(town, "李四").uuid))):
         with pytest.raises(Http404):
-            ask(wang, other_viewer)
+            create_request(wang, other_viewer)
 
 
-def test_proof_is_asked_for(town, wang):
+def test_request_without_valid_proof_is_refused(town, wang):
     for proof in ("", "nonsense", "delegate"):
         with pytest.raises(Refusal):
-            ask(wang, town.worker, proof=proof)
+            create_request(wang, town.worker, proof=proof)
     assert not DataRequest.objects.exists()
 
 
-def test_a_delegate_only_within_her_days_and_for_this(town, wang):
-    son = add(town, "王小明")
+def test_delegate_needs_a_current_delegation_for_data_rights(town, wang):
+    son = add_resident(town, "王小明")
     for proof, delegate in (("delegate", son), ("identity", son)):
         with pytest.raises(Refusal):
-            ask(wang, town.worker, proof=proof, delegate=delegate)
+            create_request(wang, town.worker, proof=proof, delegate=delegate)
 
     delegation_args = {"starts_on": TODAY, "ends_on": TODAY + timedelta(days=3), "by": town.worker, "now": NOW}
     actions.create_delegation(principal=wang, delegate=son, purposes=["voice"], **delegation_args)
     with pytest.raises(Refusal):
-        ask(wang, town.worker, proof="delegate", delegate=son)
+        create_request(wang, town.worker, proof="delegate", delegate=son)
 
     actions.create_delegation(principal=wang, delegate=son, purposes=["rights"], **delegation_args)
-    data_request = ask(wang, town.worker, proof="delegate", delegate=son)
+    data_request = create_request(wang, town.worker, proof="delegate", delegate=son)
 
     assert (data_request.delegate, data_request.person) == (son, wang)
     assert json.loads(Entry.objects.latest("seq").payload)["delegate"] == str(son.uuid)
 
     with pytest.raises(Refusal):
-        ask(wang, town.worker, proof="delegate", delegate=son, now=later(days=4))
+        create_request(wang, town.worker, proof="delegate", delegate=son, now=later(days=4))
 
 
 def test_a_child_needs_her_guardian(town):
-    child = add(town, "小雨", birth_year=2016)
-    mother = add(town, "小雨妈妈")
+    child = add_resident(town, "小雨", birth_year=2016)
+    mother = add_resident(town, "小雨妈妈")
     with pytest.raises(Refusal):
-        ask(child, town.worker)
+        create_request(child, town.worker)
     actions.create_delegation(
         principal=child, delegate=mother, purposes=["rights"], starts_on=TODAY, by=town.worker, now=NOW
     )
 
-    assert ask(child, town.worker, proof="delegate", delegate=mother).delegate == mother
+    assert create_request(child, town.worker, proof="delegate", delegate=mother).delegate == mother
 
 
 def test_the_copy_is_given_once_and_that_is_an_entry(town, wang):
-    data_request = ask(wang, town.worker)
+    data_request = create_request(wang, town.worker)
     granted_request = actions.grant_copy_request(request=data_request, by=town.worker, now=later(hours=1))
 
     assert (granted_request.state, granted_request.answered_by) == ("done", town.worker.ref)
-    assert verbs(data_request) == ["rights.asked", "rights.given"]
+    assert list_entry_verbs(data_request) == ["rights.asked", "rights.given"]
 
     with pytest.raises(Refusal):
         actions.grant_copy_request(request=data_request, by=town.worker, now=later(hours=2))
     with pytest.raises(Http404):
-        actions.grant_copy_request(request=ask(wang, town.worker), by=town.stranger, now=NOW)
+        actions.grant_copy_request(request=create_request(wang, town.worker), by=town.stranger, now=NOW)
 
 
 @pytest.mark.parametrize(
@@ -138,18 +136,18 @@ def test_the_copy_is_given_once_and_that_is_an_entry(town, wang):
 )
 def test_a_correction_is_done_as_she_says(town, wang, field, right, stored):
     old_values = {"name": wang.name, "phone": wang.phone, "birth_year": wang.birth_year}
-    data_request = ask(wang, town.worker, "correction", wrong=Correction(field, "写错了", right))
+    data_request = create_request(wang, town.worker, "correction", wrong=Correction(field, "写错了", right))
 
     assert "写错了" not in Entry.objects.latest("seq").payload
 
     actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
     corrected_person = Person.objects.get(pk=wang.pk)
     assert {name: getattr(corrected_person, name) for name in old_values} == old_values | {field: stored}
-    assert verbs(data_request) == ["rights.asked", "rights.corrected"]
+    assert list_entry_verbs(data_request) == ["rights.asked", "rights.corrected"]
 
 
 def test_a_wrong_address_is_put_right(town, wang):
-    data_request = ask(wang, town.worker, "correction", wrong=Correction("address", "3-201", "4-502"))
+    data_request = create_request(wang, town.worker, "correction", wrong=Correction("address", "3-201", "4-502"))
     actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
     wang.refresh_from_db()
 
@@ -157,24 +155,24 @@ def test_a_wrong_address_is_put_right(town, wang):
 
 
 def test_a_correction_that_cannot_be_stored_changes_nothing(town, wang):
-    data_request = ask(wang, town.worker, "correction", wrong=Correction("birth_year", "", "一九四五"))
+    data_request = create_request(wang, town.worker, "correction", wrong=Correction("birth_year", "", "一九四五"))
     with pytest.raises(Refusal):
         actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
 
     data_request.refresh_from_db()
 
     assert data_request.state == "open"
-    assert verbs(data_request) == ["rights.asked"]
+    assert list_entry_verbs(data_request) == ["rights.asked"]
 
     with pytest.raises(Refusal):
-        ask(wang, town.worker, "correction", wrong=Correction("phone", "x", " "))
+        create_request(wang, town.worker, "correction", wrong=Correction("phone", "x", " "))
 
     with pytest.raises(Refusal):
-        ask(wang, town.worker, "correction")
+        create_request(wang, town.worker, "correction")
 
 
 def test_a_refusal_has_a_reason_in_words_which_only_she_and_her_workers_read(town, wang):
-    data_request = ask(wang, town.worker, "correction", wrong=Correction("other", "x", "y"))
+    data_request = create_request(wang, town.worker, "correction", wrong=Correction("other", "x", "y"))
     with pytest.raises(Refusal):
         actions.refuse_data_request(request=data_request, reason="  ", by=town.worker, now=NOW)
 
@@ -188,16 +186,16 @@ def test_a_refusal_has_a_reason_in_words_which_only_she_and_her_workers_read(tow
 
 
 def test_the_office_sees_what_is_open_first_and_what_is_due_earliest(town, wang):
-    older_request = ask(wang, town.worker)
-    newer_request = ask(wang, town.worker, now=later(days=1))
-    granted_request = actions.grant_copy_request(request=ask(wang, town.worker), by=town.worker, now=NOW)
+    older_request = create_request(wang, town.worker)
+    newer_request = create_request(wang, town.worker, now=later(days=1))
+    granted_request = actions.grant_copy_request(request=create_request(wang, town.worker), by=town.worker, now=NOW)
 
     assert list(queries.list_data_requests(town.worker)) == [older_request, newer_request, granted_request]
 
 
-def test_erasure_wants_the_verb_and_leaves_a_figure(town, wang):
+def test_erasure_needs_its_permission_and_does_what_the_preview_showed(town, wang):
     actions.record_consent(person=wang, purpose="news", wording="报上写我", by=town.worker, now=NOW)
-    data_request = ask(wang, town.worker, "erasure", note="不想再登记了")
+    data_request = create_request(wang, town.worker, "erasure", note="不想再登记了")
     with pytest.raises(Http404):
         actions.grant_erasure_request(request=data_request, by=town.worker, now=NOW)
 
@@ -217,15 +215,15 @@ def test_erasure_wants_the_verb_and_leaves_a_figure(town, wang):
     data_request = DataRequest.objects.select_related("words").get(pk=data_request.pk)
     assert (data_request.state, data_request.person, data_request.words.text) == ("done", None, "")
     assert {line["part"] for line in json.loads(data_request.result)} == set(previewed)
-    assert verbs(data_request) == ["rights.asked", "redacted", "rights.erased"]
+    assert list_entry_verbs(data_request) == ["rights.asked", "redacted", "rights.erased"]
     assert not list(checks.run_integrity_checks())
 
     with pytest.raises(Refusal):
         actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
 
 
-def test_what_she_said_yes_to_for_others_ends_with_her(town, wang):
-    child = add(town, "小雨", birth_year=2016)
+def test_consent_given_as_a_delegate_ends_when_the_delegate_is_erased(town, wang):
+    child = add_resident(town, "小雨", birth_year=2016)
     actions.create_delegation(
         principal=child, delegate=wang, purposes=["photo"], starts_on=TODAY, by=town.worker, now=NOW
     )
@@ -233,7 +231,9 @@ def test_what_she_said_yes_to_for_others_ends_with_her(town, wang):
 
     assert queries.has_consented(child, "photo", now=NOW)
 
-    actions.grant_erasure_request(request=ask(wang, town.worker, "erasure"), by=town.secretary, now=later(hours=1))
+    actions.grant_erasure_request(
+        request=create_request(wang, town.worker, "erasure"), by=town.secretary, now=later(hours=1)
+    )
     assert not queries.has_consented(child, "photo", now=later(hours=2))
     assert child.consents.get().withdrawn_at == later(hours=1)
 
@@ -243,7 +243,7 @@ def test_who_works_here_is_not_erased_before_the_login_is_closed(town, wang):
     from mulin.core.access.models import Login  # noqa: PLC0415
 
     login = create_staff_login(username="wang", display_name="王", place=town.gh, person=wang, by=SYSTEM, now=NOW)
-    data_request = ask(wang, town.worker, "erasure")
+    data_request = create_request(wang, town.worker, "erasure")
     with pytest.raises(Refusal):
         actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
     assert Person.objects.filter(pk=wang.pk).exists()
@@ -269,7 +269,7 @@ def test_an_office_that_is_held_stays_and_one_that_ended_goes(town, wang):
         now=NOW,
     )
 
-    actions.grant_erasure_request(request=ask(wang, town.worker, "erasure"), by=town.secretary, now=NOW)
+    actions.grant_erasure_request(request=create_request(wang, town.worker, "erasure"), by=town.secretary, now=NOW)
     current_office.refresh_from_db()
     former_office.refresh_from_db()
 
@@ -277,7 +277,7 @@ def test_an_office_that_is_held_stays_and_one_that_ended_goes(town, wang):
     assert current_office.person is None
 
 
-def test_every_worker_of_the_street_may_not_read_a_request_of_elsewhere(town, wang):
-    ask(wang, town.worker)
-    assert not queries.list_data_requests(viewer("worker", town.yx)).exists()
-    assert queries.list_data_requests(viewer("office", town.street)).count() == 1
+def test_requests_are_hidden_from_workers_of_another_community(town, wang):
+    create_request(wang, town.worker)
+    assert not queries.list_data_requests(make_viewer("worker", town.yx)).exists()
+    assert queries.list_data_requests(make_viewer("office", town.street)).count() == 1

@@ -11,8 +11,8 @@ from mulin.core.people.facts import catalogue
 from mulin.core.people.models import Person
 from mulin.core.people.own_personal_data import _list_person_data
 from mulin.operations.backup import keys_file
-from tests.core.imports.import_runner import bring, undo_last
-from tests.core.street_setup import NOW, build, client
+from tests.core.imports.import_runner import import_rows, undo_last_import
+from tests.core.street_setup import NOW, build, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 COLUMN = "source_list"  # a text column that is no personal detail; it stands in for a new one
@@ -37,7 +37,7 @@ def read_workplace(person):
 
 def test_new_detail_is_edited_and_shown_on_the_record(town):
     person = add_resident(town)
-    worker = client("worker", town.gh)
+    worker = sign_in_with_role("worker", town.gh)
 
     response = worker.post(reverse("people:particulars", args=[person.uuid]), {COLUMN: " 第二棉纺厂 "})
 
@@ -51,10 +51,10 @@ def test_new_detail_is_edited_and_shown_on_the_record(town):
 def test_new_detail_is_imported_and_the_import_undone(town):
     person = add_resident(town, "第一棉纺厂")
 
-    bring("people", f"姓名,门牌,原工作单位\n王桂芳,{town.door.name},第二棉纺厂\n", community=town.gh)
+    import_rows("people", f"姓名,门牌,原工作单位\n王桂芳,{town.door.name},第二棉纺厂\n", community=town.gh)
     assert read_workplace(person) == "第二棉纺厂"
 
-    undo_last()
+    undo_last_import()
     assert read_workplace(person) == "第一棉纺厂"
 
 

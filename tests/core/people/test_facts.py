@@ -15,9 +15,9 @@ from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from tests.grids import build_grids
 from tests.prebuilt import prebuilt
-from tests.queries import statements
+from tests.queries import record_statements
 from tests.sample_residents import DAY, Roll, build_roll
-from tests.world import NOON, World, build
+from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
 STEWARD = Viewer(ref="login:steward", grants=(Grant("people.read", "BG/"),))
@@ -26,7 +26,7 @@ STEWARD = Viewer(ref="login:steward", grants=(Grant("people.read", "BG/"),))
 @pytest.fixture
 @prebuilt
 def world() -> World:
-    town = build()
+    town = build_world()
     Person.objects.all().delete()
     return town
 
@@ -36,15 +36,16 @@ def roll(world: World) -> Roll:
     return build_roll(world)
 
 
-def ask(roll: Roll, viewer: Viewer, query: str) -> tuple[str, str]:
+def run_selection(roll: Roll, viewer: Viewer, query: str) -> tuple[str, str]:
     """Return the roll keys of the people who match a query, and of those who could not be counted."""
     result = Selection.from_query(query).run(viewer, NOON)
-    keys = {one.pk: key for key, one in roll.people.items()}
-    met, uncounted = (" ".join(sorted(keys[one.pk] for one in rows)) for rows in (result.people, result.uncounted))
-    return met, uncounted
+    key_by_pk = {person.pk: key for key, person in roll.people.items()}
+    matching_keys = sorted(key_by_pk[person.pk] for person in result.people)
+    uncounted_keys = sorted(key_by_pk[person.pk] for person in result.uncounted)
+    return " ".join(matching_keys), " ".join(uncounted_keys)
 
 
-def change(roll: Roll, key: str, **values: object) -> None:
+def update_person(roll: Roll, key: str, **values: object) -> None:
     Person.objects.filter(pk=roll[key].pk).update(**values)
 
 
@@ -72,8 +73,8 @@ def add_own_column(world: World, **overrides: object) -> MarkKind:
     ],
 )
 def test_a_heading_finds_its_fact(world: World, heading: str, key: str | None) -> None:
-    found = facts.find_fact_by_heading(heading, facts.list_facts(world.worker))
-    assert (found and found.key) == key
+    fact = facts.find_fact_by_heading(heading, facts.list_facts(world.worker))
+    assert (fact.key if fact else None) == key
 
 
 def test_no_heading_names_two_facts(world: World) -> None:
@@ -137,14 +138,14 @@ def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
     keys = [fact.key for fact in facts.list_facts(world.clerk)]
     query_counts = []
     for people in ([roll["lu"]], list(roll.people.values())):
-        with statements() as queries:
+        with record_statements() as queries:
             facts.load_fact_values(people, keys, viewer=world.clerk, now=NOON)
         query_counts.append(len(queries))
 
     assert query_counts[0] == query_counts[1]
 
 
-def test_without_the_verb_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> None:
+def test_without_permission_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> None:
     keys = ["id_number", "ethnicity", "phone", "mark", "mark.alone"]
 
     assert not {fact.key for fact in facts.list_facts(STEWARD)} & set(keys)
@@ -154,17 +155,17 @@ def test_without_the_verb_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> 
 
     for query in ("mark=alone", "mark.alone=no", "also=mark:dibao", "ethnicity=汉族"):
         with pytest.raises(Refusal, match="无权"):
-            ask(roll, STEWARD, query)
+            run_selection(roll, STEWARD, query)
     assert not Look.objects.exists()
 
 
-def test_where_the_verb_is_missing_nobody_can_be_counted(world: World, roll: Roll) -> None:
+def test_people_outside_the_viewers_permission_are_uncounted(world: World, roll: Roll) -> None:
     worker_and_steward = Viewer(ref=world.worker.ref, grants=(*world.worker.grants, *STEWARD.grants))
-    assert ask(roll, worker_and_steward, "mark=alone&on=2026-06-30") == ("shen68 shen91", "xu")
+    assert run_selection(roll, worker_and_steward, "mark=alone&on=2026-06-30") == ("shen68 shen91", "xu")
     assert sorted(Look.objects.values_list("subject", flat=True)) == sorted([roll["shen68"].uuid, roll["shen91"].uuid])
 
 
-def test_a_telephone_is_not_given_out_after_she_said_no(world: World, roll: Roll) -> None:
+def test_phone_is_withheld_after_consent_is_withdrawn(world: World, roll: Roll) -> None:
     Consent.objects.create(person=roll["lu"], purpose="contact", given_at=NOON, withdrawn_at=NOON)
     values = facts.load_fact_values([roll["lu"], roll["gu"]], ["phone"], viewer=world.worker, now=NOON)
     assert [person_values["phone"] for person_values in values.values()] == [None, "13800000003"]
@@ -209,21 +210,21 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
     ],
 )
 def test_a_selection_finds_its_people(world: World, roll: Roll, query: str, met: str) -> None:
-    assert ask(roll, world.worker, query) == (met, "")
+    assert run_selection(roll, world.worker, query) == (met, "")
 
 
-def test_who_lacks_a_fact_is_uncounted_unless_another_rules_her_out(world: World, roll: Roll) -> None:
-    change(roll, "gu", birth_date=None)  # born in 1946: 79 or 80
-    change(roll, "wu", birth_date=None, sex="")  # born in 1943
-    change(roll, "son", birth_date=None, birth_year=None)
+def test_person_lacking_a_fact_is_uncounted_unless_another_fact_excludes_her(world: World, roll: Roll) -> None:
+    update_person(roll, "gu", birth_date=None)  # born in 1946: 79 or 80
+    update_person(roll, "wu", birth_date=None, sex="")  # born in 1943
+    update_person(roll, "son", birth_date=None, birth_year=None)
 
-    assert ask(roll, world.worker, "age=80..&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
-    assert ask(roll, world.worker, "age=80&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
-    assert ask(roll, world.worker, "age=80..&on=2026-12-31") == ("gu jiang lu shen91 wu zhou", "son")
-    assert ask(roll, world.worker, "age=60..79&on=2026-06-30") == ("shen68", "gu son")
-    assert ask(roll, world.worker, "age=60..79&age=80..&on=2026-06-30&relation=spouse") == ("gu wu", "")
-    assert ask(roll, world.worker, "age=80..&sex=female&on=2026-06-30") == ("shen91", "gu wu")
-    assert ask(roll, world.worker, "birthday=80-next&on=2026-06-30") == ("", "gu son")
+    assert run_selection(roll, world.worker, "age=80..&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
+    assert run_selection(roll, world.worker, "age=80&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
+    assert run_selection(roll, world.worker, "age=80..&on=2026-12-31") == ("gu jiang lu shen91 wu zhou", "son")
+    assert run_selection(roll, world.worker, "age=60..79&on=2026-06-30") == ("shen68", "gu son")
+    assert run_selection(roll, world.worker, "age=60..79&age=80..&on=2026-06-30&relation=spouse") == ("gu wu", "")
+    assert run_selection(roll, world.worker, "age=80..&sex=female&on=2026-06-30") == ("shen91", "gu wu")
+    assert run_selection(roll, world.worker, "birthday=80-next&on=2026-06-30") == ("", "gu son")
 
     gu = Person.objects.get(pk=roll["gu"].pk)
     assert facts.load_fact_values([gu], ["age"], viewer=world.worker, day=DAY, now=NOON) == {gu.pk: {"age": None}}
@@ -231,11 +232,11 @@ def test_who_lacks_a_fact_is_uncounted_unless_another_rules_her_out(world: World
 
 def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, roll: Roll) -> None:
     first_grid, second_grid = build_grids(world.gh, roll)
-    change(roll, "long", place=world.gh, place_path=world.gh.path, household=None)
+    update_person(roll, "long", place=world.gh, place_path=world.gh.path, household=None)
 
-    assert ask(roll, world.worker, f"grid={first_grid.uuid}") == ("gu lu shen91 son wu zhou", "long")
-    assert ask(roll, world.worker, f"grid={second_grid.uuid}") == ("jiang shen68 yang", "long")
-    assert ask(roll, world.clerk, "grid=none") == ("long xu", "")
+    assert run_selection(roll, world.worker, f"grid={first_grid.uuid}") == ("gu lu shen91 son wu zhou", "long")
+    assert run_selection(roll, world.worker, f"grid={second_grid.uuid}") == ("jiang shen68 yang", "long")
+    assert run_selection(roll, world.clerk, "grid=none") == ("long xu", "")
 
     dibao_selection = Selection((Condition("grid", (str(first_grid.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
     assert [
@@ -243,7 +244,7 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
     ] == [4, 2]
 
     with pytest.raises(Refusal, match="没有该选项"):
-        ask(roll, world.stranger, f"grid={first_grid.uuid}")
+        run_selection(roll, world.stranger, f"grid={first_grid.uuid}")
 
 
 def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> None:
@@ -255,14 +256,14 @@ def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> N
     assert facts.load_fact_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON) == {
         roll["lu"].pk: {"mark.keys": "在102"}
     }
-    assert ask(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")
+    assert run_selection(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")
 
     MarkKind.objects.filter(pk=kind.pk).update(retired_at=NOON)
     with pytest.raises(Refusal, match="已失效"):
-        ask(roll, world.clerk, "mark.keys=yes")
+        run_selection(roll, world.clerk, "mark.keys=yes")
 
 
-def test_a_selection_survives_its_address(world: World) -> None:
+def test_selection_round_trips_through_its_url(world: World) -> None:
     selection = Selection(day=DAY).with_conditions(Condition.between("age", 60, None), Condition.between("age", 80, 89))
     assert selection.url == "/desk/people/?age=60..&also=age%3A80..89&on=2026-06-30"
     assert Selection.from_query(selection.url.partition("?")[2]) == selection
@@ -274,4 +275,4 @@ def test_a_selection_survives_its_address(world: World) -> None:
 )
 def test_a_query_that_is_not_understood_is_refused(world: World, roll: Roll, query: str) -> None:
     with pytest.raises(Refusal):
-        ask(roll, world.worker, query)
+        run_selection(roll, world.worker, query)

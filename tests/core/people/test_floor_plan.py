@@ -8,7 +8,7 @@ from mulin.core.people import floor_plan
 from mulin.core.people.floor_plan import FloorPlanWing, arrange_doors_by_floor
 
 
-def test_examples():
+def test_floor_plan_doctests_pass():
     result = doctest.testmod(floor_plan)
     assert result.attempted
     assert not result.failed

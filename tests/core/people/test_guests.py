@@ -11,46 +11,52 @@ from mulin.core.people.models import DataRequest, Person
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 PHONE = "13800001234"
 
 
 @pytest.fixture
 def world(db):
-    return build()
+    return build_world()
 
 
-def find(name="马兰", phone=PHONE, path="BG/GH/"):
+def get_or_create_guest(name="马兰", phone=PHONE, path="BG/GH/"):
     return guests.get_or_create_guest(name=name, phone=phone, place_path=path, now=timezone.now())
 
 
-def test_name_and_number_find_her_again_and_a_name_alone_finds_nobody(world):
-    guest = find(path=world.door.path)
+def test_guest_is_found_again_by_name_and_phone_but_not_by_name_alone(world):
+    guest = get_or_create_guest(path=world.door.path)
     assert (guest.guest, guest.place, guest.household) == (True, world.gh, None)
-    assert find(" 马 兰", "+86 138-0000-1234") == guest
+    assert get_or_create_guest(" 马 兰", "+86 138-0000-1234") == guest
 
-    others = [find(phone=""), find(phone=""), find(phone="13800005678"), find("马军"), find(path="BG/YX/")]
+    others = [
+        get_or_create_guest(phone=""),
+        get_or_create_guest(phone=""),
+        get_or_create_guest(phone="13800005678"),
+        get_or_create_guest("马军"),
+        get_or_create_guest(path="BG/YX/"),
+    ]
     assert len({guest, *others}) == 6
 
 
 def test_a_resident_of_that_name_and_number_is_no_guest(world):
     Person.objects.filter(pk=world.wang.pk).update(phone=PHONE)
-    assert find("王桂芳", path="BG/YX/") == world.wang
+    assert get_or_create_guest("王桂芳", path="BG/YX/") == world.wang
 
-    guest = find("李师傅", "13900001111")
+    guest = get_or_create_guest("李师傅", "13900001111")
     actions.merge_people(keep=world.li, other=guest, by=SYSTEM, now=timezone.now())
-    assert find("李师傅", "13900001111") == world.li
+    assert get_or_create_guest("李师傅", "13900001111") == world.li
 
 
 @pytest.mark.parametrize(("name", "phone"), [(" ", PHONE), ("马兰", "12ab")])
 def test_no_name_or_a_wrong_number_is_refused(world, name, phone):
     with pytest.raises(Refusal):
-        find(name, phone)
+        get_or_create_guest(name, phone)
 
 
-def test_she_is_on_no_list_of_residents_and_gets_nothing_that_is_theirs(world):
-    guest = find()
+def test_guest_is_on_no_residents_list_and_has_no_resident_pages(world):
+    guest = get_or_create_guest()
     desk = signed_in("gh-worker", "worker", world.gh)
 
     assert guest not in [*Person.objects.all(), *queries.list_current_residents(), *world.gh.people.all()]
@@ -65,8 +71,8 @@ def test_she_is_on_no_list_of_residents_and_gets_nothing_that_is_theirs(world):
     assert not list(checks.run_integrity_checks())
 
 
-def test_only_her_own_community_sees_her(world):
-    guest = find()
+def test_guest_is_visible_only_to_her_community(world):
+    guest = get_or_create_guest()
     desk = signed_in("yx-worker", "worker", world.yx)
 
     assert "马兰" not in desk.get("/desk/people/guests/").text
@@ -74,11 +80,11 @@ def test_only_her_own_community_sees_her(world):
 
 
 def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
-    guest = find("王桂芳", "")
+    guest = get_or_create_guest("王桂芳", "")
     desk = signed_in("gh-worker", "worker", world.gh)
     desk.post(f"/desk/people/guests/{guest.uuid}/edit/", {"name": "王桂芳", "phone": PHONE})
 
-    assert find("王桂芳") == guest
+    assert get_or_create_guest("王桂芳") == guest
     assert len(tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
 
     page = desk.post(f"/desk/people/{guest.uuid}/different/?other={world.wang.uuid}", follow=True)
@@ -87,7 +93,7 @@ def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
 
 
 def test_she_is_erased_at_her_request(world):
-    guest = find()
+    guest = get_or_create_guest()
     desk = signed_in("gh-worker", "worker", world.gh)
     form_data = {"kind": "erasure", "proof": "known", "channel": "counter", "key": "k" * 32}
 

@@ -45,7 +45,7 @@ def open_only_review(street, role="worker"):
     return todo.open(url)
 
 
-def name_relation_field(name):
+def get_relation_field_name(name):
     return f"relation-{get_person(name).uuid}"
 
 
@@ -68,7 +68,7 @@ def test_a_household_moves_in_beside_another_and_later_joins_it(street):
     ]
 
     question = open_door(street, "501").open(f"?do=move&household={get_person('冉来顺').household.uuid}").send()
-    question.submit(**question.choose("并入禹大成一户"), **{name_relation_field("禹小梅"): "daughter"})
+    question.submit(**question.choose("并入禹大成一户"), **{get_relation_field_name("禹小梅"): "daughter"})
 
     members = {"禹大成": "head", "柯秀云": "spouse", "冉来顺": "", "禹小梅": "daughter", "冉小满": ""}
     assert read_households("501") == [("H1", members)]
@@ -79,7 +79,7 @@ def test_a_household_splits_at_its_door(street):
     leaving = [str(get_person(name).uuid) for name in ("禹小梅", "冉小满")]
 
     question = open_move_form(street, "502").send(people=leaving)
-    question.submit(**{name_relation_field("禹小梅"): "head", name_relation_field("冉小满"): "son"})
+    question.submit(**{get_relation_field_name("禹小梅"): "head", get_relation_field_name("冉小满"): "son"})
 
     assert read_households("502") == [("H2", {"冉来顺": "head"}), ("", {"禹小梅": "head", "冉小满": "son"})]
 
@@ -87,7 +87,7 @@ def test_a_household_splits_at_its_door(street):
 def test_a_second_head_cannot_join_a_household(street):
     question = open_move_form(street, "502").send(door="3-501")
 
-    refusal = question.send(**question.choose("并入禹大成一户"), **{name_relation_field("冉来顺"): "head"})
+    refusal = question.send(**question.choose("并入禹大成一户"), **{get_relation_field_name("冉来顺"): "head"})
 
     assert "每户只能有一位户主" in refusal.text
     assert get_person("冉来顺").place.name == "3幢502"
@@ -97,7 +97,7 @@ def test_a_daughter_who_moves_home_is_asked_for_her_relation(street):
     question = open_record(street, "禹小梅", "edit/").send(door="3-501")
     assert get_person("禹小梅").place.name == "3幢502"
 
-    question.submit(**question.choose("并入禹大成一户"), **{name_relation_field("禹小梅"): "daughter"})
+    question.submit(**question.choose("并入禹大成一户"), **{get_relation_field_name("禹小梅"): "daughter"})
 
     assert read_households("501") == [("H1", {"禹大成": "head", "柯秀云": "spouse", "禹小梅": "daughter"})]
 
@@ -157,7 +157,7 @@ def test_a_household_that_loses_its_head_is_asked_for_another(street):
 
     review = open_only_review(street)
     assert "该户暂无户主" in review.text
-    review.submit(**{name_relation_field("禹小梅"): "head"})
+    review.submit(**{get_relation_field_name("禹小梅"): "head"})
 
     assert read_households("502") == [("H2", {"禹小梅": "head", "冉小满": "son"})]
 
@@ -195,7 +195,7 @@ def test_a_whole_household_is_handed_to_another_community(street):
     assert RecordReview.objects.filter(reason="arrived").count() == 2
 
 
-def test_a_baby_is_one_form(street):
+def test_newborn_is_registered_with_one_form(street):
     form = open_door(street, "502").follow("新增成员")
 
     form.submit(name="冉小雪", birth_year="2026年12月7日", sex="female", relation="daughter")
@@ -240,6 +240,5 @@ def test_an_owner_who_lives_in_the_flat_gets_no_second_record(street):
     open_door(street, "501").follow("编辑房屋信息").submit(use="owned", owner="禹大成")
 
     assert Dwelling.objects.get().owner == get_person("禹大成")
-    assert ("登记为房东", "桂花社区 3幢501") in [
-        (row.what, row.text) for section in collect_personal_data(get_person("禹大成")) for row in section.rows
-    ]
+    sections = collect_personal_data(get_person("禹大成"))
+    assert ("登记为房东", "桂花社区 3幢501") in [(row.what, row.text) for section in sections for row in section.rows]

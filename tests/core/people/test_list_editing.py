@@ -132,7 +132,8 @@ def test_chosen_columns_are_saved_with_the_view_and_exported(street):
 def test_doors_sort_by_their_numbers(street):
     import_list(street, "姓名,门牌\n甄一心,3-1001\n禹二喜,3-99\n")
 
-    doors = [row[1] for row in read_csv(open_list(street, "?sort=place_path").follow("CSV"))[1:]]
+    _headings, *rows = read_csv(open_list(street, "?sort=place_path").follow("CSV"))
+    doors = [door for _name, door, *_rest in rows]
 
     assert (doors[:2], doors[-2:]) == (["3幢99", "3幢101"], ["3幢402", "3幢1001"])
 

@@ -8,7 +8,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.queries import get_person_by_typed_name, search_people
 from mulin.core.places.models import Kind
 from mulin.core.refusals import Refusal
-from tests.core.street_setup import NOW, build, place, viewer
+from tests.core.street_setup import NOW, build, make_place, make_viewer
 
 pytestmark = pytest.mark.django_db
 
@@ -16,8 +16,8 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def town():
     town = build()
-    yard = place(town.gh, Kind.COMPOUND, "A", "桂花北院")
-    place(yard, Kind.BUILDING, "8", "8幢")
+    yard = make_place(town.gh, Kind.COMPOUND, "A", "桂花北院")
+    make_place(yard, Kind.BUILDING, "8", "8幢")
     town.people = {
         door: add_person(name=name, place=town.at(door, community), birth_year=year, by=SYSTEM, now=NOW)
         for name, door, year, community in (
@@ -28,7 +28,7 @@ def town():
             ("阿依古丽 买买提", "3-202", 1980, town.gh),
         )
     }
-    town.reader = viewer("worker", town.street)
+    town.reader = make_viewer("worker", town.street)
     return town
 
 
@@ -71,7 +71,7 @@ def test_what_tells_people_apart_in_the_refusal_can_be_typed(town, language):
             assert list(search_people(f"{person.name} {person.place.title}", viewer=town.reader)) == [person]
 
 
-def test_who_is_not_one_person_is_asked_about(town):
+def test_text_that_names_no_single_person_is_refused(town):
     for text in ("王桂芳", "王桂芳 201", "王桂芳 9-201", "王桂芬 3-201", "", "3-201", "，"):
         with pytest.raises(Refusal):
             get_person_by_typed_name(text, town.reader)

@@ -28,14 +28,14 @@ DUE = "/desk/people/marks/"
 EMPTY_NEST = {"name": "空巢", "purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 6}
 
 
-def at(year, month, day):
+def local_noon(year, month, day):
     return datetime(year, month, day, 4, tzinfo=UTC)
 
 
 @pytest.fixture
 def world(db, time_machine):
-    time_machine.move_to(at(2027, 3, 1), tick=False)  # the marks of the roll are due the day after
-    return worlds.build()
+    time_machine.move_to(local_noon(2027, 3, 1), tick=False)  # the marks of the roll are due the day after
+    return worlds.build_world()
 
 
 @pytest.fixture
@@ -89,14 +89,16 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
 
 
 def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
-    assert not list_resident_marks_to_review(world.worker, at(2027, 2, 15)).exists()
+    assert not list_resident_marks_to_review(world.worker, local_noon(2027, 2, 15)).exists()
     assert "核实居民标签" in worker.get("/desk/").text
 
     # not 蒋宝林, whose mark has ended, nor 孙阿娣, who left, nor 许文彬 of another community
     names = sorted(row[0].split()[0] for row in read_rows(worker.get(DUE).text)[-9:])
     assert names == sorted(["沈桂英"] * 3 + ["吴月娥"] * 2 + ["陆阿根", "周德明", "周建华", "龙志强"])
 
-    mark_uuids = list(list_resident_marks_to_review(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
+    mark_uuids = list(
+        list_resident_marks_to_review(world.worker, local_noon(2027, 3, 1)).values_list("uuid", flat=True)
+    )
     assert len(mark_uuids) == 9
 
     query = "&".join(f"id={mark_uuid}" for mark_uuid in mark_uuids)
@@ -105,7 +107,7 @@ def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
     assert roll["shen68"].marks.get().check_due_on == date(2028, 3, 1)
 
 
-def test_the_list_of_checks_asks_nothing_for_each_row(world, worker):
+def test_review_list_makes_no_query_per_row(world, worker):
     for index in range(8):
         person = actions.add_person(name=f"邻居{index}", place=world.door, by=SYSTEM, now=NOON)
         add_resident_mark(person=person, kind="alone", by=SYSTEM, now=NOON)
@@ -114,7 +116,7 @@ def test_the_list_of_checks_asks_nothing_for_each_row(world, worker):
         assert "邻居7" in worker.get(DUE).text
 
 
-def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
+def test_own_mark_kind_needs_approval_by_a_second_person(roll, world, worker):
     proposal = {**EMPTY_NEST, "do": "propose", "place": world.gh.pk, "type": "flag"}
     kind_url = worker.post(KINDS, proposal)["Location"]
     kind = MarkKind.objects.get()
@@ -141,19 +143,19 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
     assert "空巢" not in Client().get("/privacy/").text
 
 
-def test_a_communitys_own_mark_rests_while_she_lives_in_another(roll, world):
+def test_own_mark_is_hidden_while_the_person_lives_in_another_community(roll, world):
     kind = propose_resident_mark_kind(place=world.gh, by=world.worker, now=NOON, **EMPTY_NEST)
     approve_resident_mark_kind(kind=kind, by=world.clerk, now=NOON)
     lu = roll["lu"]
     office = signed_in("office-1", "office", world.street)
     add_resident_mark(person=lu, kind=kind.code, by=SYSTEM, now=NOON)
 
-    def move(to):
-        actions.move_person(person=lu, to=to, by=SYSTEM, now=at(2027, 3, 1))
-        due_count = list_resident_marks_to_review(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
+    def move_and_read_mark(to):
+        actions.move_person(person=lu, to=to, by=SYSTEM, now=local_noon(2027, 3, 1))
+        due_count = list_resident_marks_to_review(world.clerk, local_noon(2027, 3, 1)).filter(person=lu).count()
         return "空巢" in office.get(f"/desk/people/{lu.uuid}/").text, due_count
 
-    assert [move(world.yx), move(world.gh)] == [(False, 1), (True, 2)]
+    assert [move_and_read_mark(world.yx), move_and_read_mark(world.gh)] == [(False, 1), (True, 2)]
 
 
 def test_nobody_approves_her_own_proposal(world):
@@ -163,7 +165,7 @@ def test_nobody_approves_her_own_proposal(world):
 
 
 @pytest.mark.parametrize(
-    ("said", "why"),
+    ("overrides", "why"),
     [
         ({"name": "信教群众"}, "宗教信仰"),
         ({"name": "慢 性 病"}, "疾病诊断"),
@@ -179,22 +181,22 @@ def test_nobody_approves_her_own_proposal(world):
         ({"months": 61}, "核实周期"),
     ],
 )
-def test_what_no_column_may_be(world, said, why):
+def test_forbidden_mark_kinds_are_refused(world, overrides, why):
     with pytest.raises(Refusal, match=why):
-        propose_resident_mark_kind(place=world.gh, by=world.worker, now=NOON, **(EMPTY_NEST | said))
+        propose_resident_mark_kind(place=world.gh, by=world.worker, now=NOON, **(EMPTY_NEST | overrides))
 
 
-def test_a_detail_is_no_place_for_a_diagnosis(roll):
+def test_mark_value_may_not_hold_a_diagnosis(roll):
     with pytest.raises(Refusal, match="疾病诊断"):
         add_resident_mark(person=roll["gu"], kind="disabled", value="精神分裂症", by=SYSTEM, now=NOON)
-    assert (
-        add_resident_mark(person=roll["gu"], kind="disabled", value="精神二级", by=SYSTEM, now=NOON).value == "精神二级"
-    )
+
+    mark = add_resident_mark(person=roll["gu"], kind="disabled", value="精神二级", by=SYSTEM, now=NOON)
+    assert mark.value == "精神二级"
 
 
-def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
+def test_resident_sees_accesses_and_handovers_of_her_own_data(roll, world, worker):
     shen = roll["shen91"]
-    now = at(2027, 3, 1)
+    now = local_noon(2027, 3, 1)
     worker.post(f"/desk/people/{shen.uuid}/number/show/")
     for person, recipient in ((shen, "区民政局"), (roll["wu"], "区残联")):
         log_data_handover(
@@ -208,16 +210,17 @@ def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
 
     assert "查看了身份证号，用途：办事时核对身份" in page
     assert "查看了登记的情况（如独居、低保），用途：查看居民档案" in page
-    assert ("已提供给区民政局，用于发补贴。内容：姓名" in page, "区残联" in page) == (True, False)
+    assert "已提供给区民政局，用于发补贴。内容：姓名" in page
+    assert "区残联" not in page
 
 
 def test_marks_go_two_years_after_their_end_or_their_missed_check_and_handovers_after_three(roll):
     log_data_handover([roll["lu"]], recipient="区民政局", purpose="发补贴", columns=[], viewer=SYSTEM, now=NOON)
 
-    def run(now):
+    def expire_and_count(now):
         for name in ("people.marks", "people.handovers"):
             retention.delete_expired_batch(retention.find_retention_category(name), now=now)
         return Mark.objects.count(), Handover.objects.count()
 
-    days = [at(2028, 3, 31), at(2028, 4, 1), at(2029, 3, 2), at(2029, 3, 3)]
-    assert [run(day) for day in days] == [(12, 1), (11, 1), (11, 1), (0, 0)]
+    days = [local_noon(2028, 3, 31), local_noon(2028, 4, 1), local_noon(2029, 3, 2), local_noon(2029, 3, 3)]
+    assert [expire_and_count(day) for day in days] == [(12, 1), (11, 1), (11, 1), (0, 0)]

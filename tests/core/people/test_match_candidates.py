@@ -23,7 +23,7 @@ DOOR = "BG/GH/3/201/"
 GIVEN = "桂秀玉兰英芳珍华明国建春凤梅金红文云荣香"
 
 
-def somebody(chance: random.Random) -> PersonInRow:
+def draw_person(chance: random.Random) -> PersonInRow:
     """Few values of each fact, so that every way of agreeing and differing occurs."""
     name = chance.choice("王李") + "".join(chance.choices("桂芳英", k=chance.randint(1, 2)))
     path = chance.choice([DOOR, DOOR, DOOR, "BG/GH/3/", HERE, "BG/YX/6/1/"])
@@ -33,22 +33,21 @@ def somebody(chance: random.Random) -> PersonInRow:
     return PersonInRow(name, path, year, phone, number, chance.choice([None, None, True, False]))
 
 
-def everybody(said: PersonInRow, known: list[RegisteredPerson]) -> list[RegisteredPerson]:
+def list_all_candidates(row: PersonInRow, known: list[RegisteredPerson]) -> list[RegisteredPerson]:
     """All who share a key or the door with the row, in the order in which a question names them."""
     sharing_a_key = [
-        person for key in list_person_lookup_keys(said) for person in known if key in list_person_lookup_keys(person)
+        person for key in list_person_lookup_keys(row) for person in known if key in list_person_lookup_keys(person)
     ]
-    housemates = [person for person in known if get_door_or_building_path(person.path) == said.path]
-    return list(
-        dict.fromkeys([person for person in sharing_a_key if person.name == said.name] + housemates + sharing_a_key)
-    )
+    housemates = [person for person in known if get_door_or_building_path(person.path) == row.path]
+    namesakes = [person for person in sharing_a_key if person.name == row.name]
+    return list(dict.fromkeys(namesakes + housemates + sharing_a_key))
 
 
 def test_the_answers_are_those_of_comparing_with_everybody() -> None:
     chance = random.Random(0)  # noqa: S311
     doubt_counts = Counter[MatchDoubt | None]()
     for _list in range(200):
-        rows = [somebody(chance) for _row in range(8)]
+        rows = [draw_person(chance) for _row in range(8)]
         list_index = ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows[1:])
         registered_people = list[RegisteredPerson]()
         candidates = CandidateIndex(list_index)
@@ -58,11 +57,11 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
         for row in rows:
             for _person in range(2):  # also after the door was first looked at
                 registered_people.append(
-                    RegisteredPerson(len(registered_people), *somebody(chance)[:5], left=chance.random() < 0.1)
+                    RegisteredPerson(len(registered_people), *draw_person(chance)[:5], left=chance.random() < 0.1)
                 )
                 candidates.add(registered_people[-1])
             match = match_row_to_person(row, candidates.list_candidates(row), list_index)
-            assert match == match_row_to_person(row, everybody(row, registered_people), list_index)
+            assert match == match_row_to_person(row, list_all_candidates(row, registered_people), list_index)
             doubt_counts[match.why] += 1
 
     assert set(doubt_counts) == {None, *MatchDoubt}

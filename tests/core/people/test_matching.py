@@ -16,13 +16,15 @@ BARE = RegisteredPerson(1, "王桂芳", HERE)
 NUMBERED = RegisteredPerson(1, "王桂芳", DOOR, number="BG/GH/#A001")
 
 
-def outcome(answer: MatchResult) -> int | str | None:
+def summarize_match(answer: MatchResult) -> int | str | None:
     """Return the doubt that is asked about, the matched person's pk, or None for a new person."""
-    return str(answer.why) if answer.ask else answer.person.pk if answer.person else None
+    if answer.ask:
+        return str(answer.why)
+    return answer.person.pk if answer.person else None
 
 
 @pytest.mark.parametrize(
-    ("known", "said", "expected"),
+    ("known", "row", "expected"),
     [
         (WANG, PersonInRow("王桂芳", DOOR, 1944, "13800001234"), 1),
         (WANG, PersonInRow("王桂芳", DOOR, 1944, "13900001234"), 1),  # a new telephone
@@ -64,18 +66,19 @@ def outcome(answer: MatchResult) -> int | str | None:
         (WANG._replace(left=True, year=None), PersonInRow("王桂芳", DOOR, 2026), None),
     ],
 )
-def test_one_who_may_be_meant(known: RegisteredPerson, said: PersonInRow, expected: int | str | None) -> None:
-    assert outcome(match_row_to_person(said, [known])) == expected
+def test_row_is_matched_against_one_registered_person(
+    known: RegisteredPerson, row: PersonInRow, expected: int | str | None
+) -> None:
+    assert summarize_match(match_row_to_person(row, [known])) == expected
 
 
 def test_a_list_without_doors_and_years_means_those_who_are_registered() -> None:
     row = PersonInRow("王桂芳", HERE, phone="13900001234")
 
-    assert outcome(match_row_to_person(row, [WANG], ImportedListIndex([f"{HERE}王桂芳"], bare=True))) == 1
-    assert (
-        outcome(match_row_to_person(row, [WANG, RegisteredPerson(2, "王桂芳", OTHER)], ImportedListIndex(bare=True)))
-        == "several"
-    )
+    assert summarize_match(match_row_to_person(row, [WANG], ImportedListIndex([f"{HERE}王桂芳"], bare=True))) == 1
+
+    namesakes = [WANG, RegisteredPerson(2, "王桂芳", OTHER)]
+    assert summarize_match(match_row_to_person(row, namesakes, ImportedListIndex(bare=True))) == "several"
 
 
 def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() -> None:
@@ -83,7 +86,7 @@ def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() 
     numbered_person = RegisteredPerson(1, "王桂芳", DOOR, 1944, "138", "BG/GH/#2")
     namesake = RegisteredPerson(2, "王桂芳", OTHER, 1953, "137")
 
-    assert outcome(match_row_to_person(row, [namesake, numbered_person], ImportedListIndex(bare=True))) == 1
+    assert summarize_match(match_row_to_person(row, [namesake, numbered_person], ImportedListIndex(bare=True))) == 1
 
     list_index = ImportedListIndex(bare=True)
     for listed_row in (
@@ -91,42 +94,42 @@ def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() 
         row._replace(number="BG/GH/#7", phone="136"),
     ):  # two on the list: the numbers may have moved
         list_index.add(listed_row)
-    assert outcome(match_row_to_person(row, [namesake, numbered_person], list_index)) == "several"
+    assert summarize_match(match_row_to_person(row, [namesake, numbered_person], list_index)) == "several"
 
 
 def test_an_answer_settles_the_question_and_the_next_copy_of_the_list_agrees() -> None:
     moved_row = PersonInRow("王桂芳", OTHER, 1944)
 
-    assert outcome(match_row_to_person(moved_row._replace(same=True), [WANG])) == 1
-    assert outcome(match_row_to_person(moved_row._replace(same=False), [WANG])) is None
+    assert summarize_match(match_row_to_person(moved_row._replace(same=True), [WANG])) == 1
+    assert summarize_match(match_row_to_person(moved_row._replace(same=False), [WANG])) is None
 
     added_person = RegisteredPerson(2, "王桂芳", OTHER, 1944)
-    assert outcome(match_row_to_person(moved_row._replace(same=False), [WANG, added_person])) == 2
-    assert outcome(match_row_to_person(moved_row, [WANG, added_person])) == 2
+    assert summarize_match(match_row_to_person(moved_row._replace(same=False), [WANG, added_person])) == 2
+    assert summarize_match(match_row_to_person(moved_row, [WANG, added_person])) == 2
 
 
-def test_no_to_a_namesake_does_not_double_somebody_who_moved() -> None:
+def test_answering_no_to_a_namesake_does_not_duplicate_a_person_who_moved() -> None:
     namesake = RegisteredPerson(1, "王桂芳", OTHER)
     person = RegisteredPerson(2, "王桂芳", DOOR, 1932, "139")
     moved_row = PersonInRow("王桂芳", OTHER, 1932, "139", same=False)
 
-    assert outcome(match_row_to_person(moved_row, [namesake, person])) == 2
-    assert outcome(match_row_to_person(moved_row, [namesake, person._replace(left=True)])) is None
+    assert summarize_match(match_row_to_person(moved_row, [namesake, person])) == 2
+    assert summarize_match(match_row_to_person(moved_row, [namesake, person._replace(left=True)])) is None
 
 
-def test_no_holds_only_for_those_who_are_asked_about() -> None:
+def test_answering_no_applies_only_to_the_people_asked_about() -> None:
     namesake = RegisteredPerson(1, "王桂芳", OTHER, 1932, "137")
     person = RegisteredPerson(2, "王桂芳", DOOR, phone="139")
     row = PersonInRow("王桂芳", "BG/GH/5/1/", 1932, "139", same=False)
 
     assert match_row_to_person(row, [namesake, person]) == MatchResult(ask=(person,), why=MatchDoubt.UNASKED)
-    assert outcome(match_row_to_person(row._replace(same=True), [namesake, person])) == 2
-    assert outcome(match_row_to_person(row, [namesake])) is None
+    assert summarize_match(match_row_to_person(row._replace(same=True), [namesake, person])) == 2
+    assert summarize_match(match_row_to_person(row, [namesake])) is None
 
     list_index = ImportedListIndex()  # a mother and a daughter with one telephone: the one record is asked about
     for listed_row in (row, row._replace(year=1960)):
         list_index.add(listed_row)
-    assert outcome(match_row_to_person(row, [person], list_index)) is None
+    assert summarize_match(match_row_to_person(row, [person], list_index)) is None
 
 
 def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> None:
@@ -135,9 +138,9 @@ def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> 
     for row in rows:
         list_index.add(row)
 
-    assert [
-        outcome(match_row_to_person(row, [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")], list_index)) for row in rows
-    ] == ["several"] * 2
+    registered_people = [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")]
+    outcomes = [summarize_match(match_row_to_person(row, registered_people, list_index)) for row in rows]
+    assert outcomes == ["several"] * 2
 
 
 def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_door() -> None:
@@ -146,24 +149,20 @@ def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_
     for row in (returning_row, PersonInRow("王桂芳", DOOR, phone="2")):
         list_index.add(row)
 
-    assert (
-        outcome(
-            match_row_to_person(returning_row, [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1", left=True)], list_index)
-        )
-        == "left"
-    )
+    departed_person = RegisteredPerson(1, "王桂芳", DOOR, 1944, "1", left=True)
+    assert summarize_match(match_row_to_person(returning_row, [departed_person], list_index)) == "left"
 
 
-def test_two_of_one_name_behind_one_door() -> None:
+def test_namesakes_at_one_door_are_told_apart_by_year_or_phone() -> None:
     mother = RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")
     daughter = RegisteredPerson(2, "王桂芳", DOOR, 1980, "2")
 
-    assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR, 1980), [mother, daughter])) == 2
-    assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR, phone="1"), [mother, daughter])) == 1
-    assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR), [mother, daughter])) == "several"
+    assert summarize_match(match_row_to_person(PersonInRow("王桂芳", DOOR, 1980), [mother, daughter])) == 2
+    assert summarize_match(match_row_to_person(PersonInRow("王桂芳", DOOR, phone="1"), [mother, daughter])) == 1
+    assert summarize_match(match_row_to_person(PersonInRow("王桂芳", DOOR), [mother, daughter])) == "several"
 
 
-def listed(*rows: PersonInRow) -> ImportedListIndex:
+def build_list_index(*rows: PersonInRow) -> ImportedListIndex:
     list_index = ImportedListIndex([f"{HERE}{row.name}" for row in rows], bare=not any(row.year for row in rows))
     for row in rows:
         list_index.add(row)
@@ -174,28 +173,38 @@ def test_the_list_itself_tells_namesakes_apart() -> None:
     old_door_row = PersonInRow("王桂芳", DOOR, 1944)
     other_door_row = PersonInRow("王桂芳", OTHER, 1944)
 
-    assert outcome(match_row_to_person(other_door_row, [WANG], listed(old_door_row, other_door_row))) is None
-    assert outcome(match_row_to_person(old_door_row, [WANG], listed(old_door_row, other_door_row))) == 1
+    assert (
+        summarize_match(match_row_to_person(other_door_row, [WANG], build_list_index(old_door_row, other_door_row)))
+        is None
+    )
+    assert (
+        summarize_match(match_row_to_person(old_door_row, [WANG], build_list_index(old_door_row, other_door_row))) == 1
+    )
 
     daughter = PersonInRow("王桂芳", DOOR, 1980)
-    assert outcome(match_row_to_person(daughter, [WANG], listed(old_door_row, daughter))) is None
+    assert summarize_match(match_row_to_person(daughter, [WANG], build_list_index(old_door_row, daughter))) is None
 
     phone_rows = [PersonInRow("王桂芳", HERE, 1944, number) for number in ("13800001234", "13900001234")]
     registered_people = [RegisteredPerson(1, "王桂芳", HERE, 1944, "13800001234")]
-    assert [outcome(match_row_to_person(row, registered_people, listed(*phone_rows))) for row in phone_rows] == [
-        1,
-        None,
-    ]
+    assert [
+        summarize_match(match_row_to_person(row, registered_people, build_list_index(*phone_rows)))
+        for row in phone_rows
+    ] == [1, None]
 
 
 def test_twins_on_one_telephone_stay_two() -> None:
     twins = [PersonInRow(name, DOOR, 2015, "13800001234") for name in ("李小明", "李小红")]
     registered_people = [RegisteredPerson(1, "李小明", DOOR, 2015, "13800001234")]
 
-    assert [outcome(match_row_to_person(row, registered_people, listed(*twins))) for row in twins] == [1, None]
+    assert [
+        summarize_match(match_row_to_person(row, registered_people, build_list_index(*twins))) for row in twins
+    ] == [1, None]
     assert match_row_to_person(twins[1], registered_people).why == MatchDoubt.RENAMED
 
 
 def test_two_rows_that_cannot_be_told_apart_are_asked_about() -> None:
     rows = [PersonInRow("王桂芳", HERE, phone=number) for number in ("139", "137")]
-    assert [outcome(match_row_to_person(row, [WANG], listed(*rows))) for row in rows] == ["several", "several"]
+    assert [summarize_match(match_row_to_person(row, [WANG], build_list_index(*rows))) for row in rows] == [
+        "several",
+        "several",
+    ]

@@ -16,10 +16,17 @@ from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.core.street_setup import NOW, TODAY, build, client, later, viewer
+from tests.core.street_setup import NOW, TODAY, build, later, make_viewer, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
-LOG = {"records.Entry", "records.Chain", "records.Thread", "records.Series", "records.Findable", "sessions.Session"}
+REGISTER_MODELS = {
+    "records.Entry",
+    "records.Chain",
+    "records.Thread",
+    "records.Series",
+    "records.Findable",
+    "sessions.Session",
+}
 
 
 @pytest.fixture
@@ -27,25 +34,25 @@ def town():
     return build()
 
 
-def add(town, name="王桂芳", at=None, **options):
+def add_resident(town, name="王桂芳", at=None, **options):
     return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **options)
 
 
-def everything() -> dict[str, list[Any]]:
+def dump_tables() -> dict[str, list[Any]]:
     """Every row of every table but the register."""
-    models = [model for model in apps.get_models(include_auto_created=True) if model._meta.label not in LOG]
+    models = [model for model in apps.get_models(include_auto_created=True) if model._meta.label not in REGISTER_MODELS]
     return {model._meta.label: list(model._base_manager.order_by("pk").values()) for model in models}
 
 
-def merge(keep, other, by=SYSTEM, **options):
+def merge_records(keep, other, by=SYSTEM, **options):
     return actions.merge_people(keep=keep, other=other, by=by, now=NOW, **options)
 
 
-def apart(other, by=SYSTEM):
+def unmerge_record(other, by=SYSTEM):
     return actions.unmerge_people(merge=Merge.objects.get(other=other), by=by, now=later(hours=1))
 
 
-def pointing() -> set[str]:
+def list_person_foreign_keys() -> set[str]:
     """Every foreign key to a person, as `app.Model.field`."""
     return {
         f"{model._meta.label}.{field.name}"
@@ -57,16 +64,18 @@ def pointing() -> set[str]:
 
 def test_every_foreign_key_to_a_person_says_what_merging_does():
     declared_fields = [name for rule in merging.list_merge_rules() for name in (*rule.moves, *rule.stays)]
-    assert not pointing() - set(declared_fields), "say in the package's merging.py whether it moves to the kept record"
-    assert not set(declared_fields) - pointing(), "a part names a field that points at nobody"
+    assert not list_person_foreign_keys() - set(declared_fields), (
+        "say in the package's merging.py whether it moves to the kept record"
+    )
+    assert not set(declared_fields) - list_person_foreign_keys(), "a part names a field that points at nobody"
     assert len(declared_fields) == len(set(declared_fields))
 
 
-def test_one_is_left_and_has_what_both_had(town):
-    original = add(town, phone="13800001234")
-    duplicate = add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
+def test_merged_record_has_the_data_of_both(town):
+    original = add_resident(town, phone="13800001234")
+    duplicate = add_resident(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
     actions.record_consent(person=duplicate, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
-    merged_person = merge(original, duplicate, by=town.secretary, taken=["home"])
+    merged_person = merge_records(original, duplicate, by=town.secretary, taken=["home"])
 
     assert [merged_person.name, merged_person.phone, merged_person.birth_year, merged_person.place.name] == [
         "王桂芳",
@@ -85,9 +94,9 @@ def test_one_is_left_and_has_what_both_had(town):
 
 
 def test_taking_apart_gives_the_same_rows_as_before(town):
-    original = add(town, phone="13800001234")
-    duplicate = add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
-    son = add(town, "王小明")
+    original = add_resident(town, phone="13800001234")
+    duplicate = add_resident(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
+    son = add_resident(town, "王小明")
     for person in (original, duplicate):
         actions.record_consent(person=person, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
         actions.create_delegation(
@@ -97,95 +106,96 @@ def test_taking_apart_gives_the_same_rows_as_before(town):
         sign_in_by_card(card.card, pin="739146", now=NOW)
 
     actions.withdraw_consent(person=duplicate, purpose="photo", by=SYSTEM, now=later(minutes=1))
-    tables_before = everything()
-    merge(original, duplicate, taken=["name", "home", "phone"])
+    tables_before = dump_tables()
+    merge_records(original, duplicate, taken=["name", "home", "phone"])
 
-    assert everything() != tables_before
+    assert dump_tables() != tables_before
 
-    apart(duplicate)
-    assert everything() == tables_before
+    unmerge_record(duplicate)
+    assert dump_tables() == tables_before
     assert not list(checks.run_integrity_checks())
 
 
-def test_both_cards_open_one_door(town):
-    original = add(town)
-    duplicate = add(town, "王桂芬")
+def test_both_cards_open_one_login_after_a_merge(town):
+    original = add_resident(town)
+    duplicate = add_resident(town, "王桂芬")
     cards = [issue_neighbour_card(person, by=SYSTEM, now=NOW, pin="739146").card for person in (original, duplicate)]
-    old = [sign_in_by_card(card, pin="739146", now=NOW) for card in cards]
-    merge(original, duplicate)
+    kept_login, closed_login = (sign_in_by_card(card, pin="739146", now=NOW) for card in cards)
+
+    merge_records(original, duplicate)
+
     for card in cards:
         card.refresh_from_db()
-        assert sign_in_by_card(card, pin="739146", now=NOW) == old[0]
+        assert sign_in_by_card(card, pin="739146", now=NOW) == kept_login
 
-    old[1].refresh_from_db()
+    closed_login.refresh_from_db()
+    assert not closed_login.is_active
+    assert build_login_viewer(closed_login, today=TODAY).person == str(original.uuid)
 
-    assert not old[1].is_active
-    assert build_login_viewer(old[1], today=TODAY).person == str(original.uuid)
 
-
-def test_who_may(town):
-    original = add(town)
-    duplicate = add(town, "王桂芬")
-    other_communitys_person = add(town, "王桂芬", at=town.at("6组1号", town.yx))
+def test_merging_and_unmerging_need_permission_for_both_records(town):
+    original = add_resident(town)
+    duplicate = add_resident(town, "王桂芬")
+    other_communitys_person = add_resident(town, "王桂芬", at=town.at("6组1号", town.yx))
     with pytest.raises(Http404):
-        merge(original, other_communitys_person, by=town.worker)
+        merge_records(original, other_communitys_person, by=town.worker)
 
     with pytest.raises(Http404):
-        merge(original, duplicate, by=town.stranger)
+        merge_records(original, duplicate, by=town.stranger)
 
-    merge(original, duplicate, by=town.worker)
+    merge_records(original, duplicate, by=town.worker)
     with pytest.raises(Http404):
-        apart(duplicate, by=town.stranger)
+        unmerge_record(duplicate, by=town.stranger)
 
-    apart(duplicate, by=town.worker)
+    unmerge_record(duplicate, by=town.worker)
 
 
-def test_what_cannot_be_merged_is_said(town):
-    original = add(town)
-    duplicate = add(town, "王桂芬")
-    third = add(town, "王桂花")
+def test_impossible_merges_are_refused_with_the_reason(town):
+    original = add_resident(town)
+    duplicate = add_resident(town, "王桂芬")
+    third = add_resident(town, "王桂花")
     with pytest.raises(Refusal, match="同一份档案"):
-        merge(original, original)
+        merge_records(original, original)
 
     actions.create_delegation(
         principal=original, delegate=third, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW
     )
     with pytest.raises(Refusal, match="委托"):
-        merge(original, third)
+        merge_records(original, third)
 
-    merge(original, duplicate)
+    merge_records(original, duplicate)
     with pytest.raises(Refusal, match="已与其他档案合并"):
-        merge(original, duplicate)
+        merge_records(original, duplicate)
 
     with pytest.raises(Refusal, match="已与其他档案合并"):
-        merge(third, duplicate)
+        merge_records(third, duplicate)
 
 
 def test_a_chain_is_taken_apart_in_turn(town):
-    original, duplicate, third = (add(town, name) for name in ("王桂芳", "王桂芬", "王桂花"))
+    original, duplicate, third = (add_resident(town, name) for name in ("王桂芳", "王桂芬", "王桂花"))
     actions.record_consent(person=third, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
-    tables_before = everything()
-    merge(duplicate, third)
-    merge(original, duplicate)
+    tables_before = dump_tables()
+    merge_records(duplicate, third)
+    merge_records(original, duplicate)
 
     assert original.consents.count() == 1
     assert {row.pk for row in personal_data.list_records_of_person(original)} == {original.pk, duplicate.pk, third.pk}
 
     with pytest.raises(Refusal, match="先撤销较晚的合并"):
-        apart(third)
+        unmerge_record(third)
 
-    apart(duplicate)
-    apart(third)
-    assert everything() == tables_before
+    unmerge_record(duplicate)
+    unmerge_record(third)
+    assert dump_tables() == tables_before
 
 
 def test_what_came_since_stays_with_the_kept_record(town):
-    original = add(town)
-    duplicate = add(town, "王桂芬", phone="13800001234")
-    merge(original, duplicate)
+    original = add_resident(town)
+    duplicate = add_resident(town, "王桂芬", phone="13800001234")
+    merge_records(original, duplicate)
     actions.record_consent(person=original, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     actions.update_person(person=original, name="王桂芳", phone="13900001234", birth_year=None, by=SYSTEM, now=NOW)
-    apart(duplicate)
+    unmerge_record(duplicate)
     original.refresh_from_db()
 
     assert [original.phone, duplicate.phone] == ["13900001234", "13800001234"]
@@ -193,16 +203,16 @@ def test_what_came_since_stays_with_the_kept_record(town):
 
 
 def test_her_copy_holds_both_and_erasure_forgets_both(town):
-    original = add(town)
-    duplicate = add(town, "王桂芬")
+    original = add_resident(town)
+    duplicate = add_resident(town, "王桂芬")
     erasure_request = actions.create_data_request(
         person=duplicate, kind="erasure", proof="identity", by=town.secretary, now=NOW
     )
     with pytest.raises(Refusal, match="删除申请"):
-        merge(original, duplicate)
+        merge_records(original, duplicate)
 
     actions.refuse_data_request(request=erasure_request, reason="先并起来", by=town.secretary, now=NOW)
-    merge(original, duplicate)
+    merge_records(original, duplicate)
     text = str([row.text for part in personal_data.collect_personal_data(original) for row in part.rows])
 
     assert "王桂芳" in text
@@ -216,42 +226,42 @@ def test_her_copy_holds_both_and_erasure_forgets_both(town):
     assert not Merge.objects.exists()
 
     with pytest.raises(Http404):
-        merge(original, add(town))
+        merge_records(original, add_resident(town))
 
 
 def test_the_record_that_was_erased_is_not_merged(town):
-    original = add(town)
-    duplicate = add(town, "王桂芬")
+    original = add_resident(town)
+    duplicate = add_resident(town, "王桂芬")
     Person.records.filter(pk=duplicate.pk).delete()
     with pytest.raises(Http404):
-        merge(original, duplicate)
+        merge_records(original, duplicate)
 
 
 def test_with_two_homes_both_communities_find_her(town):
     second_home = town.at("6-1", town.yx)
-    kept_person = add(town, phone="13800001234")
-    duplicate = add(town, at=second_home, phone="13800001234")
-    other_worker = client("worker", town.yx)
-    merge(kept_person, duplicate)
+    kept_person = add_resident(town, phone="13800001234")
+    duplicate = add_resident(town, at=second_home, phone="13800001234")
+    other_worker = sign_in_with_role("worker", town.yx)
+    merge_records(kept_person, duplicate)
 
     assert other_worker.get(f"/desk/people/{kept_person.uuid}/").status_code == 404, "she has moved from there"
 
-    apart(duplicate)
-    merge(kept_person, duplicate, two_homes=True)
+    unmerge_record(duplicate)
+    merge_records(kept_person, duplicate, two_homes=True)
     page = other_worker.get(f"/desk/people/{kept_person.uuid}/").content.decode()
     assert "第二住址：" in page
     assert "编辑档案" not in page
     assert kept_person.name in other_worker.get("/desk/people/").content.decode()
 
-    other_viewer = viewer("worker", town.yx)
+    other_viewer = make_viewer("worker", town.yx)
     lookup = actions.find_or_add_person(name="王桂芳", place=second_home, by=other_viewer, now=NOW)
     assert (lookup.person, lookup.added) == (kept_person, False)
     assert queries.list_residents_by_name("王桂芳", town.gh.path).get() == kept_person
 
-    third = add(town, at=town.at("4-302"))
-    merge(third, kept_person)
+    third = add_resident(town, at=town.at("4-302"))
+    merge_records(third, kept_person)
     assert other_worker.get(f"/desk/people/{third.uuid}/").status_code == 200, "her second home goes with her"
 
-    apart(kept_person)
-    apart(duplicate)
+    unmerge_record(kept_person)
+    unmerge_record(duplicate)
     assert other_worker.get(f"/desk/people/{kept_person.uuid}/").status_code == 404

@@ -9,7 +9,7 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, duplicates
 from mulin.core.people.models import Person
-from tests.core.street_setup import NOW, build, client
+from tests.core.street_setup import NOW, build, sign_in_with_role
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
@@ -23,16 +23,16 @@ def town():
 
 @pytest.fixture
 def worker(town):
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
-def add(town, name="王桂芳", at=None, **details):
+def add_resident(town, name="王桂芳", at=None, **details):
     return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **details)
 
 
-def test_found_compared_merged_and_taken_apart(town, worker):
-    original = add(town, birth_year=1944)
-    duplicate = add(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
+def test_duplicate_is_found_compared_merged_and_unmerged(town, worker):
+    original = add_resident(town, birth_year=1944)
+    duplicate = add_resident(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
     merge_url = f"{LIST}{original.uuid}/same/"
 
     for words in ("王桂芬", "4-302", "138 0000 1234"):
@@ -58,9 +58,9 @@ def test_found_compared_merged_and_taken_apart(town, worker):
 
 
 def test_she_may_live_at_both_addresses(town):
-    office = client("office", town.street)
-    original = add(town, phone="13800001234")
-    duplicate = add(town, at=town.at("6-1", town.yx), phone="13800001234")
+    office = sign_in_with_role("office", town.street)
+    original = add_resident(town, phone="13800001234")
+    duplicate = add_resident(town, at=town.at("6-1", town.yx), phone="13800001234")
     merge_url = f"{LIST}{original.uuid}/same/"
 
     assert "保留两处住址" in office.get(merge_url, {"other": duplicate.uuid}).content.decode()
@@ -76,9 +76,9 @@ def test_she_may_live_at_both_addresses(town):
     assert Person.objects.count() == 1
 
 
-def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
-    original = add(town, phone="110")
-    duplicate = add(town, "王桂芬", phone="119")
+def test_refused_merge_shows_the_reason_and_keeps_the_choices(town, worker):
+    original = add_resident(town, phone="110")
+    duplicate = add_resident(town, "王桂芬", phone="119")
     actions.create_delegation(
         principal=original, delegate=duplicate, purposes=["voice"], starts_on=NOW.date(), by=SYSTEM, now=NOW
     )
@@ -92,29 +92,31 @@ def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
     assert 'name="phone" value="own" checked' in body
 
 
-def test_who_looks_alike_is_shown_until_somebody_says_otherwise(town, worker):
-    original = add(town, birth_year=1944)
-    duplicate = add(town, birth_year=1944, at=town.at("4-302"))
-    add(town, "王桂芳", birth_year=1971)
-    add(town, "李建国", phone="13800001234")
-    add(town, "张秀英", phone="13800001234")  # a couple with one telephone
-    far = [add(town, "陈建华", birth_year=1950, phone=phone, at=town.at(door)) for phone, door in
-           (("13800000001", "4-303"), ("13800000002", "4-304"))]  # fmt: skip
+def test_likely_duplicates_are_listed_until_marked_as_different(town, worker):
+    original = add_resident(town, birth_year=1944)
+    duplicate = add_resident(town, birth_year=1944, at=town.at("4-302"))
+    add_resident(town, "王桂芳", birth_year=1971)
+    add_resident(town, "李建国", phone="13800001234")
+    add_resident(town, "张秀英", phone="13800001234")  # a couple with one telephone
+    namesakes = [
+        add_resident(town, "陈建华", birth_year=1950, phone=phone, at=town.at(door))
+        for phone, door in (("13800000001", "4-303"), ("13800000002", "4-304"))
+    ]
     page = worker.get(f"{LIST}alike/").content.decode()
 
     assert page.count("比对合并") == 1
-    assert str(far[0].uuid) not in page
-    assert "比对合并" not in client("worker", town.yx).get(f"{LIST}alike/").content.decode()
+    assert str(namesakes[0].uuid) not in page
+    assert "比对合并" not in sign_in_with_role("worker", town.yx).get(f"{LIST}alike/").content.decode()
 
     worker.post(f"{LIST}{duplicate.uuid}/different/", {"other": original.uuid})
     assert "比对合并" not in worker.get(f"{LIST}alike/").content.decode()
 
 
-def test_who_is_let_in(town, worker):
-    original = add(town)
-    duplicate = add(town)
-    other_communitys_person = add(town, at=town.at("6组1号", town.yx))
-    stranger = client("worker", town.yx)
+def test_merge_pages_are_closed_to_other_communities(town, worker):
+    original = add_resident(town)
+    duplicate = add_resident(town)
+    other_communitys_person = add_resident(town, at=town.at("6组1号", town.yx))
+    stranger = sign_in_with_role("worker", town.yx)
 
     assert stranger.get(f"{LIST}{original.uuid}/same/").status_code == 404
     assert worker.get(f"{LIST}{original.uuid}/same/", {"other": other_communitys_person.uuid}).status_code == 404
@@ -125,20 +127,20 @@ def test_who_is_let_in(town, worker):
 
 
 @pytest.mark.parametrize("rows", [2, 20])
-def test_the_list_asks_the_same_few_questions(town, worker, rows):
+def test_duplicates_list_makes_no_query_per_row(town, worker, rows):
     for number in range(rows):
         for _twice in range(2):
-            add(town, f"居民{number:02}", birth_year=1950)
+            add_resident(town, f"居民{number:02}", birth_year=1950)
     with no_query_per_row():
         assert worker.get(f"{LIST}alike/").content.decode().count("比对合并") == rows
 
 
-def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, monkeypatch):
+def test_duplicates_sharing_a_phone_come_first_and_answered_pairs_disappear(town, monkeypatch):
     monkeypatch.setattr(duplicates, "MOST", 1)
     names = ("安心", "柏青", "蔡明")
     for name in names:
-        add(town, name, birth_year=1950, phone="13800001234" if name == "蔡明" else "")
-        add(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
+        add_resident(town, name, birth_year=1950, phone="13800001234" if name == "蔡明" else "")
+        add_resident(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
 
     shown_names = []
     for _name in names:
@@ -151,12 +153,12 @@ def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, mon
 
 
 def test_one_number_written_in_two_ways_is_no_question(town, worker):
-    original = add(town, phone="13800001234")
-    duplicate = add(town, phone="138 0000 1234")
+    original = add_resident(town, phone="13800001234")
+    duplicate = add_resident(town, phone="138 0000 1234")
     merge_url = f"{LIST}{original.uuid}/same/"
 
     assert 'name="phone"' not in worker.get(merge_url, {"other": duplicate.uuid}).content.decode()
 
-    add(town, "李建国", phone="13900001234")
+    add_resident(town, "李建国", phone="13900001234")
     neighbour = Person.objects.get(name="李建国")
     assert 'name="phone"' in worker.get(merge_url, {"other": neighbour.uuid}).content.decode()

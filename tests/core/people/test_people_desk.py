@@ -6,7 +6,7 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import Consent, Delegation, Person
-from tests.core.street_setup import NOW, TODAY, build, client
+from tests.core.street_setup import NOW, TODAY, build, sign_in_with_role
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
@@ -20,15 +20,15 @@ def town():
 
 @pytest.fixture
 def worker(town):
-    return client("worker", town.gh)
+    return sign_in_with_role("worker", town.gh)
 
 
-def add(town, name="王桂芳", at=None, **details):
+def add_resident(town, name="王桂芳", at=None, **details):
     return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **details)
 
 
-def test_the_list_carries_no_numbers(town, worker):
-    wang = add(town, phone="13800001234", birth_year=1944)
+def test_list_shows_no_phone_numbers(town, worker):
+    wang = add_resident(town, phone="13800001234", birth_year=1944)
     body = worker.get(LIST, {"q": "３－２０１"}).content.decode()
 
     assert f'formaction="{LIST}{wang.uuid}/call/"' in body
@@ -38,10 +38,10 @@ def test_the_list_carries_no_numbers(town, worker):
     assert "1944" in body
 
 
-def test_who_is_let_in(town):
-    wang = add(town)
-    stranger = client("worker", town.yx)
-    caller = client("callback", town.gh)
+def test_resident_pages_require_permission_in_the_community(town):
+    wang = add_resident(town)
+    stranger = sign_in_with_role("worker", town.yx)
+    caller = sign_in_with_role("callback", town.gh)
 
     for address in (LIST, f"{LIST}new/", f"{LIST}{wang.uuid}/", f"{LIST}{wang.uuid}/edit/"):
         assert caller.get(address).status_code == 404
@@ -50,16 +50,16 @@ def test_who_is_let_in(town):
     for act in ("edit", "left", "consent", "withdraw", "delegation"):
         assert stranger.post(f"{LIST}{wang.uuid}/{act}/").status_code == 404
 
-    steward = client("steward", town.street)  # reads, does not edit
+    steward = sign_in_with_role("steward", town.street)  # reads, does not edit
     assert steward.get(f"{LIST}{wang.uuid}/").status_code == 200
     assert steward.post(f"{LIST}{wang.uuid}/edit/").status_code == 404
 
 
-def test_the_list_asks_the_same_few_questions(town, worker):
+def test_list_makes_no_query_per_row(town, worker):
     query_counts = []
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
-            add(town, f"居民{number:02}", at=town.at(f"3-{301 + number}"))
+            add_resident(town, f"居民{number:02}", at=town.at(f"3-{301 + number}"))
         worker.get(LIST)  # fills the caches that all pages share
         with no_query_per_row() as queries:
             assert f"共 {last} 项" in worker.get(LIST).content.decode()
@@ -67,14 +67,14 @@ def test_the_list_asks_the_same_few_questions(town, worker):
 
     assert query_counts[0] == query_counts[1]
 
-    add(town, "第二十六位")
+    add_resident(town, "第二十六位")
     assert 'rel="next"' in worker.get(LIST).content.decode()
 
 
 @pytest.mark.parametrize("rows", [5, 25])
-def test_a_person_page_asks_the_same_few_questions(town, worker, rows):
-    wang = add(town)
-    daughter = add(town, "女儿")
+def test_person_page_makes_no_query_per_row(town, worker, rows):
+    wang = add_resident(town)
+    daughter = add_resident(town, "女儿")
     for number in range(rows):
         actions.record_consent(person=wang, purpose="photo", wording=f"第{number}句", by=SYSTEM, now=NOW)
         actions.create_delegation(
@@ -85,12 +85,12 @@ def test_a_person_page_asks_the_same_few_questions(town, worker, rows):
         worker.get(f"{LIST}{wang.uuid}/")
 
 
-def form(town, **overrides):
+def build_form_data(town, **overrides):
     return {"name": "王桂芳", "community": town.gh.pk, "door": "3-201", "birth_year": "1944", "phone": "", **overrides}
 
 
 def test_another_telephone_typed_for_somebody_who_is_registered_is_named(town, worker):
-    wang = add(town, phone="13800001234")
+    wang = add_resident(town, phone="13800001234")
     form_data = {"name": "王桂芳", "community": str(town.gh.pk), "door": "3-201", "phone": "139 0000 5678"}
     page = worker.post(f"{LIST}new/", form_data, follow=True).content.decode()
 
@@ -100,25 +100,25 @@ def test_another_telephone_typed_for_somebody_who_is_registered_is_named(town, w
     assert wang.phone == "13800001234"
 
 
-def test_adding_and_finding_again(town, worker):
-    first_response = worker.post(f"{LIST}new/", form(town, key="k1"))
+def test_adding_the_same_person_again_finds_the_existing_record(town, worker):
+    first_response = worker.post(f"{LIST}new/", build_form_data(town, key="k1"))
     assert first_response.status_code == 302
 
-    second_response = worker.post(f"{LIST}new/", form(town, key="k2"), follow=True)
+    second_response = worker.post(f"{LIST}new/", build_form_data(town, key="k2"), follow=True)
     assert "已有档案" in second_response.content.decode()
     assert Person.objects.count() == 1
 
 
 def test_people_of_one_name_are_told_apart_by_door(town, worker):
-    add(town, birth_year=1944)
-    page = worker.post(f"{LIST}new/", form(town, door="4-302", key="k"))
+    add_resident(town, birth_year=1944)
+    page = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k"))
 
     assert page.status_code == 422
 
     body = page.content.decode()
     assert "3幢201" in body
     assert "都不是" in body
-    assert worker.post(f"{LIST}new/", form(town, door="4-302", another="on", key="k")).status_code == 302
+    assert worker.post(f"{LIST}new/", build_form_data(town, door="4-302", another="on", key="k")).status_code == 302
     assert Person.objects.count() == 2
 
 
@@ -130,55 +130,59 @@ def test_people_of_one_name_are_told_apart_by_door(town, worker):
         ({"name": "\x00"}, "姓名"), ({"birth_year": "9" * 30}, "出生年份"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_is_said_and_what_was_typed_stays(town, worker, wrong, words):
-    page = worker.post(f"{LIST}new/", form(town, **{"phone": "110", **wrong}))
+def test_invalid_form_shows_the_error_and_keeps_the_input(town, worker, wrong, words):
+    page = worker.post(f"{LIST}new/", build_form_data(town, **{"phone": "110", **wrong}))
     assert page.status_code == 422
     assert words in page.content.decode()
     assert 'value="110"' in page.content.decode() or "phone" in wrong
     assert not Person.objects.exists()
 
 
-def based_on(page):
+def read_form_version(page):
     return re.search(r'name="based_on" value="([0-9a-f]{16})"', page.content.decode()).group(1)
 
 
 def test_a_form_refused_for_another_reason_still_meets_the_colleagues_change(town, worker):
-    wang = add(town)
+    wang = add_resident(town)
     address = f"{LIST}{wang.uuid}/left/"
-    old_version = based_on(worker.get(address))
+    old_version = read_form_version(worker.get(address))
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
     own_community = worker.get(address).context["form"].fields["to"].prepare_value(town.gh)
     refused_response = worker.post(address, {"on": "2026-01-05", "to": own_community, "based_on": old_version})
 
     assert "档案已在该社区" in refused_response.text
 
-    second_response = worker.post(address, {"on": "2026-01-05", "based_on": based_on(refused_response)})
-    assert ("该档案已被他人修改" in second_response.text, Person.objects.get().left_on) == (True, None)
+    second_response = worker.post(address, {"on": "2026-01-05", "based_on": read_form_version(refused_response)})
+    assert "该档案已被他人修改" in second_response.text
+    assert Person.objects.get().left_on is None
 
 
 def test_the_version_on_her_record_guards_the_forms_that_change_it(town, worker):
-    wang = add(town)
+    wang = add_resident(town)
     record_url = f"{LIST}{wang.uuid}/"
-    old_version = based_on(worker.get(record_url))
+    old_version = read_form_version(worker.get(record_url))
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
 
     assert "该档案已被他人修改" in worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": old_version}).text
 
-    current_version = based_on(worker.get(record_url))
+    current_version = read_form_version(worker.get(record_url))
     assert worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": current_version}).status_code == 302
 
 
-def test_two_editors(town, worker):
-    wang = add(town, birth_year=1944, phone="13800001234")
+def test_second_editor_sees_the_first_editors_change_before_saving(town, worker):
+    wang = add_resident(town, birth_year=1944, phone="13800001234")
     address = f"{LIST}{wang.uuid}/edit/"
     form_page = worker.get(address)
 
     assert "13800001234" not in form_page.content.decode()
 
-    old_version = based_on(form_page)
-    assert worker.post(address, form(town, door="3幢201", name="王桂英", based_on=old_version)).status_code == 302
+    old_version = read_form_version(form_page)
+    assert (
+        worker.post(address, build_form_data(town, door="3幢201", name="王桂英", based_on=old_version)).status_code
+        == 302
+    )
 
-    stale_response = worker.post(address, form(town, door="3幢201", name="王桂香", based_on=old_version))
+    stale_response = worker.post(address, build_form_data(town, door="3幢201", name="王桂香", based_on=old_version))
     assert stale_response.status_code == 422
 
     body = stale_response.content.decode()
@@ -186,7 +190,9 @@ def test_two_editors(town, worker):
     assert 'value="王桂香"' in body  # what was typed
     assert Person.objects.get().name == "王桂英"
     assert (
-        worker.post(address, form(town, door="3幢201", name="王桂香", based_on=based_on(stale_response))).status_code
+        worker.post(
+            address, build_form_data(town, door="3幢201", name="王桂香", based_on=read_form_version(stale_response))
+        ).status_code
         == 302
     )
 
@@ -195,18 +201,18 @@ def test_two_editors(town, worker):
 
 
 def test_editing_moves_and_forgets_the_number(town, worker):
-    wang = add(town, phone="13800001234")
+    wang = add_resident(town, phone="13800001234")
     address = f"{LIST}{wang.uuid}/edit/"
 
-    assert worker.post(address, form(town, door="4-101", no_phone="on")).status_code == 302
+    assert worker.post(address, build_form_data(town, door="4-101", no_phone="on")).status_code == 302
 
     person = Person.objects.select_related("place").get()
     assert (person.place.name, person.phone) == ("4幢101", "")
-    assert worker.post(address, form(town, door="88-1")).status_code == 422
+    assert worker.post(address, build_form_data(town, door="88-1")).status_code == 422
 
 
-def test_leaving(town, worker):
-    wang = add(town)
+def test_departure_is_recorded_unless_it_is_in_the_future(town, worker):
+    wang = add_resident(town)
     address = f"{LIST}{wang.uuid}/left/"
 
     assert worker.get(address).status_code == 200
@@ -215,8 +221,8 @@ def test_leaving(town, worker):
     assert Person.objects.get().left_on == date(2025, 1, 1)
 
 
-def test_consent_at_the_counter(town, worker):
-    wang = add(town)
+def test_worker_records_and_withdraws_consents(town, worker):
+    wang = add_resident(town)
     address = f"{LIST}{wang.uuid}/"
 
     assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": ""}).status_code == 422
@@ -232,8 +238,8 @@ def test_consent_at_the_counter(town, worker):
 
 
 def test_a_childs_consent_is_asked_of_her_guardian(town, worker):
-    child = add(town, "王小小", birth_year=2018)
-    mother = add(town, "王妈妈")
+    child = add_resident(town, "王小小", birth_year=2018)
+    mother = add_resident(town, "王妈妈")
     address = f"{LIST}{child.uuid}/"
     consent_form = {"purpose": "photo", "wording": "同意登照片"}
 
@@ -248,9 +254,9 @@ def test_a_childs_consent_is_asked_of_her_guardian(town, worker):
 
 
 def test_a_delegate_of_a_common_name_needs_a_door(town, worker):
-    wang = add(town)
-    add(town, "李明")
-    add(town, "李明", at=town.at("4-101"))
+    wang = add_resident(town)
+    add_resident(town, "李明")
+    add_resident(town, "李明", at=town.at("4-101"))
     address = f"{LIST}{wang.uuid}/delegation/"
     delegation_form = {"delegate": "李明", "purposes": ["voice"], "starts_on": "2026-01-01"}
     page = worker.post(address, delegation_form)
@@ -262,13 +268,13 @@ def test_a_delegate_of_a_common_name_needs_a_door(town, worker):
 
 
 def test_hostile_names_are_only_text(town, worker):
-    add(town, "<script>alert(1)</script>")
+    add_resident(town, "<script>alert(1)</script>")
     assert "<script>alert" not in worker.get(LIST).content.decode()
 
 
-def test_of_those_of_her_name_nobody_is_chosen_until_somebody_is(town, worker):
-    wang = add(town)
-    response = worker.post(f"{LIST}new/", form(town, door="4-302", key="k"))
+def test_namesake_question_preselects_nobody(town, worker):
+    wang = add_resident(town)
+    response = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k"))
     page = response.content.decode()
 
     assert response.status_code == 422
@@ -282,25 +288,29 @@ def test_of_those_of_her_name_nobody_is_chosen_until_somebody_is(town, worker):
     assert "name=" not in buttons[0]  # Enter presses the first button, which must not answer the question
     assert Person.objects.count() == 1
 
-    answered_response = worker.post(f"{LIST}new/", form(town, door="4-302", key="k", person=str(wang.uuid)))
+    answered_response = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k", person=str(wang.uuid)))
     assert answered_response.headers["Location"].endswith(f"/{wang.uuid}/")
     assert Person.objects.count() == 1
 
 
-def test_none_of_them_is_an_answer_about_one_name_and_door(town, worker):
-    add(town)
-    page = worker.post(f"{LIST}new/", form(town, door="4-302", key="k")).content.decode()
+def test_answer_none_of_them_holds_only_for_the_same_name_and_door(town, worker):
+    add_resident(town)
+    page = worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k")).content.decode()
     none_of_them = re.findall(r'name="person" value="(new[^"]*)"', page)[0]
 
-    assert worker.post(f"{LIST}new/", form(town, door="4-303", key="k", person=none_of_them)).status_code == 422
-    assert worker.post(f"{LIST}new/", form(town, door="4-302", key="k", person=none_of_them)).status_code == 302
+    assert (
+        worker.post(f"{LIST}new/", build_form_data(town, door="4-303", key="k", person=none_of_them)).status_code == 422
+    )
+    assert (
+        worker.post(f"{LIST}new/", build_form_data(town, door="4-302", key="k", person=none_of_them)).status_code == 302
+    )
     assert Person.objects.count() == 2
 
 
-def test_of_two_who_may_act_for_her_one_is_chosen(town, worker):
-    wang = add(town)
-    older_namesake = add(town, "王小明", birth_year=1970)
-    younger_namesake = add(town, "王小明", birth_year=1972)
+def test_one_of_two_namesakes_is_chosen_as_delegate(town, worker):
+    wang = add_resident(town)
+    older_namesake = add_resident(town, "王小明", birth_year=1970)
+    younger_namesake = add_resident(town, "王小明", birth_year=1972)
     address = f"{LIST}{wang.uuid}/delegation/"
     delegation_form = {"delegate": "王小明", "purposes": ["voice"]}
     delegation_form["starts_on"] = TODAY.isoformat()

@@ -144,22 +144,24 @@ NOBODY = {
 }
 
 
-def labels() -> set[str]:
+def list_model_labels() -> set[str]:
     return {model._meta.label for model in apps.get_models(include_auto_created=True)}
 
 
-def covered() -> set[str]:
+def list_covered_labels() -> set[str]:
     return {label for holding in personal_data.list_personal_data_stores() for label in holding.covers}
 
 
 def test_every_model_is_covered_or_has_a_reason() -> None:
     uncovered_labels = {
-        label for label in labels() - covered() - set(NOBODY) if not apps.get_model(label)._meta.auto_created
+        label
+        for label in list_model_labels() - list_covered_labels() - set(NOBODY)
+        if not apps.get_model(label)._meta.auto_created
     }
     assert not uncovered_labels, "a model that may hold a person: cover it in a holding, or say why it holds nobody"
-    assert not covered() & set(NOBODY), "a reason for a model that a part covers"
-    assert not covered() - labels(), "a part covers a model that is not there"
-    assert not set(NOBODY) - labels() - {"jobs.Job"}, "a reason for a model that is not there"
+    assert not list_covered_labels() & set(NOBODY), "a reason for a model that a part covers"
+    assert not list_covered_labels() - list_model_labels(), "a part covers a model that is not there"
+    assert not set(NOBODY) - list_model_labels() - {"jobs.Job"}, "a reason for a model that is not there"
 
 
 def test_whatever_points_at_a_person_is_covered() -> None:
@@ -175,7 +177,7 @@ def test_whatever_points_at_a_person_is_covered() -> None:
     }
 
     assert {"voice.Voice", "meetings.Attendance", "access.Card", "people.Consent"} <= referring_labels
-    assert not referring_labels - covered() - {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}
+    assert not referring_labels - list_covered_labels() - {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}
 
 
 def test_the_person_herself_goes_last_and_every_part_has_a_title() -> None:

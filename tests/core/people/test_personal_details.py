@@ -22,14 +22,14 @@ from tests.browsers import signed_in
 from tests.sample_residents import build_roll
 from tests.world import NOON
 
-HOW = {"by": SYSTEM, "now": NOON}
-SHEN = "990101193503080124"
-OTHER = "99010119350308028X"
+BY_AND_NOW = {"by": SYSTEM, "now": NOON}
+SHEN_ID = "990101193503080124"
+OTHER_ID = "99010119350308028X"
 
 
 @pytest.fixture
 def world(db):
-    return worlds.build()
+    return worlds.build_world()
 
 
 @pytest.fixture
@@ -42,25 +42,25 @@ def worker(world):
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def url(person, rest=""):
+def get_person_url(person, rest=""):
     return f"/desk/people/{person.uuid}/{rest}"
 
 
 def read_number(person):
-    row = IdentityNumber.objects.filter(person=person).first()
-    return row and encryption.decrypt_identity_number(row)
+    number = IdentityNumber.objects.filter(person=person).first()
+    return encryption.decrypt_identity_number(number) if number else None
 
 
 def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
     shen = roll["shen91"]
 
     for subpage in ("", "number/", "particulars/", "edit/"):
-        assert SHEN not in worker.get(url(shen, subpage)).text
-    assert worker.get(url(shen, "number/show/")).status_code == 405
+        assert SHEN_ID not in worker.get(get_person_url(shen, subpage)).text
+    assert worker.get(get_person_url(shen, "number/show/")).status_code == 405
     assert not Look.objects.filter(field="identity").exists()
 
-    response = worker.post(url(shen, "number/show/"))
-    assert SHEN in response.text
+    response = worker.post(get_person_url(shen, "number/show/"))
+    assert SHEN_ID in response.text
     assert "no-store" in response["Cache-Control"]
     assert list(Look.objects.filter(field="identity").values_list("subject", "purpose")) == [
         (shen.uuid, "办事时核对身份")
@@ -68,8 +68,8 @@ def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
 
 
 def test_a_number_fills_in_birth_date_and_sex(world, worker):
-    person = actions.add_person(name="沈桂英", place=world.door, birth_year=1935, **HOW)
-    page = worker.post(url(person, "number/"), {"number": " 990101 19350308 0124"}, follow=True).text
+    person = actions.add_person(name="沈桂英", place=world.door, birth_year=1935, **BY_AND_NOW)
+    page = worker.post(get_person_url(person, "number/"), {"number": " 990101 19350308 0124"}, follow=True).text
 
     assert "已自动填入：1935-03-08 生，女。" in page
     assert Person.objects.values_list("birth_date", "sex").get(pk=person.pk) == (date(1935, 3, 8), "female")
@@ -77,16 +77,16 @@ def test_a_number_fills_in_birth_date_and_sex(world, worker):
 
 @pytest.mark.parametrize(("right", "stored"), [("number", (date(1935, 3, 8), 1935)), ("record", (None, 1944))])
 def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
-    person = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **HOW)
-    response = worker.post(url(person, "number/"), {"number": SHEN})
+    person = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **BY_AND_NOW)
+    response = worker.post(get_person_url(person, "number/"), {"number": SHEN_ID})
 
     assert (response.status_code, read_number(person)) == (422, None)
     assert "身份证号中的出生日期为 1935-03-08，档案中为 1944。" in response.text
     assert "以身份证号为准，同时更正档案" in response.text
 
-    worker.post(url(person, "number/"), {"number": SHEN, "right": right})
+    worker.post(get_person_url(person, "number/"), {"number": SHEN_ID, "right": right})
     assert Person.objects.values_list("birth_date", "birth_year").get(pk=person.pk) == stored
-    assert read_number(person) == SHEN
+    assert read_number(person) == SHEN_ID
 
 
 @pytest.mark.parametrize(
@@ -98,57 +98,65 @@ def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
         ("990101193503080000", "被表格软件当作数字"),
         ("990101350230012", "出生日期无效"),
         ("护照E1234567", "只能包含数字"),
-        (SHEN, "已登记在沈桂英"),
+        (SHEN_ID, "已登记在沈桂英"),
     ],
 )
 def test_a_wrong_number_is_refused_with_its_cause(roll, worker, typed, why):
-    page = worker.post(url(roll["jiang"], "number/"), {"number": typed})
-    assert (page.status_code, why in page.text, read_number(roll["jiang"])) == (422, True, None)
+    page = worker.post(get_person_url(roll["jiang"], "number/"), {"number": typed})
+
+    assert page.status_code == 422
+    assert why in page.text
+    assert read_number(roll["jiang"]) is None
 
 
 def test_a_number_can_be_deleted(roll, worker):
-    worker.post(url(roll["lu"], "number/?do=remove"), {"do": "remove"})
+    worker.post(get_person_url(roll["lu"], "number/?do=remove"), {"do": "remove"})
     assert (read_number(roll["lu"]), Person.objects.get(pk=roll["lu"].pk).birth_date) == (None, date(1946, 6, 30))
 
 
 def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll, worker):
     lu = roll["lu"]
     form_data = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
-    response = worker.post(url(lu, "particulars/"), form_data)
+    response = worker.post(get_person_url(lu, "particulars/"), form_data)
 
-    assert (response.status_code, "仍按所填内容保存" in response.text) == (422, True)
-    assert worker.post(url(lu, "particulars/"), form_data | {"despite_number": "on"}).status_code == 302
+    assert response.status_code == 422
+    assert "仍按所填内容保存" in response.text
+    assert worker.post(get_person_url(lu, "particulars/"), form_data | {"despite_number": "on"}).status_code == 302
 
     lu.refresh_from_db()
     assert (lu.birth_year, lu.relation, lu.ethnicity, lu.hukou_area) == (1947, "", "回族", "rural")
-    assert worker.post(url(lu, "particulars/"), form_data | {"based_on": "an older one"}).status_code == 422
-    assert "不能填写身份证号" in worker.post(url(lu, "particulars/"), form_data | {"hukou_address": f"六组{SHEN}"}).text
-    assert "不能晚于今天" in worker.post(url(lu, "particulars/"), form_data | {"birth_date": "2140-01-01"}).text
+    assert worker.post(get_person_url(lu, "particulars/"), form_data | {"based_on": "an older one"}).status_code == 422
+    assert (
+        "不能填写身份证号"
+        in worker.post(get_person_url(lu, "particulars/"), form_data | {"hukou_address": f"六组{SHEN_ID}"}).text
+    )
+    assert (
+        "不能晚于今天" in worker.post(get_person_url(lu, "particulars/"), form_data | {"birth_date": "2140-01-01"}).text
+    )
 
 
 def test_another_year_of_birth_drops_the_day_and_the_same_year_keeps_it(roll):
-    assert actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1946, **HOW).birth_date == date(
-        1946, 6, 30
-    )
+    unchanged_person = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1946, **BY_AND_NOW)
+    assert unchanged_person.birth_date == date(1946, 6, 30)
 
-    edited_person = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1945, **HOW)
+    edited_person = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1945, **BY_AND_NOW)
     assert (edited_person.birth_year, edited_person.birth_date) == (1945, None)
 
 
 def test_two_different_numbers_forbid_a_merge(roll):
     with pytest.raises(Refusal, match="身份证号不同"):
-        actions.merge_people(keep=roll["shen91"], other=roll["shen68"], **HOW)
+        actions.merge_people(keep=roll["shen91"], other=roll["shen68"], **BY_AND_NOW)
     assert not Merge.objects.exists()
 
 
 def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
     wu = roll["wu"]
-    update_personal_details(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **HOW)
+    update_personal_details(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **BY_AND_NOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
-    twin = actions.add_person(name="吴月娥", place=world.door, birth_year=1943, **HOW)
-    add_resident_mark(person=twin, kind="disabled", **HOW)
+    twin = actions.add_person(name="吴月娥", place=world.door, birth_year=1943, **BY_AND_NOW)
+    add_resident_mark(person=twin, kind="disabled", **BY_AND_NOW)
 
-    def read(person):
+    def read_details(person):
         record = Person.records.get(pk=person.pk)
         marks = sorted(record.marks.values_list("kind", "value"))
         return (
@@ -161,32 +169,30 @@ def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
             len(list_data_handovers(record)),
         )
 
-    details_before = read(twin), read(wu)
-    actions.merge_people(keep=twin, other=wu, **HOW)
+    details_before = read_details(twin), read_details(wu)
+    actions.merge_people(keep=twin, other=wu, **BY_AND_NOW)
 
     marks = [("dibao", ""), ("disabled", "二级")]
-    assert read(twin) == (date(1943, 1, 20), "female", "回族", "六组", "990101194301200620", marks, 1)
+    assert read_details(twin) == (date(1943, 1, 20), "female", "回族", "六组", "990101194301200620", marks, 1)
 
-    actions.unmerge_people(merge=Merge.objects.get(), **HOW)
-    assert (read(twin), read(wu)) == details_before
+    actions.unmerge_people(merge=Merge.objects.get(), **BY_AND_NOW)
+    assert (read_details(twin), read_details(wu)) == details_before
 
 
 def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
-    person_elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **HOW)
-    set_identity_number(person=person_elsewhere, number=SHEN, **HOW)
-    namesake = actions.add_person(name="沈桂英", place=roll["shen91"].place, birth_year=1935, **HOW)
+    person_elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **BY_AND_NOW)
+    set_identity_number(person=person_elsewhere, number=SHEN_ID, **BY_AND_NOW)
+    namesake = actions.add_person(name="沈桂英", place=roll["shen91"].place, birth_year=1935, **BY_AND_NOW)
 
     assert list_likely_duplicate_people(world.clerk) == [(roll["shen91"], person_elsewhere), (roll["shen91"], namesake)]
 
-    set_identity_number(person=namesake, number=OTHER, **HOW)
-    assert (list_likely_duplicate_people(world.clerk), list_likely_duplicate_people(world.worker)) == (
-        [(roll["shen91"], person_elsewhere)],
-        [],
-    )
+    set_identity_number(person=namesake, number=OTHER_ID, **BY_AND_NOW)
+    assert list_likely_duplicate_people(world.clerk) == [(roll["shen91"], person_elsewhere)]
+    assert list_likely_duplicate_people(world.worker) == []
 
 
-def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_handover(roll):
-    wu = update_personal_details(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
+def test_copy_holds_all_details_and_erasure_leaves_only_the_handover_count(roll):
+    wu = update_personal_details(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **BY_AND_NOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
 
     assert {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows} >= {
@@ -200,7 +206,7 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
         ("提供给其他单位", "已提供给区残联，用于核发补贴。内容：姓名"),
     }
 
-    erasure.erase_person(person=wu, **HOW)
+    erasure.erase_person(person=wu, **BY_AND_NOW)
     assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
     assert [(row.count, row.subjects.count()) for row in Handover.objects.all()] == [(1, 0)]
 
@@ -209,7 +215,7 @@ def find_key_findings():
     return [finding.code for finding in database.check_database(timezone.now()) if finding.code.startswith("identity")]
 
 
-def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
+def test_minute_tick_reencrypts_numbers_under_a_new_key(roll, settings):
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one " * 6
 
@@ -217,18 +223,20 @@ def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
 
     run_minute_tick(timezone.now())
     settings.SECRET_KEY_FALLBACKS = []
-    assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN, [])
+    assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN_ID, [])
 
 
 def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world, settings):
     settings.SECRET_KEY = "a new one " * 6
     worker = signed_in("gh-worker", "worker", world.gh)
     shen = roll["shen91"]
-    page = worker.get(url(shen)).text
+    page = worker.get(get_person_url(shen)).text
 
-    assert ("加密密钥丢失" in page, "低保" in page, "查看号码" in page) == (True, True, False)
-    assert "没有可读取的身份证号" in worker.post(url(shen, "number/show/"), follow=True).text
+    assert "加密密钥丢失" in page
+    assert "低保" in page
+    assert "查看号码" not in page
+    assert "没有可读取的身份证号" in worker.post(get_person_url(shen, "number/show/"), follow=True).text
     assert find_key_findings() == ["identity-key"]
 
-    worker.post(url(shen, "number/"), {"number": SHEN})
-    assert read_number(shen) == SHEN
+    worker.post(get_person_url(shen, "number/"), {"number": SHEN_ID})
+    assert read_number(shen) == SHEN_ID

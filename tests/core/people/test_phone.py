@@ -29,7 +29,7 @@ from mulin.core.refusals import Refusal
         ("", ""),
     ],
 )
-def test_numbers_as_people_write_them(text: str, kept: str) -> None:
+def test_usual_spellings_are_accepted_and_normalized(text: str, kept: str) -> None:
     assert clean_phone_number(text) == kept
     assert clean_phone_number(kept) == kept
 
@@ -50,7 +50,7 @@ def test_numbers_as_people_write_them(text: str, kept: str) -> None:
         ("没有", "只能填写数字"),
     ],
 )
-def test_what_is_no_single_number_is_asked_about(text: str, why: str) -> None:
+def test_text_that_is_not_one_number_is_refused_with_the_reason(text: str, why: str) -> None:
     with pytest.raises(Refusal, match=why):
         clean_phone_number(text)
 
@@ -58,11 +58,11 @@ def test_what_is_no_single_number_is_asked_about(text: str, why: str) -> None:
 @example("13800000086")
 @example("13800861900")
 @given(st.integers(13_000_000_000, 19_999_999_999).map(str))
-def test_every_mobile_number_is_one(number: str) -> None:
+def test_every_mobile_number_is_accepted_unchanged(number: str) -> None:
     assert clean_phone_number(number) == extract_phone_digits(number) == extract_phone_digits(f"+86 {number}") == number
 
 
-def test_the_country_code_makes_no_other_number() -> None:
+def test_country_code_is_ignored_when_comparing_and_masking() -> None:
     assert (
         extract_phone_digits("+86 138-0000-1234")
         == extract_phone_digits("0086 13800001234")
@@ -87,7 +87,7 @@ def test_the_country_code_makes_no_other_number() -> None:
         ("000-0000-0001", "000-0000-0001"),
     ],
 )
-def test_numbers_that_can_exist(text: str, kept: str) -> None:
+def test_possible_numbers_are_accepted(text: str, kept: str) -> None:
     assert clean_phone_number(text) == kept
 
 

@@ -43,7 +43,7 @@ from tests.access.town import NOW
     herself=lambda viewer: [queries.get_signed_in_resident(viewer)],
 )
 def test_person(town):
-    def merged(*, two_homes):
+    def create_merged_person(*, two_homes):
         kept_person = town.add_person(at=town.there)
         return town.make(
             Merge, kept=kept_person, other=town.add_person(merged_into=kept_person), two_homes=two_homes
@@ -53,8 +53,8 @@ def test_person(town):
         "the resident": town.resident,
         "moved away": town.people["moved_away"],
         "lives there": town.add_person(at=town.there),
-        "there, second home here": merged(two_homes=True),
-        "there, once entered here": merged(two_homes=False),
+        "there, second home here": create_merged_person(two_homes=True),
+        "there, once entered here": create_merged_person(two_homes=False),
     }
 
 

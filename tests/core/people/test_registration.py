@@ -26,13 +26,13 @@ def town():
     return build()
 
 
-def add(town, name="王桂芳", at=None, **details):
+def add_resident(town, name="王桂芳", at=None, **details):
     return add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **details)
 
 
-def test_she_lives_in_the_household_of_her_door(town):
-    wang = add(town)
-    son = add(town, "王小强")
+def test_resident_joins_the_household_of_her_door(town):
+    wang = add_resident(town)
+    son = add_resident(town, "王小强")
 
     assert wang.household == son.household
     assert queries.list_household_members(wang, viewer=town.worker) == [wang, son]
@@ -44,45 +44,45 @@ def test_two_households_behind_one_door_are_chosen_by_hand(town):
     east_household = Household.objects.create(door=town.door, label="东间")
     Household.objects.create(door=town.door, label="西间")
 
-    assert add(town).household is None
-    assert add(town, "李", household=east_household).household == east_household
+    assert add_resident(town).household is None
+    assert add_resident(town, "李", household=east_household).household == east_household
 
     with pytest.raises(Refusal):
-        add(town, "李", at=town.at("3-202"), household=east_household)
+        add_resident(town, "李", at=town.at("3-202"), household=east_household)
 
 
 @pytest.mark.parametrize("name", ["𠮷田𣑊", "阿依古丽·买买提", "👵奶奶", "O'Brien <b>", "长" * 120])
 def test_names_are_kept_as_they_are_written(town, name):
-    add(town, name)
+    add_resident(town, name)
     assert Person.objects.get().name == name
     assert [row.person.name for row in queries.list_visible_namesakes(name, "BG/GH/", viewer=town.worker)] == [name]
 
 
 @pytest.mark.parametrize("name", ["", "   ", "长" * 121, "长" * 500, "·"])
-def test_names_that_are_refused(town, name):
+def test_invalid_names_are_refused(town, name):
     with pytest.raises(Refusal):
-        add(town, name)
+        add_resident(town, name)
 
 
 @pytest.mark.parametrize("year", [1899, 2027, 2999, 0, -5])
-def test_years_that_nobody_is_born_in(town, year):
+def test_impossible_birth_years_are_refused(town, year):
     with pytest.raises(Refusal):
-        add(town, birth_year=year)
+        add_resident(town, birth_year=year)
 
 
 @pytest.mark.parametrize("phone", ["abc", "1", "=cmd|calc", "1" * 41, "138-", "๑๒"])
-def test_what_is_no_telephone(town, phone):
+def test_invalid_phone_numbers_are_refused(town, phone):
     with pytest.raises(Refusal):
-        add(town, phone=phone)
+        add_resident(town, phone=phone)
 
 
-def test_nobody_lives_on_the_whole_street(town):
+def test_resident_cannot_be_registered_at_the_subdistrict(town):
     with pytest.raises(Refusal):
-        add(town, at=town.street)
-    assert add(town, at=town.gh).household is None
+        add_resident(town, at=town.street)
+    assert add_resident(town, at=town.gh).household is None
 
 
-def test_who_may_register(town):
+def test_strangers_cannot_register_a_resident(town):
     with pytest.raises(Http404):
         add_person(name="某人", place=town.door, by=town.stranger, now=NOW)
     with pytest.raises(Http404):
@@ -90,7 +90,7 @@ def test_who_may_register(town):
 
 
 def test_the_same_token_registers_once(town):
-    assert add(town, key="k1") == add(town, key="k1")
+    assert add_resident(town, key="k1") == add_resident(town, key="k1")
     assert Person.objects.count() == 1
 
 
@@ -103,7 +103,7 @@ def test_find_or_add_knows_her_at_her_door(town):
 
 
 def test_the_same_name_behind_another_door_is_asked_about(town):
-    wang = add(town, birth_year=1944, phone="138 0000 1234")
+    wang = add_resident(town, birth_year=1944, phone="138 0000 1234")
     lookup = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW)
 
     assert lookup.person is None
@@ -117,32 +117,32 @@ def test_the_same_name_behind_another_door_is_asked_about(town):
 
 
 def test_another_year_of_birth_is_another_person(town):
-    add(town, birth_year=1944)
+    add_resident(town, birth_year=1944)
     lookup = find_or_add_person(name="王桂芳", place=town.door, birth_year=1971, by=town.worker, now=NOW)
     assert lookup.added
 
 
-def test_the_telephone_tells_who_it_is(town):
-    wang = add(town, phone="13800001234")
+def test_matching_phone_identifies_the_person(town):
+    wang = add_resident(town, phone="13800001234")
     lookup = find_or_add_person(name="王桂芳", place=town.gh, phone="138-0000-1234", by=town.worker, now=NOW)
     assert lookup.person == wang
 
 
-def test_two_of_one_name_behind_one_door(town):
-    older_person = add(town, birth_year=1944)
-    younger_person = add(town, birth_year=1980)
+def test_namesakes_at_one_door_are_both_offered(town):
+    older_person = add_resident(town, birth_year=1944)
+    younger_person = add_resident(town, birth_year=1980)
     lookup = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
 
     assert [candidate.person for candidate in lookup.candidates] == [older_person, younger_person]
 
 
 def test_another_community_is_not_asked_about(town):
-    add(town)
+    add_resident(town)
     assert find_or_add_person(name="王桂芳", place=town.yx, by=SYSTEM, now=NOW).added
 
 
 def test_moving_takes_the_household_along(town):
-    wang = add(town)
+    wang = add_resident(town)
     new_door = town.at("4-302")
     moved_person = move_person(person=wang, to=new_door, by=town.worker, now=NOW)
 
@@ -161,7 +161,7 @@ def test_moving_takes_the_household_along(town):
 
 
 def test_who_left_is_found_no_more_and_may_come_back(town):
-    wang = add(town)
+    wang = add_resident(town)
     record_departure(person=wang, on=date(2026, 11, 1), by=town.worker, now=NOW)
 
     assert not queries.search_people("王", viewer=town.worker).exists()
@@ -175,8 +175,8 @@ def test_who_left_is_found_no_more_and_may_come_back(town):
             record_departure(person=wang, on=day, by=town.worker, now=NOW)
 
 
-def test_an_edit_tells_when_somebody_was_faster(town):
-    wang = add(town)
+def test_edit_based_on_a_stale_version_is_refused(town):
+    wang = add_resident(town)
     old_version = compute_person_version(wang)
     update_person(person=wang, name="王桂英", phone="110", by=town.worker, now=NOW, based_on=old_version)
     with pytest.raises(Changed):
@@ -188,19 +188,19 @@ def test_an_edit_tells_when_somebody_was_faster(town):
 
 @pytest.mark.parametrize("text", ["王", "桂芳", "3-201", "３幢２０１", "3幢", "3幢201", "３栋2单元201"])
 def test_searching_by_name_and_door(town, text):
-    wang = add(town)
-    add(town, "李四", at=town.at("4-101"))
+    wang = add_resident(town)
+    add_resident(town, "李四", at=town.at("4-101"))
     assert queries.search_people(text, viewer=town.worker).get() == wang
 
 
 @pytest.mark.parametrize("text", ["赵", "9-201", "··", "%", "王_"])
 def test_searching_for_what_is_not_there(town, text):
-    add(town)
+    add_resident(town)
     assert not queries.search_people(text, viewer=town.worker).exists()
 
 
 def test_search_stays_within_the_viewers_place(town):
-    add(town)
+    add_resident(town)
     assert not queries.search_people("王", viewer=town.stranger).exists()
     assert not queries.search_people("王", viewer=ANONYMOUS).exists()
     assert queries.list_visible_namesakes("王桂芳", "BG/GH/", viewer=town.stranger) == []

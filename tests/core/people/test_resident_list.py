@@ -13,14 +13,14 @@ from mulin.core.access.models import Look, SavedView
 from mulin.core.dates import to_local_date
 from mulin.core.people.facts import Selection
 from mulin.core.people.models import Person
-from tests.core.street_setup import client
+from tests.core.street_setup import sign_in_with_role
 from tests.grids import build_grids
 from tests.markup import compact_markup
 from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
-from tests.world import World, build
+from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
 
@@ -28,7 +28,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 @prebuilt
 def world() -> World:
-    town = build()
+    town = build_world()
     Person.objects.all().delete()
     return town
 
@@ -40,7 +40,7 @@ def roll(world: World) -> Roll:
 
 @pytest.fixture
 def worker(world: World, roll: Roll) -> Client:
-    return client("worker", world.gh)
+    return sign_in_with_role("worker", world.gh)
 
 
 def list_names(browser: Client, query: str) -> list[str]:
@@ -55,9 +55,9 @@ def test_who_turns_80_next_month_is_one_view(roll: Roll, worker: Client) -> None
     Person.objects.update(birth_date=date(1990, 1, 1), birth_year=1990)
     Person.objects.filter(pk=roll["gu"].pk).update(birth_date=birth_date, birth_year=birth_date.year)
     Person.objects.filter(pk=roll["lu"].pk).update(birth_date=None, birth_year=birth_date.year)
-    (tab,) = lxml.html.fromstring(compact_markup(worker.get("/desk/people/").text)).xpath(
-        "//main//a[text()='下月满 80 岁']/@href"
-    )
+
+    main_page = lxml.html.fromstring(compact_markup(worker.get("/desk/people/").text))
+    (tab,) = main_page.xpath("//main//a[text()='下月满 80 岁']/@href")
     page = worker.get(tab).text
 
     assert [row[0] for row in read_rows(page)] == ["顾秀珍"]
@@ -102,7 +102,7 @@ def test_the_list_answers(worker: Client, query: str, names: list[str]) -> None:
 
 
 @pytest.mark.parametrize(
-    ("query", "said"),
+    ("query", "error"),
     [
         ("age_from=90&age_to=80", "最小年龄不能大于最大年龄"),
         ("on=某天", "无法识别日期"),
@@ -114,14 +114,14 @@ def test_the_list_answers(worker: Client, query: str, names: list[str]) -> None:
         ("community=BG/HB/", "选项无效"),
     ],
 )
-def test_a_question_that_is_not_understood_has_no_rows_and_no_file(worker: Client, query: str, said: str) -> None:
-    answer = worker.get(f"/desk/people/?{query}&save=csv")
-    assert said in answer.text
-    assert not read_rows(answer.text)
+def test_invalid_filter_gives_an_error_and_neither_rows_nor_a_file(worker: Client, query: str, error: str) -> None:
+    response = worker.get(f"/desk/people/?{query}&save=csv")
+    assert error in response.text
+    assert not read_rows(response.text)
 
 
 def test_the_administrator_learns_no_mark(world: World, roll: Roll) -> None:
-    steward = client("steward", world.street)
+    steward = sign_in_with_role("steward", world.street)
     door = roll["wu"].place
 
     for query in ("mark=alone", "mark.alone=yes", "mark.alone=no", "also=mark:alone", "mark=alone&uncounted=1"):

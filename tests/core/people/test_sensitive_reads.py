@@ -25,7 +25,7 @@ STEWARD = Viewer(ref="login:steward", grants=tuple(Grant(verb) for verb in ROLES
 
 @pytest.fixture
 def world(db):
-    return worlds.build()
+    return worlds.build_world()
 
 
 @pytest.fixture
@@ -51,13 +51,13 @@ def test_the_administrator_gets_neither_numbers_nor_marks(roll):
 
 
 def test_a_mark_holds_until_its_last_day(world, roll):
-    def alone(day):
+    def list_living_alone(day):
         people = list(Person.objects.filter(left_on=None))
         marks = read_resident_marks(people, viewer=world.worker, purpose="填表", now=NOON, on=day)
         return {person for person in people if "alone" in marks.get(person.pk, ())}
 
-    assert alone(date(2026, 3, 31)) == {roll["shen91"], roll["shen68"], roll["jiang"]}
-    assert alone(date(2026, 4, 1)) == {roll["shen91"], roll["shen68"]}
+    assert list_living_alone(date(2026, 3, 31)) == {roll["shen91"], roll["shen68"], roll["jiang"]}
+    assert list_living_alone(date(2026, 4, 1)) == {roll["shen91"], roll["shen68"]}
 
     marks_by_pk = read_resident_marks(
         [roll["wu"], roll["jiang"]], viewer=world.worker, purpose="填表", now=NOON, on=DAY
@@ -67,18 +67,18 @@ def test_a_mark_holds_until_its_last_day(world, roll):
 
 
 def test_numbers_are_read_and_matched_under_a_former_key_and_not_without_it(world, roll, settings):
-    def read():
+    def read_lus_number():
         return read_identity_numbers([roll["lu"]], viewer=world.worker, purpose="填表", now=NOON)[roll["lu"].pk]
 
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one " * 6
-    assert read() == "990101194606300315"
+    assert read_lus_number() == "990101194606300315"
     assert find_people_by_identity_numbers(["990101194606300315"], viewer=world.worker) == {
         "990101194606300315": [roll["lu"].pk]
     }
 
     settings.SECRET_KEY_FALLBACKS = []
-    assert (read(), list_undecryptable_numbers().count()) == (None, 11)
+    assert (read_lus_number(), list_undecryptable_numbers().count()) == (None, 11)
 
 
 def test_a_ciphertext_copied_into_another_row_is_not_read(world, roll):

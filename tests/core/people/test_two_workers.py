@@ -25,8 +25,14 @@ class Simulation:
         self.chance = random.Random(seed)  # noqa: S311 - a simulation
         self.counter = count(10)
         self.truth = {
-            name: {"door": f"3幢50{n}", "phone": f"1380000000{n}", "birth_year": 1940 + n, "remark": "", "died": False}
-            for n, name in enumerate(NAMES, 1)
+            name: {
+                "door": f"3幢50{number}",
+                "phone": f"1380000000{number}",
+                "birth_year": 1940 + number,
+                "remark": "",
+                "died": False,
+            }
+            for number, name in enumerate(NAMES, 1)
         }
         self.old_lists = [self.write_list()]
         self.open_forms = []

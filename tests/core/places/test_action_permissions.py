@@ -23,7 +23,7 @@ EDITOR = "places.edit"
         removal.delete_unused_places: EDITOR,
     }
 )
-def test_buildings_and_doors(s: Scene) -> None:
+def test_who_may_change_places(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     community = s.world.gh
     building = do(actions.add_place, parent=community, kind="building", code="7", name="7幢")
@@ -52,7 +52,7 @@ def test_buildings_and_doors(s: Scene) -> None:
         imported_grids.remove_imported_grids: "people.edit",
     }
 )
-def test_grids_of_a_list(s: Scene) -> None:
+def test_who_may_change_imported_grids(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     (link,) = do(imported_grids.assign_homes_to_grids, names={s.world.door.path: "第1网格"}).links
     link.save()

@@ -20,14 +20,14 @@ from mulin.core.places.address import Address, extract_leading_address, normaliz
         "3号楼二层201",
     ],
 )
-def test_the_ways_people_write_one_door(text):
+def test_spellings_of_one_door_are_parsed_alike(text):
     assert parse_address(text) == Address("3", "201")
 
 
 @pytest.mark.parametrize(
     "text", ["3栋2单元201", "3栋2单元2楼201", "3-2-201", "３栋２单元－２０１室", "三栋二单元二百零一"]
 )
-def test_with_a_unit(text):
+def test_address_with_an_entrance_is_parsed(text):
     assert parse_address(text) == Address("3", "201", "2")
     assert parse_address(text).code == "2-201"
 
@@ -46,19 +46,19 @@ def test_a_compound_may_stand_in_front():
 
 
 @pytest.mark.parametrize("text", ["12幢", "12", "12幢3楼", "第十二号楼"])
-def test_a_building_alone(text):
+def test_building_without_a_door_is_parsed(text):
     assert parse_address(text) == Address("12")
 
 
 @pytest.mark.parametrize("text", ["3a幢201", "3A-201", "３Ａ幢２０１"])
-def test_letters_of_buildings(text):
+def test_building_letters_are_normalized(text):
     assert parse_address(text).building == "3A"
 
 
 @pytest.mark.parametrize(
     "text", ["", "   ", "随便写的", "--", "👵", "3-", "𠮷", "张三家隔壁那家", "123456-1", "x" * 500, "1" * 500]
 )
-def test_what_is_no_address(text):
+def test_text_without_an_address_gives_none(text):
     assert parse_address(text) is None
 
 
@@ -67,7 +67,7 @@ def test_a_floor_that_the_number_does_not_repeat_is_no_entrance(text):
     assert parse_address(text) is None
 
 
-def test_numbers():
+def test_chinese_numerals_are_converted():
     assert [normalize_address_number(text) for text in ("十", "二十", "一百", "一百二十三", "两百零五")] == [
         "10",
         "20",

@@ -14,67 +14,69 @@ from mulin.core.places import bookings
 from mulin.core.places.bookings import Booking
 from mulin.core.places.models import Facility
 from mulin.core.refusals import Refusal
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
 EVENING = later(days=3, hours=7)
 HOUR = timedelta(hours=1)
 
 
-def room(name: str, path: str = "BG/GH/", north: int = 0, seats: int | None = None) -> Facility:
+def create_room(name: str, path: str = "BG/GH/", north: int = 0, seats: int | None = None) -> Facility:
     return Facility.objects.create(
         need="activity", name=name, place_path=path, lat_e7=north, lon_e7=0, capacity=seats, starts_on=date(2020, 1, 1)
     )
 
 
-def meeting(world: World, title: str) -> str:
+def create_meeting_titled(world: World, title: str) -> str:
     return actions.create_meeting(kind="talk", title=title, place=world.gh, by=world.clerk, now=NOON).thread.number
 
 
-def call(world: World, number: str, where: str, at: datetime = EVENING, hours: int | None = None) -> None:
+def call_meeting_in(world: World, number: str, where: str, at: datetime = EVENING, hours: int | None = None) -> None:
     actions.call_meeting(number=number, starts_at=at, room=where, hours=hours, by=world.clerk, now=NOON)
 
 
 def test_a_second_meeting_is_told_who_has_the_room_and_what_is_free() -> None:
-    world = build()
-    room("桂花活动室"), room("远处礼堂", north=900), room("隔壁茶室", north=5), room("小屋")
-    call(world, meeting(world, "停车"), "桂花 活动室", hours=3)
-    call(world, meeting(world, "养狗"), "小屋", hours=4)
-    lift_meeting = meeting(world, "电梯")
+    world = build_world()
+    create_room("桂花活动室")
+    create_room("远处礼堂", north=900)
+    create_room("隔壁茶室", north=5)
+    create_room("小屋")
+    call_meeting_in(world, create_meeting_titled(world, "停车"), "桂花 活动室", hours=3)
+    call_meeting_in(world, create_meeting_titled(world, "养狗"), "小屋", hours=4)
+    lift_meeting = create_meeting_titled(world, "电梯")
 
     with pytest.raises(Refusal, match=r"19:00 至 22:00 已有安排：会议“停车”。该时段空闲的场地：隔壁茶室、远处礼堂。"):
-        call(world, lift_meeting, "桂花活动室", EVENING + 2 * HOUR)
-    call(world, lift_meeting, "桂花活动室", EVENING + 3 * HOUR)
+        call_meeting_in(world, lift_meeting, "桂花活动室", EVENING + 2 * HOUR)
+    call_meeting_in(world, lift_meeting, "桂花活动室", EVENING + 3 * HOUR)
 
 
 def test_a_meeting_moves_within_its_own_hours_and_frees_the_room_when_cancelled() -> None:
-    world = build()
-    hall = room("桂花活动室")
-    number = meeting(world, "停车")
-    call(world, number, hall.name)
-    call(world, number, hall.name, EVENING + HOUR)
+    world = build_world()
+    hall = create_room("桂花活动室")
+    number = create_meeting_titled(world, "停车")
+    call_meeting_in(world, number, hall.name)
+    call_meeting_in(world, number, hall.name, EVENING + HOUR)
 
-    assert [one.starts for one in bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))[hall.pk]] == [
-        EVENING + HOUR
-    ]
+    bookings_by_room = bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))
+    assert [booking.starts for booking in bookings_by_room[hall.pk]] == [EVENING + HOUR]
 
     actions.cancel_meeting(number=number, reason="下雪", by=world.clerk, now=NOON)
     assert not bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))
 
 
 def test_a_name_means_the_room_of_her_own_community_and_never_a_guess() -> None:
-    own_room = room("活动室")
-    room("活动室", "BG/YX/")
+    own_room = create_room("活动室")
+    create_room("活动室", "BG/YX/")
 
     assert bookings.find_room_by_name("活动室", "BG/GH/", NOON.date()) == own_room
     assert bookings.find_room_by_name("活动室", "BG/ZW/", NOON.date()) is None
 
 
 def test_of_a_series_only_the_times_that_collide_are_named() -> None:
-    world = build()
-    hall = room("桂花活动室")
-    room("小屋", seats=8)
-    call(world, meeting(world, "停车"), hall.name)
+    world = build_world()
+    hall = create_room("桂花活动室")
+    create_room("小屋", seats=8)
+    call_meeting_in(world, create_meeting_titled(world, "停车"), hall.name)
     series = [Booking(hall.pk, EVENING + timedelta(days=day), EVENING + timedelta(days=day) + HOUR) for day in (0, 7)]
 
     assert list(bookings.find_booking_conflicts(series)) == series[:1]
@@ -84,16 +86,16 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
 
 
 @pytest.mark.django_db(transaction=True)
-def test_of_two_in_the_same_second_one_gets_the_room() -> None:
-    world = build()
-    hall = room("桂花活动室")
+def test_only_one_of_two_simultaneous_calls_gets_the_room() -> None:
+    world = build_world()
+    hall = create_room("桂花活动室")
     barrier = Barrier(2)
 
-    def wants(number: str) -> bool:
+    def try_to_book(number: str) -> bool:
         barrier.wait()
         try:
             with transaction.atomic():
-                call(world, number, hall.name)
+                call_meeting_in(world, number, hall.name)
         except Refusal:
             return False
         finally:
@@ -102,4 +104,6 @@ def test_of_two_in_the_same_second_one_gets_the_room() -> None:
         return True
 
     with ThreadPoolExecutor(2) as pool:
-        assert sorted(pool.map(wants, [meeting(world, "停车"), meeting(world, "电梯")])) == [False, True]
+        assert sorted(
+            pool.map(try_to_book, [create_meeting_titled(world, "停车"), create_meeting_titled(world, "电梯")])
+        ) == [False, True]

@@ -4,19 +4,19 @@ import pytest
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from tests.core.street_setup import NOW, build, client, place
+from tests.core.street_setup import NOW, build, make_place, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 
 
-def rows(browser, **query):
+def read_building_rows(browser, **query):
     table_rows = browser.get("/desk/buildings/", query).context["table_rows"]
     return [[cell.exported for _column, cell in row.cells] for row in table_rows]
 
 
 def test_buildings_stand_in_walking_order_with_those_who_live_there():
     town = build()
-    place(town.gh, "building", "10", "10幢")
+    make_place(town.gh, "building", "10", "10幢")
     town.at("3-202")
     for name, home in (
         ("王桂芳", town.door),
@@ -28,7 +28,7 @@ def test_buildings_stand_in_walking_order_with_those_who_live_there():
 
     actions.record_departure(person=last_person, by=SYSTEM, now=NOW)
 
-    assert rows(client("worker", town.gh)) == [
+    assert read_building_rows(sign_in_with_role("worker", town.gh)) == [
         ["3幢", "桂花新村社区", 3, 1, 3],
         ["4幢", "桂花新村社区", 0, 0, 0],
         ["10幢", "桂花新村社区", 0, 0, 0],
@@ -36,7 +36,8 @@ def test_buildings_stand_in_walking_order_with_those_who_live_there():
 
 
 @pytest.mark.parametrize(
-    ("typed", "found"), [("三号楼", ["3幢"]), ("3-201", ["3幢"]), ("银杏", ["6组"]), ("六组", ["6组"]), ("9幢", [])]
+    ("typed", "names"), [("三号楼", ["3幢"]), ("3-201", ["3幢"]), ("银杏", ["6组"]), ("六组", ["6组"]), ("9幢", [])]
 )
-def test_a_building_is_found_as_people_write_it(typed, found):
-    assert [row[0] for row in rows(client("office", build().street), q=typed)] == found
+def test_a_building_is_found_as_people_write_it(typed, names):
+    office = sign_in_with_role("office", build().street)
+    assert [name for name, *_figures in read_building_rows(office, q=typed)] == names

@@ -16,7 +16,7 @@ CITIES = {
 
 @pytest.mark.parametrize("city", CITIES)
 @pytest.mark.parametrize("source", CoordinateSystem)
-def test_a_point_of_a_map_app_comes_to_where_it_is(city: str, source: CoordinateSystem) -> None:
+def test_map_app_point_is_converted_to_wgs84(city: str, source: CoordinateSystem) -> None:
     wgs84, amap, baidu = CITIES[city]
     source_point = {CoordinateSystem.WGS84: wgs84, CoordinateSystem.GCJ02: amap, CoordinateSystem.BD09: baidu}[source]
     converted_point = convert_to_wgs84(*(round(degrees * 1e7) for degrees in source_point), source)

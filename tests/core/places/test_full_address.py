@@ -9,7 +9,7 @@ from mulin.core.people import personal_data
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import format_full_address
-from tests.core.street_setup import NOW, build, place
+from tests.core.street_setup import NOW, build, make_place
 
 pytestmark = pytest.mark.django_db
 
@@ -28,11 +28,11 @@ def test_a_door_names_its_building_once_in_both_languages() -> None:
 
 def test_a_name_of_its_own_keeps_what_lies_above() -> None:
     build()
-    hall = place(Place.objects.get(path="BG/GH/3/"), Kind.DOOR, "H", "门卫室")
+    hall = make_place(Place.objects.get(path="BG/GH/3/"), Kind.DOOR, "H", "门卫室")
     assert format_full_address(hall) == "桂花新村社区 3幢门卫室"
 
 
-def test_what_she_reads_about_herself_says_it_so() -> None:
+def test_personal_data_copy_shows_the_full_address() -> None:
     town = build()
     wang = add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
     text_by_label = {row.what: row.text for part in personal_data.collect_personal_data(wang) for row in part.rows}

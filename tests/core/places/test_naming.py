@@ -9,22 +9,22 @@ from django.utils import translation
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.naming import name_place, name_places
-from tests.apps.voice.test_matter_workflow import heard
+from tests.apps.voice.test_matter_workflow import record_sample_voice
 from tests.browsers import signed_in
-from tests.world import World, _place, build
+from tests.world import World, _create_place, build_world
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def world() -> World:
-    world = build()
+    world = build_world()
     for code, name in (("QH", "青禾苑"), ("DX", "稻香园")):
-        estate = _place(Kind.COMPOUND, code, name, world.gh)
-        building = _place(Kind.BUILDING, "1", "1幢", estate)
-        _place(Kind.DOOR, "101", "1幢101", building)
-    _place(Kind.BUILDING, "2", "2幢", estate)
-    _place(Kind.BUILDING, "2", "2幢", world.yx)
+        estate = _create_place(Kind.COMPOUND, code, name, world.gh)
+        building = _create_place(Kind.BUILDING, "1", "1幢", estate)
+        _create_place(Kind.DOOR, "101", "1幢101", building)
+    _create_place(Kind.BUILDING, "2", "2幢", estate)
+    _create_place(Kind.BUILDING, "2", "2幢", world.yx)
     return world
 
 
@@ -49,7 +49,7 @@ def test_english_puts_the_estate_last() -> None:
 
 def test_staff_and_public_pages_say_which_estate_is_meant(world: World) -> None:
     door = Place.objects.get(path="BG/GH/DX/1/101/")
-    voice = heard(world, place=door, where=parse_problem_location("稻香园1幢楼下", home=door)).voice
+    voice = record_sample_voice(world, place=door, where=parse_problem_location("稻香园1幢楼下", home=door)).voice
     worker = signed_in("gh-worker", "worker", world.gh)
     for url in ("/desk/", "/desk/tasks/", "/desk/voices/"):
         assert "稻香园1幢" in worker.get(url).text, url

@@ -4,7 +4,7 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 
 
 @pytest.mark.parametrize("dot", ["·", "•", "‧", "・", "･", ".", " ", "．", "∙", " · "])
-def test_the_dots_of_minority_names(dot):
+def test_name_key_drops_the_dots_of_minority_names(dot):
     assert build_name_key(f"阿依古丽{dot}买买提") == "阿依古丽买买提"
 
 
@@ -14,7 +14,7 @@ def test_rare_characters_survive(name):
     assert collapse_whitespace(f" {name} ") == name
 
 
-def test_width_case_blanks():
+def test_width_case_and_whitespace_are_normalized():
     assert build_name_key(" Ｌｉ　Ming ") == "liming"
     assert len(build_name_key("长" * 500)) == 120
     assert collapse_whitespace("a\x00b\ud800c\n d") == "abc d"

@@ -139,7 +139,7 @@ def test_hours_that_were_stored_with_an_overlap_are_still_read() -> None:
 @pytest.mark.parametrize(
     "written", ["随便", "每天 8:00-21:00 more", "周一", "8:00", "8:00-25:00", "周八 8-9", "-", "8:00-9:00-10:00"]
 )
-def test_what_is_no_time_is_refused_in_words(written: str) -> None:
+def test_unreadable_hours_are_refused(written: str) -> None:
     with pytest.raises(Refusal, match="开放时间"):
         read(written)
 
@@ -148,7 +148,7 @@ def test_what_is_no_time_is_refused_in_words(written: str) -> None:
 @pytest.mark.parametrize(
     "hours", ["Mo-Fr 08:00-11:30,13:00-17:00; Sa 08:00-12:00; PH off", "Mo-Su 00:00-24:00", "Tu,Th 18:00-02:00"]
 )
-def test_what_is_said_can_be_typed_again(hours: str, language: str) -> None:
+def test_described_hours_are_read_back_unchanged(hours: str, language: str) -> None:
     with translation.override(language):
         reread_hours = read(describe_opening_hours(read(hours)))
     assert reread_hours
@@ -190,7 +190,7 @@ def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
         ("Mo-Fr 08:00-12:00; We 18:00-20:00", "Mo-Tu,Th-Fr 08:00-12:00; We 18:00-20:00"),
     ],
 )
-def test_halves_of_the_day_pauses_and_evenings(written: str, kept: str) -> None:
+def test_halves_of_the_day_pauses_and_evenings_are_read(written: str, kept: str) -> None:
     hours = read(written)
     assert hours
     assert hours.text == kept

@@ -12,7 +12,7 @@ from mulin.core.places.actions import (
 )
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Changed, Refusal
-from tests.core.street_setup import NOW, build, place
+from tests.core.street_setup import NOW, build, make_place
 
 pytestmark = pytest.mark.django_db
 
@@ -31,9 +31,9 @@ def test_the_tree_has_paths(town):
 
 
 @pytest.mark.parametrize("code", ["", "g", "G", "GH1", "桂花", "ABCDEFGHI", "G H", "../"])
-def test_a_community_code_begins_register_numbers(town, code):
+def test_community_code_must_suit_register_numbers(town, code):
     with pytest.raises(Refusal):
-        place(town.street, Kind.COMMUNITY, code, "某社区")
+        make_place(town.street, Kind.COMMUNITY, code, "某社区")
 
 
 @pytest.mark.parametrize(
@@ -48,44 +48,44 @@ def test_a_community_code_begins_register_numbers(town, code):
         (Kind.COMPOUND, "a", "A"),
     ],
 )
-def test_a_code_as_the_wall_says_it(kind, typed, kept):
+def test_place_code_is_normalized(kind, typed, kept):
     assert actions.clean_place_code(kind, typed) == kept
 
 
 @pytest.mark.parametrize("typed", ["", "幢", "-", "3-", "桂花"])
-def test_what_is_no_code(typed):
+def test_invalid_place_code_is_refused(typed):
     with pytest.raises(Refusal):
         actions.clean_place_code(Kind.BUILDING, typed)
 
 
 def test_a_community_code_is_used_once(town):
     with pytest.raises(Refusal):
-        place(town.street, Kind.VILLAGE, "GH", "另一个")
+        make_place(town.street, Kind.VILLAGE, "GH", "另一个")
 
 
 @pytest.mark.parametrize(
     ("above", "kind"),
     [("street", Kind.BUILDING), ("gh", Kind.COMMUNITY), ("gh", Kind.DOOR), ("gh", "castle"), ("three", Kind.COMPOUND)],
 )
-def test_levels(town, above, kind):
+def test_kind_must_fit_the_parent_place(town, above, kind):
     with pytest.raises(Refusal):
-        place(getattr(town, above), kind, "AA", "某处")
+        make_place(getattr(town, above), kind, "AA", "某处")
 
 
 @pytest.mark.parametrize("name", ["", "  ", "·", "长" * 81])
-def test_names_that_are_refused(town, name):
+def test_invalid_names_are_refused(town, name):
     with pytest.raises(Refusal):
         rename_place(place=town.gh, name=name, by=SYSTEM, now=NOW)
 
 
 @pytest.mark.parametrize("name", ["𠮷野家苑", "👵院", "a\u0301b", "长" * 80])
-def test_names_that_survive(town, name):
+def test_unusual_names_are_stored_and_found(town, name):
     rename_place(place=town.gh, name=name, by=town.secretary, now=NOW)
     assert Place.objects.get(pk=town.gh.pk).name == name
     assert queries.search_places(name, viewer=ANONYMOUS).get() == town.gh
 
 
-def test_who_may(town):
+def test_changing_places_needs_permission(town):
     with pytest.raises(Http404):
         add_place(parent=town.gh, kind=Kind.BUILDING, code="9", name="9幢", by=town.worker, now=NOW)
     with pytest.raises(Http404):
@@ -101,7 +101,7 @@ def test_one_door_however_it_is_written(town, text):
     assert get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW) == town.door
 
 
-def test_a_village_door(town):
+def test_village_door_is_created_and_found(town):
     assert queries.find_place_by_address("BG/YX/", "六组1号") is None
 
     door = get_or_create_door(community=town.yx, text="六组1号", by=SYSTEM, now=NOW)
@@ -126,8 +126,8 @@ def test_units_tell_doors_apart(town):
 
 def test_compounds_tell_buildings_apart(town):
     for code, name in (("A", "桂花苑"), ("B", "丹桂苑")):
-        compound = place(town.yx, Kind.COMPOUND, code, name)
-        place(compound, Kind.BUILDING, "8", "8幢")
+        compound = make_place(town.yx, Kind.COMPOUND, code, name)
+        make_place(compound, Kind.BUILDING, "8", "8幢")
 
     assert queries.find_place_by_address("BG/YX/", "8幢") is None
     assert queries.find_place_by_address("BG/YX/", "丹桂苑8幢").path == "BG/YX/B/8/"
@@ -137,12 +137,12 @@ def test_compounds_tell_buildings_apart(town):
 
 
 @pytest.mark.parametrize("text", ["99-1", "随便", "", "x" * 500, "3-" + "1" * 30])
-def test_no_such_building(town, text):
+def test_door_needs_an_existing_building(town, text):
     with pytest.raises(Refusal):
         get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
 
 
-def test_edits_carry_what_they_were_based_on(town):
+def test_rename_based_on_a_stale_version_is_refused(town):
     old_version = compute_place_version(town.gh)
     rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW, based_on=old_version)
     with pytest.raises(Changed):
@@ -152,13 +152,13 @@ def test_edits_carry_what_they_were_based_on(town):
     assert compute_place_version(Place.objects.get(pk=town.gh.pk)) != old_version
 
 
-def test_a_name_keeps_what_is_not_given(town):
+def test_renaming_keeps_the_fields_that_are_not_given(town):
     rename_place(place=town.gh, name="桂花社区", name_en="Osmanthus", phone="000-1", by=SYSTEM, now=NOW)
     community = rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW)
     assert (community.name_en, community.phone) == ("Osmanthus", "000-1")
 
 
-def test_on_the_map(town):
+def test_location_is_stored_and_validated(town):
     square = '{"type":"Polygon","coordinates":[[[120.1,30.1],[120.2,30.1],[120.2,30.2],[120.1,30.1]]]}'
     community = set_place_location(place=town.gh, lat_e7=301500000, lon_e7=1201500000, shape=square, by=SYSTEM, now=NOW)
 
@@ -180,6 +180,6 @@ def test_doors_are_not_found_by_passers_by(town):
 def test_the_path_is_not_too_deep(town):
     assert len(town.door.path) < actions.LONGEST_PATH
 
-    compound = place(town.gh, Kind.COMPOUND, "C" * 20, "很长")
-    house = place(compound, Kind.BUILDING, "B" * 20, "更长")
-    assert place(house, Kind.DOOR, "D" * 20, "最长").path.count("/") == 5
+    compound = make_place(town.gh, Kind.COMPOUND, "C" * 20, "很长")
+    house = make_place(compound, Kind.BUILDING, "B" * 20, "更长")
+    assert make_place(house, Kind.DOOR, "D" * 20, "最长").path.count("/") == 5

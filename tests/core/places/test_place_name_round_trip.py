@@ -9,7 +9,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places import address, queries
 from mulin.core.places.actions import format_door_name, get_or_create_door
 from mulin.core.places.models import Kind, Place
-from tests.core.street_setup import NOW, build, place
+from tests.core.street_setup import NOW, build, make_place
 from tests.prebuilt import prebuilt
 
 WIDE = str.maketrans({chr(sign): chr(sign + 0xFEE0) for sign in range(0x21, 0x7F)} | {" ": "\u3000"})
@@ -36,11 +36,11 @@ def test_every_name_of_a_door_is_read_back(building, what, unit, number):
 def town(db):
     town = build()
     for code, name, english in (("A", "桂花南院", "South Yard"), ("B", "桂花北院", "North Yard")):
-        yard = place(town.gh, Kind.COMPOUND, code, name, name_en=english)
+        yard = make_place(town.gh, Kind.COMPOUND, code, name, name_en=english)
         for number in ("8", "9") if code == "A" else ("8", "10A"):
-            place(yard, Kind.BUILDING, number, f"{number}幢")
+            make_place(yard, Kind.BUILDING, number, f"{number}幢")
 
-    place(town.gh, Kind.BUILDING, "77", "敬老楼")
+    make_place(town.gh, Kind.BUILDING, "77", "敬老楼")
     for text in ("4-2-101", "4-1-101", "桂花南院8-101", "桂花北院8-101", "桂花北院10A-301", "77-201"):
         town.at(text)
 
@@ -75,7 +75,7 @@ def test_a_door_with_every_word_that_may_stand_in_it(town, text):
 
 @pytest.mark.parametrize("text", ["七号楼", "7号楼", "7#", "７＃楼", "第七幢", "7 号 楼", "Building 7"])
 def test_a_building_by_whatever_its_number_is_called(town, text):
-    seven = place(town.gh, Kind.BUILDING, "7", "7幢")
+    seven = make_place(town.gh, Kind.BUILDING, "7", "7幢")
     assert queries.find_place_by_address(town.gh.path, text) == seven
     assert list(queries.search_places(text, viewer=SYSTEM, within=town.gh.path)) == [seven]
 
@@ -85,13 +85,13 @@ def test_a_house_with_a_name_takes_new_doors(town):
     assert (door.path, door.name) == ("BG/GH/77/202/", "敬老楼202")
 
 
-def test_the_yard_that_is_written_is_the_yard_that_is_meant(town):
+def test_estate_name_decides_between_buildings_of_one_number(town):
     assert queries.find_place_by_address(town.gh.path, "8-101") is None
     assert queries.find_place_by_address(town.gh.path, "桂花新村社区桂花北院8-101").path == "BG/GH/B/8/101/"
     assert queries.find_place_by_address(town.gh.path, "桂花西院8-101") is None
 
 
-def test_parts_from_columns_of_their_own():
+def test_address_parts_from_separate_columns_are_parsed():
     parts = {("3", "5"): ("3", "5", ""), ("三组", "5号"): ("3", "5", ""), ("3幢", "2单元", "201室"): ("3", "201", "2")}
     for columns, (building, number, unit) in parts.items():
         assert address.parse_address("-".join(columns)) == address.Address(building, number, unit)

@@ -13,13 +13,13 @@ from mulin.core.places import walking_network
 from mulin.core.places.models import Place, Survey, WayEdit
 from mulin.engines import reach
 from tests import street_map
-from tests.world import NOON, build
+from tests.world import NOON, build_world
 
 pytestmark = pytest.mark.django_db
 
 
 def test_a_survey_comes_back_as_it_was_stored() -> None:
-    street_map.survey()
+    street_map.add_walking_network()
     network = walking_network.deserialize_walking_network(bytes(Survey.objects.get().data))
     reloaded_network = walking_network.deserialize_walking_network(walking_network.serialize_walking_network(network))
 
@@ -30,10 +30,10 @@ def test_a_survey_comes_back_as_it_was_stored() -> None:
     )
 
 
-def test_a_page_asks_one_question_until_something_changes(
+def test_cached_map_costs_one_query_until_it_is_invalidated(
     django_assert_num_queries: DjangoAssertNumQueries,
 ) -> None:
-    street_map.build(build().gh)
+    street_map.build_street_map(build_world().gh)
     first_map = walking_network.load_walking_map(NOON)
 
     assert first_map
@@ -42,7 +42,7 @@ def test_a_page_asks_one_question_until_something_changes(
         assert walking_network.load_walking_map(NOON) is first_map
     assert [first_map.buildings[number] for number, _why in first_map.doors.report()] == ["BG/GH/88/"]
 
-    street_map.house(Place.objects.get(path="BG/GH/"), "5", 700)
+    street_map.add_building(Place.objects.get(path="BG/GH/"), "5", 700)
     walking_network.invalidate_walking_map()
     second_map = walking_network.load_walking_map(NOON)
     assert second_map
@@ -51,9 +51,9 @@ def test_a_page_asks_one_question_until_something_changes(
 
 
 def test_an_edit_holds_between_its_dates() -> None:
-    street_map.build(build().gh)
+    street_map.build_street_map(build_world().gh)
     today = date(2026, 3, 2)
-    spot = street_map.at(450)
+    spot = street_map.build_point(450)
     WayEdit.objects.create(
         kind="gate",
         place_path="BG/GH/",

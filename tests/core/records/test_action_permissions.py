@@ -36,7 +36,7 @@ UNCHECKED = {
         archive_disposal.decide_disposal_list: f"{RULES} but not asker",
     }
 )
-def test_calendar_and_retention(s: Scene) -> None:
+def test_who_may_change_the_calendar_retention_and_disposal_lists(s: Scene) -> None:
     do = partial(s.do, by=s.clerk)
     do(
         calendar.record_calendar_days,

@@ -13,30 +13,30 @@ from mulin.core.records import archive_disposal, checks, retention
 from mulin.core.records.models import Appraisal, Sealed
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 pytestmark = pytest.mark.django_db
-WORDS = next(kept for kept in retention.list_data_categories() if kept.name == "voice.words")
+WORDS = next(category for category in retention.list_data_categories() if category.name == "voice.words")
 DUE = later(days=WORDS.days + 1)
 
 
 @pytest.fixture
 def world() -> World:
-    return build()
+    return build_world()
 
 
-def answered(world: World, words: str) -> str:
+def create_answered_voice(world: World, words: str) -> str:
     """Record a voice, answer it on the first day, and return its number."""
     voice = intake.record_voice(by=world.worker, now=NOON, words=words, channel="counter", place=world.door).voice
     intake.answer_voice_directly(number=voice.thread.number, text="换好了", by=world.worker, now=NOON)
     return voice.thread.number
 
 
-def texts() -> set[str]:
+def read_sealed_texts() -> set[str]:
     return set(Sealed.objects.exclude(text="").values_list("text", flat=True))
 
 
-def night() -> None:
+def run_nightly_disposal() -> None:
     """What the nightly job does."""
     assert dict(retention.delete_all_expired(now=DUE)).get("voice.words") is None
 
@@ -46,10 +46,10 @@ def night() -> None:
 
 
 def test_archives_go_when_two_people_agreed(world: World) -> None:
-    number = answered(world, "灯坏了")
-    night()
+    number = create_answered_voice(world, "灯坏了")
+    run_nightly_disposal()
 
-    assert "灯坏了" in texts()
+    assert "灯坏了" in read_sealed_texts()
 
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过，没有价值", by=world.clerk, now=DUE)
     assert archive_disposal.list_disposal_labels(disposal_list) == [number]
@@ -57,14 +57,14 @@ def test_archives_go_when_two_people_agreed(world: World) -> None:
     with pytest.raises(Refusal, match="不能自行审批"):
         archive_disposal.decide_disposal_list(row=disposal_list, agreed=True, by=world.clerk, now=DUE)
 
-    night()
-    assert "灯坏了" in texts()
+    run_nightly_disposal()
+    assert "灯坏了" in read_sealed_texts()
 
     archive_disposal.decide_disposal_list(
         row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
     )
-    night()
-    assert "灯坏了" not in texts()
+    run_nightly_disposal()
+    assert "灯坏了" not in read_sealed_texts()
 
     disposal_list.refresh_from_db()
     assert (disposal_list.gone, disposal_list.ended_at, archive_disposal.list_disposal_labels(disposal_list)) == (
@@ -75,21 +75,21 @@ def test_archives_go_when_two_people_agreed(world: World) -> None:
     assert not list(checks.run_integrity_checks())
 
 
-def test_only_what_stands_on_the_list_goes(world: World) -> None:
-    answered(world, "灯坏了")
+def test_only_listed_records_are_destroyed(world: World) -> None:
+    create_answered_voice(world, "灯坏了")
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    answered(world, "门坏了")  # due as well, but nobody looked at it
+    create_answered_voice(world, "门坏了")  # due as well, but nobody looked at it
     archive_disposal.decide_disposal_list(
         row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
     )
-    night()
+    run_nightly_disposal()
 
-    assert "灯坏了" not in texts()
-    assert "门坏了" in texts()
+    assert "灯坏了" not in read_sealed_texts()
+    assert "门坏了" in read_sealed_texts()
 
 
 def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World) -> None:
-    answered(world, "灯坏了")
+    create_answered_voice(world, "灯坏了")
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     with pytest.raises(Refusal, match="已有待处理的销毁清单"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
@@ -97,13 +97,13 @@ def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World)
     archive_disposal.decide_disposal_list(
         row=disposal_list, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE
     )
-    night()
+    run_nightly_disposal()
 
-    assert "灯坏了" in texts()
+    assert "灯坏了" in read_sealed_texts()
     assert archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE).size == 1
 
 
-def test_what_is_refused(world: World) -> None:
+def test_invalid_or_unauthorized_disposal_list_is_refused(world: World) -> None:
     with pytest.raises(Refusal, match="暂无到期记录"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
 
@@ -121,8 +121,8 @@ def test_what_is_refused(world: World) -> None:
         archive_disposal.create_disposal_list(kept=access_log_category, reason="看过", by=world.clerk, now=DUE)
 
 
-def test_the_pages_of_two_colleagues(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    number = answered(world, "灯坏了")
+def test_one_colleague_lists_and_another_approves_on_the_pages(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    number = create_answered_voice(world, "灯坏了")
     monkeypatch.setattr("django.utils.timezone.now", lambda: DUE)
     requester, approver = (signed_in(name, "office", world.street) for name in ("office-1", "gh-colleague"))
 
@@ -139,7 +139,7 @@ def test_the_pages_of_two_colleagues(world: World, monkeypatch: pytest.MonkeyPat
 
 @pytest.mark.parametrize("spared", [{"灯坏了"}, {"灯坏了", "门坏了"}])
 def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[str]) -> None:
-    numbers = {words: answered(world, words) for words in ("灯坏了", "门坏了")}
+    numbers = {words: create_answered_voice(world, words) for words in ("灯坏了", "门坏了")}
     disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     archive_disposal.decide_disposal_list(
         row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
@@ -147,9 +147,9 @@ def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[st
     office = signed_in("office-1", "office", world.street)
     list_url = f"/desk/archives/list/{disposal_list.uuid}/"
     office.post(list_url, {"spare": "1", "names": [numbers[words] for words in spared]})
-    night()
+    run_nightly_disposal()
 
-    assert texts() & numbers.keys() == spared
+    assert read_sealed_texts() & numbers.keys() == spared
 
     colleague = signed_in("gh-colleague", "office", world.street)  # the night has removed the old session
     assert colleague.post(list_url, {"spare": "1", "names": numbers["门坏了"]}).status_code == 422

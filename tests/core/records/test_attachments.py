@@ -14,20 +14,20 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import write_to_register
 from tests.media_folder import get_media_folder
-from tests.world import NOON, photo
+from tests.world import NOON, build_jpeg
 
 pytestmark = pytest.mark.django_db
 GPS = 0x8825
 
 
-def thread() -> Thread:
+def create_thread() -> Thread:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         new_thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(new_thread, "said", {})
     return new_thread
 
 
-def with_place() -> bytes:
+def build_photo_with_gps() -> bytes:
     exif = Image.Exif()
     exif[0x0110] = "某某手机"
     exif.get_ifd(GPS)[2] = (30.0, 15.0, 0.0)
@@ -36,7 +36,7 @@ def with_place() -> bytes:
     return buffer.getvalue()
 
 
-def huge(width: int, height: int) -> bytes:
+def build_huge_png(width: int, height: int) -> bytes:
     """A PNG of very few bytes and very many pixels."""
 
     def chunk(kind: bytes, data: bytes) -> bytes:
@@ -47,12 +47,12 @@ def huge(width: int, height: int) -> bytes:
     return b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", head) + chunk(b"IDAT", body) + chunk(b"IEND", b"")
 
 
-def test_the_place_hidden_in_a_photo_is_gone() -> None:
-    data = with_place()
+def test_gps_data_is_stripped_from_a_photo() -> None:
+    data = build_photo_with_gps()
     with Image.open(io.BytesIO(data)) as original_image:
         assert original_image.getexif().get_ifd(GPS)
 
-    attachment = attachments.create_attachment(thread(), data, role="after", now=NOON)
+    attachment = attachments.create_attachment(create_thread(), data, role="after", now=NOON)
     stored = (get_media_folder() / attachment.path).read_bytes()
     with Image.open(io.BytesIO(stored)) as stored_image:
         assert not dict(stored_image.getexif())
@@ -62,7 +62,7 @@ def test_the_place_hidden_in_a_photo_is_gone() -> None:
 
 
 def test_a_large_photo_becomes_smaller() -> None:
-    attachment = attachments.create_attachment(thread(), photo(size=(4000, 3000)), role="after", now=NOON)
+    attachment = attachments.create_attachment(create_thread(), build_jpeg(size=(4000, 3000)), role="after", now=NOON)
     assert (attachment.width, attachment.height) == (attachments.MAX_LONG_EDGE, attachments.MAX_LONG_EDGE * 3 // 4)
 
 
@@ -89,8 +89,10 @@ def test_a_second_picture_behind_a_jpeg_is_left_out() -> None:
 def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> None:
     file = io.BytesIO()
     Image.new(mode, (40, 30), colour).save(file, "PNG")
-    with Image.open(io.BytesIO(attachments.sanitize_upload(file.getvalue())[0])) as kept:
-        assert kept.getpixel((20, 15)) == pytest.approx((seen, seen, seen), abs=2)
+
+    stored, *_details = attachments.sanitize_upload(file.getvalue())
+    with Image.open(io.BytesIO(stored)) as stored_image:
+        assert stored_image.getpixel((20, 15)) == pytest.approx((seen, seen, seen), abs=2)
 
 
 @pytest.mark.parametrize(
@@ -98,12 +100,12 @@ def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> 
     [((1080, 24000), (1000, 22222)), ((24000, 1080), (22222, 1000)), ((720, 9000), (720, 9000)), ((90, 60), (90, 60))],
 )
 def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int, int]) -> None:
-    _stored, _kind, *stored_size = attachments.sanitize_upload(photo(size=size))
+    _stored, _kind, *stored_size = attachments.sanitize_upload(build_jpeg(size=size))
     assert tuple(stored_size) == kept
 
 
 @pytest.mark.parametrize(
-    ("data", "said"),
+    ("data", "reason"),
     [
         (b"\x00\x00\x00\x18ftypheic\x00\x00\x00\x00", "HEIC"),
         (b"\x00\x00\x00\x18ftypmp42\x00\x00\x00\x00", "视频"),
@@ -112,13 +114,13 @@ def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int
         (b"PK\x03\x04 a document", "不是照片"),
     ],
 )
-def test_what_a_phone_offers_beside_photos_is_named(data: bytes, said: str) -> None:
-    with pytest.raises(attachments.BadFile, match=said):
+def test_unsupported_phone_formats_are_refused_by_name(data: bytes, reason: str) -> None:
+    with pytest.raises(attachments.BadFile, match=reason):
         attachments.sanitize_upload(data)
 
 
 def test_a_pdf_is_kept_as_it_is() -> None:
-    attachment = attachments.create_attachment(thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
+    attachment = attachments.create_attachment(create_thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
     assert (attachment.content_type, attachment.path.rsplit(".", 1)[1]) == ("application/pdf", "pdf")
 
 
@@ -131,16 +133,16 @@ def test_a_pdf_is_kept_as_it_is() -> None:
         b"  <html><script>alert(1)</script>",
         b"GIF89a\x01\x00\x01\x00\x80\x00\x00\x00\x00\x00\xff\xff\xff,\x00\x00\x00\x00\x01\x00\x01\x00\x00\x02\x02D\x01\x00;",
         b"\xff\xd8\xff\xe0 broken",
-        photo()[:200],
+        build_jpeg()[:200],
         b"MZ\x90\x00 a program",
         b"0" * (attachments.BYTES + 1),
-        huge(6000, 9000),
-        huge(30000, 30000),
+        build_huge_png(6000, 9000),
+        build_huge_png(30000, 30000),
     ],
     ids=["empty", "text", "svg", "html", "gif", "broken", "cut off", "program", "too large", "54 Mpx", "900 Mpx"],
 )
 def test_what_is_hostile_or_broken_is_refused_in_words(data: bytes) -> None:
-    new_thread = thread()
+    new_thread = create_thread()
     with pytest.raises(attachments.BadFile, match=r"[一-龥]"):
         attachments.create_attachment(new_thread, data, role="after", now=NOON)
     assert Attachment.objects.count() == 0

@@ -12,8 +12,8 @@ from django.test import RequestFactory
 
 from mulin.core.media import audio_lengths, ffmpeg
 from mulin.core.records import audio
-from tests.sounds import amr, wav
-from tests.world import photo
+from tests.sounds import build_amr, build_wav
+from tests.world import build_jpeg
 
 FORMATS = {
     "chrome": ("-c:a libopus -live 1 -cluster_time_limit 1000 -f webm", "audio/webm"),
@@ -36,7 +36,8 @@ def find_refusal(data: bytes) -> str:
     try:
         audio.validate_audio_upload(data)
     except audio.BadSound as error:
-        return str(error).split("，")[0].split("。")[0]
+        first_clause = str(error).split("，")[0]
+        return first_clause.split("。")[0]
     return ""
 
 
@@ -45,19 +46,19 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
     assert ffmpeg.is_ffmpeg_installed() == (tools == "with")
 
     cases = [
-        (wav(60), ""),
-        (amr(60), ""),
-        (wav(loud=300), ""),
-        (wav(61), "每段录音最长 60 秒"),
-        (amr(61), "每段录音最长 60 秒"),
-        (wav(loud=0), "录音没有声音"),
-        (wav(loud=50, offset=3000), "录音没有声音"),
+        (build_wav(60), ""),
+        (build_amr(60), ""),
+        (build_wav(loud=300), ""),
+        (build_wav(61), "每段录音最长 60 秒"),
+        (build_amr(61), "每段录音最长 60 秒"),
+        (build_wav(loud=0), "录音没有声音"),
+        (build_wav(loud=50, offset=3000), "录音没有声音"),
         (b"", "文件不是录音或已损坏"),
-        (photo(), "文件不是录音或已损坏"),
-        (wav()[:30], "文件不是录音或已损坏"),
+        (build_jpeg(), "文件不是录音或已损坏"),
+        (build_wav()[:30], "文件不是录音或已损坏"),
         (b"\x1aE\xdf\xa3" + bytes(99), "文件不是录音或已损坏"),
         (b"#EXTM3U\nother.wav\n", "文件不是录音或已损坏"),
-        (wav() + bytes(12 * 2**20), "文件过大"),
+        (build_wav() + bytes(12 * 2**20), "文件过大"),
     ]
     assert [find_refusal(data) for data, _refusal in cases] == [refusal for _data, refusal in cases]
 
@@ -77,9 +78,8 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
     assert b"secret-place" not in converted.data
 
     (tmp_path / "out").write_bytes(converted.data)
-    (stream,) = json.loads(ffmpeg.run_ffmpeg_tool("ffprobe", "-show_streams", "-of", "json", tmp_path / "out"))[
-        "streams"
-    ]
+    probe = json.loads(ffmpeg.run_ffmpeg_tool("ffprobe", "-show_streams", "-of", "json", tmp_path / "out"))
+    (stream,) = probe["streams"]
     assert (stream["codec_name"], stream["channels"]) == ("aac", 1)
     assert 20_000 < int(stream["bit_rate"]) < 28_000
 
@@ -104,7 +104,7 @@ def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch
 
 
 @pytest.mark.parametrize(
-    ("asked", "status", "body", "said"),
+    ("byte_range", "status", "body", "content_range"),
     [
         ("", 200, b"0123456789", None),
         ("bytes=0-1", 206, b"01", "bytes 0-1/10"),
@@ -112,7 +112,9 @@ def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch
         ("bytes=10-", 416, b"", "bytes */10"),
     ],
 )
-def test_ranges_are_answered(rf: RequestFactory, asked: str, status: int, body: bytes, said: str | None) -> None:
-    answer = audio.serve_audio_recording(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
-    assert (answer.status_code, answer.content, answer.get("Content-Range")) == (status, body, said)
-    assert answer["Cache-Control"] == "private, no-store"
+def test_ranges_are_answered(
+    rf: RequestFactory, byte_range: str, status: int, body: bytes, content_range: str | None
+) -> None:
+    response = audio.serve_audio_recording(rf.get("/", headers={"Range": byte_range}), b"0123456789", "audio/mp4")
+    assert (response.status_code, response.content, response.get("Content-Range")) == (status, body, content_range)
+    assert response["Cache-Control"] == "private, no-store"

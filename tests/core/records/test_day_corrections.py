@@ -35,11 +35,11 @@ from mulin.core.records.day_corrections import correct_record_dates, list_date_c
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.care import town
-from tests.apps.culture.activity_setup import room
+from tests.apps.culture.activity_setup import get_or_create_room
 from tests.apps.election.election_setup import Poll
 from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
-from tests.world import NOON, World, build, later
+from tests.world import NOON, World, build_world, later
 
 TODAY = to_local_date(NOON)
 DAY = timedelta(days=1)
@@ -48,10 +48,10 @@ DAY = timedelta(days=1)
 @pytest.fixture
 def world(db: None, time_machine) -> World:
     time_machine.move_to(later(days=10))
-    return build()
+    return build_world()
 
 
-def correct(row: Model, by: Viewer, **days: date) -> None:
+def correct_dates(row: Model, by: Viewer, **days: date) -> None:
     """Assert that a stranger may not correct the dates, then correct them as `by`."""
     now = timezone.now()
     with pytest.raises(Http404):
@@ -61,11 +61,11 @@ def correct(row: Model, by: Viewer, **days: date) -> None:
     row.refresh_from_db()
 
 
-def kept(row: Model) -> list[tuple[str, str]]:
+def list_corrections(row: Model) -> list[tuple[str, str]]:
     return [(correction.was[:10], correction.value[:10]) for correction in list_date_corrections(row)][::-1]
 
 
-def signed_case(world: World) -> Any:
+def create_signed_case(world: World) -> Any:
     arguments: dict[str, Any] = {"by": world.worker, "now": later(days=5)}
     case = mediation.open_mediation_case(
         place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="老周", **arguments
@@ -83,18 +83,20 @@ def signed_case(world: World) -> Any:
 
 
 def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
-    case = signed_case(world)
+    case = create_signed_case(world)
     for day, court_by in ((date(2026, 3, 4), date(2026, 4, 3)), (date(2026, 3, 6), date(2026, 4, 5))):
-        correct(case, world.worker, agreement_signed_0=day)
-        assert (case.due_on, mediation_rules.compute_mediation_state(load_thread_entries(case.thread)).court_by) == (
-            day,
-            court_by,
-        )
+        correct_dates(case, world.worker, agreement_signed_0=day)
+        state = mediation_rules.compute_mediation_state(load_thread_entries(case.thread))
+        assert (case.due_on, state.court_by) == (day, court_by)
 
-    correct(case, world.worker, session_noted_0=date(2026, 3, 1))
+    correct_dates(case, world.worker, session_noted_0=date(2026, 3, 1))
 
     assert case.notes.get(kind="session").on == date(2026, 3, 1)
-    assert kept(case) == [("2026-03-05", "2026-03-04"), ("2026-03-04", "2026-03-06"), ("2026-03-03", "2026-03-01")]
+    assert list_corrections(case) == [
+        ("2026-03-05", "2026-03-04"),
+        ("2026-03-04", "2026-03-06"),
+        ("2026-03-03", "2026-03-01"),
+    ]
     assert '"on":"2026-03-05"' in case.thread.entries.get(verb="agreement_signed").payload
     assert not list(checks.run_integrity_checks())
 
@@ -108,16 +110,16 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
         (date(2026, 3, 5), "没有变化"),
     ],
 )
-def test_a_day_that_cannot_be_is_refused_and_leaves_nothing(world: World, day: date, words: str) -> None:
-    case = signed_case(world)
+def test_impossible_date_is_refused_and_nothing_is_recorded(world: World, day: date, words: str) -> None:
+    case = create_signed_case(world)
     with pytest.raises(Refusal, match=words):
-        correct(case, world.worker, agreement_signed_0=day)
-    assert not kept(case)
+        correct_dates(case, world.worker, agreement_signed_0=day)
+    assert not list_corrections(case)
     assert not case.thread.entries.filter(verb="day_corrected").exists()
 
 
 def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(world: World) -> None:
-    case = signed_case(world)
+    case = create_signed_case(world)
     browser = signed_in("gh-colleague", "worker", world.gh)
     url = reverse("mediation:case", args=[case.thread.number])
 
@@ -137,7 +139,7 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
 def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> None:
     poll = Poll(world.committee, "residents", by=world.clerk, deputies=1, members=3, days=30).register(hung=9)
     old_deadline = poll.state.objections_until
-    correct(poll.row, world.clerk, notice_hung_0=poll.today - 2 * DAY)
+    correct_dates(poll.row, world.clerk, notice_hung_0=poll.today - 2 * DAY)
 
     assert (poll.row.listed_on, poll.state.objections_until) == (poll.today - 2 * DAY, old_deadline + 7 * DAY)
     assert not list(checks.run_integrity_checks())
@@ -146,15 +148,15 @@ def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> N
 def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> None:
     number = Street(world).heard()
     voice = Voice.objects.get(thread__number=number)
-    correct(voice, world.worker, heard_0=later(days=-2))
+    correct_dates(voice, world.worker, heard_0=later(days=-2))
 
     assert voice.heard_at == later(days=-2)
 
     received_petition = petitions.receive_petition(number=number, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        correct(voice, world.worker, heard_0=NOON)
+        correct_dates(voice, world.worker, heard_0=NOON)
 
-    correct(received_petition, world.clerk, heard_0=later(days=-1))
+    correct_dates(received_petition, world.clerk, heard_0=later(days=-1))
     assert received_petition.due_on == date(2026, 3, 16)
 
     arguments: dict[str, Any] = {"number": number, "by": world.clerk}
@@ -162,18 +164,20 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     petitions.record_petition_letter_delivery(on=TODAY, way="hand", now=NOON, **arguments)
     petitions.issue_petition_letter(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **arguments)
     petitions.record_petition_letter_delivery(on=date(2026, 3, 3), way="hand", now=later(days=5), **arguments)
-    correct(received_petition, world.clerk, petition_served_1=date(2026, 3, 6))
+    correct_dates(received_petition, world.clerk, petition_served_1=date(2026, 3, 6))
     assert petition.compute_petition_state_from_entries(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> None:
     arguments: dict[str, Any] = {"by": world.worker, "now": later(days=7)}
-    station = stations.open_lending_station(facility=room("图书室", None), group=world.committee, by=SYSTEM, now=NOON)
+    station = stations.open_lending_station(
+        facility=get_or_create_room("图书室", None), group=world.committee, by=SYSTEM, now=NOON
+    )
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, by=SYSTEM, now=NOON)
     loan = lending.lend_copy(copy=copy, person=world.wang, station=station, **arguments).loan
     old_due_on = loan.due_on
-    correct(loan, world.worker, out_at=NOON)
+    correct_dates(loan, world.worker, out_at=NOON)
 
     assert loan.due_on == old_due_on - 7 * DAY
 
@@ -182,46 +186,50 @@ def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> 
         copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)
     ).loan
     with pytest.raises(Refusal, match="借给他人"):
-        correct(second_loan, world.worker, out_at=later(days=5))
+        correct_dates(second_loan, world.worker, out_at=later(days=5))
 
-    correct(loan, world.worker, closed_at=later(days=4))
-    correct(second_loan, world.worker, out_at=later(days=5))
+    correct_dates(loan, world.worker, closed_at=later(days=4))
+    correct_dates(second_loan, world.worker, out_at=later(days=5))
     assert (loan.closed_at, second_loan.out_at) == (later(days=4), later(days=5))
 
 
 def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
-    town.needs(town.person(world, "孙阿婆"), world.worker)
-    town.helps(town.person(world, "周大姐"), world.worker)
-    (pair,) = town.paired(world)
-    visit = town.visited(pair, world.worker, days=3)
+    town.record_need(town.add_neighbour(world, "孙阿婆"), world.worker)
+    town.enlist_as_helper(town.add_neighbour(world, "周大姐"), world.worker)
+    (pair,) = town.pair_everybody(world)
+    visit = town.complete_visit(pair, world.worker, days=3)
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=4))
     pair.refresh_from_db()
     old_next_due = pair.next_due
 
-    def times(row: Any, *names: str) -> list[datetime]:
+    def read_times(row: Any, *names: str) -> list[datetime]:
         row.refresh_from_db()
         return [getattr(row, name) for name in names]
 
-    correct(visit, world.worker, began_at=later(days=2), ended_at=later(days=2, hours=2))
+    correct_dates(visit, world.worker, began_at=later(days=2), ended_at=later(days=2, hours=2))
     hours = Help.objects.get()
-    assert (visit.state, hours.state, times(pair, "next_due")) == ("ended", "dropped", [old_next_due - DAY])
+    assert (visit.state, hours.state, read_times(pair, "next_due")) == ("ended", "dropped", [old_next_due - DAY])
 
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=10))
-    assert times(hours, "began", "ended") == [later(days=2), later(days=2, hours=2)]
+    assert read_times(hours, "began", "ended") == [later(days=2), later(days=2, hours=2)]
 
     corrections.correct_help_times(
         row=hours, began=later(days=3), ended=later(days=3, hours=1), by=world.colleague, now=later(days=10)
     )
-    assert times(visit, "began_at", "ended_at") == [later(days=3), later(days=3, hours=1)]
-    assert (times(pair, "next_due"), len(kept(pair)), len(kept(hours))) == ([old_next_due], 4, 2)
+    assert read_times(visit, "began_at", "ended_at") == [later(days=3), later(days=3, hours=1)]
+    assert (read_times(pair, "next_due"), len(list_corrections(pair)), len(list_corrections(hours))) == (
+        [old_next_due],
+        4,
+        2,
+    )
 
 
-def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World) -> None:
+def test_end_of_a_term_and_day_of_departure_can_be_corrected(world: World) -> None:
     term = {"starts_on": date(2024, 1, 1), "ends_on": date(2025, 1, 1), "by": SYSTEM, "now": NOON}
     office = groups.appoint_to_office(group=world.committee, title="委员", person=world.li, **term)
-    correct(office, world.clerk, ends_on=date(2027, 1, 1))
+    correct_dates(office, world.clerk, ends_on=date(2027, 1, 1))
 
-    assert (office.ends_on, kept(world.committee)) == (date(2027, 1, 1), [("2025-01-01", "2027-01-01")])
+    assert (office.ends_on, list_corrections(world.committee)) == (date(2027, 1, 1), [("2025-01-01", "2027-01-01")])
 
     for day in (date(2026, 2, 1), date(2026, 2, 11)):
         people.record_departure(person=world.wang, on=day, by=world.worker, now=NOON)
@@ -229,13 +237,13 @@ def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World
     assert "迁出或去世日期：原为 2026年2月1日，更正为 2026年2月11日" in page
 
 
-def test_the_days_on_which_an_authority_was_told(world: World) -> None:
+def test_dates_of_reporting_to_an_authority_can_be_corrected(world: World) -> None:
     report_fields = {"kind": reporting_models.ReportKind.VIOLENCE, "place": world.gh, "text": "有伤", "name": "王桂芳"}
     report = reporting.create_mandatory_report(**report_fields, by=world.worker, now=NOON)
     reporting.record_report_to_authority(
         uuid=report.uuid, authority="police", at=NOON, text="报警了", by=world.worker, now=NOON
     )
-    correct(report, world.worker, reported_at=later(hours=-2))
+    correct_dates(report, world.worker, reported_at=later(hours=-2))
 
     assert report.reported_at == later(hours=-2)
 
@@ -249,7 +257,7 @@ def test_the_days_on_which_an_authority_was_told(world: World) -> None:
     )
     type(audit).objects.update(approved=True, decided_at=NOON, filed_with="区网信办", filed_on=TODAY)
     with pytest.raises(Refusal, match="须在批准日期至今天之间"):
-        correct(audit, world.clerk, filed_on=TODAY - DAY)
+        correct_dates(audit, world.clerk, filed_on=TODAY - DAY)
 
-    correct(audit, world.clerk, filed_on=TODAY + DAY)
-    assert kept(audit) == [("2026-03-02", "2026-03-03")]
+    correct_dates(audit, world.clerk, filed_on=TODAY + DAY)
+    assert list_corrections(audit) == [("2026-03-02", "2026-03-03")]

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture(autouse=True)
-def _kept(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+def _enable_cache(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     cache.clear()
     yield
@@ -28,25 +28,19 @@ def _kept(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 def test_built_once_for_each_language_until_somebody_writes() -> None:
     build_languages: list[str] = []
 
-    def make() -> SafeString:
+    def build_fragment() -> SafeString:
         build_languages.append(translation.get_language() or "")
         return SafeString(f"<p>{len(build_languages)}</p>")
 
-    assert [
-        fragment_cache.get_cached_fragment("a", make),
-        fragment_cache.get_cached_fragment("a", make),
-        fragment_cache.get_cached_fragment("b", make),
-    ] == [
-        "<p>1</p>",
-        "<p>1</p>",
-        "<p>2</p>",
-    ]
+    assert fragment_cache.get_cached_fragment("a", build_fragment) == "<p>1</p>"
+    assert fragment_cache.get_cached_fragment("a", build_fragment) == "<p>1</p>"
+    assert fragment_cache.get_cached_fragment("b", build_fragment) == "<p>2</p>"
 
     with translation.override("en"):
-        assert fragment_cache.get_cached_fragment("a", make) == "<p>3</p>"
+        assert fragment_cache.get_cached_fragment("a", build_fragment) == "<p>3</p>"
 
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(thread, "said", {"n": 1})
-    assert fragment_cache.get_cached_fragment("a", make) == "<p>4</p>"
+    assert fragment_cache.get_cached_fragment("a", build_fragment) == "<p>4</p>"
     assert build_languages == ["zh-hans", "zh-hans", "en", "zh-hans"]

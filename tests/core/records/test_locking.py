@@ -12,14 +12,14 @@ from tests.core.street_setup import build
 
 
 @pytest.mark.django_db(transaction=True)
-def test_who_waited_finds_the_row_where_it_is_now() -> None:
+def test_waiting_caller_gets_the_row_with_its_new_parent() -> None:
     town = build()
     door = town.door
     new_parent = town.gh
     locked_places: list[Place | None] = []
     is_waiting = threading.Event()
 
-    def wait() -> None:
+    def lock_door() -> None:
         try:
             is_waiting.set()
             with transaction.atomic():
@@ -27,7 +27,7 @@ def test_who_waited_finds_the_row_where_it_is_now() -> None:
         finally:
             connections.close_all()
 
-    waiter = threading.Thread(target=wait)
+    waiter = threading.Thread(target=lock_door)
     with transaction.atomic():
         list(Place.objects.select_for_update().filter(pk=door.pk))
         waiter.start()

@@ -64,10 +64,8 @@ def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> N
             money.reverse_money_line(thread, str(line.uuid), why="再来", by=SYSTEM, now=NOON)
 
     rows = list(money.list_money_lines(thread))
-    assert (money.list_unreversed_money_lines(rows), money.compute_money_totals(rows)) == (
-        [tea],
-        money.MoneyTotals(0, 12_345),
-    )
+    assert money.list_unreversed_money_lines(rows) == [tea]
+    assert money.compute_money_totals(rows) == money.MoneyTotals(0, 12_345)
     assert "商户捐的" not in str(MoneyReversalForm(rows=rows))
 
     page = render_to_string("records/money.html", {"table": money.build_money_table(rows, KINDS), "caption": "收支"})
@@ -79,11 +77,15 @@ def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> N
 @pytest.mark.parametrize("change", [{"fen": 1}, {"what": "酒"}, {"planned": True}, {"receipt": None}, {}])
 def test_a_changed_or_deleted_line_is_found(thread: Thread, change: dict[str, Any]) -> None:
     money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
-    assert Money.objects.update(**change) if change else Money.objects.all().delete()
+    if change:
+        assert Money.objects.update(**change)
+    else:
+        assert Money.objects.all().delete()
+
     assert [finding.where for finding in checks.run_integrity_checks()] == [thread.number]
 
 
-def test_a_receipt_taken_out_in_the_open_is_no_finding(thread: Thread) -> None:
+def test_receipt_deleted_through_the_action_is_no_finding(thread: Thread) -> None:
     (line,) = money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
     assert line.receipt
 

@@ -19,7 +19,7 @@ from tests.world import NOON, later
 pytestmark = pytest.mark.django_db
 
 
-def write(count: int = 3) -> Thread:
+def write_entries(count: int = 3) -> Thread:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         for index in range(count):
@@ -27,7 +27,7 @@ def write(count: int = 3) -> Thread:
     return thread
 
 
-def where() -> list[str]:
+def list_finding_locations() -> list[str]:
     return [finding.where for finding in checks.run_integrity_checks()]
 
 
@@ -37,7 +37,7 @@ def unlocked() -> None:
     appendonly.remove_append_only_triggers()
 
 
-def test_numbers_run_and_check() -> None:
+def test_register_numbers_are_sequential_per_community_and_have_a_check_digit() -> None:
     assert numbering.compute_check_digit("GH-2026-000123") == numbering.format_register_number("GH", 2026, 123)[-1]
     assert numbering.allocate_register_number("GH", 2026) == numbering.format_register_number("GH", 2026, 1)
     assert numbering.allocate_register_number("GH", 2026) == numbering.format_register_number("GH", 2026, 2)
@@ -70,27 +70,27 @@ def test_a_number_is_read_as_people_write_it() -> None:
         "TRUNCATE records_entry",
     ],
 )
-def test_the_database_itself_refuses(statement: str) -> None:
+def test_database_refuses_changes_to_entries(statement: str) -> None:
     if "TRUNCATE" in statement and connection.vendor == "sqlite":
         statement = "DELETE FROM records_entry WHERE 1 = 1"
     if "REPLACE" in statement and connection.vendor == "postgresql":
         statement = "UPDATE records_entry SET hash = hash"
 
-    write()
+    write_entries()
     with pytest.raises(DatabaseError, match=r"only grows|pending trigger events"), transaction.atomic():
         connection.cursor().execute(statement)
     assert Entry.objects.count() == 3
-    assert where() == []
+    assert list_finding_locations() == []
 
 
-def test_missing_locks_are_found() -> None:
-    write()
+def test_missing_triggers_are_found() -> None:
+    write_entries()
     appendonly.remove_append_only_triggers()
 
-    assert any("records_entry" in location for location in where())
+    assert any("records_entry" in location for location in list_finding_locations())
 
     appendonly.install_append_only_triggers()
-    assert where() == []
+    assert list_finding_locations() == []
 
 
 @pytest.mark.usefixtures("unlocked")
@@ -105,15 +105,15 @@ def test_missing_locks_are_found() -> None:
     ],
 )
 def test_every_change_is_found(statement: str) -> None:
-    write()
+    write_entries()
     connection.cursor().execute(statement)
-    assert [location for location in where() if location not in appendonly.list_missing_triggers()]
+    assert [location for location in list_finding_locations() if location not in appendonly.list_missing_triggers()]
 
 
 @pytest.mark.usefixtures("unlocked")
 def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> None:
     """An administrator rewrites an entry and every later hash; only the printed daily checksum reveals it."""
-    write()
+    write_entries()
     printed_code = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
     head = canon.GENESIS
     for entry in Entry.objects.order_by("seq").select_related("thread"):
@@ -136,7 +136,9 @@ def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> 
 
     Chain.objects.update(head=head)
 
-    assert [location for location in where() if location not in appendonly.list_missing_triggers()] == ["2026-03-02"]
+    assert [
+        location for location in list_finding_locations() if location not in appendonly.list_missing_triggers()
+    ] == ["2026-03-02"]
 
     day = days.find_day_by_checksum(printed_code)
     assert day is not None
@@ -145,16 +147,16 @@ def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> 
 
 @pytest.mark.usefixtures("unlocked")
 def test_a_resealed_day_no_longer_has_the_printed_code() -> None:
-    write()
+    write_entries()
     printed_code = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
     connection.cursor().execute('UPDATE records_day SET heads = \'{"register":{"head":"00","seq":1}}\'')
 
-    assert "2026-03-02" in where()
+    assert "2026-03-02" in list_finding_locations()
     assert days.find_day_by_checksum(printed_code) is not None
 
 
 def test_days_are_sealed_in_order_and_only_once() -> None:
-    write()
+    write_entries()
     with write_to_register(by=SYSTEM, now=later(days=2)) as writer:
         writer.add_entry(Thread.objects.get(), "said", {})
     sealed_days = days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3))
@@ -162,22 +164,22 @@ def test_days_are_sealed_in_order_and_only_once() -> None:
     assert [day.date.day for day in sealed_days] == [2, 3, 4]
     assert days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3)) == []
     assert len({day.code for day in sealed_days}) == 3
-    assert where() == []
+    assert list_finding_locations() == []
 
 
-def test_shredding_without_saying_so_is_found() -> None:
+def test_erasing_a_sealed_text_without_a_redaction_entry_is_found() -> None:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         sealed_text, reference = store_sealed_text("很私人的话")
         writer.add_entry(thread, "said", {"words": reference})
-    assert where() == []
+    assert list_finding_locations() == []
 
     erase_sealed_text(sealed_text, now=NOON)
-    assert where() == [thread.number]
+    assert list_finding_locations() == [thread.number]
 
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         writer.add_entry(thread, "redacted", {"sealed": [str(sealed_text.uuid)]})
-    assert where() == []
+    assert list_finding_locations() == []
 
 
 def test_a_changed_private_word_is_found() -> None:
@@ -188,10 +190,10 @@ def test_a_changed_private_word_is_found() -> None:
     sealed_text.text = "改过的话"
     sealed_text.save()
 
-    assert where() == [thread.number]
+    assert list_finding_locations() == [thread.number]
 
 
-def test_nothing_is_half_written() -> None:
+def test_failed_write_leaves_no_thread_entry_or_number() -> None:
     with pytest.raises(ZeroDivisionError), write_to_register(by=SYSTEM, now=NOON) as writer:  # noqa: PT012 - the block is the subject
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(thread, "said", {"n": 1 // 0})
@@ -208,4 +210,4 @@ def test_an_inner_action_that_fails_leaves_nothing_of_itself() -> None:
             raise RuntimeError
         writer.add_entry(thread, "said", {"n": 3})
     assert list(Entry.objects.order_by("seq").values_list("payload", flat=True)) == ['{"n":1}', '{"n":3}']
-    assert where() == []
+    assert list_finding_locations() == []

@@ -34,25 +34,26 @@ def register() -> None:
     appendonly.remove_append_only_triggers()
 
 
-def named() -> set[str]:
+def list_finding_locations() -> set[str]:
     """Return the locations that the register's own checks report, apart from the missing triggers."""
     register_checks = (check for check in checks.list_integrity_checks() if check.run.__module__ == checks.__name__)
     steps = (step for check in register_checks for step in check.run())
     return {step.where for step in steps if isinstance(step, checks.Finding)} - set(appendonly.list_missing_triggers())
 
 
-def other(column: str, row: Entry) -> object:
+def build_altered_value(column: str, row: Entry) -> object:
     """A value the column did not have."""
-    return {
+    altered_values = {
         "at": row.at + timedelta(microseconds=1),
         "payload": row.payload.replace("话", "画"),
         "thread_id": Thread.objects.exclude(pk=row.thread.pk).values_list("pk", flat=True).first(),
         "hash": ("0" if row.hash[0] != "0" else "1") + row.hash[1:],
         "previous": ("0" if row.previous[0] != "0" else "1") + row.previous[1:],
-    }.get(column, f"{getattr(row, column)}x")
+    }
+    return altered_values.get(column, f"{getattr(row, column)}x")
 
 
-def swap(first: int, second: int) -> None:
+def swap_entries(first: int, second: int) -> None:
     with connection.cursor() as cursor:
         for old, new in ((first, 999), (second, first), (999, second)):
             cursor.execute("UPDATE records_entry SET seq = %s WHERE seq = %s", [new, old])
@@ -67,27 +68,27 @@ def test_one_change_anywhere_is_named(register: None, data: st.DataObject) -> No
         entry = Entry.objects.get(seq=seq)
         if kind == "alter":
             column = data.draw(st.sampled_from(COLUMNS))
-            Entry.objects.filter(seq=seq).update(**{column: other(column, entry)})
-            assert f"#{seq}" in named(), column
+            Entry.objects.filter(seq=seq).update(**{column: build_altered_value(column, entry)})
+            assert f"#{seq}" in list_finding_locations(), column
         elif kind == "delete":
             Entry.objects.filter(seq=seq).delete()
-            assert named() & {f"#{seq}", "台账"}
+            assert list_finding_locations() & {f"#{seq}", "台账"}
         elif kind == "swap":
             other_seq = data.draw(st.integers(1, LINES).filter(lambda number: number != seq))
-            swap(seq, other_seq)
-            assert f"#{min(seq, other_seq)}" in named()
+            swap_entries(seq, other_seq)
+            assert f"#{min(seq, other_seq)}" in list_finding_locations()
         elif kind == "cut off":
             Entry.objects.filter(seq__gte=seq).delete()
-            assert "台账" in named()
+            assert "台账" in list_finding_locations()
         else:
             Entry.objects.create(
                 seq=LINES + 1, thread=entry.thread, verb="said", actor="system", at=NOON, payload="{}",
                 previous=Entry.objects.get(seq=LINES).hash, hash="0" * 64,
             )  # fmt: skip
-            assert named() & {f"#{LINES + 1}", "台账"}
+            assert list_finding_locations() & {f"#{LINES + 1}", "台账"}
 
         transaction.set_rollback(True)
-    assert named() == set()
+    assert list_finding_locations() == set()
 
 
 @settings(max_examples=25, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
@@ -109,6 +110,6 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
         stored_entries = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
 
         assert stored_entries == [(index + 1, f'{{"n":{index - 1}}}') for index in range(len(jumps) + 1)]
-        assert named() == set()
+        assert list_finding_locations() == set()
 
         transaction.set_rollback(True)

@@ -29,7 +29,7 @@ from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain, Entry, Once, RetentionRule
 from mulin.core.records.retention import RetentionCategory
 from mulin.core.refusals import Refusal
-from tests.core.street_setup import NOW, TODAY, build, client, later, viewer
+from tests.core.street_setup import NOW, TODAY, build, later, make_viewer, sign_in_with_role
 
 BY = Viewer(ref="login:x")
 pytestmark = pytest.mark.django_db
@@ -40,22 +40,22 @@ def town():
     return build()
 
 
-def kept(name: str) -> RetentionCategory:
+def get_category(name: str) -> RetentionCategory:
     category = retention.find_retention_category(name)
     assert category is not None
     return category
 
 
-def run(now) -> dict[str, int]:
+def delete_expired(now) -> dict[str, int]:
     return {name: deleted_count for name, deleted_count in retention.delete_all_expired(now=now) if deleted_count}
 
 
-def look(now, by=BY):
+def log_phone_access(now, by=BY):
     with access.log_access(subjects=[uuid4()], field="phone", purpose="上门前打电话", by=by, now=now):
         pass
 
 
-def findings():
+def list_findings():
     return [finding for finding in checks.run_integrity_checks() if finding.where != "台账号"]
 
 
@@ -72,10 +72,11 @@ def test_form_tokens_go_exactly_when_they_are_due(ages):
     for number, age in enumerate(ages):
         Once.objects.create(key=f"k{number}", at=NOW - timedelta(days=age))
 
-    assert retention.count_expired_rows(retention.list_expired_rows(kept("records.once"), now=NOW)) == sum(
-        age > 30 for age in ages
-    )
-    assert retention.delete_expired_batch(kept("records.once"), now=NOW) == sum(age > 30 for age in ages)
+    due_count = sum(age > 30 for age in ages)
+    category = get_category("records.once")
+
+    assert retention.count_expired_rows(retention.list_expired_rows(category, now=NOW)) == due_count
+    assert retention.delete_expired_batch(category, now=NOW) == due_count
     assert sorted((NOW - row.at).days for row in Once.objects.all()) == sorted(age for age in ages if age <= 30)
 
 
@@ -94,7 +95,7 @@ def test_consents_and_delegations_go_exactly_when_they_are_due(town, ages):
         Delegation.objects.create(principal=wang, delegate=son, purposes="voice", recorded_by="system", **period)
 
     for name in ("people.consents", "people.delegations"):
-        retention.delete_expired_batch(kept(name), now=NOW)
+        retention.delete_expired_batch(get_category(name), now=NOW)
 
     remaining_ages = sorted(age for age in ages if age <= 1096)
 
@@ -103,14 +104,14 @@ def test_consents_and_delegations_go_exactly_when_they_are_due(town, ages):
     assert Consent.objects.filter(purpose="words").count() == len(ages), "a yes that stands never goes"
 
 
-def test_a_larger_heap_goes_in_batches(town):
+def test_many_expired_rows_are_deleted_in_batches(town):
     Once.objects.bulk_create(Once(key=f"k{index}", at=NOW - timedelta(days=40)) for index in range(retention.BATCH + 7))
-    assert retention.delete_expired_batch(kept("records.once"), now=NOW) == retention.BATCH
-    assert retention.delete_expired_batch(kept("records.once"), now=NOW) == 7
-    assert retention.delete_expired_batch(kept("records.once"), now=NOW) == 0
+    assert retention.delete_expired_batch(get_category("records.once"), now=NOW) == retention.BATCH
+    assert retention.delete_expired_batch(get_category("records.once"), now=NOW) == 7
+    assert retention.delete_expired_batch(get_category("records.once"), now=NOW) == 0
 
 
-def test_sessions_links_counters_and_cards(town):
+def test_expired_sessions_links_counters_and_cards_are_deleted(town):
     wang = people.add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     for age in (0, 20, 400):
         moment = NOW - timedelta(days=age)
@@ -120,10 +121,10 @@ def test_sessions_links_counters_and_cards(town):
         card = access.issue_neighbour_card(wang, by=SYSTEM, now=moment).card
         access.revoke_card(card, by=SYSTEM, now=moment)
 
-    assert run(NOW) == {"access.sessions": 2, "access.attempts": 2, "access.links": 1, "access.cards": 1}
+    assert delete_expired(NOW) == {"access.sessions": 2, "access.attempts": 2, "access.links": 1, "access.cards": 1}
     assert Session.objects.get().session_key == "s0"
     assert wang.cards.count() == 2
-    assert not findings()
+    assert not list_findings()
 
 
 def test_requests_are_kept_three_years_whatever_a_rule_says(town):
@@ -137,13 +138,13 @@ def test_requests_are_kept_three_years_whatever_a_rule_says(town):
         kind="people.requests", days=1, starts_on=TODAY, source="x", set_by="login:x", set_at=NOW
     )
 
-    assert "people.requests" not in run(later(days=1096))
-    assert run(later(days=1097))["people.requests"] == 1
+    assert "people.requests" not in delete_expired(later(days=1096))
+    assert delete_expired(later(days=1097))["people.requests"] == 1
     assert DataRequest.objects.get() == open_request
-    assert not findings()
+    assert not list_findings()
 
 
-def test_who_moved_away_is_forgotten_after_two_years_but_not_with_something_running(town):
+def test_departed_person_is_erased_after_two_years_unless_a_request_is_open(town):
     departed_person = people.add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     person_with_request = people.add_person(name="李志强", place=town.door, by=SYSTEM, now=NOW)
     resident = people.add_person(name="周敏", place=town.door, by=SYSTEM, now=NOW)
@@ -152,8 +153,8 @@ def test_who_moved_away_is_forgotten_after_two_years_but_not_with_something_runn
 
     people.create_data_request(person=person_with_request, kind="copy", proof="known", by=town.worker, now=NOW)
 
-    assert "people.left" not in run(later(days=731))
-    assert run(later(days=732))["people.left"] == 1
+    assert "people.left" not in delete_expired(later(days=731))
+    assert delete_expired(later(days=732))["people.left"] == 1
     assert set(Person.objects.values_list("name", flat=True)) == {"李志强", "周敏"}
     assert resident.left_on is None
 
@@ -162,42 +163,44 @@ def test_who_moved_away_is_forgotten_after_two_years_but_not_with_something_runn
 
 
 def test_looks_are_kept_six_months_whatever_a_rule_says(town):
-    look(NOW)
+    log_phone_access(NOW)
     access.seal_pending_access_log(now=later(hours=2))
     RetentionRule.objects.create(kind="access.looks", days=1, starts_on=TODAY, source="x", set_by="x", set_at=NOW)
 
-    assert "access.looks" not in run(later(days=184))
-    assert run(later(days=185))["access.looks"] == 1
+    assert "access.looks" not in delete_expired(later(days=184))
+    assert delete_expired(later(days=185))["access.looks"] == 1
     assert not Look.objects.exists()
 
 
 def test_the_chain_of_looks_verifies_after_they_went(town):
     for hour in range(4):
-        look(later(hours=hour))
-        look(later(hours=hour))
+        log_phone_access(later(hours=hour))
+        log_phone_access(later(hours=hour))
 
     access.seal_pending_access_log(now=later(hours=5))
     record_daily_checksum(to_local_date(NOW), now=later(days=1))
-    look(later(days=300))
+    log_phone_access(later(days=300))
     access.seal_pending_access_log(now=later(days=301))
 
-    assert run(later(days=366, hours=2))["access.looks"] == 2, "the first hour only: the second is a day short"
-    assert run(later(days=400))["access.looks"] == 6
+    assert delete_expired(later(days=366, hours=2))["access.looks"] == 2, (
+        "the first hour only: the second is a day short"
+    )
+    assert delete_expired(later(days=400))["access.looks"] == 6
     assert Look.objects.count() == 1, "only the young look is left"
     assert LookTombstone.objects.count() == 4
-    assert not findings()
+    assert not list_findings()
 
     expiry_entries = Entry.objects.filter(verb="looks.expired")
     assert expiry_entries.exists()
 
-    look(later(days=401))
+    log_phone_access(later(days=401))
     access.seal_pending_access_log(now=later(days=402))
-    assert not findings(), "and goes on behind the tombstones"
+    assert not list_findings(), "and goes on behind the tombstones"
     assert LookSeal.objects.count() == 6
 
 
-def test_a_look_goes_only_behind_a_tombstone(town):
-    look(NOW)
+def test_access_log_row_cannot_be_deleted_without_a_tombstone(town):
+    log_phone_access(NOW)
     access.seal_pending_access_log(now=later(hours=2))
     with pytest.raises(DatabaseError), transaction.atomic():
         Look.objects.all().delete()
@@ -208,28 +211,28 @@ def test_a_look_goes_only_behind_a_tombstone(town):
 
 def test_a_tombstone_the_register_does_not_know_is_found(town):
     """Somebody with database access deletes log rows behind a tombstone with the right hash; it is still reported."""
-    look(NOW)
+    log_phone_access(NOW)
     (seal,) = access.seal_pending_access_log(now=later(hours=2))
     _count, looks = hash_access_log_rows(Look.objects.order_by("pk"))
     LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks=looks, at=NOW)
     Look.objects.all().delete()
 
-    assert [finding.what for finding in findings()] == ["这一小时的查看记录不在了，台账里没有到期删除的记录"]
+    assert [finding.what for finding in list_findings()] == ["这一小时的查看记录不在了，台账里没有到期删除的记录"]
 
 
 def test_a_tombstone_with_another_hash_is_found(town):
-    look(NOW)
+    log_phone_access(NOW)
     (seal,) = access.seal_pending_access_log(now=later(hours=2))
     LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks="0" * 64, at=NOW)
     Look.objects.all().delete()
 
-    assert "这一小时的查看记录被改动过" in [finding.what for finding in findings()]
+    assert "这一小时的查看记录被改动过" in [finding.what for finding in list_findings()]
 
 
 def test_what_was_tampered_with_is_evidence_and_stays(town):
-    look(NOW)
+    log_phone_access(NOW)
     access.seal_pending_access_log(now=later(hours=2))
-    look(later(hours=3), by=Viewer(ref="login:y"))
+    log_phone_access(later(hours=3), by=Viewer(ref="login:y"))
     access.seal_pending_access_log(now=later(hours=5))
     first_seal = LookSeal.objects.order_by("seq").first()
     assert first_seal is not None
@@ -241,7 +244,7 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
     Look.objects.filter(pk=first_seal.last_id).update(purpose="别的")
     appendonly.install_append_only_triggers()
 
-    assert "access.looks" not in run(later(days=400))
+    assert "access.looks" not in delete_expired(later(days=400))
     assert Look.objects.count() == 2
 
 
@@ -249,8 +252,8 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
 
 
 def test_a_rule_holds_from_its_day_on_and_never_below_the_floor(town):
-    steward = viewer("steward", town.street)
-    rule = {"kept": kept("access.looks"), "source": "街道办公会", "by": steward, "now": NOW}
+    steward = make_viewer("steward", town.street)
+    rule = {"kept": get_category("access.looks"), "source": "街道办公会", "by": steward, "now": NOW}
     with pytest.raises(Refusal, match="184"):
         retention.create_retention_rule(days=183, starts_on=TODAY, **rule)
 
@@ -263,13 +266,14 @@ def test_a_rule_holds_from_its_day_on_and_never_below_the_floor(town):
 
     retention.create_retention_rule(days=200, starts_on=TODAY + timedelta(days=2), **rule)
     retention_days = [
-        retention.get_retention_days(kept("access.looks"), on=TODAY + timedelta(days=day)) for day in (0, 1, 2, 3)
+        retention.get_retention_days(get_category("access.looks"), on=TODAY + timedelta(days=day))
+        for day in (0, 1, 2, 3)
     ]
 
     assert retention_days == [366, 366, 200, 200]
 
 
-def test_every_class_has_a_ground_and_no_default_below_its_floor(town):
+def test_every_category_has_a_legal_basis_and_no_default_below_its_floor(town):
     names = {category.name for category in retention.list_data_categories()}
 
     assert len(names) >= 12
@@ -284,14 +288,14 @@ def test_every_class_has_a_ground_and_no_default_below_its_floor(town):
 
 
 def test_nothing_is_due_in_a_fresh_town(town):
-    assert run(NOW) == {}
+    assert delete_expired(NOW) == {}
 
 
 def test_some_classes_can_only_be_kept_shorter(town):
-    steward = viewer("steward", town.street)
+    steward = make_viewer("steward", town.street)
     with pytest.raises(Refusal):
         retention.create_retention_rule(
-            kept=kept("jobs.finished"), days=91, starts_on=TODAY, source="x", by=steward, now=NOW
+            kept=get_category("jobs.finished"), days=91, starts_on=TODAY, source="x", by=steward, now=NOW
         )
 
 
@@ -305,7 +309,7 @@ def test_the_nightly_job_tells_how_much_went(town):
 
     assert finished_job is not None
     assert (finished_job.pk, finished_job.state) == (job.pk, "done")
-    assert dict(list_job_counters(finished_job)) == {kept("records.once").title: retention.BATCH + 7}
+    assert dict(list_job_counters(finished_job)) == {get_category("records.once").title: retention.BATCH + 7}
     assert not Once.objects.exists()
 
 
@@ -314,16 +318,16 @@ def test_finished_jobs_go_too(town):
     run_next_job(lambda: NOW)
 
     assert Job.objects.exists()
-    assert "jobs.finished" not in run(later(days=90))
-    assert run(later(days=91))["jobs.finished"] == 1
+    assert "jobs.finished" not in delete_expired(later(days=90))
+    assert delete_expired(later(days=91))["jobs.finished"] == 1
 
 
 # the steward's pages
 
 
-def test_the_pages_are_the_stewards(town):
-    steward = client("steward", town.street)
-    secretary = client("secretary", town.gh)
+def test_retention_pages_are_for_the_steward_only(town):
+    steward = sign_in_with_role("steward", town.street)
+    secretary = sign_in_with_role("secretary", town.gh)
 
     assert secretary.get("/desk/retention/").status_code == 404
     assert secretary.get("/desk/retention/records.once/").status_code == 404
@@ -333,9 +337,9 @@ def test_the_pages_are_the_stewards(town):
     assert steward.get("/desk/retention/nonsense/").status_code == 404
 
 
-def test_trying_a_number_tells_and_changes_nothing(town):
+def test_previewing_a_rule_changes_nothing_until_it_is_saved(town):
     Once.objects.create(key="k", at=timezone.now() - timedelta(days=20))
-    steward = client("steward", town.street)
+    steward = sign_in_with_role("steward", town.street)
     url = "/desk/retention/records.once/"
 
     assert "暂无到期数据" in steward.get(url).content.decode()

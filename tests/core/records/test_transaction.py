@@ -50,8 +50,8 @@ def lock_till(writer: RegisterWriter) -> TillTransaction:
     return TillTransaction(writer, sum(line.payload["amount"] for line in writer.list_thread_entries(row)), row)
 
 
-def require_keeper(held: TillTransaction) -> None:
-    if held.writer.by.ref != KEEPER.ref:
+def require_keeper(locked: TillTransaction) -> None:
+    if locked.writer.by.ref != KEEPER.ref:
         raise Http404
 
 

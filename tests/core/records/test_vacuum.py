@@ -12,7 +12,7 @@ import pytest
 from mulin.core.records import vacuum
 
 
-def rows(file: Path) -> int:
+def count_rows_in_main_file(file: Path) -> int:
     """Count rows without the WAL. `cp` makes the copy, because closing the file here would drop SQLite's locks."""
     copy = file.with_name("alone.sqlite3")
     subprocess.run(["/bin/cp", file, copy], check=True)
@@ -21,9 +21,7 @@ def rows(file: Path) -> int:
     return count
 
 
-def test_what_stands_beside_the_file_is_gathered_unless_somebody_writes(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_wal_is_checkpointed_unless_somebody_writes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(vacuum, "WAIT", 0.05)
     file = tmp_path / "mulin.sqlite3"
     with closing(sqlite3.connect(file, isolation_level=None)) as writer:
@@ -32,7 +30,7 @@ def test_what_stands_beside_the_file_is_gathered_unless_somebody_writes(
         writer.execute("PRAGMA wal_autocheckpoint=0")
         writer.execute("INSERT INTO said VALUES ('灯亮了')")
 
-        assert rows(file) == 0
+        assert count_rows_in_main_file(file) == 0
 
         writer.execute("BEGIN IMMEDIATE")
         writer.execute("INSERT INTO said VALUES ('又灭了')")
@@ -40,4 +38,4 @@ def test_what_stands_beside_the_file_is_gathered_unless_somebody_writes(
 
         writer.execute("COMMIT")
         assert vacuum.checkpoint_wal_file(file)
-        assert rows(file) == 2
+        assert count_rows_in_main_file(file) == 2

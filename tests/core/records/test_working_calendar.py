@@ -21,14 +21,14 @@ from mulin.core.records.models import CalendarDay
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.world import build
+from tests.world import build_world
 
 RULES = Viewer(ref="login:office", grants=(Grant("rules.set", ""),))
 days = st.dates(date(2023, 12, 1), date(2027, 2, 1))
 
 
 @pytest.fixture
-def known(db: None) -> WorkingCalendar:
+def working_calendar(db: None) -> WorkingCalendar:
     return calendar.load_working_calendar()
 
 
@@ -36,9 +36,9 @@ def known(db: None) -> WorkingCalendar:
     ("year", "worked"),
     [(2024, 251), (2025, 248), (2026, 248)],  # 366, 365, 365 days less weekends and holidays, plus days made up
 )
-def test_each_notice_gives_the_year_its_working_days(known: WorkingCalendar, year: int, worked: int) -> None:
-    assert known.count_working_days(date(year, 1, 1), date(year, 12, 31)) == worked
-    assert year in known.years
+def test_each_notice_gives_the_year_its_working_days(working_calendar: WorkingCalendar, year: int, worked: int) -> None:
+    assert working_calendar.count_working_days(date(year, 1, 1), date(year, 12, 31)) == worked
+    assert year in working_calendar.years
 
 
 @pytest.mark.parametrize(
@@ -56,11 +56,11 @@ def test_each_notice_gives_the_year_its_working_days(known: WorkingCalendar, yea
         ("2026-10-08", True),
     ],
 )
-def test_single_days_of_the_notices(known: WorkingCalendar, text: str, works: object) -> None:
-    assert known.is_working_day(date.fromisoformat(text)) is works
+def test_single_days_match_the_official_notices(working_calendar: WorkingCalendar, text: str, works: object) -> None:
+    assert working_calendar.is_working_day(date.fromisoformat(text)) is works
 
 
-def test_days_made_up_for_are_weekends_and_free_days_are_named() -> None:
+def test_make_up_workdays_fall_on_weekends_and_every_listed_day_is_named() -> None:
     for notice in NOTICES:
         for day, works, name in notice.days():
             assert name
@@ -69,24 +69,24 @@ def test_days_made_up_for_are_weekends_and_free_days_are_named() -> None:
 
 
 @given(day=days, count=st.integers(0, 60))
-def test_so_many_working_days_later_is_a_working_day_and_so_many_lie_between(day: date, count: int) -> None:
-    entered = {one: works for notice in NOTICES for one, works, _name in notice.days()}
-    known = WorkingCalendar(entered, frozenset(entered_year.year for entered_year in entered))
-    end = known.add_working_days(day, count)
+def test_adding_working_days_agrees_with_counting_them(day: date, count: int) -> None:
+    works_by_day = {listed_day: works for notice in NOTICES for listed_day, works, _name in notice.days()}
+    notice_calendar = WorkingCalendar(works_by_day, frozenset(listed_day.year for listed_day in works_by_day))
+    end = notice_calendar.add_working_days(day, count)
 
-    assert known.count_working_days(day + timedelta(days=1), end) == count
-    assert count == 0 or known.is_working_day(end)
+    assert notice_calendar.count_working_days(day + timedelta(days=1), end) == count
+    assert count == 0 or notice_calendar.is_working_day(end)
     assert end >= day + timedelta(days=count)
 
 
-def test_a_year_nobody_entered_counts_weekends_alone_and_is_named(known: WorkingCalendar) -> None:
-    assert known.is_working_day(date(2031, 10, 1))
-    assert not known.is_working_day(date(2031, 10, 4))
-    assert known.list_unknown_years(date(2026, 12, 1), date(2028, 1, 1)) == [2028]
+def test_a_year_nobody_entered_counts_weekends_alone_and_is_named(working_calendar: WorkingCalendar) -> None:
+    assert working_calendar.is_working_day(date(2031, 10, 1))
+    assert not working_calendar.is_working_day(date(2031, 10, 4))
+    assert working_calendar.list_unknown_years(date(2026, 12, 1), date(2028, 1, 1)) == [2028]
 
 
 @pytest.mark.django_db
-def test_of_a_day_entered_twice_the_last_word_holds_and_the_first_is_kept() -> None:
+def test_later_entry_for_a_day_wins_and_the_earlier_is_kept() -> None:
     day = date(2026, 12, 28)
     now = timezone.now()
     for works in (False, True):
@@ -100,7 +100,7 @@ def test_of_a_day_entered_twice_the_last_word_holds_and_the_first_is_kept() -> N
 
 
 @pytest.mark.django_db
-def test_nobody_else_sets_days_and_a_ground_is_needed() -> None:
+def test_recording_days_needs_permission_a_source_and_valid_days() -> None:
     new_year = [EnteredDay(date(2027, 1, 1), works=False)]
     with pytest.raises(Http404):
         calendar.record_calendar_days(
@@ -139,7 +139,7 @@ def test_a_line_that_is_not_understood_is_named(wrong: str) -> None:
 
 @pytest.mark.django_db
 def test_the_page_names_the_missing_year_and_takes_a_file_in_the_encoding_of_excel(client) -> None:
-    build()
+    build_world()
     office = signed_in("office-1", "office", Place.objects.get(path="BG/"))
     year = timezone.localdate().year + 1
     CalendarDay.objects.filter(year=year).delete()

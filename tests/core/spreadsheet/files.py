@@ -11,7 +11,7 @@ import openpyxl
 from mulin.core.spreadsheet import Sheet
 
 
-def xlsx(*rows: Iterable[Any], change: Callable[[Any], None] | None = None, **sheets: list[list[Any]]) -> bytes:
+def build_xlsx(*rows: Iterable[Any], change: Callable[[Any], None] | None = None, **sheets: list[list[Any]]) -> bytes:
     """Return a workbook of these rows, plus further sheets by name; `change` may edit it before it is saved."""
     book = openpyxl.Workbook()
     for row in rows:
@@ -30,6 +30,6 @@ def xlsx(*rows: Iterable[Any], change: Callable[[Any], None] | None = None, **sh
     return buffer.getvalue()
 
 
-def texts(sheet: Sheet) -> list[list[str]]:
+def list_cell_texts(sheet: Sheet) -> list[list[str]]:
     """Return the text of each cell of the data rows."""
     return [[cell.text for cell in line.cells] for line in sheet.lines]

@@ -5,7 +5,7 @@ import pytest
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from tests.core.spreadsheet.files import texts, xlsx
+from tests.core.spreadsheet.files import build_xlsx, list_cell_texts
 
 HEAD = "序号,社区,姓名,门牌,年龄\n"
 WANG = "1,桂花新村,王秀兰,3-201,82\n"
@@ -24,7 +24,7 @@ WANG = "1,桂花新村,王秀兰,3-201,82\n"
         ",必填,必填,必填，如 3-201,选填",
     ],
 )
-def test_the_row_that_describes_the_columns_is_no_entry(row):
+def test_row_of_column_numbers_or_instructions_is_skipped(row):
     sheet = read_spreadsheet(f"{HEAD}{row}\n{WANG}".encode())
     assert sheet.head == ("序号", "社区", "姓名", "门牌", "年龄")
     assert [line.number for line in sheet.lines] == [3]
@@ -33,14 +33,14 @@ def test_the_row_that_describes_the_columns_is_no_entry(row):
 
 def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
     rows = [["序号", "姓名", "门牌"], [None, "(1)", "(2)"], [1, "王秀兰", "3-201"]]
-    sheet = read_spreadsheet(xlsx(*rows, change=lambda book: book.active.merge_cells("A1:A2")))
-    assert (sheet.head, texts(sheet)) == (("序号", "姓名", "门牌"), [["1", "王秀兰", "3-201"]])
+    sheet = read_spreadsheet(build_xlsx(*rows, change=lambda book: book.active.merge_cells("A1:A2")))
+    assert (sheet.head, list_cell_texts(sheet)) == (("序号", "姓名", "门牌"), [["1", "王秀兰", "3-201"]])
 
 
 @pytest.mark.parametrize(
     "row", ["2,,,,", "2", "02.,,,,", "A002,,,,", "2,桂花新村,,,", "2,,,,0", "2,,,,#VALUE!", "2,,/,/,"]
 )
-def test_a_numbered_row_that_nobody_filled_in_is_no_entry(row):
+def test_row_with_only_a_serial_number_is_skipped(row):
     sheet = read_spreadsheet(f"{HEAD}{WANG}{row}\n{row}\n".encode())
     assert (len(sheet.lines), sheet.told) == (1, ("已跳过只有序号的行：第 3 行、第 4 行。",))
 
@@ -66,7 +66,7 @@ def test_a_numbered_row_within_a_merged_entry_stays():
         book.active.merge_cells("B2:B4")
         book.active.merge_cells("C2:C3")
 
-    assert [line.number for line in read_spreadsheet(xlsx(*rows, change=merge)).lines] == [2, 3]
+    assert [line.number for line in read_spreadsheet(build_xlsx(*rows, change=merge)).lines] == [2, 3]
 
 
 @pytest.mark.parametrize(
@@ -77,6 +77,6 @@ def test_a_numbered_row_within_a_merged_entry_stays():
         "*姓名（必填，请与身份证上的姓名保持一致，中间不要加空格，生僻字请不要用拼音代替，可以从别处复制）,门牌,电话",
     ],
 )
-def test_what_forms_write_around_a_head_is_passed_over(heads):
+def test_decorations_around_a_heading_are_ignored(heads):
     sheet = read_spreadsheet(f"登记表\n{heads}\n王秀兰,3-201,13800001234\n".encode())
     assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0, "door": 1, "phone": 2}

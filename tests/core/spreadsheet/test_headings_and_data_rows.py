@@ -5,12 +5,12 @@ import pytest
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.spreadsheet import BadTable, read_spreadsheet
 from mulin.core.spreadsheet.fields import find_ambiguous_fields, guess_column_mapping, list_unmapped_headings
-from tests.core.spreadsheet.files import texts, xlsx
+from tests.core.spreadsheet.files import build_xlsx, list_cell_texts
 
 PEOPLE_ROWS = [["王秀兰", "3-201", "13800001234"], ["李建国", "3-202", "13900005678"]]
 
 
-def merge(*areas):
+def make_cell_merger(*areas):
     def change(book):
         for area in areas:
             book.active.merge_cells(area)
@@ -28,25 +28,25 @@ def test_columns_are_guessed_from_their_heads():
 
 def test_a_title_above_is_passed_over():
     sheet = read_spreadsheet(
-        xlsx(["桂花新村居民名单"], [], ["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=merge("A1:C1"))
+        build_xlsx(["桂花新村居民名单"], [], ["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=make_cell_merger("A1:C1"))
     )
 
     assert sheet.head == ("姓名", "门牌", "电话")
-    assert texts(sheet) == PEOPLE_ROWS
+    assert list_cell_texts(sheet) == PEOPLE_ROWS
     assert [line.number for line in sheet.lines] == [4, 5]
     assert sheet.told == ("列名位于第 3 行，已跳过上方的标题。",)
 
 
-def test_heads_in_two_rows():
+def test_headings_in_two_rows_are_combined():
     rows = [["姓名", "门牌", "联系方式", None], [None, None, "电话", "微信"], ["王秀兰", "3-201", "13800001234", "w"]]
-    merge_headings = merge("A1:A2", "B1:B2", "C1:D1")
+    merge_headings = make_cell_merger("A1:A2", "B1:B2", "C1:D1")
     for data in (
-        xlsx(*rows, change=merge_headings),
+        build_xlsx(*rows, change=merge_headings),
         "姓名,门牌,联系方式,\n,,电话,微信\n王秀兰,3-201,13800001234,w\n".encode(),
     ):
         sheet = read_spreadsheet(data)
         assert sheet.head == ("姓名", "门牌", "电话", "微信")
-        assert texts(sheet) == [["王秀兰", "3-201", "13800001234", "w"]]
+        assert list_cell_texts(sheet) == [["王秀兰", "3-201", "13800001234", "w"]]
 
 
 def test_two_columns_called_alike_are_asked_about_only_where_they_are_wanted():
@@ -61,9 +61,14 @@ def test_an_empty_column_competes_with_none():
     assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0, "phone": 2}
 
 
-def test_groups_tell_columns_apart():
+def test_group_headings_tell_equal_columns_apart():
     sheet = read_spreadsheet(
-        xlsx(["户主", None, "紧急联系人", None], ["姓名", "电话"] * 2, list("王1李2"), change=merge("A1:B1", "C1:D1"))
+        build_xlsx(
+            ["户主", None, "紧急联系人", None],
+            ["姓名", "电话"] * 2,
+            list("王1李2"),
+            change=make_cell_merger("A1:B1", "C1:D1"),
+        )
     )
     assert sheet.head == ("姓名（户主）", "电话（户主）", "姓名（紧急联系人）", "电话（紧急联系人）")
 
@@ -73,38 +78,49 @@ def test_a_column_without_a_name_goes_by_its_letter():
 
 
 def test_merged_cells_are_filled_downwards():
-    data = xlsx(["姓名", "门牌"], ["王", "3-201"], ["李"], ["赵"], ["钱", "3-202"], change=merge("B2:B4"))
-    assert texts(read_spreadsheet(data)) == [["王", "3-201"], ["李", "3-201"], ["赵", "3-201"], ["钱", "3-202"]]
+    data = build_xlsx(
+        ["姓名", "门牌"], ["王", "3-201"], ["李"], ["赵"], ["钱", "3-202"], change=make_cell_merger("B2:B4")
+    )
+    assert list_cell_texts(read_spreadsheet(data)) == [
+        ["王", "3-201"],
+        ["李", "3-201"],
+        ["赵", "3-201"],
+        ["钱", "3-202"],
+    ]
 
 
 def test_hidden_rows_are_left_out_and_told():
     def hide(book):
         book.active.row_dimensions[2].hidden = True
 
-    sheet = read_spreadsheet(xlsx(["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=hide))
-    assert texts(sheet) == PEOPLE_ROWS[1:]
+    sheet = read_spreadsheet(build_xlsx(["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=hide))
+    assert list_cell_texts(sheet) == PEOPLE_ROWS[1:]
     assert "已跳过隐藏或被筛选掉的行：第 2 行。" in sheet.told[0]
 
 
 OLD_AND_NEW = [["姓名", "电话", "手机"], ["王", "13800001234", "13900005678"]]
 
 
-def _rows(row, cell, second=""):
+def _render_rows(row, cell, second=""):
     """The list as markup; `second` is the form of the cells in the second column."""
     forms = (cell, second or cell, cell)
-    return "".join(row.format("".join(map(str.format, forms, line))) for line in OLD_AND_NEW)
+    rendered_rows = []
+    for values in OLD_AND_NEW:
+        cells = "".join(form.format(value) for form, value in zip(forms, values, strict=True))
+        rendered_rows.append(row.format(cells))
+    return "".join(rendered_rows)
 
 
 @pytest.mark.parametrize(
     "data",
     [
-        xlsx(*OLD_AND_NEW, change=lambda book: book.active.column_dimensions.group("B", hidden=True)),
-        f"<table>{_rows('<tr>{}</tr>', '<td>{}</td>', '<td style=display:none>{}</td>')}</table>".encode(),
-        f"<table><col><col style='display:none'>{_rows('<tr>{}</tr>', '<td>{}</td>')}</table>".encode(),
+        build_xlsx(*OLD_AND_NEW, change=lambda book: book.active.column_dimensions.group("B", hidden=True)),
+        f"<table>{_render_rows('<tr>{}</tr>', '<td>{}</td>', '<td style=display:none>{}</td>')}</table>".encode(),
+        f"<table><col><col style='display:none'>{_render_rows('<tr>{}</tr>', '<td>{}</td>')}</table>".encode(),
         (
             '<?xml version="1.0"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet" '
             'xmlns:ss="urn:schemas-microsoft-com:office:spreadsheet"><Worksheet><Table>'
-            f'<Column ss:Index="2" ss:Hidden="1"/>{_rows("<Row>{}</Row>", "<Cell><Data>{}</Data></Cell>")}'
+            f'<Column ss:Index="2" ss:Hidden="1"/>{_render_rows("<Row>{}</Row>", "<Cell><Data>{}</Data></Cell>")}'
             "</Table></Worksheet></Workbook>"
         ).encode(),
     ],
@@ -120,7 +136,7 @@ def test_a_hidden_column_is_told_and_gives_way_to_the_visible_one(data):
 def test_a_hidden_column_is_not_read_unasked_even_where_no_other_holds_the_same():
     rows = [["姓名", "门牌", "电话"], *PEOPLE_ROWS]
     sheet = read_spreadsheet(
-        xlsx(*rows, change=lambda book: book.active.column_dimensions.group("B", "XFD", hidden=True))
+        build_xlsx(*rows, change=lambda book: book.active.column_dimensions.group("B", "XFD", hidden=True))
     )
 
     assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0}
@@ -141,16 +157,16 @@ def test_a_hidden_column_is_not_read_unasked_even_where_no_other_holds_the_same(
         ("姓名,门牌,电话", "重复的列名"),
     ],
 )
-def test_what_is_no_entry_is_left_out_and_told(row, told):
+def test_totals_subheadings_and_notes_are_skipped_and_reported(row, told):
     sheet = read_spreadsheet(f"姓名,门牌,电话\n王,3-201,13800001234\n李,3-202,\n{row}\n".encode())
     assert len(sheet.lines) == 2
     assert told in sheet.told[0]
 
 
 @pytest.mark.parametrize("row", ["合计,3-203,", "小计,,13700002222", "王小计,,", "注,3-203,", "共计,3-203,1"])
-def test_somebody_may_be_called_so(row):
+def test_data_row_that_resembles_a_total_is_kept(row):
     sheet = read_spreadsheet(f"姓名,门牌,电话\n王,3-201,13800001234\n{row}\n".encode())
-    assert texts(sheet)[1] == row.split(",")
+    assert list_cell_texts(sheet)[1] == row.split(",")
     assert sheet.told == ()
 
 
@@ -198,7 +214,7 @@ def test_cells_keep_their_merging_and_what_their_format_shows():
             book.active[cell].number_format = form
 
     sheet = read_spreadsheet(
-        xlsx(["名称", "原值", "递增"], ["甲", 1.5, 0.07], ["乙", None, 0.025], ["丙", 9, 5], change=change)
+        build_xlsx(["名称", "原值", "递增"], ["甲", 1.5, 0.07], ["乙", None, 0.025], ["丙", 9, 5], change=change)
     )
-    assert texts(sheet) == [["甲", "1.5", "7%"], ["乙", "1.5", "2.5%"], ["丙", "9", "5"]]
+    assert list_cell_texts(sheet) == [["甲", "1.5", "7%"], ["乙", "1.5", "2.5%"], ["丙", "9", "5"]]
     assert [(line.cells[1].group, line.cells[1].format) for line in sheet.lines] == [(2, '0.00"万元"')] * 2 + [(0, "")]

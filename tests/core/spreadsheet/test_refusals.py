@@ -10,7 +10,7 @@ import pytest
 from mulin.core.spreadsheet import MOST_BYTES, BadTable, read_spreadsheet
 
 
-def xlsx(*rows, title="Sheet"):
+def build_xlsx(*rows, title="Sheet"):
     book = openpyxl.Workbook()
     book.active.title = title
     for row in rows:
@@ -20,7 +20,7 @@ def xlsx(*rows, title="Sheet"):
     return buffer.getvalue()
 
 
-def zipped(**parts):
+def build_zip(**parts):
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as file:
         for name, body in parts.items():
@@ -46,26 +46,26 @@ OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
         (b"%PDF-1.7\n\x00\x00\x00", "PDF"),
         (b"\xff\xd8\xff\xe0 photo", "图片"),
         (b"a" * (MOST_BYTES + 1), "10 MB"),
-        (zipped(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "解压后过大"),
-        (zipped(xl__workbook_bin=b""), "xlsb"),
-        (zipped(mimetype=b"application/vnd.oasis.opendocument.spreadsheet"), "ods"),
-        (zipped(Index__Document_iwa=b""), "Numbers"),
-        (zipped(word__document_xml=b""), "Word"),
-        (zipped(list_csv=b""), "压缩包"),
+        (build_zip(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "解压后过大"),
+        (build_zip(xl__workbook_bin=b""), "xlsb"),
+        (build_zip(mimetype=b"application/vnd.oasis.opendocument.spreadsheet"), "ods"),
+        (build_zip(Index__Document_iwa=b""), "Numbers"),
+        (build_zip(word__document_xml=b""), "Word"),
+        (build_zip(list_csv=b""), "压缩包"),
         ('姓名\n"王\n'.encode(), "第 2 行.*引号"),
         ("王秀兰,3-201,13800001234\n李建国,3-202,13900005678\n".encode(), "第 1 行应为列名"),
         (("姓名\n" + "王\n" * 20001).encode(), "20000 行"),
-        (xlsx(["姓名"], *[["王"]] * 20001), "20000 行"),
+        (build_xlsx(["姓名"], *[["王"]] * 20001), "20000 行"),
         (b"<html><body><p>404</p></body></html>", "没有表格"),
     ],
     ids=range(23),
 )
-def test_what_cannot_be_read_is_refused_in_words(data, words):
+def test_unreadable_file_is_refused_with_the_reason(data, words):
     with pytest.raises(BadTable, match=words):
         read_spreadsheet(data)
 
 
-def test_entities_of_a_file_are_never_unfolded():
+def test_xml_entities_are_never_expanded():
     """One entity expands to a billion characters; another refers to a local file."""
     namespace = "urn:schemas-microsoft-com:office:spreadsheet"
     local_file_uri = Path(__file__).as_uri()

@@ -6,17 +6,17 @@ from hypothesis import strategies as st
 
 from mulin.core.exports.spreadsheets import build_csv, escape_formula
 from mulin.core.spreadsheet import REPLACEMENT_CHARACTER, read_spreadsheet
-from tests.core.spreadsheet.files import texts
+from tests.core.spreadsheet.files import list_cell_texts
 
 LIST = "姓名,门牌\r\n王桂芳,3-201\r\n\r\n李四,\r\n"
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gbk", "gb18030", "utf-16", "utf-16-le", "utf-16-be"])
 @pytest.mark.parametrize("end", ["\r\n", "\n", "\r"])
-def test_csv_in_the_encodings_people_have(encoding, end):
+def test_csv_is_read_in_common_encodings_and_line_endings(encoding, end):
     sheet = read_spreadsheet(LIST.replace("\r\n", end).encode(encoding))
     assert sheet.head == ("姓名", "门牌")
-    assert texts(sheet) == [["王桂芳", "3-201"], ["李四", ""]]
+    assert list_cell_texts(sheet) == [["王桂芳", "3-201"], ["李四", ""]]
     assert [line.number for line in sheet.lines] == [2, 4]
 
 
@@ -24,19 +24,21 @@ def test_csv_in_the_encodings_people_have(encoding, end):
 @pytest.mark.parametrize("line", ["王桂芳\0,3-201", "王桂芳,\x003-201", "王桂芳,\x003-201\0"])
 @pytest.mark.parametrize("before", ["", "1"])
 def test_a_nul_in_a_text_makes_no_utf_16_of_it(encoding, line, before):
-    assert texts(read_spreadsheet(f"{before}姓名,门牌\r\n{line}\r\n".encode(encoding))) == [["王桂芳", "3-201"]]
+    assert list_cell_texts(read_spreadsheet(f"{before}姓名,门牌\r\n{line}\r\n".encode(encoding))) == [
+        ["王桂芳", "3-201"]
+    ]
 
 
-def test_a_short_list_narrows_no_long_one_that_is_read_beside_it():
+def test_reading_leaves_the_global_csv_field_size_limit_unchanged():
     original_limit = csv.field_size_limit()
-    assert len(texts(read_spreadsheet(f"姓名,说明\n王桂芳,{'话' * 200_000}\n".encode()))[0][1]) == 200_000
+    assert len(list_cell_texts(read_spreadsheet(f"姓名,说明\n王桂芳,{'话' * 200_000}\n".encode()))[0][1]) == 200_000
 
     read_spreadsheet(LIST.encode())
     assert csv.field_size_limit() == original_limit
 
 
 def test_rare_characters_survive_gb18030():
-    assert texts(read_spreadsheet("姓名\n𠮷田𣑊\n".encode("gb18030"))) == [["𠮷田𣑊"]]
+    assert list_cell_texts(read_spreadsheet("姓名\n𠮷田𣑊\n".encode("gb18030"))) == [["𠮷田𣑊"]]
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030", "utf-16"])
@@ -54,7 +56,7 @@ def test_a_file_cut_off_in_a_character_says_which(encoding):
 @pytest.mark.parametrize("above", ["", "桂花新村居民名单\n", "sep={}\n"])
 def test_separators_are_found_below_a_title_too(separator, above):
     data = above.format(separator) + "姓名,门牌,电话\n王,3-201,1\n李,3-202,\n".replace(",", separator)
-    assert texts(read_spreadsheet(data.encode())) == [["王", "3-201", "1"], ["李", "3-202", ""]]
+    assert list_cell_texts(read_spreadsheet(data.encode())) == [["王", "3-201", "1"], ["李", "3-202", ""]]
 
 
 def test_rows_are_numbered_as_a_spreadsheet_shows_them_however_many_lines_a_cell_has():
@@ -79,7 +81,7 @@ def test_rows_are_numbered_as_a_spreadsheet_shows_them_however_many_lines_a_cell
         ("=HYPERLINK(1)", "=HYPERLINK(1)", ""),
     ],
 )
-def test_what_programs_make_of_a_cell(written, text, fault):
+def test_spreadsheet_artefacts_in_a_cell_are_cleaned_or_reported(written, text, fault):
     [line] = read_spreadsheet(f"姓名,电话\n王,{written}\n".encode()).lines
     assert line.cells[1].text == text
     assert fault in line.cells[1].fault
@@ -87,19 +89,22 @@ def test_what_programs_make_of_a_cell(written, text, fault):
 
 
 @given(st.lists(st.lists(st.text(max_size=8), min_size=3, max_size=3), max_size=6))
-def test_what_goes_out_comes_back(rows):
+def test_exported_csv_is_read_back_unchanged(rows):
     """Any text survives the round trip, except for spaces and apostrophes at its ends."""
-    clean = [["王", *("".join(sign for sign in text if sign.isprintable()).strip() for text in row)] for row in rows]
-    sheet = read_spreadsheet(build_csv([["姓名", "甲", "乙", "丙"], *clean]))
-    width = len(sheet.head)
+    printable_rows = []
+    for row in rows:
+        printable_texts = ["".join(filter(str.isprintable, text)).strip() for text in row]
+        printable_rows.append(["王", *printable_texts])
 
-    assert [[text.strip(" '") for text in row] for row in texts(sheet)] == [
-        [text.strip(" '") for text in row[:width]] for row in clean
-    ]
+    sheet = read_spreadsheet(build_csv([["姓名", "甲", "乙", "丙"], *printable_rows]))
+
+    width = len(sheet.head)
+    read_rows = [[text.strip(" '") for text in row] for row in list_cell_texts(sheet)]
+    assert read_rows == [[text.strip(" '") for text in row[:width]] for row in printable_rows]
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+1", "-1", "@SUM(A1)", "\tx", "＝1"])
-def test_what_goes_out_begins_no_formula(text):
+def test_exported_cell_never_starts_a_formula(text):
     assert escape_formula(text) == f"'{text}"
     assert b"'=" in build_csv([["=x"]])
     assert build_csv([["王"]]).decode("utf-8-sig") == "王\r\n"

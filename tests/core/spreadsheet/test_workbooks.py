@@ -8,17 +8,17 @@ import pytest
 from openpyxl.styles import Font
 
 from mulin.core.spreadsheet import BadTable, SheetCell, WhichSheet, read_spreadsheet
-from tests.core.spreadsheet.files import texts, xlsx
+from tests.core.spreadsheet.files import build_xlsx, list_cell_texts
 
 
-def cell(value, form="General"):
+def read_cell(value, form="General"):
     """One value in that number format, read back."""
 
     def change(book):
         book.active["B2"].value = value
         book.active["B2"].number_format = form
 
-    return read_spreadsheet(xlsx(["姓名", "电话"], ["王"], change=change)).lines[0].cells[1]
+    return read_spreadsheet(build_xlsx(["姓名", "电话"], ["王"], change=change)).lines[0].cells[1]
 
 
 @pytest.mark.parametrize(
@@ -40,18 +40,18 @@ def cell(value, form="General"):
         (time(9, 5), "h:mm", SheetCell("09:05")),
     ],
 )
-def test_values_as_people_see_them(value, form, expected):
-    assert cell(value, form) == expected
+def test_values_are_read_as_the_spreadsheet_displays_them(value, form, expected):
+    assert read_cell(value, form) == expected
 
 
 @pytest.mark.parametrize(
     ("value", "fault"), [(330106194403051234, "末尾几位已丢失"), ("=A2&B2", "尚未计算"), ("#REF!", "公式有错误")]
 )
-def test_what_was_lost_is_named(value, fault):
-    assert fault in cell(value).fault
+def test_lost_or_uncomputed_value_is_a_fault(value, fault):
+    assert fault in read_cell(value).fault
 
 
-def repacked(data, old, new):
+def replace_in_workbook(data, old, new):
     """The workbook with something else in its XML."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(data)) as source, zipfile.ZipFile(buffer, "w") as target:
@@ -61,23 +61,26 @@ def repacked(data, old, new):
 
 
 def test_formulas_give_the_value_that_the_file_remembers():
-    data = repacked(xlsx(["姓名", "门牌"], ["=A1&B1", "3-201"]), b"<v></v>", "<v>王秀兰</v>".encode())
-    data = repacked(data, b'<c r="A2">', b'<c r="A2" t="str">')
-    assert texts(read_spreadsheet(data)) == [["王秀兰", "3-201"]]
+    data = replace_in_workbook(build_xlsx(["姓名", "门牌"], ["=A1&B1", "3-201"]), b"<v></v>", "<v>王秀兰</v>".encode())
+    data = replace_in_workbook(data, b'<c r="A2">', b'<c r="A2" t="str">')
+    assert list_cell_texts(read_spreadsheet(data)) == [["王秀兰", "3-201"]]
 
 
-def test_formats_that_chinese_programs_know_by_number():
-    data = xlsx(["姓名", "日"], ["王", date(2023, 3, 15)])
-    assert read_spreadsheet(repacked(data, b'numFmtId="14"', b'numFmtId="57"')).lines[0].cells[1].text == "2023-03-15"
+def test_chinese_built_in_date_formats_are_recognized_by_number():
+    data = build_xlsx(["姓名", "日"], ["王", date(2023, 3, 15)])
+    assert (
+        read_spreadsheet(replace_in_workbook(data, b'numFmtId="14"', b'numFmtId="57"')).lines[0].cells[1].text
+        == "2023-03-15"
+    )
 
 
 def test_a_sheet_that_lies_about_its_size_is_not_walked():
-    data = repacked(xlsx(["姓名"], ["王"]), b'ref="A1:A2"', b'ref="A1:XFD1048576"')
-    assert texts(read_spreadsheet(data)) == [["王"]]
+    data = replace_in_workbook(build_xlsx(["姓名"], ["王"]), b'ref="A1:A2"', b'ref="A1:XFD1048576"')
+    assert list_cell_texts(read_spreadsheet(data)) == [["王"]]
 
 
 def test_what_stands_far_to_the_right_is_told():
-    sheet = read_spreadsheet(xlsx(["姓名"], ["王"], change=lambda book: book.active.__setitem__("XFD2", "x")))
+    sheet = read_spreadsheet(build_xlsx(["姓名"], ["王"], change=lambda book: book.active.__setitem__("XFD2", "x")))
     assert sheet.head == ("姓名",)
     assert "第 2 行在 GR 列右侧" in sheet.told[0]
 
@@ -85,7 +88,7 @@ def test_what_stands_far_to_the_right_is_told():
 ROLL = [["姓名", "门牌"], ["王", "3-201"]]
 
 
-def hide(*names):
+def make_sheet_hider(*names):
     def change(book):
         for name in names:
             book[name].sheet_state = "hidden"
@@ -94,19 +97,25 @@ def hide(*names):
 
 
 def test_the_visible_sheet_with_a_list_is_read():
-    data = xlsx(*ROLL, 名单=[["姓名", "门牌"], ["李", "3-202"]], 说明=[["请按格式填写"]], 空的=[], change=hide("Sheet"))
+    data = build_xlsx(
+        *ROLL,
+        名单=[["姓名", "门牌"], ["李", "3-202"]],
+        说明=[["请按格式填写"]],
+        空的=[],
+        change=make_sheet_hider("Sheet"),
+    )
     sheet = read_spreadsheet(data)
 
-    assert texts(sheet) == [["李", "3-202"]]
+    assert list_cell_texts(sheet) == [["李", "3-202"]]
     assert sheet.told == ("已读取工作表“名单”，未读取“Sheet”、“说明”、“空的”。",)
 
 
-def test_of_several_lists_somebody_says_which():
-    data = xlsx(*ROLL, 月季=[["姓名", "门牌"], ["李", "3-202"]], 空的=[])
+def test_workbook_with_several_lists_needs_a_sheet_choice():
+    data = build_xlsx(*ROLL, 月季=[["姓名", "门牌"], ["李", "3-202"]], 空的=[])
     with pytest.raises(WhichSheet, match="2 个工作表") as refusal:
         read_spreadsheet(data)
     assert refusal.value.names == ("Sheet", "月季")
-    assert texts(read_spreadsheet(data, sheet="月季")) == [["李", "3-202"]]
+    assert list_cell_texts(read_spreadsheet(data, sheet="月季")) == [["李", "3-202"]]
 
     with pytest.raises(BadTable, match="未找到工作表“桂花”"):
         read_spreadsheet(data, sheet="桂花")
@@ -114,7 +123,7 @@ def test_of_several_lists_somebody_says_which():
 
 def test_a_list_on_a_hidden_sheet_only_is_named():
     with pytest.raises(BadTable, match="隐藏的工作表“旧的”"):
-        read_spreadsheet(xlsx(旧的=ROLL, change=hide("旧的")))
+        read_spreadsheet(build_xlsx(旧的=ROLL, change=make_sheet_hider("旧的")))
 
 
 def test_what_is_struck_through_is_asked_about():
@@ -122,7 +131,7 @@ def test_what_is_struck_through_is_asked_about():
         book.active["A2"].font = Font(strike=True)
         book.active["A3"].font = Font(strike=False, bold=True)
 
-    sheet = read_spreadsheet(xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
+    sheet = read_spreadsheet(build_xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
     assert [["带有删除线" in sheet_cell.fault for sheet_cell in line.cells] for line in sheet.lines] == [
         [True, False],
         [False, False],

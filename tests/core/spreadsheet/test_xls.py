@@ -7,30 +7,30 @@ import pytest
 from mulin.core.spreadsheet import read_spreadsheet
 
 
-def record(code, data=b""):
+def pack_record(code, data=b""):
     return struct.pack("<HH", code, len(data)) + data
 
 
-def begin(kind):
-    return record(0x0809, struct.pack("<HHHHII", 0x0600, kind, 0, 1997, 0, 6))
+def pack_start_record(kind):
+    return pack_record(0x0809, struct.pack("<HHHHII", 0x0600, kind, 0, 1997, 0, 6))
 
 
-def xls(value, format_number):
+def build_xls(value, format_number):
     """A list of one resident with a number in a format that the file names by its number alone."""
-    font = record(0x0031, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
+    font = pack_record(0x0031, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
     styles = b"".join(
-        record(0x00E0, struct.pack("<HHHBBBBIiH", 0, number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
+        pack_record(0x00E0, struct.pack("<HHHBBBBIiH", 0, number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
         for number, flags in ((0, 0xFFF5), (0, 1), (format_number, 1))
     )
     labels = b"".join(
-        record(0x0204, struct.pack("<HHHHB", row, column, 1, len(text), 1) + text.encode("utf-16-le"))
+        pack_record(0x0204, struct.pack("<HHHHB", row, column, 1, len(text), 1) + text.encode("utf-16-le"))
         for row, column, text in ((0, 0, "姓名"), (0, 1, "登记日期"), (1, 0, "王秀兰"))
     )
-    book = begin(0x0005) + font + styles
-    listing = record(0x0085, struct.pack("<IBB", len(book) + 17, 0, 0) + b"\x01\x00S") + record(0x000A)
-    return (
-        book + listing + begin(0x0010) + labels + record(0x0203, struct.pack("<HHHd", 1, 1, 2, value)) + record(0x000A)
-    )
+    book = pack_start_record(0x0005) + font + styles
+    listing = pack_record(0x0085, struct.pack("<IBB", len(book) + 17, 0, 0) + b"\x01\x00S") + pack_record(0x000A)
+    number_cell = pack_record(0x0203, struct.pack("<HHHd", 1, 1, 2, value))
+    worksheet = pack_start_record(0x0010) + labels + number_cell + pack_record(0x000A)
+    return book + listing + worksheet
 
 
 @pytest.mark.parametrize(
@@ -44,4 +44,4 @@ def xls(value, format_number):
     ],
 )
 def test_built_in_formats_are_read(value, format_number, text):
-    assert [cell.text for cell in read_spreadsheet(xls(value, format_number)).lines[0].cells] == ["王秀兰", text]
+    assert [cell.text for cell in read_spreadsheet(build_xls(value, format_number)).lines[0].cells] == ["王秀兰", text]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from mulin.core.takedowns import actions
 from mulin.core.takedowns.models import Ground
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.sharing.station_setup import facility
+from tests.apps.sharing.station_setup import create_facility
 from tests.core.takedowns.matter_setup import NAME, open_named_matter
 
 UNCHECKED = {actions.withdraw_replaced_content: "a step of a correction, which has checked its own permission"}
@@ -19,7 +19,7 @@ UNCHECKED = {actions.withdraw_replaced_content: "a step of a correction, which h
         actions.finish_text_review: "matter.open or press.publish",
     }
 )
-def test_taking_down(s: Scene) -> None:
+def test_who_may_take_down_and_restore(s: Scene) -> None:
     number = open_named_matter(s.world)
     s.do(actions.take_down, number=number, ground=Ground.PERSONAL_DATA, words=[NAME], by=s.worker)
     takedown = s.do(
@@ -27,5 +27,5 @@ def test_taking_down(s: Scene) -> None:
     )
     s.do(actions.restore_taken_down, takedown_id=takedown.pk, by=s.secretary)
     s.do(actions.finish_text_review, number=number, by=s.worker)
-    facility(f"{NAME}家的书屋", s.world.gh)
+    create_facility(f"{NAME}家的书屋", s.world.gh)
     s.do(actions.take_down_from_directories, place=s.world.gh, ground=Ground.PERSONAL_DATA, words=[NAME], by=s.worker)

@@ -12,33 +12,33 @@ from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Voice
 from mulin.core.notifications.models import Notification
 from mulin.core.records.models import Attachment, Thread
-from tests.apps.press.test_issues import begun, laid
-from tests.apps.press.test_redaction import on_paper
+from tests.apps.press.test_issues import create_issue, lay_out_issue
+from tests.apps.press.test_redaction import read_printed_texts
 from tests.apps.voice.test_corrections import open_matter, record_report
 from tests.browsers import signed_in
 from tests.core.takedowns.matter_setup import NAME, PHONE
-from tests.core.takedowns.test_takedowns import hide, list_findings, read_matter_page, restore
-from tests.world import World, build, later, photo
+from tests.core.takedowns.test_takedowns import list_findings, read_matter_page, restore_takedown, take_down_words
+from tests.world import World, build_jpeg, build_world, later
 
 NOTE = f"已联系{NAME}，电话{PHONE}，灯换好了"
 
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 def finish_named_matter(world: World) -> str:
     number = open_matter(world)
-    picture = Photo(photo("red", (900, 600)), "新灯")
+    picture = Photo(build_jpeg("red", (900, 600)), "新灯")
     finishing.finish_matter(number=number, text=NOTE, photos=[picture], by=world.unit, now=later(hours=1))
     return number
 
 
 def print_newspaper(world: World) -> Issue:
-    issue = begun(world)
+    issue = create_issue(world)
     Issue.objects.update(site="https://mulin.example")
-    issue = laid(issue)
+    issue = lay_out_issue(issue)
     return publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
 
 
@@ -52,7 +52,7 @@ def test_a_corrected_note_and_photo_are_at_no_public_address(world: World) -> No
     number = finish_named_matter(world)
     wrong_photo = Attachment.objects.get()
     issue = print_newspaper(world)
-    assert NAME in on_paper(issue)[0]
+    assert NAME in read_printed_texts(issue)[0]
 
     correct_note(world, number, "灯换好了", remove=[wrong_photo.sha256])
 
@@ -63,7 +63,7 @@ def test_a_corrected_note_and_photo_are_at_no_public_address(world: World) -> No
     ]
     texts = [
         *(Client().get(address).getvalue().decode() for address in addresses),
-        *on_paper(issue),
+        *read_printed_texts(issue),
         *Notification.objects.values_list("text", flat=True),
     ]
     assert [marker for marker in (NAME, PHONE, str(wrong_photo.uuid)) if marker in "".join(texts)] == []
@@ -86,26 +86,26 @@ def test_words_that_only_the_newspaper_holds_are_taken_down_from_its_page(world:
     assert [link in worker.get(address).text for address in ("/newspaper/GH/1/", "/register/")] == [True, True]
     assert link not in Client().get("/register/").text
 
-    takedown = hide(world, number, "柳月娥")
+    takedown = take_down_words(world, number, "柳月娥")
 
     page = Client().get("/newspaper/GH/1/").text
-    assert "柳月娥" not in page + on_paper(Issue.objects.get())[0]
+    assert "柳月娥" not in page + read_printed_texts(Issue.objects.get())[0]
     assert "桂花新村社区隐去了部分文字：涉及个人信息。" in page
     assert list_findings() == []
 
-    restore(world, takedown)
+    restore_takedown(world, takedown)
     assert "柳月娥" in Client().get("/newspaper/GH/1/").text
 
 
 def test_a_correction_from_an_older_form_leaves_the_words_hidden(world: World) -> None:
     number = finish_named_matter(world)
-    takedown = hide(world, number, NAME, PHONE)
+    takedown = take_down_words(world, number, NAME, PHONE)
 
     correct_note(world, number, f"{NOTE}，共两盏")
 
     page = read_matter_page(number)
     assert [words in page for words in (NAME, PHONE, "共两盏")] == [False, False, True]
-    restore(world, takedown)
+    restore_takedown(world, takedown)
     assert f"{NOTE}，共两盏" in read_matter_page(number)
     assert list_findings() == []
 
@@ -114,7 +114,7 @@ def test_words_that_a_correction_brought_in_can_be_taken_down(world: World) -> N
     number = finish_named_matter(world)
     correct_note(world, number, "灯换好了，柳月娥在场")
 
-    hide(world, number, "柳月娥")
+    take_down_words(world, number, "柳月娥")
 
     assert "柳月娥" not in read_matter_page(number) + "".join(Notification.objects.values_list("text", flat=True))
     assert list_findings() == []
@@ -123,12 +123,12 @@ def test_words_that_a_correction_brought_in_can_be_taken_down(world: World) -> N
 def test_restoring_does_not_publish_the_photo_of_a_result_taken_back(world: World) -> None:
     number = finish_named_matter(world)
     picture = Attachment.objects.get()
-    takedown = hide(world, number, NAME, photos=[str(picture.uuid)])
+    takedown = take_down_words(world, number, NAME, photos=[str(picture.uuid)])
     matter_corrections.take_back_unit_result(
         number=number, report="delivered_0", reason="报错了", by=world.unit, now=later(hours=2)
     )
 
-    restore(world, takedown)
+    restore_takedown(world, takedown)
 
     assert Client().get(f"/photo/{picture.uuid}/").status_code == 404
     assert NAME not in read_matter_page(number)
@@ -139,7 +139,7 @@ def test_a_clause_of_a_hidden_note_leaves_the_headline(world: World) -> None:
     number = finish_named_matter(world)
     Notification.objects.update(text=f"解决了：已联系{NAME}")
 
-    hide(world, number, whole_texts=[NOTE])
+    take_down_words(world, number, whole_texts=[NOTE])
 
     assert not Notification.objects.filter(text__contains=NAME).exists()
 
@@ -150,7 +150,7 @@ def test_the_reply_for_a_group_follows_take_down_and_correction(world: World) ->
     intake.refer_voice_elsewhere(number=number, where=f"供电所，找{NAME}", by=world.worker, now=later(hours=1))
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    hide(world, number, NAME)
+    take_down_words(world, number, NAME)
     assert NAME not in worker.get(f"/post/{number}/").text
 
     form_data = {"part": "ending", "how": "replace", "text": f"水务所，找{NAME}", "reason": "转错了"}
@@ -164,7 +164,7 @@ def test_the_page_of_a_report_that_joined_a_matter_has_its_notice(world: World) 
     joined_number = record_report(world)
     linking.link_voice_to_matter(voice=joined_number, matter=number, by=world.worker, now=later(hours=2))
 
-    hide(world, number, NAME)
+    take_down_words(world, number, NAME)
 
     page = Client().get(f"/t/{joined_number}/", follow=True).text
     assert NAME not in page

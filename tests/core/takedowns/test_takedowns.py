@@ -32,10 +32,10 @@ from mulin.core.takedowns import actions
 from mulin.core.takedowns.models import Ground, Takedown
 from tests.apps.culture.activity_setup import Class
 from tests.apps.deliberation import parking_story as parking
-from tests.apps.press.test_articles import out as publish_article
+from tests.apps.press.test_articles import publish_article
 from tests.browsers import signed_in
 from tests.core.takedowns.matter_setup import NAME, PHONE, open_named_matter
-from tests.world import World, _viewer, build, photo
+from tests.world import World, _create_viewer, build_jpeg, build_world
 
 PAGES_PER_VIEW = 2
 UNLINKED_ADDRESSES = (
@@ -53,19 +53,19 @@ UNLINKED_ADDRESSES = (
 
 @pytest.fixture
 def world(db: None) -> World:
-    return build()
+    return build_world()
 
 
 def list_findings() -> list[str]:
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
-def hide(world: World, number: str, *words: str, **options: object) -> Takedown:
+def take_down_words(world: World, number: str, *words: str, **options: object) -> Takedown:
     options = {"ground": Ground.PERSONAL_DATA, "by": world.worker} | options
     return actions.take_down(number=number, words=words, now=timezone.now(), **options)
 
 
-def restore(world: World, takedown: Takedown) -> None:
+def restore_takedown(world: World, takedown: Takedown) -> None:
     actions.restore_taken_down(takedown_id=takedown.pk, by=world.clerk, now=timezone.now())
 
 
@@ -80,7 +80,9 @@ def edit_matter(world: World, number: str, **changes: str) -> None:
 
 
 def finish_with_note(world: World, number: str, text: str) -> None:
-    finish_matter(number=number, text=text, photos=[unit_actions.Photo(photo())], by=world.unit, now=timezone.now())
+    finish_matter(
+        number=number, text=text, photos=[unit_actions.Photo(build_jpeg())], by=world.unit, now=timezone.now()
+    )
 
 
 def crawl_public_texts(starts: list[str]) -> dict[str, str]:
@@ -115,13 +117,13 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     finish_with_note(world, matter, f"已联系{NAME}，电话{PHONE}")
     article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))).thread.number
 
-    story = parking.begin(
+    story = parking.begin_story(
         place=world.gh, committee=world.committee, unit=world.property, start=now.replace(hour=11) - timedelta(days=20)
     )
-    parking.talk(story, world.wang)
-    parking.council(story)
-    parking.debate(story)
-    parking.owe(story, (now - timedelta(days=3)).date())
+    parking.hold_talk(story, world.wang)
+    parking.open_council(story)
+    parking.hold_debate(story)
+    parking.assign_duties(story, (now - timedelta(days=3)).date())
     meetings.post_minutes(number=story.council, text=f"{NAME}在会上说，消防通道不能停车。", by=story.keeper, now=now)
 
     Class(world.gh, seats=2)
@@ -146,7 +148,7 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     assert [marker for marker in markers if marker not in text_before] == []
     entries_before = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
 
-    takedowns = [hide(world, number, *words) for number, words in words_by_number.items()]
+    takedowns = [take_down_words(world, number, *words) for number, words in words_by_number.items()]
 
     pages = crawl_public_texts(["/", *starts])
     assert len(pages) > 40
@@ -158,7 +160,7 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     assert list_findings() == []
 
     for takedown in takedowns:
-        restore(world, takedown)
+        restore_takedown(world, takedown)
 
     assert f"已联系{NAME}，电话{PHONE}" in read_matter_page(matter)
     assert not EntryMask.objects.exists()
@@ -207,7 +209,7 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
 def test_later_actions_do_not_bring_the_words_back(world: World) -> None:
     number = open_named_matter(world)
     old_version = Matter.objects.get().version
-    takedown = hide(world, number, NAME)
+    takedown = take_down_words(world, number, NAME)
 
     with pytest.raises(Changed):
         matters.edit_matter_text(
@@ -220,7 +222,7 @@ def test_later_actions_do_not_bring_the_words_back(world: World) -> None:
     assert Thread.objects.get(number=number).title == f"四楼的〔已隐去{takedown.pk}〕反映麻将声"
     assert list_findings() == []
 
-    restore(world, takedown)
+    restore_takedown(world, takedown)
 
     assert (Matter.objects.get().title, Matter.objects.get().description) == (f"四楼的{NAME}反映麻将声", "夜里睡不着")
     assert list_findings() == []
@@ -233,21 +235,23 @@ def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
 
     for address in (f"/t/{number}/", f"/t/{number}/large/", f"/api/v1/matters/{number}"):
         text = Client().get(address).text
-        assert ("某某" in text, "已修改标题和说明" in text) == (False, True)
+        assert "某某" not in text
+        assert "已修改标题和说明" in text
 
     messages = str(list(Notification.objects.values_list("text", "short")))
-    assert ("某某" in messages, "夜间麻将声扰民" in messages) == (False, True)
+    assert "某某" not in messages
+    assert "夜间麻将声扰民" in messages
     assert "四楼的甲某某举报" in signed_in("gh-worker", "worker", world.gh).get(f"/desk/takedown/{number}/").text
 
 
 def test_a_full_title_still_fits_its_column(world: World) -> None:
     number = open_named_matter(world, title="吵" * 57 + NAME)
 
-    takedown = hide(world, number, NAME)
+    takedown = take_down_words(world, number, NAME)
 
     assert len(Matter.objects.get().title) <= 60
     assert list_findings() == []
-    restore(world, takedown)
+    restore_takedown(world, takedown)
     assert Matter.objects.get().title == "吵" * 57 + NAME
 
 
@@ -261,60 +265,60 @@ def test_a_full_title_still_fits_its_column(world: World) -> None:
         ("桂花新村物业", "未找到“桂花"),
     ],
 )
-def test_what_is_no_typed_text_cannot_be_hidden(world: World, words: str, reason: str) -> None:
+def test_dates_counts_and_generated_text_cannot_be_hidden(world: World, words: str, reason: str) -> None:
     number = open_named_matter(world, title="12月3日前修好")
 
     with pytest.raises(Refusal, match=reason):
-        hide(world, number, words)
+        take_down_words(world, number, words)
 
 
 def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
     start = timezone.now().replace(hour=11) - timedelta(days=20)
-    story = parking.begin(place=world.gh, committee=world.committee, unit=world.property, start=start)
-    parking.talk(story, world.wang)
-    parking.council(story)
-    parking.debate(story)
+    story = parking.begin_story(place=world.gh, committee=world.committee, unit=world.property, start=start)
+    parking.hold_talk(story, world.wang)
+    parking.open_council(story)
+    parking.hold_debate(story)
 
     with pytest.raises(Refusal, match="不能整段隐去"):
-        hide(world, story.resolution, whole_texts=["划出四十个车位，消防通道一律不停车。"])
+        take_down_words(world, story.resolution, whole_texts=["划出四十个车位，消防通道一律不停车。"])
 
-    hide(world, story.resolution, "消防通道一律")
+    take_down_words(world, story.resolution, "消防通道一律")
     with pytest.raises(Refusal, match="不能整段隐去"):
-        hide(world, story.resolution, "不停车", "划出")
+        take_down_words(world, story.resolution, "不停车", "划出")
     with pytest.raises(Refusal, match="日期、数量或结论"):
-        hide(world, story.resolution, "四十")
+        take_down_words(world, story.resolution, "四十")
 
 
 def test_a_community_leaves_abuse_in_words_about_its_own_work_to_the_office(world: World) -> None:
     number = open_named_matter(world, asks_unit=False)
-    secretary = _viewer("gh-secretary", "secretary", world.gh, None)
+    secretary = _create_viewer("gh-secretary", "secretary", world.gh, None)
 
     with pytest.raises(Refusal, match="请由街道办处理"):
-        hide(world, number, "混蛋", ground=Ground.ABUSE, by=secretary)
-    hide(world, number, "混蛋", ground=Ground.ABUSE, by=world.clerk)
+        take_down_words(world, number, "混蛋", ground=Ground.ABUSE, by=secretary)
+    take_down_words(world, number, "混蛋", ground=Ground.ABUSE, by=world.clerk)
 
     assert "百果街道隐去了部分文字：有辱骂或人身攻击。" in read_matter_page(number)
 
 
 def test_the_later_of_two_take_downs_of_one_text_is_restored_first(world: World) -> None:
     number = open_named_matter(world)
-    first_takedown = hide(world, number, NAME)
-    second_takedown = hide(world, number, whole_texts=[Matter.objects.get().title])
+    first_takedown = take_down_words(world, number, NAME)
+    second_takedown = take_down_words(world, number, whole_texts=[Matter.objects.get().title])
 
     with pytest.raises(Refusal, match=f"先恢复第 {second_takedown.pk} 号"):
-        restore(world, first_takedown)
-    restore(world, second_takedown)
-    restore(world, first_takedown)
+        restore_takedown(world, first_takedown)
+    restore_takedown(world, second_takedown)
+    restore_takedown(world, first_takedown)
 
     assert Matter.objects.get().title == f"四楼的{NAME}反映麻将声"
 
 
 def test_quoted_words_come_back_after_consent_was_withdrawn(world: World) -> None:
     number = open_named_matter(world)
-    takedown = hide(world, number, NAME)
+    takedown = take_down_words(world, number, NAME)
     Voice.objects.update(words_public=False)
 
-    restore(world, takedown)
+    restore_takedown(world, takedown)
 
     assert Voice.objects.get().words.text == f"我是{NAME}，楼上那个混蛋半夜打麻将"
     assert list_findings() == []
@@ -322,7 +326,7 @@ def test_quoted_words_come_back_after_consent_was_withdrawn(world: World) -> Non
 
 def test_an_article_corrected_from_an_older_form_keeps_the_words_hidden(world: World) -> None:
     article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),)))
-    hide(world, article.thread.number, NAME)
+    take_down_words(world, article.thread.number, NAME)
 
     corrected_content = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说两盏灯都亮了。"),))
     articles.correct_article(
@@ -335,7 +339,8 @@ def test_an_article_corrected_from_an_older_form_keeps_the_words_hidden(world: W
     )
 
     page = Client().get(f"/news/{article.thread.number}/").text
-    assert (NAME in page, "两盏灯都亮了" in page) == (False, True)
+    assert NAME not in page
+    assert "两盏灯都亮了" in page
     assert list_findings() == []
 
 
@@ -344,14 +349,16 @@ def test_an_article_is_shown_without_its_hidden_photo(world: World) -> None:
     content = ArticleContent("楼道灯亮了", (Picture(1, "笑得真开心"), Paragraph("昨天换好了。")))
     article = articles.create_article(said=content, place=world.gh, by=world.worker, now=now)
     details = PhotoDetails("楼道", "李敏", ArticlePhoto.People.AGREED, [world.wang])
-    photos.add_article_photo(uuid=article.uuid, data=photo("red", (900, 600)), taken=details, by=world.worker, now=now)
+    photos.add_article_photo(
+        uuid=article.uuid, data=build_jpeg("red", (900, 600)), taken=details, by=world.worker, now=now
+    )
     article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=now)
     article_review.approve_article(uuid=article.uuid, by=world.clerk, now=now)
     file = str(Attachment.objects.get().uuid)
     addresses = ("/news/", f"/news/{article.thread.number}/")
     assert [file in Client().get(address).text for address in addresses] == [True, True]
 
-    hide(world, article.thread.number, photos=[file])
+    take_down_words(world, article.thread.number, photos=[file])
 
     assert [file in Client().get(address).text for address in addresses] == [False, False]
 
@@ -359,7 +366,7 @@ def test_an_article_is_shown_without_its_hidden_photo(world: World) -> None:
 @pytest.mark.parametrize("erased", ["words", "person"])
 def test_an_erasure_makes_a_task_that_ends_on_the_page(world: World, erased: str) -> None:
     number = open_named_matter(world)
-    takedown = hide(world, number, "混蛋")
+    takedown = take_down_words(world, number, "混蛋")
     now = timezone.now()
 
     if erased == "words":
@@ -369,7 +376,7 @@ def test_an_erasure_makes_a_task_that_ends_on_the_page(world: World, erased: str
 
     assert not Sealed.objects.filter(text__contains="混蛋").exists()
     with pytest.raises(Refusal, match="无法恢复"):
-        restore(world, takedown)
+        restore_takedown(world, takedown)
     assert list_findings() == []
     assert tasks.list_open_tasks(world.stranger, now=now, only="takedown.review") == []
 
@@ -382,7 +389,7 @@ def test_an_erasure_makes_a_task_that_ends_on_the_page(world: World, erased: str
 
 def test_verify_finds_a_mask_that_was_changed_or_removed(world: World) -> None:
     number = open_named_matter(world)
-    hide(world, number, NAME)
+    take_down_words(world, number, NAME)
     mask = EntryMask.objects.get(entry__verb="opened")
 
     EntryMask.objects.filter(pk=mask.pk).update(payload=mask.payload.replace("睡不着", "睡得着"))

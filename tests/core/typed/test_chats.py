@@ -65,7 +65,9 @@ LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")
     ],
 )
 def test_each_layout_gives_speaker_time_and_words(text, expected):
-    read = [
-        (one.name, f"{one.at:%Y-%m-%d %H:%M}" if one.at else "", one.words) for one in parse_chat_messages(text, NOW)
-    ]
-    assert read == expected
+    parsed_messages = []
+    for message in parse_chat_messages(text, NOW):
+        sent_at = f"{message.at:%Y-%m-%d %H:%M}" if message.at else ""
+        parsed_messages.append((message.name, sent_at, message.words))
+
+    assert parsed_messages == expected

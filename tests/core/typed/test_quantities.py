@@ -60,17 +60,17 @@ NO_AREAS = (
 )
 
 
-def spellings(table: dict[str, str]) -> list[tuple[str, int]]:
+def list_spellings(table: dict[str, str]) -> list[tuple[str, int]]:
     return [(text, int(Decimal(value) * 100)) for value, texts in table.items() for text in texts.split("|")]
 
 
-@pytest.mark.parametrize(("text", "fen"), spellings(SUMS))
+@pytest.mark.parametrize(("text", "fen"), list_spellings(SUMS))
 def test_a_sum_is_read(text: str, fen: int) -> None:
     assert parsing.parse_money(text).hundredths == fen
 
 
 @pytest.mark.parametrize("text", NO_SUMS.split("|"))
-def test_what_is_no_single_sum_is_refused(text: str) -> None:
+def test_ambiguous_or_invalid_sum_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match="无法识别数额"):
         parsing.parse_money(text)
 
@@ -104,13 +104,13 @@ def test_a_result_of_a_formula_is_rounded_and_says_so() -> None:
     assert parsing.parse_money("1234.5650") == parsing.Quantity(123_457, rounded=True)
 
 
-@pytest.mark.parametrize(("text", "hundredths"), spellings(AREAS))
+@pytest.mark.parametrize(("text", "hundredths"), list_spellings(AREAS))
 def test_an_area_is_read(text: str, hundredths: int) -> None:
     assert parsing.parse_area(text).hundredths == hundredths
 
 
 @pytest.mark.parametrize("text", NO_AREAS.split("|"))
-def test_what_is_no_single_area_is_refused(text: str) -> None:
+def test_ambiguous_or_invalid_area_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match=r"无法识别数额|是亩还是平方米"):
         parsing.parse_area(text)
 
@@ -124,7 +124,7 @@ def test_a_bare_area_is_in_the_unit_of_its_column() -> None:
         parsing.parse_area("3万", "万平方米")
 
 
-def test_the_unit_of_area_in_a_head() -> None:
+def test_area_unit_is_found_in_a_column_heading() -> None:
     units_by_heading = {
         "面积（㎡）": "平方米",
         "占地（万亩）": "万亩",
@@ -137,7 +137,7 @@ def test_the_unit_of_area_in_a_head() -> None:
     assert {heading: parsing.find_area_unit(heading) for heading in units_by_heading} == units_by_heading
 
 
-def test_percentages() -> None:
+def test_percentages_are_parsed_or_refused() -> None:
     hundredths_by_text = {
         "5%": 500,
         "５％": 500,
@@ -170,7 +170,7 @@ def test_percentages() -> None:
         "二〇二四年一月一日到二〇二八年十二月三十一日",
     ],
 )
-def test_a_term_in_one_text(text: str) -> None:
+def test_date_range_is_parsed_from_one_text(text: str) -> None:
     assert parsing.parse_date_range(text) == (date(2024, 1, 1), date(2028, 12, 31))
 
 
@@ -182,23 +182,25 @@ def test_a_term_without_both_days_in_order_is_refused(text: str) -> None:
         parsing.parse_date_range(text)
 
 
-def in_words(number: int) -> str:
+def spell_in_chinese(number: int) -> str:
     """Spell a number below 10**8 in standard Chinese numerals."""
     numerals = "零一二三四五六七八九"
     places = ("", "十", "百", "千")
     if number >= 10_000:
         high, low = divmod(number, 10_000)
-        return f"{in_words(high)}万" + ("零" if 0 < low < 1000 else "") + (in_words(low) if low else "")
+        return f"{spell_in_chinese(high)}万" + ("零" if 0 < low < 1000 else "") + (spell_in_chinese(low) if low else "")
 
-    said = "".join(
-        numerals[int(d)] + (places[at] if d != "0" else "") for at, d in reversed(list(enumerate(str(number)[::-1])))
-    )
-    return said.replace("零零", "零").rstrip("零")
+    spelling = ""
+    for position, digit in reversed(list(enumerate(str(number)[::-1]))):
+        spelling += numerals[int(digit)]
+        if digit != "0":
+            spelling += places[position]
+    return spelling.replace("零零", "零").rstrip("零")
 
 
 @given(st.integers(1, 10**8 - 1))
 def test_any_number_in_words_is_that_number(number: int) -> None:
-    assert parsing.parse_money(f"{in_words(number)}元").hundredths == number * 100
+    assert parsing.parse_money(f"{spell_in_chinese(number)}元").hundredths == number * 100
 
 
 @given(st.text("0125.,零一二两五十百千万亿点元块角分亩半平% -", max_size=9))

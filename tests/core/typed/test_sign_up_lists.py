@@ -46,7 +46,7 @@ def test_a_line_gives_names_door_telephone_and_size(line, words, door, phone, si
     assert (" ".join(party.words), party.door, party.phone, party.size, party.doubt) == (words, door, phone, size, "")
 
 
-def test_a_withdrawal_and_a_spare_number_are_doubts():
+def test_withdrawal_and_unexplained_number_are_flagged():
     assert parse_sign_up_line("郑春兰（取消）").doubt == "内容含“取消”。"
     assert parse_sign_up_line("郑春兰 3-201 5-302").doubt == "有数字无法识别，请核对门牌和人数。"
 
@@ -64,7 +64,7 @@ def test_every_kind_of_running_number_is_read_and_headings_are_set_aside():
 
 
 @pytest.mark.parametrize("text", ["剪纸课接龙 1.张三 2.李四 2人，3、王五 3-201", "张三\n李四 2人\n王五 3-201"])
-def test_lists_without_line_ends_or_without_numbers(text):
+def test_list_without_line_ends_or_numbers_is_parsed(text):
     assert [entry.text for entry in parse_sign_up_list(text).entries] == ["张三", "李四 2人", "王五 3-201"]
 
 
@@ -102,7 +102,7 @@ def test_no_sign_up_is_lost_and_nothing_else_becomes_one(text, entries):
         ("马兰 12/15 09:48:37\n我报名\n\n高明 12/15 09:49:37\n收到", [False, True]),
     ],
 )
-def test_a_line_that_may_be_no_sign_up_is_a_doubt(text, doubted):
+def test_line_that_may_not_be_a_sign_up_is_flagged(text, doubted):
     assert [bool(entry.party.doubt) for entry in parse_sign_up_list(text).entries] == doubted
 
 

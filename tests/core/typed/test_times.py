@@ -28,14 +28,16 @@ NO_CLOCKS = (
 )
 
 
-@pytest.mark.parametrize(("text", "meant"), [(text, at) for at, texts in CLOCKS.items() for text in texts.split("|")])
+@pytest.mark.parametrize(
+    ("text", "meant"), [(text, clock) for clock, texts in CLOCKS.items() for text in texts.split("|")]
+)
 def test_a_time_is_read(text: str, meant: str) -> None:
     assert f"{parsing.parse_time_of_day(text):%H:%M}" == meant
     assert f"{parsing.parse_typed_datetime(f'2026年11月3日 {text}'):%d %H:%M}" == f"03 {meant}"
 
 
 @pytest.mark.parametrize("text", NO_CLOCKS.split("|"))
-def test_what_is_no_single_time_is_refused(text: str) -> None:
+def test_ambiguous_or_invalid_time_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match="无法识别时间"):
         parsing.parse_time_of_day(text)
     with pytest.raises(Refusal, match="无法识别"):
@@ -59,12 +61,10 @@ def test_a_time_that_may_be_night_or_afternoon_is_asked_about(text: str, both: s
     assert parsing.parse_typed_date(f"2026-11-03 {text}") == date(2026, 11, 3)
 
 
-def test_a_24_hour_clock_settles_figures_but_not_speech() -> None:
-    assert (
-        parsing.parse_time_of_day("4:30", twenty_four=True)
-        == parsing.parse_typed_datetime("2026/11/3 4:30", twenty_four=True).time()
-        == time(4, 30)
-    )
+def test_24_hour_option_applies_to_digits_but_not_to_words() -> None:
+    clock = parsing.parse_time_of_day("4:30", twenty_four=True)
+    moment = parsing.parse_typed_datetime("2026/11/3 4:30", twenty_four=True)
+    assert clock == moment.time() == time(4, 30)
 
     with pytest.raises(Refusal, match="无法确定"):
         parsing.parse_time_of_day("四点半", twenty_four=True)
@@ -86,7 +86,7 @@ def test_a_24_hour_clock_settles_figures_but_not_speech() -> None:
         *("9 Jan 2027", "9-Jan-2027", "January 9, 2027", "Sat Jan 09 14:30:00 CST 2027"),
     ],
 )
-def test_more_ways_to_write_one_day(text: str) -> None:
+def test_unusual_date_spellings_are_parsed(text: str) -> None:
     assert parsing.parse_typed_date(text) == date(2027, 1, 9)
 
 
@@ -113,15 +113,14 @@ def test_more_ways_to_write_one_day(text: str) -> None:
         ),
     ],
 )
-def test_more_that_is_no_single_day(text: str) -> None:
+def test_vague_lunar_or_multiple_dates_are_refused(text: str) -> None:
     with pytest.raises(Refusal):
         parsing.parse_typed_date(text)
 
 
-def test_a_year_of_birth_from_an_old_register() -> None:
-    assert [parsing.parse_birth_year(text) for text in ("民国三十三年", "1944年三月初五", "1944年正月初一生")] == [
-        1944
-    ] * 3
+def test_birth_year_in_republican_or_lunar_form_is_parsed_unless_ambiguous() -> None:
+    spellings = ("民国三十三年", "1944年三月初五", "1944年正月初一生")
+    assert [parsing.parse_birth_year(text) for text in spellings] == [1944] * 3
 
     for text in ("民国83年", "1944年腊月初八", "1944年12月初八"):
         with pytest.raises(Refusal):

@@ -11,13 +11,13 @@ from django.test import Client
 from mulin.core.people.models import Person
 from tests.browsers import signed_in
 from tests.prebuilt import prebuilt
-from tests.world import World, build
+from tests.world import World, build_world
 
 
 @pytest.fixture
 def world(db: None, settings: Any) -> World:
     settings.ROOT_URLCONF = "tests.core.workbench.desk"
-    return build()
+    return build_world()
 
 
 @pytest.fixture

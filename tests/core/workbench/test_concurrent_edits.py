@@ -39,9 +39,9 @@ class EventForm(forms.Form):
     based_on = forms.CharField(widget=forms.HiddenInput)
 
 
-def send_stale_form(theirs, hers):
-    posted_values = {**UNTOUCHED, **hers, "opened_with": get_form_snapshot(EventForm(initial=OPENED))}
-    stored_values = {**OPENED, **theirs, "based_on": "2"}
+def send_stale_form(colleague_changes, own_changes):
+    posted_values = {**UNTOUCHED, **own_changes, "opened_with": get_form_snapshot(EventForm(initial=OPENED))}
+    stored_values = {**OPENED, **colleague_changes, "based_on": "2"}
     return bind_edit_form(partial(EventForm, initial=stored_values), RequestFactory().post("/", posted_values))
 
 
@@ -66,7 +66,7 @@ def test_the_same_change_by_both_is_no_conflict():
     assert send_stale_form({"title": "义诊"}, {"title": "义诊"}).is_valid()
 
 
-def test_a_field_that_both_changed_shows_both_and_saves_hers_at_the_second_press(street):
+def test_conflict_shows_both_values_and_a_second_submit_saves_the_own(street):
     own_form = open_record(street, "贺敏", "edit/")
     open_record(street, "贺敏", "edit/", "colleague").submit(name="贺明", birth_year="1951")
 
@@ -115,9 +115,8 @@ def test_a_new_spot_keeps_a_colleagues_postponement(street):
 
 
 def start_article(street):
-    return (
-        street.open(reverse("press:new"), "worker").submit(title="路灯亮了", text="东门的路灯修好了。").url + "?do=edit"
-    )
+    article_page = street.open(reverse("press:new"), "worker").submit(title="路灯亮了", text="东门的路灯修好了。")
+    return article_page.url + "?do=edit"
 
 
 def test_a_new_headline_keeps_a_colleagues_text(street):
@@ -165,7 +164,7 @@ def open_roll_call_twice(street):
     return street.open(url, "worker"), street.open(url, "colleague")
 
 
-def mark(name, value):
+def build_roll_call_field(name, value):
     return {f"m-{get_person(name).uuid.hex}": value}
 
 
@@ -175,9 +174,9 @@ def list_attendees():
 
 def test_two_corrections_of_a_roll_call_are_both_kept(street):
     own_form, colleague_form = open_roll_call_twice(street)
-    colleague_form.submit(**mark("贺敏", "0"), others="段建军", guests="3")
+    colleague_form.submit(**build_roll_call_field("贺敏", "0"), others="段建军", guests="3")
 
-    own_form.submit(**mark("高立群", "2"))
+    own_form.submit(**build_roll_call_field("高立群", "2"))
 
     assert list_attendees() == ["段建军"]
     assert Occasion.objects.get().came == 4
@@ -186,9 +185,9 @@ def test_two_corrections_of_a_roll_call_are_both_kept(street):
 
 def test_a_mark_that_both_changed_shows_both(street):
     own_form, colleague_form = open_roll_call_twice(street)
-    colleague_form.submit(**mark("贺敏", "0"), others="段建军")
+    colleague_form.submit(**build_roll_call_field("贺敏", "0"), others="段建军")
 
-    conflict = own_form.send(**mark("贺敏", "2"))
+    conflict = own_form.send(**build_roll_call_field("贺敏", "2"))
     assert "贺敏：同事刚将此项改为“未到”，您填写的是“请假”" in conflict.text.replace(" ", "")
 
     conflict.submit()

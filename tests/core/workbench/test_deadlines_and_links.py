@@ -20,7 +20,7 @@ def test_a_deadline_is_worded_and_exported_as_a_day(day: int, text: str, style: 
     assert (cell.text, cell.style, cell.note, cell.exported) == (text, style, f"12月{day}日", date(2026, 12, day))
 
 
-def test_only_paper_opens_in_a_tab_of_its_own() -> None:
+def test_only_printable_links_open_in_a_new_tab() -> None:
     menu = build_action_menu(
         "/", {}, "", [Link("通知", "/notice.pdf", "printer"), Link("名单", "/roll/", "users-round")]
     )

@@ -23,12 +23,12 @@ def url(request: pytest.FixtureRequest) -> str:
     return f"/people/{request.param}/"
 
 
-def find(response: HttpResponse, xpath: str) -> list[str]:
+def select_xpath(response: HttpResponse, xpath: str) -> list[str]:
     return lxml.html.fromstring(compact_markup(response.content.decode())).xpath(xpath)
 
 
 def list_names(response: HttpResponse) -> list[str]:
-    return find(response, "//tbody/tr/th/a/text()")
+    return select_xpath(response, "//tbody/tr/th/a/text()")
 
 
 @pytest.mark.parametrize(
@@ -64,20 +64,20 @@ def test_filters_and_sorting_choose_the_rows(worker: Client, url: str, query: st
 def test_an_unreadable_filter_shows_its_error_and_no_rows(worker: Client, url: str, query: str, error: str) -> None:
     for response in (worker.get(f"{url}?{query}"), worker.get(f"{url}?{query}&save=csv")):
         assert list_names(response) == []
-        assert error in "".join(find(response, "//*[@id='errors']//text()"))
+        assert error in "".join(select_xpath(response, "//*[@id='errors']//text()"))
 
 
 def test_a_chip_removes_only_its_own_filter(worker: Client, url: str) -> None:
     response = worker.get(f"{url}?q=a&year=1950&sort=birth_year&page=1")
     expected = [f"{url}?year=1950&sort=birth_year", f"{url}?q=a&sort=birth_year"]
-    assert find(response, "//a[@class='chip']/@href") == expected
+    assert select_xpath(response, "//a[@class='chip']/@href") == expected
 
 
 def test_the_tab_of_the_filters_is_current_in_any_order(worker: Client, url: str) -> None:
     current_tab_xpath = "//nav[@aria-label='视图']/a[@aria-current]/text()"
-    assert find(worker.get(f"{url}?year=1950&sort=birth_year"), current_tab_xpath) == ["五〇年生"]
-    assert find(worker.get(url), current_tab_xpath) == ["全部"]
-    assert find(worker.get(f"{url}?year=1960"), current_tab_xpath) == []
+    assert select_xpath(worker.get(f"{url}?year=1950&sort=birth_year"), current_tab_xpath) == ["五〇年生"]
+    assert select_xpath(worker.get(url), current_tab_xpath) == ["全部"]
+    assert select_xpath(worker.get(f"{url}?year=1960"), current_tab_xpath) == []
 
 
 def test_the_export_follows_filters_and_order_and_is_logged(worker: Client, url: str, people: People) -> None:
@@ -96,9 +96,10 @@ def test_only_ticked_rows_are_exported(worker: Client, url: str, people: People)
 
 def test_a_bulk_action_shows_and_changes_the_ticked_rows(worker: Client, url: str, people: People) -> None:
     action_url = f"{url}?q=%E8%B5%B5&do=year&id={people['赵一'].uuid}&id={people['赵三'].uuid}"
-    assert find(worker.get(action_url), "//ul[@class='lines']//div/text()") == ["赵一", "赵三"]
+    assert select_xpath(worker.get(action_url), "//ul[@class='lines']//div/text()") == ["赵一", "赵三"]
 
-    assert worker.post(action_url, {"do": "year", "year": "1944"}).url == f"{url}?q=%E8%B5%B5"
+    response = worker.post(action_url, {"do": "year", "year": "1944"})
+    assert response.url == f"{url}?q=%E8%B5%B5"
     assert list(Person.objects.order_by("pk").values_list("birth_year", flat=True)) == [1944, None, 1944, 1970]
 
 
@@ -115,15 +116,15 @@ def test_a_row_hidden_by_the_gate_cannot_be_ticked(world: World, url: str, peopl
     assert Person.objects.get(name="赵一").birth_year == 1960
 
 
-def test_a_saved_view_is_her_own_and_keeps_no_name_of_a_resident(worker: Client, world: World, url: str) -> None:
-    (save_url,) = find(worker.get(f"{url}?q=赵&year=1960"), "//a[contains(., '存为视图')]/@href")
+def test_saved_view_is_private_and_keeps_no_residents_name(worker: Client, world: World, url: str) -> None:
+    (save_url,) = select_xpath(worker.get(f"{url}?q=赵&year=1960"), "//a[contains(., '存为视图')]/@href")
     assert worker.post(save_url, {"name": "六〇年生"}).url == f"{url}?year=1960"
     tabs_xpath = "//nav[@aria-label='视图']/a/text()"
-    assert find(worker.get(url), tabs_xpath) == ["全部", "五〇年生", "六〇年生"]
+    assert select_xpath(worker.get(url), tabs_xpath) == ["全部", "五〇年生", "六〇年生"]
 
     colleague = signed_in("gh-colleague", "worker", world.gh)
-    (delete_url,) = find(worker.get(f"{url}?year=1960"), "//a[contains(., '删除视图')]/@href")
-    assert find(colleague.get(url), tabs_xpath) == ["全部", "五〇年生"]
+    (delete_url,) = select_xpath(worker.get(f"{url}?year=1960"), "//a[contains(., '删除视图')]/@href")
+    assert select_xpath(colleague.get(url), tabs_xpath) == ["全部", "五〇年生"]
     assert colleague.post(delete_url).status_code == 404
 
     assert worker.post(delete_url).status_code == 302

@@ -41,7 +41,7 @@ def test_a_refused_action_keeps_what_was_typed(worker: Client, url: str) -> None
     assert 'value="1855"' in response.content.decode()
 
 
-def test_the_page_of_an_action_whose_time_is_over_says_so(worker: Client, url: str) -> None:
+def test_action_that_is_no_longer_offered_redirects_with_a_message(worker: Client, url: str) -> None:
     worker.post(url, {"do": "year", "year": "1955"})
     response = worker.get(f"{url}?do=year", follow=True)
 

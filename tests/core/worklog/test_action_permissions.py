@@ -23,7 +23,7 @@ def build_facts(s: Scene, category: str) -> EventFacts:
         actions.delete_recorded_event: "activity.run",
     }
 )
-def test_writing_up(s: Scene) -> None:
+def test_who_may_write_up_and_delete_events(s: Scene) -> None:
     content = actions.WriteupInput()
     for category in ("activity", "talk"):
         event_key = s.do(actions.write_up_event, facts=build_facts(s, category), content=content, by=s.worker)

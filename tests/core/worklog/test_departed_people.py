@@ -21,7 +21,7 @@ def _record_death(street: NewStreet) -> None:
     record.open(url).submit(on="2026-12-22", died="on")
 
 
-def test_he_is_ticked_and_found_for_a_day_on_which_he_lived(street: NewStreet) -> None:
+def test_deceased_is_recognised_only_for_days_before_his_death(street: NewStreet) -> None:
     form = street.open_branch().follow("补记").submit(day="2026-12-15", list_members="1")
     form.submit(category="party_day", title="清理楼道", **form.choose("吕福生"))
     street.write_up(category="activity", title="剪纸课", day="2026-12-18", names="吕福生")
@@ -34,7 +34,7 @@ def test_he_is_ticked_and_found_for_a_day_on_which_he_lived(street: NewStreet) -
     assert list_verify_findings() == []
 
 
-def test_a_visit_to_him_and_his_own_hours_are_entered(street: NewStreet) -> None:
+def test_earlier_visit_and_hours_of_the_deceased_can_be_entered(street: NewStreet) -> None:
     visit_fields = {
         "person-0": "钱美芳",
         "helper-0": "贺敏",

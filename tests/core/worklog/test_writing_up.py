@@ -153,7 +153,7 @@ def test_a_namesake_is_asked_about(street: NewStreet) -> None:
         ({"category": "service", "minutes": 60}, "须填写开始时间"),
     ],
 )
-def test_what_cannot_be_true_comes_back_with_its_cause(street: NewStreet, typed: dict[str, Any], message: str) -> None:
+def test_impossible_input_is_refused_with_its_reason(street: NewStreet, typed: dict[str, Any], message: str) -> None:
     page = street.write_up(agreed="加插座。", **typed)
 
     assert page.status == 422
@@ -248,9 +248,8 @@ def test_a_planned_activity_takes_its_attendance_and_photos(
     time_machine.move_to(datetime(2026, 12, 29, 9, tzinfo=ZONE))
     street.sign_everybody_out()
 
-    page = (
-        street.open(f"{record.url}1/", "worker").follow("补记").submit(names="贺敏", headcount=30, photo=build_photo())
-    )
+    form = street.open(f"{record.url}1/", "worker").follow("补记")
+    page = form.submit(names="贺敏", headcount=30, photo=build_photo())
 
     assert (Occasion.objects.get().came, len(page.main.xpath(".//img"))) == (30, 1)
     assert street.open(f"{record.url}1/", "worker").follow("照片和台账").main.xpath('.//input[@type="file"]')

@@ -8,14 +8,16 @@ import pytest
 from mulin.engines.budget import equal_shares, most_ticks
 
 
-def polls(n):
+def generate_polls(count):
     rng = random.Random(2)  # noqa: S311 - repeatable polls
-    for _ in range(n):
+    for _ in range(count):
         costs = {key: rng.randint(1, 30) for key in "abcdef"}
-        yield costs, [rng.sample("abcdef", rng.randrange(4)) for _ in range(rng.randrange(12))], rng.randint(5, 60)
+        ballots = [rng.sample("abcdef", rng.randrange(4)) for _ in range(rng.randrange(12))]
+        money = rng.randint(5, 60)
+        yield costs, ballots, money
 
 
-def by_the_book(costs, ballots, money, total):
+def compute_equal_shares_by_definition(costs, ballots, money, total):
     """Apply the definition of equal shares voter by voter, in exact fractions."""
     purses = [Fraction(total, len(ballots))] * len(ballots)
     chosen = []
@@ -45,20 +47,20 @@ def by_the_book(costs, ballots, money, total):
 
 
 def test_equal_shares_is_its_definition_with_add1():
-    for costs, ballots, money in polls(150):
+    for costs, ballots, money in generate_polls(150):
         if not ballots:
             assert equal_shares(costs, ballots, money).chosen == ()
             continue
 
         total = money
-        chosen = by_the_book(costs, ballots, money, money)
+        chosen = compute_equal_shares_by_definition(costs, ballots, money, money)
 
         assert list(equal_shares(costs, ballots, money, step=0).chosen) == chosen
 
         ticked_keys = {key for ballot in ballots for key in ballot}
         while any(sum(costs[key] for key in (*chosen, extra_key)) <= money for extra_key in ticked_keys - set(chosen)):
             total += len(ballots)
-            chosen_with_more = by_the_book(costs, ballots, money, total)
+            chosen_with_more = compute_equal_shares_by_definition(costs, ballots, money, total)
             if sum(costs[key] for key in chosen_with_more) > money:
                 break
             chosen = chosen_with_more
@@ -67,7 +69,7 @@ def test_equal_shares_is_its_definition_with_add1():
 
 @pytest.mark.parametrize("rule", [most_ticks, equal_shares])
 def test_no_overspending_and_every_loser_has_a_figure(rule):
-    for costs, ballots, money in polls(150):
+    for costs, ballots, money in generate_polls(150):
         outcome = rule(costs, ballots, money)
         assert outcome.left >= 0
         assert outcome == rule(costs, ballots[::-1], money)
@@ -77,7 +79,7 @@ def test_no_overspending_and_every_loser_has_a_figure(rule):
 
 
 def test_the_missing_ticks_are_the_fewest_that_would_have_done():
-    for costs, ballots, money in polls(150):
+    for costs, ballots, money in generate_polls(150):
         for line in most_ticks(costs, ballots, money).lines:
             for extra_ticks in range(1, line.ticks_missing + 1):
                 chosen = most_ticks(costs, ballots + [[line.key]] * extra_ticks, money).chosen
@@ -93,6 +95,6 @@ def test_a_tie_is_left_to_people_and_so_is_what_follows_it():
 
 @pytest.mark.parametrize("rule", [most_ticks, equal_shares])
 @pytest.mark.parametrize(("costs", "ballot"), [({"a": 0}, "a"), ({"a": 1}, "b")])
-def test_what_cannot_be_counted_is_refused(rule, costs, ballot):
+def test_invalid_cost_or_ballot_is_refused(rule, costs, ballot):
     with pytest.raises(ValueError, match=r"positive|no option"):
         rule(costs, [ballot], 5)

@@ -16,7 +16,8 @@ POINTERS = (
 
 
 @cache
-def types() -> Type:
+def load_typefaces() -> Type:
     """Load the typefaces installed on this machine."""
     book = FontBook.of_machine()
-    return Type(*(Letters(book.files(*each)) for each in (("serif", 700), ("sans", 700), ("sans", 400))))
+    styles = (("serif", 700), ("sans", 700), ("sans", 400))
+    return Type(*(Letters(book.files(family, weight)) for family, weight in styles))

@@ -9,7 +9,7 @@ from mulin.engines.identity import MOTIFS
 from mulin.engines.identity.symbols import SYMBOLS
 
 
-def reach(shapes):
+def measure_radius(shapes):
     return max(
         math.hypot(*point) + shape.pen / 2 for shape in shapes for _, points in shape.outline.pieces for point in points
     )
@@ -17,7 +17,7 @@ def reach(shapes):
 
 @pytest.mark.parametrize("code", MOTIFS)
 def test_a_motif_fills_its_circle_and_stays_within_the_ring(code):
-    assert 30 <= reach(MOTIFS[code].draw()) <= 43
+    assert 30 <= measure_radius(MOTIFS[code].draw()) <= 43
 
 
 def test_there_are_motifs_enough_and_no_two_are_alike():

@@ -30,18 +30,15 @@ def test_white_stands_on_the_main_colour_and_dark_text_on_every_tint():
         assert compute_contrast(colours.ink, colours.gold) >= MIN_TEXT_CONTRAST
 
 
-def test_what_lies_on_the_colour_is_told_apart_by_eyes_that_lack_cones():
+def test_accent_stands_out_on_the_main_colour_with_colour_blindness():
     for hue in HUES:
         colours = palette(hue)
 
         assert compute_contrast(colours.gold, colours.main) >= MIN_ACCENT_CONTRAST
         for sight in ("protan", "deutan", "tritan"):
-            assert (
-                compute_contrast(
-                    simulate_colour_blindness(colours.gold, sight), simulate_colour_blindness(colours.main, sight)
-                )
-                >= 3
-            )
+            gold = simulate_colour_blindness(colours.gold, sight)
+            main = simulate_colour_blindness(colours.main, sight)
+            assert compute_contrast(gold, main) >= 3
 
 
 def test_neighbouring_hues_are_neighbouring_colours():

@@ -40,7 +40,7 @@ POLICIES = (
 )
 
 
-def opening(account: int, kind: str = "person", **settings: object) -> Command:
+def build_opening(account: int, kind: str = "person", **settings: object) -> Command:
     """Build the command that opens an account."""
     values = {"kind": kind, "owner": f"p{account}"} | settings
     return Command(
@@ -48,26 +48,26 @@ def opening(account: int, kind: str = "person", **settings: object) -> Command:
     )
 
 
-def accounts() -> list[Command]:
+def build_account_openings() -> list[Command]:
     """Build the commands that open the system accounts, a pool, a fund, a partner and four people."""
     person_settings = {"floor": -60, "ceiling": 900, "pool": POOL}
     return [
-        opening(ISSUE, "issue", floor=None),
-        opening(DEBT, "debt", floor=None),
-        opening(POOL, "pool"),
-        opening(FUND, "fund"),
-        opening(PARTNER, "partner", floor=-600, ceiling=600),
-        *(opening(person, **person_settings) for person in (ANNA, BOB, CLEO, DORA)),
+        build_opening(ISSUE, "issue", floor=None),
+        build_opening(DEBT, "debt", floor=None),
+        build_opening(POOL, "pool"),
+        build_opening(FUND, "fund"),
+        build_opening(PARTNER, "partner", floor=-600, ceiling=600),
+        *(build_opening(person, **person_settings) for person in (ANNA, BOB, CLEO, DORA)),
     ]
 
 
-def founded(store: Store) -> Store:
+def open_accounts(store: Store) -> Store:
     """Open the community's accounts in the store and return it."""
-    assert all(isinstance(result, Posted) for result in post(store, accounts()))
+    assert all(isinstance(result, Posted) for result in post(store, build_account_openings()))
     return store
 
 
-def visit(name: str, helper: int, served: str = "elder", begin: int = NOW - 5 * HOUR, minutes: int = 60) -> Visit:
+def build_visit(name: str, helper: int, served: str = "elder", begin: int = NOW - 5 * HOUR, minutes: int = 60) -> Visit:
     """Build a valid visit."""
     return Visit(
         name,
@@ -84,23 +84,25 @@ def visit(name: str, helper: int, served: str = "elder", begin: int = NOW - 5 * 
     )
 
 
-def earning(key: str, helper: int, minutes: int = 60, **visit_values: object) -> Command:
+def build_earning(key: str, helper: int, minutes: int = 60, **visit_values: object) -> Command:
     """Build a valid earning."""
-    evidence = visit(f"v-{key}", helper, minutes=minutes, **visit_values)
+    evidence = build_visit(f"v-{key}", helper, minutes=minutes, **visit_values)
     return Command(key, "earn", ISSUE, helper, minutes, at=NOW, made_by="clerk", approved_by="head", visit=evidence)
 
 
-def moving(key: str, kind: str, src: int, dst: int, minutes: int, **values: object) -> Command:
+def build_transfer(key: str, kind: str, src: int, dst: int, minutes: int, **values: object) -> Command:
     """Build a properly approved transfer."""
-    return Command(key, kind, src, dst, minutes, **({"at": NOW, "made_by": "clerk", "approved_by": "head"} | values))
+    defaults = {"at": NOW, "made_by": "clerk", "approved_by": "head"}
+    return Command(key, kind, src, dst, minutes, **(defaults | values))
 
 
-def referring(key: str, kind: str, target: str, **values: object) -> Command:
+def build_follow_up(key: str, kind: str, target: str, **values: object) -> Command:
     """Build a command that reverses, settles, voids or expires the row with the key `target`."""
     field = "reverses" if kind == "reversal" else "settles"
-    return Command(key, kind, **({field: target, "at": NOW + 60, "made_by": "clerk", "approved_by": "chair"} | values))
+    defaults = {field: target, "at": NOW + 60, "made_by": "clerk", "approved_by": "chair"}
+    return Command(key, kind, **(defaults | values))
 
 
-def code(result: object) -> str:
+def get_result_code(result: object) -> str:
     """Return a refusal's code, or the class name of any other result."""
     return getattr(result, "code", type(result).__name__)

@@ -14,12 +14,12 @@ from mulin.engines.ledger import Policy, PostgresStore, SqliteStore
 from tests.engines.ledger import sample_ledger
 
 
-def sqlite(path: Path, policies: tuple[Policy, ...] = sample_ledger.POLICIES) -> SqliteStore:
+def open_sqlite(path: Path, policies: tuple[Policy, ...] = sample_ledger.POLICIES) -> SqliteStore:
     """Open a store in a SQLite file, creating its tables if the file is new."""
     is_new = not path.exists()
     connection = sqlite3.connect(path, isolation_level=None, timeout=30)
     connection.execute("PRAGMA journal_mode = WAL")
-    connection.execute("PRAGMA synchronous = FULL" if not is_new else "PRAGMA synchronous = OFF")
+    connection.execute("PRAGMA synchronous = OFF" if is_new else "PRAGMA synchronous = FULL")
 
     store = SqliteStore(connection, policies)
     if is_new:
@@ -30,7 +30,7 @@ def sqlite(path: Path, policies: tuple[Policy, ...] = sample_ledger.POLICIES) ->
 
 
 @contextmanager
-def schema(url: str) -> Iterator[str]:
+def create_temporary_schema(url: str) -> Iterator[str]:
     """Create a PostgreSQL schema, yield its name and drop it afterwards."""
     name = f"bank_{uuid.uuid4().hex[:12]}"
     with psycopg.connect(url, autocommit=True) as connection:
@@ -42,7 +42,7 @@ def schema(url: str) -> Iterator[str]:
             connection.execute(f"DROP SCHEMA {name} CASCADE")
 
 
-def postgres(
+def open_postgres(
     url: str, name: str, *, create: bool = False, policies: tuple[Policy, ...] = sample_ledger.POLICIES
 ) -> PostgresStore:
     """Open a store in the named PostgreSQL schema."""

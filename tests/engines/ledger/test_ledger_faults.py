@@ -48,13 +48,13 @@ class Tripwire:
 
 
 COMMANDS = [
-    sample_ledger.earning("a", sample_ledger.ANNA, 240, begin=sample_ledger.NOW - 20 * sample_ledger.HOUR),
-    sample_ledger.moving("b", "donate", sample_ledger.ANNA, sample_ledger.POOL, 30),
-    sample_ledger.referring("c", "reversal", "a"),
+    sample_ledger.build_earning("a", sample_ledger.ANNA, 240, begin=sample_ledger.NOW - 20 * sample_ledger.HOUR),
+    sample_ledger.build_transfer("b", "donate", sample_ledger.ANNA, sample_ledger.POOL, 30),
+    sample_ledger.build_follow_up("c", "reversal", "a"),
 ]
 
 
-def trial(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool:
+def post_with_fault(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool:
     """Post with a fault at one step; say whether the fault was reached."""
     real_connection = store.connection
     head_before = store.head()
@@ -83,8 +83,8 @@ def trial(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool
     return fault_reached
 
 
-def expected_head() -> tuple[int, str]:
-    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
+def compute_expected_head() -> tuple[int, str]:
+    store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
     post(store, COMMANDS)
     return store.head()
 
@@ -94,9 +94,9 @@ def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> Non
     steps = 0
     while True:
         steps += 1
-        store = sample_ledger.founded(stores.sqlite(tmp_path / f"{steps}.db"))
-        fault_reached = trial(store, steps, after=moment == "after")
-        assert store.head() == expected_head()
+        store = sample_ledger.open_accounts(stores.open_sqlite(tmp_path / f"{steps}.db"))
+        fault_reached = post_with_fault(store, steps, after=moment == "after")
+        assert store.head() == compute_expected_head()
         store.connection.close()
         if not fault_reached:
             break
@@ -104,28 +104,28 @@ def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> Non
     assert steps > 10
 
 
-@pytest.mark.parametrize("part", [1, FLUSH_BATCH_ROWS])
+@pytest.mark.parametrize("batch_rows", [1, FLUSH_BATCH_ROWS])
 @pytest.mark.parametrize("moment", ["before", "after"])
 def test_a_fault_at_each_statement_on_postgres(
-    postgres_url: str, moment: str, part: int, monkeypatch: pytest.MonkeyPatch
+    postgres_url: str, moment: str, batch_rows: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", part)
+    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", batch_rows)
     steps = 0
     while True:
         steps += 1
-        with stores.schema(postgres_url) as schema_name:
-            store = sample_ledger.founded(stores.postgres(postgres_url, schema_name, create=True))
-            fault_reached = trial(store, steps, after=moment == "after")
-            assert store.head() == expected_head()
+        with stores.create_temporary_schema(postgres_url) as schema_name:
+            store = sample_ledger.open_accounts(stores.open_postgres(postgres_url, schema_name, create=True))
+            fault_reached = post_with_fault(store, steps, after=moment == "after")
+            assert store.head() == compute_expected_head()
             store.connection.close()
         if not fault_reached:
             break
 
-    assert steps > (2 if part > 1 else 3)
+    assert steps > (2 if batch_rows > 1 else 3)
 
 
 def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> None:
-    store = sample_ledger.founded(stores.sqlite(tmp_path / "l.db"))
+    store = sample_ledger.open_accounts(stores.open_sqlite(tmp_path / "l.db"))
     store.connection.execute("CREATE TRIGGER lose BEFORE UPDATE ON ledger_account BEGIN SELECT RAISE(IGNORE); END")
     head_before = store.head()
     with pytest.raises(TornError):
@@ -133,8 +133,8 @@ def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> No
     assert store.head() == head_before
 
 
-def test_the_constraints_hold_what_the_engine_promises(tmp_path: Path) -> None:
-    store = sample_ledger.founded(stores.sqlite(tmp_path / "l.db"))
+def test_database_constraints_refuse_invalid_rows(tmp_path: Path) -> None:
+    store = sample_ledger.open_accounts(stores.open_sqlite(tmp_path / "l.db"))
     post(store, COMMANDS[:1])
     row = store.find(["a"])["a"]
     next_row = row._replace(number=store.head()[0] + 1, key="z", visit="other", src_seq=99, dst_seq=99)

@@ -37,7 +37,7 @@ DAY = 24 * HOUR
 
 @pytest.fixture
 def store() -> MemoryStore:
-    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
+    store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
     post(store, list(Workload(11).stream(400)))
     return store
 
@@ -92,7 +92,7 @@ def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> N
 
 
 def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
-    commands = [*sample_ledger.accounts(), *Workload(3).stream(300)]
+    commands = [*sample_ledger.build_account_openings(), *Workload(3).stream(300)]
     heads = set()
     for batch_size in (1, 7, 100, len(commands)):
         store = MemoryStore(sample_ledger.POLICIES)
@@ -105,9 +105,9 @@ def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
 
 
 def test_hours_lapse_oldest_first() -> None:
-    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
-    post(store, [sample_ledger.earning("a", ANNA), sample_ledger.earning("b", ANNA, begin=NOW - 9 * HOUR)])
-    post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 70)])
+    store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
+    post(store, [sample_ledger.build_earning("a", ANNA), sample_ledger.build_earning("b", ANNA, begin=NOW - 9 * HOUR)])
+    post(store, [sample_ledger.build_transfer("c", "donate", ANNA, POOL, 70)])
     rows = list(store.rows())
     policy = sample_ledger.POLICIES[1]
 
@@ -117,14 +117,17 @@ def test_hours_lapse_oldest_first() -> None:
 
 
 def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
-    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
+    store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
     post(
         store,
-        [sample_ledger.earning(f"k{days_ago}", ANNA, begin=NOW - days_ago * DAY - 5 * HOUR) for days_ago in range(4)],
+        [
+            sample_ledger.build_earning(f"k{days_ago}", ANNA, begin=NOW - days_ago * DAY - 5 * HOUR)
+            for days_ago in range(4)
+        ],
     )
-    post(store, [sample_ledger.earning("other", BOB), sample_ledger.referring("r", "reversal", "k1")])
-    pending_earning = sample_ledger.earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
-    post(store, [pending_earning, sample_ledger.referring("s", "settle", "held")])
+    post(store, [sample_ledger.build_earning("other", BOB), sample_ledger.build_follow_up("r", "reversal", "k1")])
+    pending_earning = sample_ledger.build_earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
+    post(store, [pending_earning, sample_ledger.build_follow_up("s", "settle", "held")])
     rows = list(store.rows())
     printed_seal = seal(rows)
     proof = certificate(rows, f"p{ANNA}", NOW - 30 * DAY, NOW)
@@ -141,50 +144,52 @@ def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     assert certificate(rows, f"p{ANNA}", NOW, NOW + DAY).minutes == 0
 
 
-def relinked(rows: list[Row], position: int, **changes: object) -> list[Row]:
+def forge_row(rows: list[Row], position: int, **changes: object) -> list[Row]:
     """The journal as a forger would leave it: one row changed, all later hashes made to fit."""
     forged_rows: list[Row] = []
     for index, row in enumerate(rows):
         forged_row = row._replace(**changes) if index == position else row
-        forged_rows.append(
-            forged_row._replace(
-                hash=compute_chain_hash(
-                    forged_rows[-1].hash if forged_rows else GENESIS, serialize_row_for_hash(forged_row)
-                )
-            )
-        )
+        previous_hash = forged_rows[-1].hash if forged_rows else GENESIS
+        row_hash = compute_chain_hash(previous_hash, serialize_row_for_hash(forged_row))
+        forged_rows.append(forged_row._replace(hash=row_hash))
 
     return forged_rows
 
 
 def test_the_audit_finds_what_a_forger_leaves() -> None:
-    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
-    post(store, [sample_ledger.earning("a", ANNA), sample_ledger.earning("b", ANNA, begin=NOW - 20 * HOUR)])
-    post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 30), sample_ledger.referring("d", "reversal", "b")])
+    store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
+    post(store, [sample_ledger.build_earning("a", ANNA), sample_ledger.build_earning("b", ANNA, begin=NOW - 20 * HOUR)])
+    post(
+        store,
+        [
+            sample_ledger.build_transfer("c", "donate", ANNA, POOL, 30),
+            sample_ledger.build_follow_up("d", "reversal", "b"),
+        ],
+    )
     rows = list(store.rows())
     accounts = store.accounts()
-    first_transfer = len(sample_ledger.accounts())
+    first_transfer = len(sample_ledger.build_account_openings())
 
-    def found(journal: list[Row], balances: list[object] = accounts) -> set[str]:
+    def audit_codes(journal: list[Row], balances: list[object] = accounts) -> set[str]:
         return {finding.code for finding in audit(journal, balances)}
 
-    assert found(rows) == set()
-    assert found(relinked(rows, 0)) == set()
-    assert "hash" in {finding.code for finding in audit(relinked(rows, 3, made_by="x"), accounts, store.head())}
-    assert "hash" in found([rows[0]._replace(made_by="x"), *rows[1:]])
-    assert "gap" in found(rows[:first_transfer] + rows[first_transfer + 1 :])
-    assert {"balance", "stored"} <= found(relinked(rows, first_transfer, minutes=600))
-    assert "sequence" in found(relinked(rows, first_transfer, src_seq=9))
-    assert "key" in found(relinked(rows, first_transfer + 1, key="a"))
-    assert {"visit", "overlap"} <= found(
-        relinked(
+    assert audit_codes(rows) == set()
+    assert audit_codes(forge_row(rows, 0)) == set()
+    assert "hash" in {finding.code for finding in audit(forge_row(rows, 3, made_by="x"), accounts, store.head())}
+    assert "hash" in audit_codes([rows[0]._replace(made_by="x"), *rows[1:]])
+    assert "gap" in audit_codes(rows[:first_transfer] + rows[first_transfer + 1 :])
+    assert {"balance", "stored"} <= audit_codes(forge_row(rows, first_transfer, minutes=600))
+    assert "sequence" in audit_codes(forge_row(rows, first_transfer, src_seq=9))
+    assert "key" in audit_codes(forge_row(rows, first_transfer + 1, key="a"))
+    assert {"visit", "overlap"} <= audit_codes(
+        forge_row(
             rows, first_transfer + 1, visit="v-a", began=rows[first_transfer].began, ended=rows[first_transfer].ended
         )
     )
-    assert "approval" in found(relinked(rows, first_transfer, approved_by="clerk"))
-    assert "reference" in found(relinked(rows, len(rows) - 1, reverses=None))
-    assert "account" in found(relinked(rows, first_transfer, dst=99))
-    assert "floor" in found(relinked(rows, first_transfer + 2, minutes=300))
-    assert "visit" in found(relinked(rows, first_transfer, visit=None))
-    assert found(rows, [*accounts[:5], accounts[5]._replace(posted=999), *accounts[6:]]) == {"stored"}
+    assert "approval" in audit_codes(forge_row(rows, first_transfer, approved_by="clerk"))
+    assert "reference" in audit_codes(forge_row(rows, len(rows) - 1, reverses=None))
+    assert "account" in audit_codes(forge_row(rows, first_transfer, dst=99))
+    assert "floor" in audit_codes(forge_row(rows, first_transfer + 2, minutes=300))
+    assert "visit" in audit_codes(forge_row(rows, first_transfer, visit=None))
+    assert audit_codes(rows, [*accounts[:5], accounts[5]._replace(posted=999), *accounts[6:]]) == {"stored"}
     assert rows[first_transfer].src == ISSUE

@@ -12,12 +12,12 @@ from tests.engines.ledger.auditor import Auditor
 from tests.engines.ledger.workload import Workload
 
 
-def run(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
+def run_random_steps(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
     store = MemoryStore(sample_ledger.POLICIES)
     auditor = Auditor()
     workload = Workload(seed)
     refusal_codes: set[str] = set()
-    commands = [*sample_ledger.accounts()]
+    commands = [*sample_ledger.build_account_openings()]
 
     for position in range(steps):
         command = commands[position] if position < len(commands) else workload.next()
@@ -45,7 +45,7 @@ def run(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_random_steps_agree_with_the_auditor(seed: int) -> None:
-    store, refusal_codes = run(1500, seed)
+    store, refusal_codes = run_random_steps(1500, seed)
     rows = list(store.rows())
 
     assert audit(rows, store.accounts(), store.head()) == []
@@ -73,5 +73,5 @@ def test_random_steps_agree_with_the_auditor(seed: int) -> None:
 @pytest.mark.soak
 def test_a_million_steps_agree_with_the_auditor() -> None:
     for seed in range(50):
-        store, _ = run(20_000, 1000 + seed)
+        store, _ = run_random_steps(20_000, 1000 + seed)
         assert audit(store.rows(), store.accounts(), store.head()) == []

@@ -6,6 +6,7 @@ import sqlite3
 import subprocess
 import sys
 from pathlib import Path
+from typing import NamedTuple
 
 import psycopg
 import pytest
@@ -17,52 +18,62 @@ from tests.engines.ledger import stores as ledger_stores
 from tests.engines.ledger.workload import Workload
 
 
-def feed(store: object, seed: int, batches: int) -> tuple[list[object], tuple[int, str], list[object], list[object]]:
+class FedStore(NamedTuple):
+    """What a store answered to a workload, and what it holds afterwards."""
+
+    answers: list[object]
+    head: tuple[int, str]
+    accounts: list[object]
+    rows: list[object]
+
+
+def feed_workload(store: object, seed: int, batches: int) -> FedStore:
     """Post single commands, batches and chains drawn from one seed."""
     workload = Workload(seed)
-    answers = [post(store, sample_ledger.accounts())]
+    answers = [post(store, sample_ledger.build_account_openings())]
     for position in range(batches):
         size = (1, 1, 7, 3)[position % 4]
-        answers.append(post(store, list(workload.stream(size)), [(0, 3)] if position % 4 == 3 else ()))
-    return answers, store.head(), store.accounts(), list(store.rows())
+        chains = [(0, 3)] if position % 4 == 3 else ()
+        answers.append(post(store, list(workload.stream(size)), chains))
+    return FedStore(answers, store.head(), store.accounts(), list(store.rows()))
 
 
 def test_the_three_stores_answer_alike(tmp_path: Path, postgres_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    expected = feed(MemoryStore(sample_ledger.POLICIES), 5, 200)
-    monkeypatch.setattr(
-        "mulin.engines.ledger.store.FLUSH_BATCH_ROWS", 2
-    )  # a batch is written in parts, which nobody can tell
+    expected = feed_workload(MemoryStore(sample_ledger.POLICIES), 5, 200)
+    # Writing a batch in parts must not change the result.
+    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", 2)
 
-    assert feed(ledger_stores.sqlite(tmp_path / "l.db"), 5, 200) == expected
+    assert feed_workload(ledger_stores.open_sqlite(tmp_path / "l.db"), 5, 200) == expected
 
-    with ledger_stores.schema(postgres_url) as schema_name:
-        store = ledger_stores.postgres(postgres_url, schema_name, create=True)
-        assert feed(store, 5, 200) == expected
+    with ledger_stores.create_temporary_schema(postgres_url) as schema_name:
+        store = ledger_stores.open_postgres(postgres_url, schema_name, create=True)
+        assert feed_workload(store, 5, 200) == expected
         assert audit(store.rows(), store.accounts(), store.head()) == []
         store.connection.close()
 
-    assert expected[1][0] > 140
+    row_count, _head_hash = expected.head
+    assert row_count > 140
 
 
-@pytest.mark.parametrize("part", [1, 200])
+@pytest.mark.parametrize("batch_rows", [1, 200])
 def test_rare_characters_and_a_key_seen_twice(
-    tmp_path: Path, postgres_url: str, part: int, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, postgres_url: str, batch_rows: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", part)
+    monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", batch_rows)
     rare_text = "\u200b'\"\\%s{}\n\r\t\x01\x7f\u2028\\n,null\\"
-    with ledger_stores.schema(postgres_url) as schema_name:
+    with ledger_stores.create_temporary_schema(postgres_url) as schema_name:
         stores = (
             MemoryStore(sample_ledger.POLICIES),
-            ledger_stores.sqlite(tmp_path / "l.db"),
-            ledger_stores.postgres(postgres_url, schema_name, create=True),
+            ledger_stores.open_sqlite(tmp_path / "l.db"),
+            ledger_stores.open_postgres(postgres_url, schema_name, create=True),
         )
         heads = set()
         for store in stores:
-            sample_ledger.founded(store)
-            command = sample_ledger.earning("钥-𠮷𪚥", sample_ledger.ANNA, served=rare_text)
-            donation = sample_ledger.moving("null", "donate", sample_ledger.ANNA, sample_ledger.POOL, 30)
+            sample_ledger.open_accounts(store)
+            command = sample_ledger.build_earning("钥-𠮷𪚥", sample_ledger.ANNA, served=rare_text)
+            donation = sample_ledger.build_transfer("null", "donate", sample_ledger.ANNA, sample_ledger.POOL, 30)
             answers = post(store, [command, command, donation])
-            assert [sample_ledger.code(result) for result in answers] == ["Posted", "Exists", "Posted"]
+            assert [sample_ledger.get_result_code(result) for result in answers] == ["Posted", "Exists", "Posted"]
             assert store.find(["钥-𠮷𪚥"])["钥-𠮷𪚥"].served == rare_text
             assert audit(store.rows(), store.accounts(), store.head()) == []
             heads.add(store.head())
@@ -72,7 +83,7 @@ def test_rare_characters_and_a_key_seen_twice(
 
 
 def test_sqlite_journal_is_append_only(tmp_path: Path) -> None:
-    store = sample_ledger.founded(ledger_stores.sqlite(tmp_path / "l.db"))
+    store = sample_ledger.open_accounts(ledger_stores.open_sqlite(tmp_path / "l.db"))
     execute = store.connection.execute
     for statement in (
         "UPDATE ledger_row SET minutes = 9 WHERE number = 1",
@@ -89,9 +100,8 @@ def test_sqlite_journal_is_append_only(tmp_path: Path) -> None:
 
     execute("UPDATE ledger_row SET made_by = 'other' WHERE number = 3")
 
-    assert [(finding.code, finding.number) for finding in audit(store.rows(), store.accounts(), store.head())] == [
-        ("hash", 3)
-    ]
+    findings = audit(store.rows(), store.accounts(), store.head())
+    assert [(finding.code, finding.number) for finding in findings] == [("hash", 3)]
 
     for statement in build_create_triggers_sql("sqlite"):
         execute(statement)
@@ -101,8 +111,8 @@ def test_sqlite_journal_is_append_only(tmp_path: Path) -> None:
 
 
 def test_postgres_journal_is_append_only(postgres_url: str) -> None:
-    with ledger_stores.schema(postgres_url) as schema_name:
-        store = sample_ledger.founded(ledger_stores.postgres(postgres_url, schema_name, create=True))
+    with ledger_stores.create_temporary_schema(postgres_url) as schema_name:
+        store = sample_ledger.open_accounts(ledger_stores.open_postgres(postgres_url, schema_name, create=True))
         for statement in (
             "UPDATE ledger_row SET minutes = 9 WHERE number = 1",
             "DELETE FROM ledger_row",
@@ -116,26 +126,32 @@ def test_postgres_journal_is_append_only(postgres_url: str) -> None:
 
 
 def test_a_post_joins_the_transaction_of_the_caller(tmp_path: Path, postgres_url: str) -> None:
-    with ledger_stores.schema(postgres_url) as schema_name:
+    with ledger_stores.create_temporary_schema(postgres_url) as schema_name:
         for store in (
-            ledger_stores.sqlite(tmp_path / "l.db"),
-            ledger_stores.postgres(postgres_url, schema_name, create=True),
+            ledger_stores.open_sqlite(tmp_path / "l.db"),
+            ledger_stores.open_postgres(postgres_url, schema_name, create=True),
         ):
-            sample_ledger.founded(store)
+            sample_ledger.open_accounts(store)
             head_before = store.head()
             store.connection.execute("BEGIN")
-            assert sample_ledger.code(post(store, [sample_ledger.earning("a", sample_ledger.ANNA)])[0]) == "Posted"
+            assert (
+                sample_ledger.get_result_code(post(store, [sample_ledger.build_earning("a", sample_ledger.ANNA)])[0])
+                == "Posted"
+            )
             store.connection.execute("ROLLBACK")
             assert (store.head(), store.find(["a"])) == (head_before, {})
             store.connection.close()
 
 
-def test_a_connection_that_does_not_commit_by_itself(postgres_url: str) -> None:
-    with ledger_stores.schema(postgres_url) as schema_name:
-        sample_ledger.founded(ledger_stores.postgres(postgres_url, schema_name, create=True))
+def test_post_commits_on_a_connection_without_autocommit(postgres_url: str) -> None:
+    with ledger_stores.create_temporary_schema(postgres_url) as schema_name:
+        sample_ledger.open_accounts(ledger_stores.open_postgres(postgres_url, schema_name, create=True))
         with psycopg.connect(postgres_url, options=f"-c search_path={schema_name}") as connection:
             store = PostgresStore(connection, sample_ledger.POLICIES)
-            assert sample_ledger.code(post(store, [sample_ledger.earning("a", sample_ledger.ANNA)])[0]) == "Posted"
+            assert (
+                sample_ledger.get_result_code(post(store, [sample_ledger.build_earning("a", sample_ledger.ANNA)])[0])
+                == "Posted"
+            )
             assert connection.info.transaction_status == psycopg.pq.TransactionStatus.IDLE
         with psycopg.connect(postgres_url, options=f"-c search_path={schema_name}") as connection:
             assert "a" in PostgresStore(connection, sample_ledger.POLICIES).find(["a"])
@@ -153,8 +169,8 @@ def test_the_engine_needs_no_driver() -> None:
 
 
 def test_sqlite_needs_the_tables_only_once(tmp_path: Path) -> None:
-    sample_ledger.founded(ledger_stores.sqlite(tmp_path / "l.db"))
-    reopened_store = ledger_stores.sqlite(tmp_path / "l.db")
+    sample_ledger.open_accounts(ledger_stores.open_sqlite(tmp_path / "l.db"))
+    reopened_store = ledger_stores.open_sqlite(tmp_path / "l.db")
 
     assert isinstance(reopened_store, SqliteStore)
-    assert reopened_store.head()[0] == len(sample_ledger.accounts())
+    assert reopened_store.head()[0] == len(sample_ledger.build_account_openings())

@@ -42,9 +42,8 @@ class Workload:
                 else repeated_command._replace(minutes=repeated_command.minutes + 1)
             )
 
-        build_command = rng.choices(
-            (self._earn, self._move, self._reverse, self._second, self._account), (24, 46, 16, 11, 3)
-        )[0]
+        builders = (self._earn, self._move, self._reverse, self._second, self._account)
+        (build_command,) = rng.choices(builders, weights=(24, 46, 16, 11, 3))
         command = build_command()
         self.sent.append(command)
         self.keys.append(command.key)
@@ -61,9 +60,8 @@ class Workload:
         minutes = rng.choice((15, 30, 60, 90, 120))
         begin = self.clock - rng.randrange(1, 40) * 2 * sample_ledger.HOUR
         served = rng.choice(("elder", "widow", f"p{rng.choice(self.people)}"))
-        command = sample_ledger.earning(self._key(), helper, minutes, begin=begin, served=served)._replace(
-            at=self.clock
-        )
+        command = sample_ledger.build_earning(self._key(), helper, minutes, begin=begin, served=served)
+        command = command._replace(at=self.clock)
         if rng.random() < 0.15 and self.keys:
             command = command._replace(visit=command.visit._replace(id=f"v-{self._known()}"))
 
@@ -101,23 +99,24 @@ class Workload:
         pending = self.clock + rng.randrange(-5, 9000) if rng.random() < 0.3 else None
         if kind == "exchange":
             begin = self.clock - rng.randrange(1, 90) * sample_ledger.HOUR
-            evidence = sample_ledger.visit(f"x{self.counter}", person, f"p{other_person}", begin, 60)
-            return sample_ledger.moving(self._key(), kind, src, dst, 60, at=self.clock, visit=evidence)
+            evidence = sample_ledger.build_visit(f"x{self.counter}", person, f"p{other_person}", begin, 60)
+            return sample_ledger.build_transfer(self._key(), kind, src, dst, 60, at=self.clock, visit=evidence)
 
-        return sample_ledger.moving(
+        return sample_ledger.build_transfer(
             self._key(), kind, src, dst, rng.choice((0, 5, 60, 60, 200, 300)),
             at=self.clock, pending=pending, relation=rng.choice(("parent", "friend")), age=rng.choice((50, 70)),
         )  # fmt: skip
 
     def _reverse(self) -> Command:
         approver = self.random.choice(("chair", "chair", "clerk"))
-        target = self.random.choice(self.earned[-30:]) if self.earned and self.random.random() < 0.6 else self._known()
-        return sample_ledger.referring(self._key(), "reversal", target, at=self.clock, approved_by=approver)
+        aims_at_earning = bool(self.earned) and self.random.random() < 0.6
+        target = self.random.choice(self.earned[-30:]) if aims_at_earning else self._known()
+        return sample_ledger.build_follow_up(self._key(), "reversal", target, at=self.clock, approved_by=approver)
 
     def _second(self) -> Command:
         kind = self.random.choice(("settle", "settle", "void", "expire"))
-        return sample_ledger.referring(self._key(), kind, self._known(), at=self.clock)
+        return sample_ledger.build_follow_up(self._key(), kind, self._known(), at=self.clock)
 
     def _account(self) -> Command:
         kind = self.random.choice(("freeze", "thaw", "thaw", "close"))
-        return sample_ledger.referring(self._key(), kind, "x", src=self.random.choice(self.people), settles=None)
+        return sample_ledger.build_follow_up(self._key(), kind, "x", src=self.random.choice(self.people), settles=None)

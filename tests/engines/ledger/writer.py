@@ -26,8 +26,8 @@ class Bank(NamedTuple):
     def store(self) -> SqliteStore | PostgresStore:
         """A store on a connection of its own."""
         if self.mode == "sqlite":
-            return stores.sqlite(Path(self.where), UNCAPPED)
-        return stores.postgres(self.where, self.schema, policies=UNCAPPED)
+            return stores.open_sqlite(Path(self.where), UNCAPPED)
+        return stores.open_postgres(self.where, self.schema, policies=UNCAPPED)
 
 
 class Job(NamedTuple):
@@ -39,12 +39,12 @@ class Job(NamedTuple):
     acknowledged: Path
 
 
-def commands(seed: int, writer: int, count: int) -> Iterator[Command]:
+def generate_commands(seed: int, writer: int, count: int) -> Iterator[Command]:
     """Transfers between few people; the same seed and writer give the same ones."""
     rng = random.Random(seed * 1000 + writer)  # noqa: S311 - seeded on purpose
     for number in range(count):
         src, dst = rng.sample(range(100, 100 + PEOPLE), 2)
-        yield sample_ledger.moving(
+        yield sample_ledger.build_transfer(
             f"{seed}-{writer}-{number}", "gift", src, dst, rng.randrange(1, 60), relation="parent"
         )
 
@@ -54,7 +54,7 @@ def main(bank: Bank, job: Job) -> None:
     store = bank.store()
     turnstile = Turnstile(Path(bank.where)) if bank.mode == "sqlite" else None
     with job.acknowledged.open("a", encoding="utf-8") as acknowledgements:
-        for command in commands(job.seed, job.writer, job.count):
+        for command in generate_commands(job.seed, job.writer, job.count):
             if turnstile is None:
                 (result,) = post(store, [command])
             else:
@@ -69,4 +69,5 @@ def main(bank: Bank, job: Job) -> None:
 
 
 if __name__ == "__main__":
-    main(Bank(*sys.argv[1:4]), Job(*(int(text) for text in sys.argv[4:7]), Path(sys.argv[7])))
+    mode, location, schema, writer, seed, count, acknowledged = sys.argv[1:8]
+    main(Bank(mode, location, schema), Job(int(writer), int(seed), int(count), Path(acknowledged)))

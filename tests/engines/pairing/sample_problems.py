@@ -8,7 +8,7 @@ import numpy as np
 from mulin.engines.pairing import Problem
 
 
-def town(seed: int, helpers: int, households: int, near: int, *, wanted: int = 1, lowest: int = 0) -> Problem:
+def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted: int = 1, lowest: int = 0) -> Problem:
     """A random town: each household knows some helpers at some distance."""
     rng = np.random.default_rng(seed)
     rows = []
@@ -34,7 +34,7 @@ def town(seed: int, helpers: int, households: int, near: int, *, wanted: int = 1
     )
 
 
-def reference(problem: Problem, stability: int = 0) -> int:
+def solve_with_networkx(problem: Problem, stability: int = 0) -> int:
     """Return the least objective, as found by networkx's network simplex."""
     net = nx.DiGraph()
     net.add_node("sink", demand=int(problem.demand.sum()))
@@ -59,7 +59,7 @@ def reference(problem: Problem, stability: int = 0) -> int:
     return int(nx.network_simplex(net)[0])
 
 
-def greedy(problem: Problem) -> list[int]:
+def pair_greedily(problem: Problem) -> list[int]:
     """Pair as people do by hand: riskiest household first, each with the nearest helper who has room."""
     load = np.zeros(len(problem.helpers), np.int64)
     chosen_edges = []

@@ -19,29 +19,33 @@ from mulin.engines.pairing import (
     solve,
     verify,
 )
-from tests.engines.pairing.sample_problems import reference, town
+from tests.engines.pairing.sample_problems import generate_town, solve_with_networkx
 
 DAY = date(2026, 5, 1)
-FIT = date(2027, 1, 1)
+TRAINED_UNTIL = date(2027, 1, 1)
 
 
-def helper(name: str, node: int = 0, **values: object) -> Helper:
-    return Helper(name, node, trained_until=FIT, **values)
+def int_array(*values: int) -> np.ndarray:
+    return np.array(values, np.int64)
+
+
+def build_helper(name: str, node: int = 0, **values: object) -> Helper:
+    return Helper(name, node, trained_until=TRAINED_UNTIL, **values)
 
 
 def test_hard_rules_refuse_with_a_reason() -> None:
     helpers = [
-        helper("good", skills=frozenset({"bath"}), sex="f", slots=frozenset({"mon"})),
-        helper("far", 1),
-        helper("lost", 2),
-        helper("banned"),
-        helper("away", active=False),
-        helper("full", capacity=0),
+        build_helper("good", skills=frozenset({"bath"}), sex="f", slots=frozenset({"mon"})),
+        build_helper("far", 1),
+        build_helper("lost", 2),
+        build_helper("banned"),
+        build_helper("away", active=False),
+        build_helper("full", capacity=0),
         Helper("raw", 0),
         Helper("stale", 0, trained_until=date(2026, 4, 30)),
-        helper("man", sex="m", skills=frozenset({"bath"}), slots=frozenset({"mon"})),
-        helper("unskilled", sex="f", slots=frozenset({"mon"})),
-        helper("busy", sex="f", skills=frozenset({"bath"}), slots=frozenset({"tue"})),
+        build_helper("man", sex="m", skills=frozenset({"bath"}), slots=frozenset({"mon"})),
+        build_helper("unskilled", sex="f", slots=frozenset({"mon"})),
+        build_helper("busy", sex="f", skills=frozenset({"bath"}), slots=frozenset({"tue"})),
     ]
     households = [
         Household("a", 0, 4, frozenset({"bath"}), only_sex="f", slots=frozenset({"mon"})),
@@ -62,11 +66,11 @@ def test_hard_rules_refuse_with_a_reason() -> None:
     assert selection.counts["a"] == {"too_far": 2, "banned": 1, "sex": 1, "skill": 1, "slots": 1}
 
 
-def test_costs_are_seconds_an_officer_can_add_up() -> None:
+def test_cost_is_walking_time_plus_penalties_in_seconds() -> None:
     households = [Household("a", 0, needs=frozenset({"bath", "read"}), dialect="wu", helper="b")]
     helpers = [
-        helper("a", skills=frozenset({"read"}), dialects=frozenset({"wu"})),
-        helper("b", 1, skills=frozenset({"bath", "read"})),
+        build_helper("a", skills=frozenset({"read"}), dialects=frozenset({"wu"})),
+        build_helper("b", 1, skills=frozenset({"bath", "read"})),
     ]
     selection = candidates(helpers, households, np.array([[100, 400]]), day=DAY)
 
@@ -75,14 +79,12 @@ def test_costs_are_seconds_an_officer_can_add_up() -> None:
     assert verify(selection.problem, solve(selection.problem)).optimal
 
 
-def test_only_the_nearest_are_kept_but_today_s_helper_always() -> None:
-    helpers = [helper(f"h{number}", number) for number in range(6)]
+def test_only_the_nearest_helpers_and_the_current_one_are_kept() -> None:
+    helpers = [build_helper(f"h{number}", number) for number in range(6)]
     households = [Household("a", 0, helper="h5"), Household("b", 0)]
     selection = candidates(helpers, households, np.array([[10, 20, 30, 40, 50, 1700]]), day=DAY, k=3)
-    kept_helpers = [
-        {selection.problem.helpers[col] for col in selection.problem.cols[selection.problem.rows == row]}
-        for row in (0, 1)
-    ]
+    problem = selection.problem
+    kept_helpers = [{problem.helpers[col] for col in problem.cols[problem.rows == row]} for row in (0, 1)]
 
     assert kept_helpers == [{"h0", "h1", "h5"}, {"h0", "h1", "h2"}]
     assert selection.counts["b"] == {"beyond_nearest": 3}
@@ -90,11 +92,15 @@ def test_only_the_nearest_are_kept_but_today_s_helper_always() -> None:
 
 
 def test_each_pair_is_explained() -> None:
-    ints = lambda *values: np.array(values, np.int64)  # noqa: E731
     problem = Problem(
-        ["near", "far"], ["a", "b", "c", "d"], ints(0, 0, 1, 2), ints(0, 1, 0, 0), ints(60, 100, 70, 10), ints(1, 1),
-        ints(4, 3, 1, 2),
-    )  # fmt: skip
+        helpers=["near", "far"],
+        households=["a", "b", "c", "d"],
+        rows=int_array(0, 0, 1, 2),
+        cols=int_array(0, 1, 0, 0),
+        cost=int_array(60, 100, 70, 10),
+        capacity=int_array(1, 1),
+        risk=int_array(4, 3, 1, 2),
+    )
     plan = solve(problem)
 
     assert verify(problem, plan).optimal
@@ -114,7 +120,7 @@ def test_each_pair_is_explained() -> None:
 
 @pytest.mark.parametrize("seed", range(4))
 def test_a_shadow_price_is_what_one_more_helper_really_saves(seed: int) -> None:
-    problem = town(seed, 10, 14, 5)
+    problem = generate_town(seed, 10, 14, 5)
     plan = solve(problem)
     prices = shadow_prices(problem, plan)
     savings: dict[int, int] = {}
@@ -132,7 +138,7 @@ def test_a_shadow_price_is_what_one_more_helper_really_saves(seed: int) -> None:
             current=np.zeros(len(rows), bool),
             nodes=None,
         )
-        savings[node] = max(savings.get(node, 0), reference(problem) - reference(with_extra_helper))
+        savings[node] = max(savings.get(node, 0), solve_with_networkx(problem) - solve_with_networkx(with_extra_helper))
 
     assert prices == savings
 

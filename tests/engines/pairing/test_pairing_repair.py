@@ -8,43 +8,47 @@ import numpy as np
 import pytest
 
 from mulin.engines.pairing import Plan, Problem, repair, solve, verify
-from tests.engines.pairing.sample_problems import reference, town
+from tests.engines.pairing.sample_problems import generate_town, solve_with_networkx
 
 TOWNS = [(30, 25, 8), (15, 30, 6), (60, 60, 10)]
 
 
-def pairs(problem: Problem, plan: Plan) -> set[tuple[int, int]]:
+def int_array(*values: int) -> np.ndarray:
+    return np.array(values, np.int64)
+
+
+def collect_pairs(problem: Problem, plan: Plan) -> set[tuple[int, int]]:
     return {(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges}
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_a_departure_is_repaired_exactly(seed: int) -> None:
     for size in TOWNS:
-        problem = town(seed, *size)
+        problem = generate_town(seed, *size)
         plan = solve(problem)
         for departure in range(4):
             leaving_helper = problem.helpers[(seed * 7 + departure * 5) % len(problem.helpers)]
             plan = repair(problem, plan, leave=[leaving_helper], price=0)
             proof = verify(problem, plan)
             assert proof.optimal
-            assert proof.objective == reference(problem.without(plan.left))
+            assert proof.objective == solve_with_networkx(problem.without(plan.left))
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
     for size in TOWNS:
-        problem = town(seed, *size)
+        problem = generate_town(seed, *size)
         absent = [problem.helpers[index] for index in range(seed, len(problem.helpers), 6)]
         plan = solve(problem.without(absent))
         plan = repair(problem, plan, join=absent, price=0)
-        assert verify(problem, plan).objective == reference(problem)
+        assert verify(problem, plan).objective == solve_with_networkx(problem)
         assert verify(problem, plan).optimal
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> None:
     for size in TOWNS:
-        problem = town(seed, *size)
+        problem = generate_town(seed, *size)
         plan = solve(problem)
         rng = np.random.default_rng(seed)
         changed_rows = rng.choice(len(problem.households), 3, replace=False).tolist()
@@ -58,18 +62,18 @@ def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> Non
 
         plan = repair(changed_problem, plan, change=[problem.households[row] for row in changed_rows], price=0)
 
-        assert verify(changed_problem, plan).objective == reference(changed_problem)
+        assert verify(changed_problem, plan).objective == solve_with_networkx(changed_problem)
         assert verify(changed_problem, plan).optimal
 
 
 @pytest.mark.parametrize("seed", range(8))
 def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
-    problem = town(seed, 80, 70, 10)
+    problem = generate_town(seed, 80, 70, 10)
     plan = solve(problem)
     busy_helpers = [int(problem.cols[edge]) for edge in plan.edges[:4]]
     for helper in busy_helpers:
         leaving_helper = problem.helpers[helper]
-        pairs_before = pairs(problem, plan)
+        pairs_before = collect_pairs(problem, plan)
         repaired_plan = repair(problem, plan, leave=[leaving_helper], price=300)
         exact_plan = solve(problem.without([leaving_helper]))
         proof = verify(problem, repaired_plan)
@@ -81,16 +85,20 @@ def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
         assert proof.gap >= proof.objective - exact_proof.objective
 
         orphans = {row for row, col in pairs_before if col == helper}
-        broken_rows = {row for row, col in pairs_before - pairs(problem, repaired_plan)} - orphans
+        broken_rows = {row for row, col in pairs_before - collect_pairs(problem, repaired_plan)} - orphans
         assert len(broken_rows) <= 2 * max(1, len(orphans))
 
 
 def test_chains_tell_who_moves_where() -> None:
-    ints = lambda *values: np.array(values, np.int64)  # noqa: E731
     problem = Problem(
-        ["wang", "zhang", "li"], ["granny", "uncle"], ints(0, 0, 1, 1), ints(0, 1, 1, 2), ints(60, 90, 50, 400),
-        ints(1, 1, 1), ints(3, 2),
-    )  # fmt: skip
+        helpers=["wang", "zhang", "li"],
+        households=["granny", "uncle"],
+        rows=int_array(0, 0, 1, 1),
+        cols=int_array(0, 1, 1, 2),
+        cost=int_array(60, 90, 50, 400),
+        capacity=int_array(1, 1, 1),
+        risk=int_array(3, 2),
+    )
     plan = repair(problem, solve(problem), leave=["wang"], price=300)
     (chain,) = plan.chains
 
@@ -102,25 +110,25 @@ def test_chains_tell_who_moves_where() -> None:
     assert plan.left == ("wang",)
 
     plan_at_high_price = repair(problem, plan, join=["wang"], price=300)
-    assert pairs(problem, plan_at_high_price) == pairs(problem, plan)
+    assert collect_pairs(problem, plan_at_high_price) == collect_pairs(problem, plan)
 
     plan_at_low_price = repair(problem, plan, join=["wang"], price=150)
-    assert pairs(problem, plan_at_low_price) == {(0, 0), (1, 1)}
+    assert collect_pairs(problem, plan_at_low_price) == {(0, 0), (1, 1)}
     assert plan_at_low_price.left == ()
 
 
 def test_a_price_keeps_pairs_that_would_save_little() -> None:
-    ints = lambda *values: np.array(values, np.int64)  # noqa: E731
-    problem = Problem(["new", "old"], ["a"], ints(0, 0), ints(0, 1), ints(100, 350), ints(1, 1), ints(1))
+    problem = Problem(
+        ["new", "old"], ["a"], int_array(0, 0), int_array(0, 1), int_array(100, 350), int_array(1, 1), int_array(1)
+    )
     plan = solve(problem.without(["new"]))
 
-    assert pairs(problem, repair(problem, plan, join=["new"], price=300)) == {(0, 1)}
-    assert pairs(problem, repair(problem, plan, join=["new"], price=200)) == {(0, 0)}
+    assert collect_pairs(problem, repair(problem, plan, join=["new"], price=300)) == {(0, 1)}
+    assert collect_pairs(problem, repair(problem, plan, join=["new"], price=200)) == {(0, 0)}
 
 
-def test_nobody_is_left_where_the_last_helper_leaves() -> None:
-    ints = lambda *values: np.array(values, np.int64)  # noqa: E731
-    problem = Problem(["h"], ["a"], ints(0), ints(0), ints(100), ints(1), ints(4))
+def test_household_is_unpaired_when_its_last_helper_leaves() -> None:
+    problem = Problem(["h"], ["a"], int_array(0), int_array(0), int_array(100), int_array(1), int_array(4))
     plan = repair(problem, solve(problem), leave=["h"])
 
     assert plan.edges.tolist() == []

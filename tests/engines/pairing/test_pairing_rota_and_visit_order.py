@@ -12,7 +12,7 @@ from mulin.engines.pairing import Route, Slot, Wish, rota, route
 WEEK = [Slot(f"{day}{part}", day, begin, begin + 60) for day in (1, 2, 3) for part, begin in (("a", 540), ("b", 840))]
 
 
-def best_by_trying(wishes: list[Wish]) -> int:
+def find_best_risk_by_brute_force(wishes: list[Wish]) -> int:
     """Largest sum of risks that can be placed for one helper."""
     units = [wish for wish in wishes for _ in range(wish.visits)]
     best = 0
@@ -43,7 +43,7 @@ def test_the_rota_places_as_much_risk_as_can_be(seed: int) -> None:
     week_rota = rota(wishes, WEEK)
     by_household = {wish.household: wish for wish in wishes}
 
-    assert sum(by_household[duty.household].risk for duty in week_rota.duties) == best_by_trying(wishes)
+    assert sum(by_household[duty.household].risk for duty in week_rota.duties) == find_best_risk_by_brute_force(wishes)
     assert sum(wish.visits for wish in wishes) == len(week_rota.duties) + sum(
         missing_visits for _, _, missing_visits in week_rota.missing
     )
@@ -76,14 +76,15 @@ def test_slots_that_overlap_in_part_are_refused() -> None:
         rota([], [Slot("a", 1, 600, 600)])
 
 
-def end_of(
+def compute_round_end(
     order: tuple[int, ...], stops: list[int], walk: list[list[int]], windows: list[tuple[int, int]]
 ) -> int | None:
     clock = 0
     position = len(stops)
     for stop in order:
-        clock = max(clock + walk[position][stop], windows[stop][0])
-        if clock > windows[stop][1]:
+        opens, closes = windows[stop]
+        clock = max(clock + walk[position][stop], opens)
+        if clock > closes:
             return None
         clock = clock + stops[stop]
         position = stop
@@ -97,16 +98,21 @@ def test_a_round_ends_as_early_as_any_order_allows(seed: int) -> None:
     count = seed % 6 + 1
     stops = [rng.randrange(300, 1800) for _ in range(count)]
     walk = [[rng.randrange(30, 900) for _ in range(count + 1)] for _ in range(count + 1)]
-    windows = [(begin := rng.randrange(0, 3000), begin + rng.randrange(600, 6000)) for _ in range(count)]
-    ends = [end for order in permutations(range(count)) if (end := end_of(order, stops, walk, windows)) is not None]
+    windows = []
+    for _ in range(count):
+        begin = rng.randrange(0, 3000)
+        windows.append((begin, begin + rng.randrange(600, 6000)))
+
+    all_ends = [compute_round_end(order, stops, walk, windows) for order in permutations(range(count))]
+    ends = [end for end in all_ends if end is not None]
     best_route = route(stops, walk, windows)
 
     assert (best_route.end if best_route else None) == (min(ends) if ends else None)
     if best_route:
-        assert end_of(best_route.order, stops, walk, windows) == best_route.end
+        assert compute_round_end(best_route.order, stops, walk, windows) == best_route.end
 
 
-def test_rounds_that_cannot_be() -> None:
+def test_impossible_rounds_give_none_and_bad_input_is_refused() -> None:
     assert route([], [[0]]) == Route((), (), 0)
     assert route([60], [[0, 5], [-1, 0]]) is None
     assert route([60], [[0, -1], [5, 0]]) is None

@@ -9,12 +9,12 @@ import numpy as np
 import pytest
 
 from mulin.engines.pairing import Problem, solve, verify
-from tests.engines.pairing.sample_problems import greedy, reference, town
+from tests.engines.pairing.sample_problems import generate_town, pair_greedily, solve_with_networkx
 
 SIZES = [(4, 6, 3), (10, 8, 4), (12, 30, 6), (40, 40, 12), (3, 30, 3), (60, 40, 20)]
 
 
-def ints(*values: int) -> np.ndarray:
+def int_array(*values: int) -> np.ndarray:
     return np.array(values, np.int64)
 
 
@@ -22,25 +22,25 @@ def ints(*values: int) -> np.ndarray:
 @pytest.mark.parametrize("seed", range(6))
 def test_one_helper_each_is_solved_and_proven(backend: str, seed: int) -> None:
     for helpers, households, near in SIZES:
-        problem = town(seed, helpers, households, near, lowest=-600)
+        problem = generate_town(seed, helpers, households, near, lowest=-600)
         for stability in (0, 300):
             proof = verify(problem, solve(problem, backend=backend, stability=stability))
             assert proof.optimal
-            assert proof.objective == reference(problem, stability)
+            assert proof.objective == solve_with_networkx(problem, stability)
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_several_helpers_each_are_solved_and_proven(seed: int) -> None:
     for helpers, households, near in SIZES:
-        problem = town(seed, helpers, households, near, wanted=3)
+        problem = generate_town(seed, helpers, households, near, wanted=3)
         plan = solve(problem)
         proof = verify(problem, plan)
         assert plan.backend == "pure"
         assert proof.optimal
-        assert proof.objective == reference(problem)
+        assert proof.objective == solve_with_networkx(problem)
 
 
-def brute_cover(problem: Problem) -> tuple[int, ...]:
+def find_best_cover_by_brute_force(problem: Problem) -> tuple[int, ...]:
     """Best cover by risk, highest risk first, over every choice there is."""
     choices = [
         [None, *problem.cols[problem.start[row] : problem.start[row + 1]].tolist()]
@@ -61,16 +61,17 @@ def brute_cover(problem: Problem) -> tuple[int, ...]:
 
 @pytest.mark.parametrize("seed", range(8))
 def test_cover_is_lexicographically_greatest(seed: int) -> None:
-    problem = town(seed, 4, 7, 3)
+    problem = generate_town(seed, 4, 7, 3)
     cover = verify(problem, solve(problem)).cover
-    assert tuple(cover[risk][0] for risk in (4, 3, 2, 1)) == brute_cover(problem)
+    assert tuple(cover[risk][0] for risk in (4, 3, 2, 1)) == find_best_cover_by_brute_force(problem)
 
 
-def test_never_less_cover_and_never_dearer_than_by_hand() -> None:
+def test_solver_is_never_worse_than_greedy_pairing() -> None:
     for seed in range(5):
-        problem = town(seed, 120, 100, 8)
+        problem = generate_town(seed, 120, 100, 8)
         solver_proof = verify(problem, solve(problem))
-        greedy_proof = verify(problem, replace(solve(problem), edges=np.array(greedy(problem), np.int64)))
+        greedy_plan = replace(solve(problem), edges=np.array(pair_greedily(problem), np.int64))
+        greedy_proof = verify(problem, greedy_plan)
 
         assert greedy_proof.feasible
         assert solver_proof.objective <= greedy_proof.objective
@@ -82,7 +83,14 @@ def test_never_less_cover_and_never_dearer_than_by_hand() -> None:
 
 def test_everybody_gets_a_first_helper_before_anybody_a_second() -> None:
     problem = Problem(
-        ["h1", "h2"], ["a", "b"], ints(0, 0, 1), ints(0, 1, 1), ints(10, 10, 900), ints(1, 1), ints(4, 1), ints(2, 1)
+        ["h1", "h2"],
+        ["a", "b"],
+        int_array(0, 0, 1),
+        int_array(0, 1, 1),
+        int_array(10, 10, 900),
+        int_array(1, 1),
+        int_array(4, 1),
+        int_array(2, 1),
     )
     plan = solve(problem)
 
@@ -94,11 +102,11 @@ def test_continuity_and_stability_keep_a_pair() -> None:
     problem = Problem(
         ["old", "near"],
         ["a"],
-        ints(0, 0),
-        ints(0, 1),
-        ints(500, 300),
-        ints(1, 1),
-        ints(2),
+        int_array(0, 0),
+        int_array(0, 1),
+        int_array(500, 300),
+        int_array(1, 1),
+        int_array(2),
         current=np.array([True, False]),
     )
 
@@ -106,24 +114,24 @@ def test_continuity_and_stability_keep_a_pair() -> None:
     assert solve(problem, stability=201).edges.tolist() == [0]
 
 
-def test_nobody_to_pair() -> None:
-    no_values = ints()
+def test_problems_without_possible_pairs_are_solved() -> None:
+    no_values = int_array()
     empty_problem = Problem([], [], no_values, no_values, no_values, no_values, no_values)
 
     assert verify(empty_problem, solve(empty_problem)).optimal
 
-    without_helpers = Problem([], ["a"], no_values, no_values, no_values, no_values, ints(3))
+    without_helpers = Problem([], ["a"], no_values, no_values, no_values, no_values, int_array(3))
     proof = verify(without_helpers, solve(without_helpers))
     assert proof.optimal
     assert proof.cover[3] == (0, 1)
 
-    without_capacity = Problem(["h"], ["a"], ints(0), ints(0), ints(5), ints(0), ints(3))
+    without_capacity = Problem(["h"], ["a"], int_array(0), int_array(0), int_array(5), int_array(0), int_array(3))
     assert verify(without_capacity, solve(without_capacity)).optimal
     assert solve(without_capacity).edges.tolist() == []
 
 
 def test_a_forged_plan_is_not_proven() -> None:
-    problem = town(1, 40, 40, 8)
+    problem = generate_town(1, 40, 40, 8)
     plan = solve(problem)
 
     assert verify(problem, plan).gap == 0
@@ -145,27 +153,27 @@ def test_a_forged_plan_is_not_proven() -> None:
 @pytest.mark.parametrize(
     ("changes", "message"),
     [
-        ({"risk": ints(5)}, "risk"),
-        ({"capacity": ints(4)}, "capacity"),
+        ({"risk": int_array(5)}, "risk"),
+        ({"capacity": int_array(4)}, "capacity"),
         ({"cost": np.array([1.5])}, "int64"),
-        ({"cols": ints(7)}, "not there"),
-        ({"cost": ints(1, 2)}, "lengths"),
+        ({"cols": int_array(7)}, "not there"),
+        ({"cost": int_array(1, 2)}, "lengths"),
         ({"load_cost": (5, 1, 2)}, "load_cost"),
-        ({"wanted": ints(-1)}, "wanted"),
-        ({"cost": ints(2**60)}, "64 bits"),
-        ({"rows": ints(0, 0), "cols": ints(0, 0), "cost": ints(1, 2)}, "same two"),
+        ({"wanted": int_array(-1)}, "wanted"),
+        ({"cost": int_array(2**60)}, "64 bits"),
+        ({"rows": int_array(0, 0), "cols": int_array(0, 0), "cost": int_array(1, 2)}, "same two"),
         ({"nodes": [1, 2]}, "nodes"),
         ({"current": np.zeros(3, bool)}, "current"),
     ],
 )
-def test_nonsense_is_refused(changes: dict[str, object], message: str) -> None:
-    problem = Problem(["h"], ["a"], ints(0), ints(0), ints(5), ints(1), ints(3))
+def test_invalid_problem_is_refused(changes: dict[str, object], message: str) -> None:
+    problem = Problem(["h"], ["a"], int_array(0), int_array(0), int_array(5), int_array(1), int_array(3))
     with pytest.raises(ValueError, match=message):
         replace(problem, **changes)
 
 
-def test_unknown_ways_are_refused() -> None:
-    problem = town(2, 5, 5, 3, wanted=2)
+def test_unknown_or_unsuitable_backend_is_refused() -> None:
+    problem = generate_town(2, 5, 5, 3, wanted=2)
     with pytest.raises(ValueError, match="backend"):
         solve(problem, backend="luck")
     with pytest.raises(ValueError, match="one helper"):
@@ -173,12 +181,12 @@ def test_unknown_ways_are_refused() -> None:
 
 
 def test_costs_too_large_for_floats_are_solved_in_integers() -> None:
-    problem = replace(town(3, 12, 20, 6), cost=town(3, 12, 20, 6).cost * 10**10 + 1)
+    problem = replace(generate_town(3, 12, 20, 6), cost=generate_town(3, 12, 20, 6).cost * 10**10 + 1)
     plan = solve(problem)
 
     assert plan.backend == "pure"
     assert verify(problem, plan).optimal
-    assert verify(problem, plan).objective == reference(problem)
+    assert verify(problem, plan).objective == solve_with_networkx(problem)
 
     with pytest.raises(ValueError, match="csgraph"):
         solve(problem, backend="csgraph")

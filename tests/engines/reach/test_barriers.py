@@ -6,32 +6,34 @@ import shapely
 
 from mulin.engines import reach
 from mulin.engines.reach import Way
-from tests.engines.reach.towns import SOUTH, WEST, town
+from tests.engines.reach.towns import SOUTH, WEST, generate_town
 
 OLD = reach.walkers()["old"]
 
 
-def ground(*, lane=True, kind=Way.WALL, edits=()):
+def build_ground(*, lane=True, kind=Way.WALL, edits=()):
     """A street, 20 m north of it a wall or a bank, and 60 m behind that a lane that reaches the street in the east."""
     points = [(0, 0), (10_000, 0), (0, 7200), (10_000, 7200), (-2000, 1800), (9000, 1800)]
     rows = [
         {"id": point_id, "lon7": WEST + east, "lat7": SOUTH + north} for point_id, (east, north) in enumerate(points)
     ]
     ways = [{"points": [0, 1], "name": "大街"}, {"points": [4, 5], "flags": int(kind)}]
-    return reach.build(reach.from_tables(rows, ways + [{"points": [2, 3, 1], "name": "里弄"}] * lane), edits)
+    if lane:
+        ways.append({"points": [2, 3, 1], "name": "里弄"})
+    return reach.build(reach.from_tables(rows, ways), edits)
 
 
-def names(net, snapped):
+def list_way_names(net, snapped):
     return [
         net.raw.names[int(net.raw.name[net.seg_way[segment]])] if segment >= 0 else None for segment in snapped.segment
     ]
 
 
 def test_a_door_behind_a_wall_takes_the_lane_on_its_side():
-    net = ground()
+    net = build_ground()
     doors = reach.snap(net, [WEST + 3000] * 3, [SOUTH + 2200, SOUTH + 1500, SOUTH + 5000])
 
-    assert names(net, doors) == ["里弄", "大街", "里弄"]
+    assert list_way_names(net, doors) == ["里弄", "大街", "里弄"]
     assert doors.report() == []
     assert int(doors.offset_mm[0]) == pytest.approx(55_400, abs=200)
 
@@ -40,9 +42,9 @@ def test_a_door_behind_a_wall_takes_the_lane_on_its_side():
     assert seconds[0] > 10 * seconds[1]
 
 
-def test_without_a_lane_a_wall_is_said_and_water_is_not_crossed():
+def test_without_a_lane_a_wall_is_reported_and_water_is_not_crossed():
     for kind, attached, words in ((Way.WALL, True, "隔着一道墙"), (Way.WATER, False, "中间隔着水，没有接上路网")):
-        net = ground(lane=False, kind=kind)
+        net = build_ground(lane=False, kind=kind)
         door = reach.snap(net, [WEST + 3000], [SOUTH + 2200])
         assert (door.edge[0] >= 0) == attached
         assert door.across.tolist() == [True]
@@ -50,19 +52,19 @@ def test_without_a_lane_a_wall_is_said_and_water_is_not_crossed():
 
 
 def test_a_door_in_the_wall_and_a_path_along_it_are_not_stopped():
-    net = ground(kind=Way.WATER)
+    net = build_ground(kind=Way.WATER)
 
-    assert names(net, reach.snap(net, [WEST + 3000], [SOUTH + 1800])) == ["大街"]
+    assert list_way_names(net, reach.snap(net, [WEST + 3000], [SOUTH + 1800])) == ["大街"]
 
     towpath_points = [(WEST, SOUTH), (WEST, SOUTH + 1800), (WEST + 8000, SOUTH + 1800), (WEST + 8000, SOUTH)]
     towpath = reach.Path(tuple(towpath_points), name="纤道")
-    net = ground(kind=Way.WATER, edits=[towpath])
-    assert names(net, reach.snap(net, [WEST + 3000] * 2, [SOUTH + 2200, SOUTH + 1500])) == ["纤道", "纤道"]
+    net = build_ground(kind=Way.WATER, edits=[towpath])
+    assert list_way_names(net, reach.snap(net, [WEST + 3000] * 2, [SOUTH + 2200, SOUTH + 1500])) == ["纤道", "纤道"]
 
 
 def test_a_wall_drawn_by_hand_counts_and_is_not_walked_on():
     wall = reach.Path(((WEST - 2000, SOUTH + 900), (WEST + 9000, SOUTH + 900)), int(Way.WALL))
-    net = ground(lane=False, edits=[wall])
+    net = build_ground(lane=False, edits=[wall])
 
     assert net.outcomes[0].applied
     assert len(net.u) == 1
@@ -75,7 +77,7 @@ def test_on_random_ground_each_point_takes_the_nearest_way_on_its_side(seed):
     barrier_ends = rng.integers(-2000, 17_000, (12, 2, 2)) + np.array([WEST, SOUTH])
     kinds = [int(rng.choice([Way.WALL, Way.WATER])) for _ in barrier_ends]
     walls = [reach.Path(tuple(map(tuple, line.tolist())), kind) for line, kind in zip(barrier_ends, kinds, strict=True)]
-    net = reach.build(town(seed, hills=False, walls=False).raw, walls)
+    net = reach.build(generate_town(seed, hills=False, walls=False).raw, walls)
     points = WEST + rng.integers(0, 15_000, 60), SOUTH + rng.integers(0, 15_000, 60)
     snapped = reach.snap(net, *points, max_m=60)
     ways = shapely.linestrings(np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1))

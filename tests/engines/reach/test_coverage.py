@@ -19,7 +19,7 @@ def test_gaps_and_the_worst_off_come_with_the_most_people_first():
     assert coverage.worst(2) == [1, 2]
 
 
-def test_figures_that_do_not_fit():
+def test_mismatched_or_negative_headcounts_are_refused():
     with pytest.raises(reach.BadQuestion, match="人数"):
         reach.circle(TIMES, [1, 2])
     with pytest.raises(reach.BadQuestion, match="负数"):

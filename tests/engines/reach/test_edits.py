@@ -7,14 +7,13 @@ OLD = reach.walkers()["old"]
 CHAIR = reach.walkers()["wheelchair"]
 
 
-def street(extra=()):
-    rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(
-        [(0, 0), (20_000, 0), (40_000, 0), (0, 20_000), (40_000, 20_000), (20_000, 10_000)]
-    )]  # fmt: skip
+def build_streets(extra=()):
+    offsets = [(0, 0), (20_000, 0), (40_000, 0), (0, 20_000), (40_000, 20_000), (20_000, 10_000)]
+    rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     return reach.from_tables(rows, [{"points": [0, 1, 2], "name": "长街"}, {"points": [3, 4]}, *extra])
 
 
-def seconds(raw, edits=(), walker=OLD, minute=None):
+def measure_walk_seconds(raw, edits=(), walker=OLD, minute=None):
     net = reach.build(raw, edits)
     door, shop = (reach.snap(net, [WEST + 1000], [SOUTH + y]) for y in (0, 20_000))
     cost = reach.costs(net, walker, minute)
@@ -24,15 +23,15 @@ def seconds(raw, edits=(), walker=OLD, minute=None):
 def test_a_drawn_path_joins_both_streets():
     path = reach.Path(((WEST + 1000, SOUTH + 100), (WEST + 1000, SOUTH + 19_900)), name="小桥")
 
-    assert seconds(street()) == -1
-    assert seconds(street(), [path]) == pytest.approx(221.7 / 0.8, abs=2)
+    assert measure_walk_seconds(build_streets()) == -1
+    assert measure_walk_seconds(build_streets(), [path]) == pytest.approx(221.7 / 0.8, abs=2)
 
-    net = reach.build(street(), [path])
+    net = reach.build(build_streets(), [path])
     assert net.outcomes[0].applied
     assert "小桥" in net.raw.names
 
     # The streets are as long as before, and the corner points are where they were.
-    unedited_net = reach.build(street())
+    unedited_net = reach.build(build_streets())
     is_drawn = net.raw.flags[net.seg_way] & reach.Way.DRAWN > 0
     assert abs(int(net.length_mm[~is_drawn].sum() - unedited_net.length_mm.sum())) <= 4
 
@@ -40,7 +39,7 @@ def test_a_drawn_path_joins_both_streets():
 def test_a_path_with_one_loose_end_says_so_and_a_far_one_is_left_out():
     half_joined_path = reach.Path(((WEST + 1000, SOUTH), (WEST + 1000, SOUTH + 9_000)))
     far_path = reach.Path(((WEST, SOUTH + 500_000), (WEST, SOUTH + 600_000)))
-    net = reach.build(street(), [half_joined_path, far_path, reach.Path(((WEST, SOUTH),))])
+    net = reach.build(build_streets(), [half_joined_path, far_path, reach.Path(((WEST, SOUTH),))])
 
     assert [outcome.applied for outcome in net.outcomes] == [True, False, False]
     assert net.outcomes[0].sentence == "手画的路只接上了一头"
@@ -52,20 +51,22 @@ def test_a_gate_with_hours_opens_and_closes():
     path = reach.Path(((WEST + 1000, SOUTH), (WEST + 1000, SOUTH + 20_000)))
     gate = reach.Gate((WEST + 1000, SOUTH + 10_000), hours=((6 * 60, 22 * 60),))
 
-    assert seconds(street(), [path, gate]) > 0
-    assert seconds(street(), [path, gate], minute=12 * 60) == seconds(street(), [path, gate])
-    assert seconds(street(), [path, gate], minute=23 * 60) == -1
+    assert measure_walk_seconds(build_streets(), [path, gate]) > 0
+    assert measure_walk_seconds(build_streets(), [path, gate], minute=12 * 60) == measure_walk_seconds(
+        build_streets(), [path, gate]
+    )
+    assert measure_walk_seconds(build_streets(), [path, gate], minute=23 * 60) == -1
 
-    net = reach.build(street(), [path, gate])
+    net = reach.build(build_streets(), [path, gate])
     assert list(reach.gates(net).values()) == [gate.hours]
 
     with pytest.raises(reach.BadQuestion, match="没有第"):
         reach.costs(net, OLD, 10_080)
 
 
-def test_a_gate_far_from_any_way_or_with_hours_backwards():
+def test_gate_far_from_any_way_or_with_reversed_hours_is_not_applied():
     edits = [reach.Gate((WEST, SOUTH + 500_000)), reach.Gate((WEST, SOUTH), hours=((600, 500),))]
-    net = reach.build(street(), edits)
+    net = reach.build(build_streets(), edits)
 
     assert [outcome.applied for outcome in net.outcomes] == [False, False]
     assert "没有放上路网" in net.outcomes[0].sentence
@@ -75,19 +76,19 @@ def test_a_gate_far_from_any_way_or_with_hours_backwards():
 def test_a_ramp_lets_wheels_over_the_stairs():
     stairs = {"points": [0, 3], "flags": int(reach.Way.STEPS), "name": "台阶"}
 
-    assert seconds(street([stairs]), walker=CHAIR) == -1
+    assert measure_walk_seconds(build_streets([stairs]), walker=CHAIR) == -1
 
     ramp = reach.Ramp((WEST + 100, SOUTH + 10_000))
-    assert seconds(street([stairs]), [ramp], walker=CHAIR) > 0
+    assert measure_walk_seconds(build_streets([stairs]), [ramp], walker=CHAIR) > 0
     # Somebody on foot still takes the stairs.
-    assert seconds(street([stairs]), [ramp]) == seconds(street([stairs]))
-    assert not reach.build(street(), [ramp]).outcomes[0].applied
+    assert measure_walk_seconds(build_streets([stairs]), [ramp]) == measure_walk_seconds(build_streets([stairs]))
+    assert not reach.build(build_streets(), [ramp]).outcomes[0].applied
 
 
 def test_works_close_the_way_for_everybody():
     path = {"points": [0, 3]}
-    assert seconds(street([path])) > 0
-    assert seconds(street([path]), [reach.Closed((WEST, SOUTH + 10_000))]) == -1
+    assert measure_walk_seconds(build_streets([path])) > 0
+    assert measure_walk_seconds(build_streets([path]), [reach.Closed((WEST, SOUTH + 10_000))]) == -1
 
 
 def test_a_split_keeps_the_length_that_was_given():
@@ -99,7 +100,7 @@ def test_a_split_keeps_the_length_that_was_given():
     assert sorted(net.length_mm.tolist()) == [75_000, 225_000]
 
 
-def comb():
+def build_comb():
     """A street of four blocks, 100 m each, with a side street at each of its three crossings."""
     rows = [{"id": i, "lon7": WEST + i % 5 * 10_000, "lat7": SOUTH + i // 5 * 10_000} for i in range(10)]
     sides = [{"points": [i, i + 5]} for i in (1, 2, 3)]
@@ -108,16 +109,16 @@ def comb():
 
 @pytest.mark.parametrize("block", range(4))
 def test_works_close_one_block_of_a_street(block):
-    net = reach.build(comb(), [reach.Closed((WEST + block * 10_000 + 5000, SOUTH))])
+    net = reach.build(build_comb(), [reach.Closed((WEST + block * 10_000 + 5000, SOUTH))])
     is_closed = net.raw.flags[net.seg_way] & reach.Way.CLOSED > 0
 
     assert {*net.seg_a[is_closed], *net.seg_b[is_closed]} == {block, block + 1}
     assert net.length_mm[is_closed].sum() == 100_000
-    assert net.length_mm.sum() == reach.build(comb()).length_mm.sum()
+    assert net.length_mm.sum() == reach.build(build_comb()).length_mm.sum()
 
 
 def test_a_gate_at_the_mouth_of_a_side_street_leaves_the_street_open():
-    net = reach.build(comb(), [reach.Gate((WEST + 20_000, SOUTH + 30), shut=True)])
+    net = reach.build(build_comb(), [reach.Gate((WEST + 20_000, SOUTH + 30), shut=True)])
     shop = reach.snap(net, [WEST], [SOUTH])
     doors = reach.snap(net, [WEST + 40_000, WEST + 20_000], [SOUTH, SOUTH + 9000])
     seconds_along_street, seconds_behind_gate = reach.nearest(reach.costs(net, OLD), {"shop": shop}, 3600).seconds(

@@ -10,7 +10,7 @@ from mulin.engines.reach import osm
 from tests.engines.reach.towns import SOUTH, WEST
 
 
-def random_town(path, seed, ways=400):
+def write_random_town(path, seed, ways=400):
     rng = np.random.default_rng(seed)
     writer = osmium.SimpleWriter(str(path))
     ids = np.sort(rng.choice(10**10, 900, replace=False)) + 1
@@ -42,7 +42,7 @@ def random_town(path, seed, ways=400):
 
 
 def test_every_form_of_an_extract_is_read_alike(tmp_path):
-    path = random_town(tmp_path / "town.osm.pbf", 1)
+    path = write_random_town(tmp_path / "town.osm.pbf", 1)
     raw = osm.read_osm(path)
     for name in ("plain.osm.pbf,pbf_dense_nodes=false", "town.osm", "town.osm.bz2"):
         file, _, option = name.partition(",")
@@ -55,11 +55,13 @@ def test_every_form_of_an_extract_is_read_alike(tmp_path):
 
 @pytest.mark.parametrize("seed", range(30))
 def test_damaged_files_are_never_half_read(tmp_path, seed):
-    path = random_town(tmp_path / "town.osm.pbf", 1, ways=60)
+    path = write_random_town(tmp_path / "town.osm.pbf", 1, ways=60)
     content = bytearray(path.read_bytes())
     rng = np.random.default_rng(seed)
-    damaged = content[: int(rng.integers(1, len(content)))] if seed % 2 else content
-    if seed % 2 == 0:
+    if seed % 2:
+        damaged = content[: int(rng.integers(1, len(content)))]
+    else:
+        damaged = content
         damaged[int(rng.integers(len(content)))] ^= 1 << int(rng.integers(8))
 
     path.write_bytes(bytes(damaged))

@@ -10,7 +10,7 @@ import pytest
 
 from mulin.engines import reach
 from mulin.engines.reach.costs import UNREACHED
-from tests.engines.reach.towns import town
+from tests.engines.reach.towns import generate_town
 
 FILES = sorted((Path(os.environ["MULIN_DATA"]) / "streets").glob("*.pbf")) if os.environ.get("MULIN_DATA") else []
 METRE = replace(
@@ -20,7 +20,7 @@ METRE = replace(
 
 @pytest.mark.parametrize("file", [*FILES, None], ids=[*(file.name for file in FILES), "synthetic"])
 def test_metres_agree_with_an_independent_engine_to_two_centimetres(file):
-    net = reach.build(reach.read_osm(file)) if file else town(7, size=30)
+    net = reach.build(reach.read_osm(file)) if file else generate_town(7, size=30)
     cost = reach.costs(net, METRE)
     rng = np.random.default_rng(0)
     source_nodes = rng.choice(np.flatnonzero(~cost.shut), 40, replace=False)

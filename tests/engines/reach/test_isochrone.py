@@ -7,30 +7,30 @@ import pytest
 
 from mulin.engines import reach
 from mulin.engines.reach.costs import BLOCKED
-from tests.engines.reach.towns import SOUTH, WEST, scatter, town
+from tests.engines.reach.towns import SOUTH, WEST, generate_town, scatter_points
 
-ALL = reach.walkers()
+WALKERS = reach.walkers()
 
 
 def test_along_one_street_it_is_as_long_as_the_time_allows():
     rows = [{"id": i, "lon7": WEST + 100_000 * i, "lat7": SOUTH} for i in range(2)]
     net = reach.build(reach.from_tables(rows, [{"points": [0, 1]}]))
     middle = reach.snap(net, [WEST + 50_000], [SOUTH])
-    area = reach.isochrone(reach.costs(net, ALL["old"]), middle, [300], width_m=20)[0]
+    area = reach.isochrone(reach.costs(net, WALKERS["old"]), middle, [300], width_m=20)[0]
 
     assert area.metres == pytest.approx(480, abs=1)
     # A street of that length, 20 m to either side, and two half circles.
     assert area.square_metres == pytest.approx(480 * 40 + np.pi * 400, rel=0.01)
 
     end = reach.snap(net, [WEST], [SOUTH])
-    assert reach.isochrone(reach.costs(net, ALL["old"]), end, [300])[0].metres == pytest.approx(240, abs=1)
+    assert reach.isochrone(reach.costs(net, WALKERS["old"]), end, [300])[0].metres == pytest.approx(240, abs=1)
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_length_reached_is_what_networkx_reaches(seed):
-    net = town(seed)
-    cost = reach.costs(net, list(ALL.values())[seed % 4])
-    origin = scatter(net, seed, 1, spread=0)
+    net = generate_town(seed)
+    cost = reach.costs(net, list(WALKERS.values())[seed % 4])
+    origin = scatter_points(net, seed, 1, spread=0)
     areas = reach.isochrone(cost, origin, [40, 100, 250])
 
     graph = nx.DiGraph()
@@ -60,9 +60,8 @@ def test_length_reached_is_what_networkx_reaches(seed):
             if cost.back[seg] < BLOCKED and a not in shut_points and b not in shut_points:
                 graph.add_edge(b, a, ms=cost.back[seg] * (hi - lo) / length)
 
-    start = {0: int(net.seg_a[segment]), int(net.length_mm[segment]): int(net.seg_b[segment])}.get(
-        along, (segment, along)
-    )
+    segment_ends = {0: int(net.seg_a[segment]), int(net.length_mm[segment]): int(net.seg_b[segment])}
+    start = segment_ends.get(along, (segment, along))
     offset = int(origin.offset_mm[0]) * 1000 // cost.walker.speed_mm_s
     graph.add_node(start)
     ms_by_node = nx.single_source_dijkstra_path_length(graph, start, weight="ms")
@@ -85,8 +84,8 @@ def test_length_reached_is_what_networkx_reaches(seed):
     assert json.loads(areas[2].geojson())["type"] in {"Polygon", "MultiPolygon"}
 
 
-def test_an_origin_that_is_nowhere():
-    net = town(1)
+def test_origin_off_the_network_is_refused():
+    net = generate_town(1)
     far_origin = reach.snap(net, [WEST], [SOUTH - 500_000])
     with pytest.raises(reach.BadPlace, match="起点"):
-        reach.isochrone(reach.costs(net, ALL["old"]), far_origin, [300])
+        reach.isochrone(reach.costs(net, WALKERS["old"]), far_origin, [300])

@@ -2,32 +2,32 @@ import numpy as np
 import pytest
 
 from mulin.engines import reach
-from tests.engines.reach.towns import SOUTH, WEST, town
+from tests.engines.reach.towns import SOUTH, WEST, generate_town
 
 
-def straight(*points, **way):
+def build_single_way(*points, **way):
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(points)]
     return reach.from_tables(rows, [{"points": list(range(len(points))), **way}])
 
 
 def test_length_is_kept_by_contraction():
     for seed in range(5):
-        net = town(seed)
+        net = generate_town(seed)
         assert net.edge_mm.sum() == net.length_mm.sum()
         assert (net.component[net.u] == net.component[net.v]).all()
 
 
-def test_a_metre_is_a_metre():
+def test_lengths_match_the_wgs84_ellipsoid():
     """The expected lengths were computed elsewhere, for 0.01 degree at 30 N."""
-    net = reach.build(straight((0, 0), (100_000, 0)))
+    net = reach.build(build_single_way((0, 0), (100_000, 0)))
     assert net.edge_mm[0] == pytest.approx(964_862, abs=3)
 
-    net = reach.build(straight((0, 0), (0, 100_000)))
+    net = reach.build(build_single_way((0, 0), (0, 100_000)))
     assert net.edge_mm[0] == pytest.approx(1_108_525, abs=60)
 
 
 def test_a_given_length_is_believed():
-    net = reach.build(straight((0, 0), (1000, 0), (3000, 0), length_mm=90_001))
+    net = reach.build(build_single_way((0, 0), (1000, 0), (3000, 0), length_mm=90_001))
     assert net.edge_mm.tolist() == [90_001]
     assert sorted(net.length_mm.tolist()) == [30_001, 60_000]
 
@@ -40,7 +40,7 @@ def test_stairs_stay_an_edge_of_their_own():
     assert len(net.u) == 3
 
 
-def test_parts_that_are_cut_off_are_said():
+def test_disconnected_parts_are_reported():
     rows = [{"id": i, "lon7": WEST + 1000 * i, "lat7": SOUTH} for i in range(5)]
     net = reach.build(reach.from_tables(rows, [{"points": [0, 1]}, {"points": [1, 2]}, {"points": [3, 4]}]))
 
@@ -52,7 +52,7 @@ def test_parts_that_are_cut_off_are_said():
     assert island.report() == [(0, "接在一片和主路网不相连的路上")]
 
 
-def test_how_much_of_it_is_mapped_footpath():
+def test_footpath_share_gives_footpath_and_total_metres():
     rows = [{"id": i, "lon7": WEST + 10_000 * i, "lat7": SOUTH} for i in range(3)]
     ways = [{"points": [0, 1], "flags": int(reach.Way.FOOTPATH)}, {"points": [1, 2]}]
     foot, total = reach.build(reach.from_tables(rows, ways)).footpath_share()
@@ -60,7 +60,7 @@ def test_how_much_of_it_is_mapped_footpath():
     assert (foot, total) == (96, 192)
 
 
-def test_tables_that_contradict_themselves():
+def test_inconsistent_tables_are_refused():
     point = {"id": 1, "lon7": WEST, "lat7": SOUTH}
     with pytest.raises(reach.BadTable, match="编号 1 出现了两次"):
         reach.from_tables([point, point], [])
@@ -85,7 +85,7 @@ def test_tables_that_contradict_themselves():
 
 
 def test_slots_are_sorted_and_hold_every_pair_once():
-    topology = town(8, size=8).topology
+    topology = generate_town(8, size=8).topology
     for row in range(len(topology.indptr) - 1):
         neighbours = topology.indices[topology.indptr[row] : topology.indptr[row + 1]]
         assert (np.diff(neighbours) > 0).all()

@@ -6,7 +6,7 @@ from mulin.engines.reach.ways import Spot, Way
 from tests.engines.reach.towns import SOUTH, WEST
 
 
-def write(path, nodes, ways):
+def write_extract(path, nodes, ways):
     """A small extract; nodes are (id, east, north, tags), ways (id, refs, tags)."""
     writer = osmium.SimpleWriter(str(path))
     for number, east, north, tags in nodes:
@@ -39,10 +39,10 @@ def extract(tmp_path):
         (15, [6, 8], {"highway": "service", "access": "private", "foot": "yes"}),
         (20, [4, 6, 7, 4], {"building": "yes", "name": "一号楼"}),
     ]
-    return write(tmp_path / "town.osm.pbf", nodes, ways)
+    return write_extract(tmp_path / "town.osm.pbf", nodes, ways)
 
 
-def test_ways_one_walks_on_with_their_marks(extract):
+def test_walkable_ways_are_read_with_their_flags(extract):
     raw = reach.read_osm(extract)
 
     assert raw.way_id.tolist() == [10, 11, 13, 15]
@@ -67,7 +67,7 @@ def test_a_box_leaves_out_what_lies_outside(extract):
         reach.read_osm(extract, box=(0, 0, 10, 10))
 
 
-def test_things_along_the_ways(extract):
+def test_features_are_read_with_tags_and_centre(extract):
     features = {feature.osm_id: feature for feature in reach.read_features(extract)}
 
     assert sorted(features) == [5, 20]
@@ -77,7 +77,7 @@ def test_things_along_the_ways(extract):
     assert len(features[20].outline) == 4
 
 
-def test_a_file_that_was_not_downloaded_to_its_end(extract, tmp_path):
+def test_truncated_foreign_or_missing_file_is_refused(extract, tmp_path):
     truncated_file = tmp_path / "short.osm.pbf"
     truncated_file.write_bytes(extract.read_bytes()[:-40])
     with pytest.raises(reach.BadExtract, match="读不完整"):
@@ -95,15 +95,17 @@ def test_a_file_that_was_not_downloaded_to_its_end(extract, tmp_path):
         reach.read_osm(tmp_path / "none.osm.pbf")
 
 
-def test_an_extract_with_nothing_to_walk_on(tmp_path):
-    path = write(tmp_path / "sea.osm.pbf", [(1, 0, 0, {}), (2, 9, 9, {})], [(1, [1, 2], {"waterway": "canal"})])
+def test_extract_without_walkable_ways_is_refused(tmp_path):
+    path = write_extract(tmp_path / "sea.osm.pbf", [(1, 0, 0, {}), (2, 9, 9, {})], [(1, [1, 2], {"waterway": "canal"})])
     with pytest.raises(reach.NoWays, match="没有可以步行的路"):
         reach.read_osm(path)
 
 
-def test_progress_is_told(tmp_path):
+def test_progress_is_reported(tmp_path):
     nodes = [(i, i * 10, 0, {}) for i in range(1, 2003)]
-    path = write(tmp_path / "many.osm.pbf", nodes, [(i, [i, i + 1], {"highway": "path"}) for i in range(1, 2002)])
+    path = write_extract(
+        tmp_path / "many.osm.pbf", nodes, [(i, [i, i + 1], {"highway": "path"}) for i in range(1, 2002)]
+    )
     progress_counts = []
     reach.read_osm(path, progress=progress_counts.append)
 

@@ -3,12 +3,12 @@ import pytest
 import shapely
 
 from mulin.engines import reach
-from tests.engines.reach.towns import SOUTH, WEST, town
+from tests.engines.reach.towns import SOUTH, WEST, generate_town
 
 
 @pytest.mark.parametrize("seed", range(5))
 def test_the_foot_is_on_the_nearest_way(seed):
-    net = town(seed)
+    net = generate_town(seed)
     rng = np.random.default_rng(seed)
     lon7 = WEST + rng.integers(-4000, 20_000, 80)
     lat7 = SOUTH + rng.integers(-4000, 20_000, 80)
@@ -37,7 +37,7 @@ def test_long_segments_are_found_from_their_middle():
 
 
 def test_a_door_two_kilometres_away_is_reported_and_not_attached():
-    net = town(1)
+    net = generate_town(1)
     snapped = reach.snap(net, [WEST, WEST - 210_000], [SOUTH, SOUTH])
 
     assert snapped.edge[1] == -1
@@ -48,8 +48,8 @@ def test_a_door_two_kilometres_away_is_reported_and_not_attached():
     assert nearest.seconds(snapped)[1, 0] == -1
 
 
-def test_no_points_and_wrong_points():
-    net = town(1)
+def test_no_points_are_accepted_and_invalid_points_refused():
+    net = generate_town(1)
 
     assert len(reach.snap(net, [], [])) == 0
 

@@ -12,7 +12,7 @@ def test_every_figure_names_its_source():
                 assert walker.source.get(field), (walker.code, field)
 
 
-def test_the_order_of_the_bodies():
+def test_walkers_are_ordered_by_speed():
     walkers = reach.walkers()
     assert (
         walkers["old"].speed_mm_s

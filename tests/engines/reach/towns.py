@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import networkx as nx
 import numpy as np
 
@@ -13,24 +15,28 @@ WEST = 1_200_000_000
 SOUTH = 300_000_000
 
 
-def town(seed, size=6, *, hills=True, walls=True):
+def generate_town(seed, size=6, *, hills=True, walls=True):
     """A crooked grid with missing streets, bent streets, stairs, ramps, gates, kerbs and heights."""
     rng = np.random.default_rng(seed)
-    points = [
-        {
+    points = []
+    for number in range(size * size):
+        point = {
             "id": number,
             "lon7": WEST + number % size * STEP + int(rng.integers(-900, 900)),
             "lat7": SOUTH + number // size * STEP + int(rng.integers(-900, 900)),
             "spot": int(rng.choice([0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64])) if walls else 0,
-            **({"height_cm": int(rng.integers(0, 400))} if hills and rng.random() < 0.8 else {}),
         }
-        for number in range(size * size)
-    ]
+        if hills and rng.random() < 0.8:
+            point["height_cm"] = int(rng.integers(0, 400))
+        points.append(point)
+
     ways = []
     way_flags = [0, 0, 8, 8, 9, 11, 4, 16, 12] if walls else [0, 8]
     for y in range(size):
         for x in range(size):
-            for end in (y * size + x + 1 if x + 1 < size else None, (y + 1) * size + x if y + 1 < size else None):
+            east_neighbour = y * size + x + 1 if x + 1 < size else None
+            north_neighbour = (y + 1) * size + x if y + 1 < size else None
+            for end in (east_neighbour, north_neighbour):
                 if end is None or rng.random() < 0.2:
                     continue
 
@@ -40,15 +46,11 @@ def town(seed, size=6, *, hills=True, walls=True):
                     start_point = points[line[0]]
                     end_point = points[end]
                     share = rng.random()
-                    points.append(
-                        {
-                            "id": number,
-                            "lon7": int(start_point["lon7"] + share * (end_point["lon7"] - start_point["lon7"]))
-                            + int(rng.integers(-400, 400)),
-                            "lat7": int(start_point["lat7"] + share * (end_point["lat7"] - start_point["lat7"]))
-                            + int(rng.integers(-400, 400)),
-                        }
-                    )
+                    lon7 = int(start_point["lon7"] + share * (end_point["lon7"] - start_point["lon7"]))
+                    lat7 = int(start_point["lat7"] + share * (end_point["lat7"] - start_point["lat7"]))
+                    lon7 += int(rng.integers(-400, 400))
+                    lat7 += int(rng.integers(-400, 400))
+                    points.append({"id": number, "lon7": lon7, "lat7": lat7})
                     line.append(number)
 
                 ways.append({"points": [*line, end], "flags": int(rng.choice(way_flags)), "name": f"{y}路"})
@@ -56,7 +58,7 @@ def town(seed, size=6, *, hills=True, walls=True):
     return reach.build(reach.from_tables(points, ways))
 
 
-def scatter(net, seed, count, spread=500):
+def scatter_points(net, seed, count, spread=500):
     """Random points, most of them near ways."""
     rng = np.random.default_rng(seed)
     segment = rng.integers(0, len(net.seg_a), count)
@@ -70,29 +72,45 @@ def scatter(net, seed, count, spread=500):
     return reach.snap(net, lon7, lat7)
 
 
-def oracle(cost, doors, points):
+class _Foot(NamedTuple):
+    """Where a point meets its segment, which runs from `start` to `end`."""
+
+    segment: int
+    along_mm: int
+    start: int
+    end: int
+    ahead_ms: int  # the whole segment, from start to end
+    back_ms: int
+    from_start_ms: int  # from the start to the foot
+    to_start_ms: int
+    offset_ms: int  # between the point and the foot
+
+
+def compute_times_with_networkx(cost, doors, points):
     """(D, F) milliseconds by networkx over the uncontracted segments; infinite where there is no way."""
-    graph = _segments(cost)
+    graph = _build_segment_graph(cost)
     table = np.full((len(doors), len(points)), np.inf)
-    goals = [_foot(cost, points, number) for number in range(len(points))]
+    goals = [_find_foot(cost, points, number) for number in range(len(points))]
     for number, goal in enumerate(goals):
         if goal:
-            arc(graph, goal["a"], ("goal", number), goal["part"][0] + goal["offset"])
-            arc(graph, goal["b"], ("goal", number), goal["whole"][1] - goal["part"][1] + goal["offset"])
+            _add_arc(graph, goal.start, ("goal", number), goal.from_start_ms + goal.offset_ms)
+            _add_arc(graph, goal.end, ("goal", number), goal.back_ms - goal.to_start_ms + goal.offset_ms)
 
     for door_index in range(len(doors)):
-        door = _foot(cost, doors, door_index)
+        door = _find_foot(cost, doors, door_index)
         if not door:
             continue
 
         graph.add_node("door")
-        arc(graph, "door", door["a"], door["part"][1] + door["offset"])
-        arc(graph, "door", door["b"], door["whole"][0] - door["part"][0] + door["offset"])
+        _add_arc(graph, "door", door.start, door.to_start_ms + door.offset_ms)
+        _add_arc(graph, "door", door.end, door.ahead_ms - door.from_start_ms + door.offset_ms)
         for number, goal in enumerate(goals):
-            if goal and goal["segment"] == door["segment"]:
-                ahead = goal["along"] >= door["along"]
-                run = goal["part"][0] - door["part"][0] if ahead else door["part"][1] - goal["part"][1]
-                arc(graph, "door", ("goal", number), run + door["offset"] + goal["offset"])
+            if goal and goal.segment == door.segment:
+                if goal.along_mm >= door.along_mm:
+                    direct_ms = goal.from_start_ms - door.from_start_ms
+                else:
+                    direct_ms = door.to_start_ms - goal.to_start_ms
+                _add_arc(graph, "door", ("goal", number), direct_ms + door.offset_ms + goal.offset_ms)
 
         ms_by_node = nx.single_source_dijkstra_path_length(graph, "door", weight="ms")
         table[door_index] = [ms_by_node.get(("goal", number), np.inf) for number in range(len(points))]
@@ -101,25 +119,25 @@ def oracle(cost, doors, points):
     return table
 
 
-def arc(graph, a, b, ms):
+def _add_arc(graph, a, b, ms):
     """Add an arc unless it is blocked or touches a shut point; of parallel arcs keep the fastest."""
     if ms < BLOCKED // 1000 and not {a, b} & graph.graph["shut"]:
         existing_arc = graph.get_edge_data(a, b)
         graph.add_edge(a, b, ms=min(ms, existing_arc["ms"]) if existing_arc else ms)
 
 
-def _segments(cost):
+def _build_segment_graph(cost):
     net = cost.net
     graph = nx.DiGraph(shut=set(net.node_point[np.flatnonzero(cost.shut)].tolist()))
     for segment in range(len(net.seg_a)):
         a = int(net.seg_a[segment])
         b = int(net.seg_b[segment])
-        arc(graph, a, b, int(cost.ahead[segment]))
-        arc(graph, b, a, int(cost.back[segment]))
+        _add_arc(graph, a, b, int(cost.ahead[segment]))
+        _add_arc(graph, b, a, int(cost.back[segment]))
     return graph
 
 
-def _foot(cost, snapped, number):
+def _find_foot(cost, snapped, number):
     if snapped.edge[number] < 0:
         return None
 
@@ -127,19 +145,22 @@ def _foot(cost, snapped, number):
     segment = int(snapped.segment[number])
     along = int(snapped.along_mm[number])
     length = max(int(net.length_mm[segment]), 1)
-    whole = int(cost.ahead[segment]), int(cost.back[segment])
-    stuck = BLOCKED if along >= length else BLOCKED // length * along
-    return {
-        "segment": segment,
-        "along": along,
-        "a": int(net.seg_a[segment]),
-        "b": int(net.seg_b[segment]),
-        "whole": whole,
-        "part": tuple(ms * along // length if ms < BLOCKED else stuck for ms in whole),
-        "offset": int(snapped.offset_mm[number]) * 1000 // cost.walker.speed_mm_s,
-    }
+    ahead_ms = int(cost.ahead[segment])
+    back_ms = int(cost.back[segment])
+    blocked_ms = BLOCKED if along >= length else BLOCKED // length * along
+    return _Foot(
+        segment=segment,
+        along_mm=along,
+        start=int(net.seg_a[segment]),
+        end=int(net.seg_b[segment]),
+        ahead_ms=ahead_ms,
+        back_ms=back_ms,
+        from_start_ms=ahead_ms * along // length if ahead_ms < BLOCKED else blocked_ms,
+        to_start_ms=back_ms * along // length if back_ms < BLOCKED else blocked_ms,
+        offset_ms=int(snapped.offset_mm[number]) * 1000 // cost.walker.speed_mm_s,
+    )
 
 
-def capped(table, limit_s):
+def cap_times(table, limit_s):
     """Replace times beyond the limit by `UNREACHED`, as the engine does."""
     return np.where(table <= limit_s * 1000, table, UNREACHED)

@@ -66,7 +66,7 @@ def test_extreme_weights_are_cut_and_counted() -> None:
     assert weighting.off_permille > 0
 
 
-def test_a_group_nobody_knows_of_keeps_its_part() -> None:
+def test_group_without_a_known_margin_keeps_its_share() -> None:
     weighting = sample.weigh([1] * 4, [(["a", "a", "b", "c"], {"a": 10, "b": 10})])
     assert weighting.weights[3] == 1_000_000
     assert sum(weighting.weights[:2]) == weighting.weights[2]
@@ -88,7 +88,7 @@ def test_few_answers_are_never_called_sure() -> None:
     assert sample.share([], []).points == 100
 
 
-def table_of(seed: int) -> np.ndarray:
+def generate_table(seed: int) -> np.ndarray:
     rng = np.random.default_rng(seed)
     shape = rng.integers(2, 6, 2)
     return np.asarray(rng.integers(0, 40, shape) + rng.integers(0, 2, shape) * 20)
@@ -97,7 +97,7 @@ def table_of(seed: int) -> np.ndarray:
 @pytest.mark.parametrize("seed", range(120))
 def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
     """Given the totals, the shown cells and that no cell is negative, every hidden cell is still ambiguous."""
-    table = table_of(seed)
+    table = generate_table(seed)
     mask = sample.cover_table(table.tolist(), 10)
     if mask is None:
         assert min(*table.sum(0), *table.sum(1)) < 20 or (table > 0).sum() < 4
@@ -129,7 +129,7 @@ def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_what_a_list_hides_is_ten_together_and_never_one_alone(seed: int) -> None:
+def test_hidden_list_entries_are_several_and_sum_to_at_least_ten(seed: int) -> None:
     rng = random.Random(seed)  # noqa: S311 - repeatable
     counts = [rng.choice([0, rng.randint(1, 9), rng.randint(10, 60)]) for _ in range(rng.randint(2, 7))]
     mask = sample.cover_list(counts, 10)
@@ -175,22 +175,25 @@ def test_raking_finds_the_weights_that_a_direct_minimisation_finds(seed: int) ->
     assert abs(weighting.design_permille / 1000 - (1 + coefficient**2)) < 1e-3  # Kish 1992, the other way of writing it
 
 
-def test_margins_that_contradict_each_other_end_and_say_how_far_they_are_off() -> None:
+def test_contradictory_margins_terminate_and_report_the_deviation() -> None:
     """All the old live in the north, yet there are more old people than people in the north."""
-    groups = ["old"] * 5 + ["young"] * 5, ["north"] * 5 + ["south"] * 5
-    weighting = sample.weigh([1] * 10, [(groups[0], {"old": 60, "young": 40}), (groups[1], {"north": 40, "south": 60})])
+    ages = ["old"] * 5 + ["young"] * 5
+    areas = ["north"] * 5 + ["south"] * 5
+    weighting = sample.weigh([1] * 10, [(ages, {"old": 60, "young": 40}), (areas, {"north": 40, "south": 60})])
 
     assert weighting.off_permille >= 100
     assert sum(weighting.weights) == 10_000_000
 
 
-@pytest.mark.parametrize(("whole", "asked"), [(120, 90), (400, 100), (100_000, 100)])
-def test_the_interval_narrows_as_the_sample_becomes_the_whole(whole: int, asked: int) -> None:
+@pytest.mark.parametrize(("population", "sample_size"), [(120, 90), (400, 100), (100_000, 100)])
+def test_the_interval_narrows_as_the_sample_becomes_the_whole(population: int, sample_size: int) -> None:
     """Against the standard deviation of the hypergeometric distribution, which draws without putting back."""
-    yes_count = round(asked * 0.4)
-    unsampled_ppm = round(1e6 * (1 - asked / whole))
-    estimate = sample.share([1] * asked, [True] * yes_count + [False] * (asked - yes_count), [unsampled_ppm] * asked)
-    spread = hypergeom(whole, round(whole * 0.4), asked).std() / asked
+    yes_count = round(sample_size * 0.4)
+    unsampled_ppm = round(1e6 * (1 - sample_size / population))
+    estimate = sample.share(
+        [1] * sample_size, [True] * yes_count + [False] * (sample_size - yes_count), [unsampled_ppm] * sample_size
+    )
+    spread = hypergeom(population, round(population * 0.4), sample_size).std() / sample_size
 
     assert (estimate.high - estimate.low) / 2000 == pytest.approx(1.96 * spread, abs=0.004)
 

@@ -8,16 +8,17 @@ import numpy as np
 from scipy.sparse.csgraph import shortest_path
 
 
-def walks(seed, n=14, m=9, spread=1000):
+def generate_walk_times(seed, n=14, m=9, spread=1000):
     """(n, m) seconds between random points, and people."""
     rng = np.random.default_rng(seed)
     doors = rng.random((n, 2))
     sites = rng.random((m, 2))
-    cost = np.rint(np.hypot(*(doors[:, None, :] - sites[None, :, :]).transpose(2, 0, 1)) * spread).astype(np.int64)
+    offsets = (doors[:, None, :] - sites[None, :, :]).transpose(2, 0, 1)
+    cost = np.rint(np.hypot(*offsets) * spread).astype(np.int64)
     return cost, rng.integers(0, 30, n)
 
 
-def street_matrix(seed, n):
+def generate_street_matrix(seed, n):
     """(n, n) shortest ways in a random network, as in the classic p-median instances."""
     rng = np.random.default_rng(seed)
     graph = np.zeros((n, n))
@@ -29,12 +30,12 @@ def street_matrix(seed, n):
     return shortest_path(graph, directed=False).astype(np.int64)
 
 
-def every_choice(m, p, fixed=(), forbidden=()):
+def list_choices(m, p, fixed=(), forbidden=()):
     for choice in itertools.combinations(range(m), p):
         if set(fixed) <= set(choice) and not set(forbidden) & set(choice):
             yield list(choice)
 
 
-def least(score, m, p, fixed=(), forbidden=()):
+def find_least_score(score, m, p, fixed=(), forbidden=()):
     """The least score of any choice."""
-    return min(score(choice) for choice in every_choice(m, p, fixed, forbidden))
+    return min(score(choice) for choice in list_choices(m, p, fixed, forbidden))

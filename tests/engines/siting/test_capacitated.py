@@ -7,10 +7,10 @@ import pytest
 from scipy.optimize import linprog
 
 from mulin.engines import siting
-from tests.engines.siting.sample_problems import every_choice, walks
+from tests.engines.siting.sample_problems import generate_walk_times, list_choices
 
 
-def transport(cost, demand, capacity, choice):
+def compute_transport_cost(cost, demand, capacity, choice):
     door_count = len(demand)
     site_count = len(choice)
     demand_rows = np.kron(np.eye(door_count), np.ones((1, site_count)))
@@ -23,12 +23,12 @@ def transport(cost, demand, capacity, choice):
 
 @pytest.mark.parametrize("seed", range(8))
 def test_no_other_sites_and_no_other_sharing_cost_less(seed):
-    cost, people = walks(seed, n=8, m=6)
+    cost, people = generate_walk_times(seed, n=8, m=6)
     rng = np.random.default_rng(seed)
     capacity = rng.integers(people.sum() // 4, people.sum() // 2, 6)
     constraints = {"p": 4, "fixed": [1]}
     plan = siting.capacitated(cost, people, capacity, **constraints)
-    best = min(transport(cost, people, capacity, choice) for choice in every_choice(6, 4, [1]))
+    best = min(compute_transport_cost(cost, people, capacity, choice) for choice in list_choices(6, 4, [1]))
 
     assert plan.value == best
     assert plan.lower_bound <= plan.solver_bound <= plan.value
@@ -44,7 +44,7 @@ def test_no_other_sites_and_no_other_sharing_cost_less(seed):
 
 
 def test_opening_costs_decide_how_many():
-    cost, people = walks(3, n=10, m=5)
+    cost, people = generate_walk_times(3, n=10, m=5)
     capacity = np.full(5, int(people.sum()))
     costly_plan = siting.capacitated(cost, people, capacity, opening=[10**6] * 5)
     free_plan = siting.capacitated(cost, people, capacity, opening=[0] * 5)
@@ -55,7 +55,7 @@ def test_opening_costs_decide_how_many():
     assert siting.verify_capacitated(cost, people, capacity, costly_plan, opening=[10**6] * 5)
 
 
-def test_too_little_room_is_said_with_figures():
+def test_insufficient_capacity_is_refused_with_figures():
     with pytest.raises(siting.TooLittleRoom, match="要服务 20 人，能开的地点最多只容得下 15 人"):
         siting.capacitated([[1, 2, 3]] * 2, [10, 10], [9, 6, 2], p=2)
     with pytest.raises(siting.TooLittleRoom):
@@ -64,17 +64,17 @@ def test_too_little_room_is_said_with_figures():
         siting.capacitated([[1, 2, 3]] * 2, [10], [9, 6, 2], p=2)
 
 
-def test_the_classic_warehouses():
+def test_classic_warehouse_instance_is_solved():
     """cap71 where its file is given, else a made-up one whose best answer is tried out."""
     folder = os.environ.get("MULIN_DATA")
     if not folder:
-        cost, people = walks(9, n=6, m=4)
+        cost, people = generate_walk_times(9, n=6, m=4)
         capacity = np.full(4, 70)
         opening = np.array([900, 4000, 500, 7000])
         plan = siting.capacitated(cost, people, capacity, opening=opening)
-        choices = [choice for p in range(1, 5) for choice in every_choice(4, p)]
+        choices = [choice for p in range(1, 5) for choice in list_choices(4, p)]
         assert plan.value == min(
-            transport(cost, people, capacity, choice) + int(opening[choice].sum()) for choice in choices
+            compute_transport_cost(cost, people, capacity, choice) + int(opening[choice].sum()) for choice in choices
         )
         return
 

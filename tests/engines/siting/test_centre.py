@@ -3,15 +3,15 @@ from dataclasses import replace
 import pytest
 
 from mulin.engines import siting
-from tests.engines.siting.sample_problems import least, walks
+from tests.engines.siting.sample_problems import find_least_score, generate_walk_times
 
 
 @pytest.mark.parametrize("seed", range(15))
-def test_nobody_can_be_spared_a_step(seed):
-    cost, _ = walks(seed)
+def test_plan_minimises_the_longest_walk(seed):
+    cost, _ = generate_walk_times(seed)
     fixed = [seed % 9] if seed % 2 else []
     plan = siting.p_centre(cost, 3, fixed=fixed)
-    best = least(lambda choice: int(cost[:, choice].min(axis=1).max()), 9, 3, fixed)
+    best = find_least_score(lambda choice: int(cost[:, choice].min(axis=1).max()), 9, 3, fixed)
 
     assert plan.value == plan.lower_bound == best
     assert plan.proven
@@ -22,7 +22,7 @@ def test_nobody_can_be_spared_a_step(seed):
 
 
 def test_a_bound_without_proof_is_not_believed():
-    cost, _ = walks(4)
+    cost, _ = generate_walk_times(4)
     plan = siting.p_centre(cost, 2)
 
     assert plan.certificate is not None

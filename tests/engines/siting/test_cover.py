@@ -3,14 +3,14 @@ from dataclasses import replace
 import pytest
 
 from mulin.engines import siting
-from tests.engines.siting.sample_problems import least, walks
+from tests.engines.siting.sample_problems import find_least_score, generate_walk_times
 
 
 @pytest.mark.parametrize("seed", range(12))
 def test_no_plan_covers_more(seed):
-    cost, people = walks(seed)
+    cost, people = generate_walk_times(seed)
     plan = siting.max_cover(cost, 2, 300, weight=people, forbidden=[0])
-    best = least(lambda choice: int(people @ (cost[:, choice].min(axis=1) > 300)), 9, 2, forbidden=[0])
+    best = find_least_score(lambda choice: int(people @ (cost[:, choice].min(axis=1) > 300)), 9, 2, forbidden=[0])
 
     assert plan.siting.value == best
     assert plan.covered == int(people.sum()) - best
@@ -20,7 +20,7 @@ def test_no_plan_covers_more(seed):
 
 
 def test_everybody_counts_once_without_weights():
-    cost, _ = walks(1)
+    cost, _ = generate_walk_times(1)
     plan = siting.max_cover(cost, 3, 400)
 
     assert plan.total == 14

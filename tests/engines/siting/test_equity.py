@@ -6,24 +6,25 @@ import pytest
 from mulin.engines import siting
 from mulin.engines.siting import relaxation
 from mulin.engines.siting.kernel import load_siting_c_library
-from tests.engines.siting.sample_problems import least, street_matrix, walks
+from tests.engines.siting.sample_problems import find_least_score, generate_street_matrix, generate_walk_times
 
 
-def ede(cost, people, kappa, choice):
+def compute_ede(cost, people, kappa, choice):
+    """Return the equally distributed equivalent of the walking times to the chosen sites."""
     times = cost[:, choice].min(axis=1)
     return np.log((people * np.exp(kappa * times)).sum() / people.sum()) / kappa
 
 
 @pytest.mark.parametrize("seed", range(15))
 def test_the_plan_has_the_least_equivalent_of_all(seed):
-    cost, people = walks(seed)
+    cost, people = generate_walk_times(seed)
     kappa = [0.001, 0.004, 0.02][seed % 3]
     plan = siting.equity(cost, 3, kappa=kappa, weight=people)
 
     assert plan.siting.proven
 
-    best = least(lambda choice: ede(cost, people, kappa, choice), 9, 3)
-    assert ede(cost, people, kappa, list(plan.siting.sites)) == pytest.approx(best, rel=1e-6)
+    best = find_least_score(lambda choice: compute_ede(cost, people, kappa, choice), 9, 3)
+    assert compute_ede(cost, people, kappa, list(plan.siting.sites)) == pytest.approx(best, rel=1e-6)
     assert plan.ede_s == pytest.approx(best, abs=1)
     assert plan.mean_s <= plan.ede_s + 1 <= plan.worst_s + 2
     assert siting.verify_equity(cost, 3, plan, weight=people)
@@ -40,7 +41,7 @@ def test_more_aversion_looks_after_the_worst_off():
 
 
 def test_somebody_nearly_out_of_reach_does_not_break_the_arithmetic():
-    cost, people = walks(3)
+    cost, people = generate_walk_times(3)
     cost[0] = 10**7
     plan = siting.equity(cost, 2, kappa=0.01, weight=people)
 
@@ -48,8 +49,8 @@ def test_somebody_nearly_out_of_reach_does_not_break_the_arithmetic():
     assert plan.worst_s == 10**7
 
 
-def test_impossible_aversion_and_nobody():
-    cost, people = walks(1)
+def test_zero_aversion_or_no_people_is_refused():
+    cost, people = generate_walk_times(1)
     with pytest.raises(siting.BadCosts, match="kappa"):
         siting.equity(cost, 2, kappa=0)
     with pytest.raises(siting.BadCosts, match="没有要服务的人"):
@@ -57,7 +58,7 @@ def test_impossible_aversion_and_nobody():
 
 
 def test_prices_that_steps_never_reach_are_found_by_the_relaxation(monkeypatch):
-    cost = street_matrix(0, 80)
+    cost = generate_street_matrix(0, 80)
     plan = siting.equity(cost, 27)
 
     assert plan.siting.proven

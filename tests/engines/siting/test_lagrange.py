@@ -13,15 +13,15 @@ from mulin.engines.siting.lagrange import (
 )
 from mulin.engines.siting.local_search import compute_swap_savings, run_local_search
 from mulin.engines.siting.problem import build_median_problem
-from tests.engines.siting.sample_problems import every_choice, walks
+from tests.engines.siting.sample_problems import generate_walk_times, list_choices
 
 
 @pytest.mark.parametrize("seed", range(15))
 @pytest.mark.parametrize("kernel", [True, False])
-def test_no_prices_ever_promise_too_much(seed, kernel):
-    cost, people = walks(seed, n=10, m=7)
+def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
+    cost, people = generate_walk_times(seed, n=10, m=7)
     task = build_median_problem(cost, 3, people)
-    cost_by_choice = {tuple(choice): task.compute_total_cost(choice) for choice in every_choice(7, 3)}
+    cost_by_choice = {tuple(choice): task.compute_total_cost(choice) for choice in list_choices(7, 3)}
     best = min(cost_by_choice.values())
     rng = np.random.default_rng(seed)
     for status in (np.zeros(7, np.int8), np.array([IN, OUT, 0, 0, 0, 0, 0], np.int8)):
@@ -38,9 +38,8 @@ def test_no_prices_ever_promise_too_much(seed, kernel):
         task, np.zeros(7, np.int8), np.zeros(10, np.int64), ROOT_SETTINGS, upper=best, scale=16, kernel=kernel
     )
 
-    assert ascent.bound == compute_lagrangian_bound(
-        ascent.price, compute_lagrangian_site_gains(task.cost, ascent.price, 16), np.zeros(7, np.int8), 3
-    )
+    gains = compute_lagrangian_site_gains(task.cost, ascent.price, 16)
+    assert ascent.bound == compute_lagrangian_bound(ascent.price, gains, np.zeros(7, np.int8), 3)
     assert ascent.bound <= best * 16
 
     fixed = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, np.zeros(7, np.int8), 3, (best - 1) * 16 + 1)
@@ -59,7 +58,7 @@ def test_no_prices_ever_promise_too_much(seed, kernel):
 
 @pytest.mark.parametrize("seed", range(10))
 def test_exchanges_are_exact(seed):
-    cost, people = walks(seed)
+    cost, people = generate_walk_times(seed)
     for p in (1, 3):
         task = build_median_problem(cost, p, people, fixed=[2])
         chosen = np.array([2, 4, 6][:p])
@@ -77,7 +76,7 @@ def test_exchanges_are_exact(seed):
 @pytest.mark.parametrize("kernel", [True, False])
 def test_search_ends_where_no_exchange_helps(kernel):
     for seed in range(5):
-        cost, people = walks(seed, n=60, m=25)
+        cost, people = generate_walk_times(seed, n=60, m=25)
         task = build_median_problem(cost, 4, people, fixed=[3], forbidden=[1])
         chosen = run_local_search(task, 5, kernel=kernel)
         assert len(np.unique(chosen)) == 4

@@ -10,19 +10,19 @@ from scipy.optimize import Bounds, LinearConstraint, milp
 from mulin.bench.siting import read_pmedian_file
 from mulin.engines import siting
 from mulin.engines.siting.problem import build_median_problem
-from tests.engines.siting.sample_problems import least, street_matrix, walks
+from tests.engines.siting.sample_problems import find_least_score, generate_street_matrix, generate_walk_times
 
 
 @pytest.mark.parametrize("seed", range(40))
 @pytest.mark.parametrize("kernel", [True, False])
 def test_the_plan_is_the_best_of_all_plans(seed, kernel):
-    cost, people = walks(seed)
+    cost, people = generate_walk_times(seed)
     p = 1 + seed % 4
     fixed = [seed % 9] if seed % 3 == 1 else []
     forbidden = [(seed + 4) % 9, (seed + 5) % 9] if seed % 2 else []
     constraints = {"weight": people, "fixed": fixed, "forbidden": forbidden}
     plan = siting.p_median(cost, p, kernel=kernel, **constraints)
-    best = least(lambda choice: int(people @ cost[:, choice].min(axis=1)), 9, p, fixed, forbidden)
+    best = find_least_score(lambda choice: int(people @ cost[:, choice].min(axis=1)), 9, p, fixed, forbidden)
 
     assert plan.value == plan.lower_bound == best
     assert plan.proven
@@ -33,7 +33,7 @@ def test_the_plan_is_the_best_of_all_plans(seed, kernel):
 
 @pytest.mark.parametrize(("n", "p"), [(40, 3), (60, 6), (90, 30)])
 def test_larger_plans_agree_with_highs(n, p):
-    cost = street_matrix(n + p, n)
+    cost = generate_street_matrix(n + p, n)
     plan = siting.p_median(cost, p)
     identity = sparse.eye(n)
     ones_row = np.ones((1, n))
@@ -58,7 +58,7 @@ def test_larger_plans_agree_with_highs(n, p):
 def test_a_plan_that_had_to_be_split_into_cases_is_certified():
     split_plans = 0
     for seed in range(30):
-        cost = street_matrix(seed, 80)
+        cost = generate_street_matrix(seed, 80)
         plan = siting.p_median(cost, 4)
         if plan.certificate.cases > 1:
             assert plan.proven
@@ -79,10 +79,12 @@ def test_a_plan_that_had_to_be_split_into_cases_is_certified():
     assert split_plans >= 2
 
 
-def test_lies_are_found_out():
-    cost, people = walks(5)
+def test_forged_plans_fail_verification():
+    cost, people = generate_walk_times(5)
     plan = siting.p_median(cost, 3, weight=people)
-    verify_plan = lambda plan: siting.verify(cost, 3, plan, weight=people)  # noqa: E731
+
+    def verify_plan(candidate):
+        return siting.verify(cost, 3, candidate, weight=people)
 
     assert verify_plan(plan)
 
@@ -102,7 +104,7 @@ def test_lies_are_found_out():
 
 
 def test_a_plan_without_time_to_prove_has_an_honest_gap():
-    cost = street_matrix(7, 120)
+    cost = generate_street_matrix(7, 120)
     proven_plan = siting.p_median(cost, 5)
     plan = siting.p_median(cost, 5, max_nodes=1, kernel=False)
 
@@ -113,7 +115,7 @@ def test_a_plan_without_time_to_prove_has_an_honest_gap():
 
 
 def test_alternatives_are_other_plans_within_the_margin():
-    cost, people = walks(11, n=40, m=15)
+    cost, people = generate_walk_times(11, n=40, m=15)
     plan = siting.p_median(cost, 4, weight=people, within_permille=100)
 
     assert plan.alternatives
@@ -128,7 +130,7 @@ def test_alternatives_are_other_plans_within_the_margin():
 
 
 def test_the_same_question_has_the_same_answer():
-    cost = street_matrix(3, 100)
+    cost = generate_street_matrix(3, 100)
     first_plan = siting.p_median(cost, 6)
     second_plan = siting.p_median(cost, 6)
 
@@ -136,8 +138,8 @@ def test_the_same_question_has_the_same_answer():
     assert (first_plan.certificate.price == second_plan.certificate.price).all()
 
 
-def test_all_sites_one_site_and_nobody():
-    cost, people = walks(2)
+def test_extreme_site_counts_and_zero_weights_are_solved():
+    cost, people = generate_walk_times(2)
     assert siting.p_median(cost, 9, weight=people).value == int(people @ cost.min(axis=1))
     assert siting.p_median(cost, 1, weight=people).value == int((people @ cost).min())
 
@@ -162,13 +164,13 @@ def test_all_sites_one_site_and_nobody():
         ({"cost": [[2**60, 1], [1, 2]]}, siting.BadCosts, "太大"),
     ],
 )
-def test_questions_that_make_no_sense(change, kind, message):
-    arguments = {"cost": walks(1)[0], "p": 2} | change
+def test_invalid_problem_is_refused(change, kind, message):
+    arguments = {"cost": generate_walk_times(1)[0], "p": 2} | change
     with pytest.raises(kind, match=message):
         siting.p_median(arguments.pop("cost"), arguments.pop("p"), **arguments)
 
 
-def classic():
+def list_classic_instances():
     folder = Path(os.environ.get("MULIN_DATA", "")) / "siting"
     table = folder / "pmed_optima.csv"
     if not os.environ.get("MULIN_DATA") or not table.is_file():
@@ -178,11 +180,13 @@ def classic():
 
 
 @pytest.mark.parametrize(
-    ("file", "best"), [*classic(), (None, None)], ids=[*(file.stem for file, _ in classic()), "synthetic"]
+    ("file", "best"),
+    [*list_classic_instances(), (None, None)],
+    ids=[*(file.stem for file, _ in list_classic_instances()), "synthetic"],
 )
 def test_classic_instances_are_solved_and_certified(file, best):
     if file is None:
-        cost = street_matrix(1, 150)
+        cost = generate_street_matrix(1, 150)
         p = 8
     else:
         cost, p = read_pmedian_file(file)

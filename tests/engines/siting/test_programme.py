@@ -52,9 +52,8 @@ def test_no_room_is_larger_than_its_guests_need():
     plan = siting.programme({"centre": 5000}, ROOMS, WISHES)
 
     assert plan.unmet == 0
-    assert (
-        plan.offered["centre", "lib", "上午"] == 180
-    )  # 60 people, 3 square metres each; in the afternoon 40 read and 50 sing
+    # 60 people, 3 square metres each; in the afternoon 40 read and 50 sing.
+    assert plan.offered["centre", "lib", "上午"] == 180
     assert plan.area == {("centre", "quiet"): 195, ("centre", "clinic"): 60, ("centre", "desk"): 48}
 
 
@@ -71,11 +70,13 @@ def test_people_only_go_where_they_can_walk():
     assert single_site_plan.unmet > plan.unmet
 
 
-def test_the_checker_finds_every_kind_of_lie():
+def test_checker_reports_every_kind_of_forgery():
     plan = siting.programme({"centre": 250}, ROOMS, WISHES)
-    list_faults = lambda plan: siting.check_programme({"centre": 250}, ROOMS, WISHES, plan)  # noqa: E731
     key = next(iter(plan.offered))
     number, site = next(iter(plan.served))
+
+    def list_faults(candidate):
+        return siting.check_programme({"centre": 250}, ROOMS, WISHES, candidate)
 
     assert any("算错" in fault for fault in list_faults(replace(plan, unmet=plan.unmet - 1)))
     assert any("不在允许" in fault for fault in list_faults(replace(plan, offered={**plan.offered, key: 9999})))
@@ -99,6 +100,6 @@ def test_the_checker_finds_every_kind_of_lie():
         ({"c": 500}, [replace(ROOMS[0], least_m2=400)], WISHES[:1], siting.BadCosts, "不对"),
     ],
 )
-def test_programmes_that_make_no_sense(sites, rooms, wishes, kind, message):
+def test_invalid_programme_is_refused(sites, rooms, wishes, kind, message):
     with pytest.raises(kind, match=message):
         siting.programme(sites, rooms, wishes)

@@ -3,11 +3,11 @@
 from mulin import compiled
 from mulin.engines import siting
 from mulin.engines.siting import kernel
-from tests.engines.siting.sample_problems import walks
+from tests.engines.siting.sample_problems import generate_walk_times
 
 
 def test_turned_off_numpy_proves_the_same(monkeypatch):
-    cost, people = walks(6)
+    cost, people = generate_walk_times(6)
     monkeypatch.setenv("MULIN_KERNEL", "0")
     compiled.load_c_library.cache_clear()
 

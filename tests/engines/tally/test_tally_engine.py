@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import random
 from dataclasses import replace
+from typing import Any, NamedTuple
 
 import pytest
 
@@ -9,11 +10,19 @@ from mulin.core.meetings import rules as meetings
 from mulin.engines import tally
 from mulin.engines.tally import Ballot, Base, Line, Post, Reading, Rules, Share, Sums, Turnout, Twice, Voids, WriteIns
 
-TWO = Ballot((Post("chair", 1, ("A", "B")), Post("member", 2, ("B", "C", "D"))))
-FULL = Turnout(41, 41, 41, 41)
+TWO_POSTS = Ballot((Post("chair", 1, ("A", "B")), Post("member", 2, ("B", "C", "D"))))
+FULL_TURNOUT = Turnout(41, 41, 41, 41)
 
 
-def voted(posts, rules=None, turnout=FULL, **facts):
+class Decision(NamedTuple):
+    """A decided vote; `reasons` reads like "A:elected B:outvoted"."""
+
+    reasons: str
+    result: Any
+    next_ballot: Ballot | None
+
+
+def decide_vote(posts, rules=None, turnout=FULL_TURNOUT, **facts):
     """Decide a vote given as {post: (seats, {name: votes})}."""
     rules = rules or Rules()
     ballot = Ballot(tuple(Post(key, seats, tuple(votes)) for key, (seats, votes) in posts.items()))
@@ -24,7 +33,8 @@ def voted(posts, rules=None, turnout=FULL, **facts):
     ]
     result = tally.decide(ballot, rules, Sums(41, 0, dict.fromkeys(posts, 0), tuple(lines)), turnout, **facts)
     next_ballot = tally.second_vote(ballot, rules, result, women=facts.get("women", ()))
-    return " ".join(f"{outcome.name}:{outcome.reason}" for outcome in result.outcomes), result, next_ballot
+    reasons = " ".join(f"{outcome.name}:{outcome.reason}" for outcome in result.outcomes)
+    return Decision(reasons, result, next_ballot)
 
 
 def test_meetings_count_with_the_same_share():
@@ -41,8 +51,8 @@ def test_meetings_count_with_the_same_share():
         (Rules(twice=Twice.POSTS), "-ooo-", "?????"), (Rules(twice=Twice.BALLOT), "-ooo-", "?????"),
     ],
 )  # fmt: skip
-def test_what_a_fault_voids(rules, marks, counts_as):
-    assert tally.effective(TWO, rules, Reading(marks)).marks == counts_as
+def test_faulty_marks_void_what_the_rules_say(rules, marks, counts_as):
+    assert tally.effective(TWO_POSTS, rules, Reading(marks)).marks == counts_as
 
 
 @pytest.mark.parametrize(
@@ -52,13 +62,13 @@ def test_what_a_fault_voids(rules, marks, counts_as):
         (WriteIns.AFTER_AGAINST, "--o--", 0), (WriteIns.AFTER_AGAINST, "--ox-", 1),
     ],
 )  # fmt: skip
-def test_a_name_written_in(write_ins, marks, votes):
-    sums = tally.count(TWO, Rules(write_ins=write_ins), [Reading(marks, (("member", "Z"),))])
+def test_write_in_counts_only_where_the_rules_allow(write_ins, marks, votes):
+    sums = tally.count(TWO_POSTS, Rules(write_ins=write_ins), [Reading(marks, (("member", "Z"),))])
     assert sum(line.yes for line in sums.lines if line.written) == votes
 
 
 def test_a_struck_line_spoils_nothing():
-    ballot = replace(TWO, struck=frozenset("D"))
+    ballot = replace(TWO_POSTS, struck=frozenset("D"))
     assert tally.effective(ballot, Rules(), Reading("o-ooo")).marks == "o-oo?"
     assert not tally.differences(ballot, Reading("o-ooo"), Reading("o-oo-"))
 
@@ -66,7 +76,7 @@ def test_a_struck_line_spoils_nothing():
 @pytest.mark.parametrize("reading", [Reading("o"), Reading("o-1--"), Reading("-----", (("king", "Z"),))])
 def test_a_reading_of_another_ballot_is_refused(reading):
     with pytest.raises(ValueError, match=r"one mark|written in"):
-        tally.count(TWO, Rules(), [reading])
+        tally.count(TWO_POSTS, Rules(), [reading])
 
 
 def test_sums_that_do_not_add_up_are_refused():
@@ -74,7 +84,7 @@ def test_sums_that_do_not_add_up_are_refused():
         Sums(41, 0, {"m": 0}, (Line("m", "A", 30, 5, 5, 0),))
 
 
-def test_two_typists():
+def test_two_typists_readings_are_reconciled():
     write_in_y = ("member", "Y")
     write_in_z = ("member", "Z")
     first_readings = {
@@ -88,11 +98,11 @@ def test_two_typists():
         2: Reading("o----", (write_in_z,)),
         3: Reading("-----"),
     }
-    table = tally.reconcile(TWO, first_readings, second_readings)
+    table = tally.reconcile(TWO_POSTS, first_readings, second_readings)
 
     assert (list(table.agreed), list(table.disputed), table.waiting, table.skipped) == ([1], [2, 3], (5,), (4,))
     assert table.disputed[2] == (tally.Difference("member", "Z", "-", "o"),)
-    assert tally.reconcile(TWO, first_readings, second_readings, {2: Reading("-o---")}).agreed[2].marks == "-o---"
+    assert tally.reconcile(TWO_POSTS, first_readings, second_readings, {2: Reading("-o---")}).agreed[2].marks == "-o---"
 
 
 @pytest.mark.parametrize(
@@ -103,7 +113,7 @@ def test_two_typists():
     ],
 )  # fmt: skip
 def test_a_void_vote_elects_nobody_and_is_repeated(turnout, fault):
-    reasons, result, next_ballot = voted({"m": (1, {"A": 41, "B": 0})}, turnout=turnout)
+    reasons, result, next_ballot = decide_vote({"m": (1, {"A": 41, "B": 0})}, turnout=turnout)
     assert (result.faults, reasons, next_ballot.vote) == ((fault,), "A:vote_void B:vote_void", 1)
 
 
@@ -111,14 +121,14 @@ def test_a_void_vote_elects_nobody_and_is_repeated(turnout, fault):
     ("base", "needed"), [(Base.RETURNED, 21), (Base.ISSUED, 23), (Base.PRESENT, 24), (Base.DUE, 26)]
 )
 def test_the_majority_is_taken_of_its_base(base, needed):
-    reasons, result, _next_ballot = voted(
+    reasons, result, _next_ballot = decide_vote(
         {"m": (2, {"A": needed, "B": needed - 1})}, Rules(base=base), Turnout(50, 46, 44, 41)
     )
     assert (reasons, result.needed) == ("A:elected B:too_few_votes", needed)
 
 
 def test_only_the_tied_stand_again():
-    reasons, _result, next_ballot = voted({"m": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
+    reasons, _result, next_ballot = decide_vote({"m": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
     assert reasons == "A:elected B:tied C:tied D:outvoted"
     assert next_ballot.posts == (Post("m", 1, ("B", "C"), ("A",)),)
 
@@ -126,16 +136,16 @@ def test_only_the_tied_stand_again():
 @pytest.mark.parametrize(("votes", "complete"), [(14, True), (13, False)])
 def test_a_third_is_enough_in_the_second_vote(votes, complete):
     rules = Rules(second_majority=Share(1, 3))
-    next_ballot = voted({"m": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules)[2]
+    next_ballot = decide_vote({"m": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules).next_ballot
 
     assert next_ballot.posts[0].names == ("B", "C", "D")
 
     sums = tally.count(next_ballot, rules, [Reading("o--")] * votes + [Reading("---")] * (41 - votes))
-    assert tally.decide(next_ballot, rules, sums, FULL).complete is complete
+    assert tally.decide(next_ballot, rules, sums, FULL_TURNOUT).complete is complete
 
 
 @pytest.mark.parametrize(
-    ("hers", "reasons", "again"),
+    ("womens_votes", "reasons", "standing_again"),
     [
         ({"W": 29, "X": 3}, "A:elected W:elected B:outvoted X:too_few_votes", None),
         ({"W": 21, "X": 3}, "A:elected B:seat_kept W:womans_seat X:too_few_votes", None),
@@ -143,34 +153,39 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
         ({"W": 21, "X": 21}, "A:elected B:seat_kept W:tied X:tied", ("W", "X")),
     ],
 )
-def test_the_womans_seat(hers, reasons, again):
-    actual_reasons, _result, ballot = voted({"m": (2, {"A": 30, "B": 25, **hers})}, Rules(women=1), women="WX")
-    assert (actual_reasons, ballot and ballot.posts[0].names) == (reasons, again)
+def test_one_seat_is_reserved_for_a_woman(womens_votes, reasons, standing_again):
+    actual_reasons, _result, ballot = decide_vote(
+        {"m": (2, {"A": 30, "B": 25, **womens_votes})}, Rules(women=1), women="WX"
+    )
+    assert (actual_reasons, ballot and ballot.posts[0].names) == (reasons, standing_again)
 
 
 def test_a_woman_in_the_chair_frees_the_seat():
-    assert voted({"c": (1, {"W": 30}), "m": (1, {"A": 30})}, Rules(women=1), women="W")[1].complete
+    assert decide_vote({"c": (1, {"W": 30}), "m": (1, {"A": 30})}, Rules(women=1), women="W").result.complete
 
 
 def test_of_relatives_the_higher_post_stays_then_more_votes():
     posts = {"c": (1, {"A": 21}), "m": (2, {"B": 40, "C": 30, "D": 25, "E": 22})}
-    assert voted(posts, relatives=[("A", "B"), ("D", "C")])[0] == "A:elected B:relative C:elected D:relative E:elected"
+    assert (
+        decide_vote(posts, relatives=[("A", "B"), ("D", "C")]).reasons
+        == "A:elected B:relative C:elected D:relative E:elected"
+    )
 
 
 def test_level_relatives_are_tied_for_one_seat():
-    reasons, _result, next_ballot = voted({"m": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
+    reasons, _result, next_ballot = decide_vote({"m": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
     assert (reasons, next_ballot.posts[0].seats) == ("A:tied_relatives B:tied_relatives C:elected", 1)
 
 
 def test_votes_are_carried_down_only_by_rule():
     posts = {"c": (1, {"A": 25, "B": 15}), "m": (1, {"A": 3, "B": 10, "C": 22})}
-    assert voted(posts)[1].seated == {"c": ("A",), "m": ("C",)}
-    assert voted(posts, Rules(twice=Twice.HIGHER, carry_down=True))[1].seated == {"c": ("A",), "m": ("B",)}
+    assert decide_vote(posts).result.seated == {"c": ("A",), "m": ("C",)}
+    assert decide_vote(posts, Rules(twice=Twice.HIGHER, carry_down=True)).result.seated == {"c": ("A",), "m": ("B",)}
 
 
 def test_a_member_who_wins_the_chair_later_leaves_her_seat():
-    next_ballot = voted({"c": (1, {"A": 20, "B": 20}), "m": (1, {"B": 30, "C": 5})})[2]
-    result = tally.decide(next_ballot, Rules(), tally.count(next_ballot, Rules(), [Reading("-o")] * 41), FULL)
+    next_ballot = decide_vote({"c": (1, {"A": 20, "B": 20}), "m": (1, {"B": 30, "C": 5})}).next_ballot
+    result = tally.decide(next_ballot, Rules(), tally.count(next_ballot, Rules(), [Reading("-o")] * 41), FULL_TURNOUT)
 
     assert (result.seated, result.open_seats) == ({"c": ("B",), "m": ()}, {"c": 0, "m": 1})
     assert [outcome.name for outcome in result.vacated] == ["B"]
@@ -183,10 +198,11 @@ def test_random_votes_keep_the_invariants():
         ballot = Ballot(posts, frozenset(rng.sample("ABCDEFG", rng.randrange(2))))
         rules = Rules(majority=rng.choice([None, Share(1, 3)]), twice=rng.choice(list(Twice)), women=rng.randrange(2))
         facts = {"women": rng.sample("ABCDEFGZ", 3), "relatives": [tuple(rng.sample("ABCDEFG", 2)) for _ in "12"]}
-        papers = [
-            Reading("".join(rng.choices("ox-?", [8, 2, 9, 1], k=7)), (("m", "Z"),) * (rng.random() < 0.2))
-            for _ in range(9)
-        ]
+        papers = []
+        for _ in range(9):
+            marks = "".join(rng.choices("ox-?", [8, 2, 9, 1], k=7))
+            write_ins = (("m", "Z"),) if rng.random() < 0.2 else ()
+            papers.append(Reading(marks, write_ins))
         sums = tally.count(ballot, rules, papers)
 
         assert sums == tally.total(ballot, [tally.count(ballot, rules, part) for part in (papers[4:], papers[:4])])

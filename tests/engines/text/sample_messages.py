@@ -21,7 +21,7 @@ OPENINGS = ["您好,我是住在这里的居民,", "麻烦社区看一看,", "�
 ENDINGS = ["请尽快给个说法。", "盼着有人来管。", "谢谢你们。", "大家都等着答复。"]
 
 
-def message(rng: random.Random, label: str) -> Example:
+def generate_message(rng: random.Random, label: str) -> Example:
     place = rng.choice(PLACES)
     issue = rng.choice(ISSUES[label])
     second_issue = rng.choice(ISSUES[label])
@@ -29,7 +29,7 @@ def message(rng: random.Random, label: str) -> Example:
     return Example(label, f"{place}{issue}", detail)
 
 
-def messages(count: int, seed: int = 7) -> list[Example]:
+def generate_messages(count: int, seed: int = 7) -> list[Example]:
     rng = random.Random(seed)  # noqa: S311
     labels = sorted(ISSUES)
-    return [message(rng, labels[i % len(labels)]) for i in range(count)]
+    return [generate_message(rng, labels[i % len(labels)]) for i in range(count)]

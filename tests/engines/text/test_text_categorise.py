@@ -9,19 +9,19 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from mulin.engines.text import Example, Model, ModelError, categorise, train
-from tests.engines.text.sample_messages import ISSUES, message, messages
+from tests.engines.text.sample_messages import ISSUES, generate_message, generate_messages
 
 
 @pytest.fixture(scope="module")
 def model() -> Model:
-    return train(messages(400))
+    return train(generate_messages(400))
 
 
 def test_learns_what_the_street_speaks_of(model: Model) -> None:
     rng = random.Random(1)  # noqa: S311
     for label in ISSUES:
         for _ in range(10):
-            example = message(rng, label)
+            example = generate_message(rng, label)
             assert categorise(model, example.detail, title=example.title).suggestions[0].label == label
             assert categorise(model, example.title).suggestions[0].label == label
             assert categorise(model, example.detail).suggestions[0].label == label
@@ -64,7 +64,7 @@ def test_files_nothing_below_the_published_margin(model: Model) -> None:
     assert quality.examples == 400
     assert quality.filed_right >= 0.98
 
-    for example in messages(60, seed=3):
+    for example in generate_messages(60, seed=3):
         ranking = categorise(model, example.detail, title=example.title)
         assert ranking.sure == (ranking.margin >= quality.margin)
     assert not categorise(model, "嗯").sure
@@ -72,7 +72,9 @@ def test_files_nothing_below_the_published_margin(model: Model) -> None:
 
 def test_noise_is_never_sure() -> None:
     rng = random.Random(5)  # noqa: S311
-    shuffled = [Example(rng.choice(sorted(ISSUES)), example.title, example.detail) for example in messages(400)]
+    shuffled = [
+        Example(rng.choice(sorted(ISSUES)), example.title, example.detail) for example in generate_messages(400)
+    ]
     noise_model = train(shuffled)
 
     assert all(quality.margin == math.inf and quality.filed == 0 for quality in noise_model.qualities.values())
@@ -96,12 +98,12 @@ def test_a_new_installation_knows_its_words_and_learns() -> None:
 def test_equal_examples_give_equal_bytes_and_bytes_give_the_same_model(model: Model) -> None:
     model_bytes = model.to_bytes()
 
-    assert train(messages(400)).to_bytes() == model_bytes
+    assert train(generate_messages(400)).to_bytes() == model_bytes
 
     loaded_model = Model.from_bytes(model_bytes)
     assert loaded_model.to_bytes() == model_bytes
     assert loaded_model.qualities == model.qualities
-    for example in messages(20, seed=9):
+    for example in generate_messages(20, seed=9):
         assert categorise(loaded_model, example.detail, title=example.title) == categorise(
             model, example.detail, title=example.title
         )

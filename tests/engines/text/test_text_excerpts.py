@@ -21,7 +21,7 @@ def test_every_marked_piece_is_a_word_and_every_word_is_marked() -> None:
 
         assert all(any(word in normal(text[left:right]) for word in words) for left, right in spans)
         assert bool(spans) == bool(words), (text, words)
-        assert all(one[1] < two[0] for one, two in pairwise(spans))
+        assert all(end < next_start for (_start, end), (next_start, _end) in pairwise(spans))
         span_count += len(spans)
 
     assert span_count > 300

@@ -9,12 +9,12 @@ from mulin.engines.text.graph_clustering import cluster_graph_nodes
 from mulin.engines.text.neighbours import build_neighbour_graph
 
 
-def worth(weights: np.ndarray, group: np.ndarray, gamma: float) -> float:
+def compute_partition_quality(weights: np.ndarray, group: np.ndarray, gamma: float) -> float:
     same_group = group[:, None] == group[None, :]
     return float((np.where(same_group, weights, 0).sum() - gamma * (same_group.sum() - len(group))) / 2)
 
 
-def random_graph(seed: int, nodes: int) -> np.ndarray:
+def generate_graph(seed: int, nodes: int) -> np.ndarray:
     rng = np.random.default_rng(seed)
     upper = np.triu(rng.random((nodes, nodes)) * (rng.random((nodes, nodes)) < 0.3), 1)
     return upper + upper.T
@@ -23,20 +23,20 @@ def random_graph(seed: int, nodes: int) -> np.ndarray:
 @settings(deadline=None, max_examples=40)
 @given(st.integers(0, 10**6), st.integers(2, 14), st.sampled_from([0.05, 0.2, 0.5]))
 def test_no_merging_of_two_groups_is_better(seed: int, nodes: int, gamma: float) -> None:
-    weights = random_graph(seed, nodes)
+    weights = generate_graph(seed, nodes)
     group = cluster_graph_nodes(sp.csr_matrix(weights), gamma, nodes)
-    quality = worth(weights, group, gamma)
+    quality = compute_partition_quality(weights, group, gamma)
 
     assert quality >= -1e-9
 
     for a in range(group.max() + 1):
         for b in range(a):
-            assert worth(weights, np.where(group == a, b, group), gamma) <= quality + 1e-6
+            assert compute_partition_quality(weights, np.where(group == a, b, group), gamma) <= quality + 1e-6
 
 
 @given(st.integers(0, 10**6), st.integers(1, 6))
 def test_no_group_grows_beyond_the_cap(seed: int, cap: int) -> None:
-    group = cluster_graph_nodes(sp.csr_matrix(random_graph(seed, 12) + 1 - np.eye(12)), 0.01, cap)
+    group = cluster_graph_nodes(sp.csr_matrix(generate_graph(seed, 12) + 1 - np.eye(12)), 0.01, cap)
     assert np.bincount(group).max() <= cap
 
 

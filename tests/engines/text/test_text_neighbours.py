@@ -6,12 +6,12 @@ import scipy.sparse as sp
 
 from mulin.engines.text.neighbours import build_neighbour_graph
 from mulin.engines.text.tfidf import build_message_vectors
-from tests.engines.text.sample_messages import messages
+from tests.engines.text.sample_messages import generate_messages
 
 
 @pytest.mark.parametrize("count", [0, 1, 3])
-def test_very_few_messages(count: int) -> None:
-    examples = messages(count, 5)
+def test_very_few_messages_give_a_graph_without_loops(count: int) -> None:
+    examples = generate_messages(count, 5)
     graph = build_neighbour_graph(
         build_message_vectors([example.title for example in examples], [example.detail for example in examples]),
         15,
@@ -22,7 +22,7 @@ def test_very_few_messages(count: int) -> None:
     assert not graph.diagonal().any()
 
 
-def test_many_that_are_equally_near() -> None:
+def test_ties_between_neighbours_go_to_the_lower_row() -> None:
     """Few values and few columns: most products are ties, and the lower row is taken."""
     rows = np.random.default_rng(0).integers(0, 2, (1203, 6)).astype(np.float32) / 2
     products = rows @ rows.T

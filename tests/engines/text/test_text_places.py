@@ -18,7 +18,7 @@ STREET = Gazetteer(
 
 
 @pytest.mark.parametrize(
-    ("text", "found"),
+    ("text", "spans"),
     [
         ("桂花里小区停水", [Span(0, 5, ("桂",))]),
         ("我住东塘,不是东塘新村", [Span(2, 4, ("东",)), Span(7, 11, ("东",))]),
@@ -30,8 +30,8 @@ STREET = Gazetteer(
         ("\ud800😀", []),
     ],
 )
-def test_names_are_found(text: str, found: list[Span]) -> None:
-    assert places(text, STREET) == found
+def test_names_are_found(text: str, spans: list[Span]) -> None:
+    assert places(text, STREET) == spans
 
 
 @given(st.text(alphabet="桂花里小区东塘新村三栋３3号楼aA ﷺ", max_size=30))

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from mulin.engines.text.quality import compute_macro_f1, measure_categoriser_quality
 
 
-def cases(right: list[bool]) -> tuple[np.ndarray, np.ndarray]:
+def build_cases(right: list[bool]) -> tuple[np.ndarray, np.ndarray]:
     """Two classes, the lead falls from case to case; `right` says which cases the first choice gets right."""
     lead = np.linspace(2, 0.1, len(right), dtype=np.float32)
     values = np.stack([lead, np.zeros_like(lead)], axis=1)
@@ -17,7 +17,7 @@ def cases(right: list[bool]) -> tuple[np.ndarray, np.ndarray]:
 
 
 def test_margin_lies_where_errors_begin() -> None:
-    quality = measure_categoriser_quality(*cases([True] * 400 + [False, True] * 200))
+    quality = measure_categoriser_quality(*build_cases([True] * 400 + [False, True] * 200))
     assert 0.49 < quality.filed < 0.52
     assert quality.filed_right >= 0.99
     assert quality.accuracy == 0.75
@@ -25,9 +25,9 @@ def test_margin_lies_where_errors_begin() -> None:
 
 
 def test_few_or_bad_cases_publish_no_margin() -> None:
-    assert measure_categoriser_quality(*cases([True] * 99)).margin == math.inf
-    assert measure_categoriser_quality(*cases([True] * 100)).filed == 0
-    assert measure_categoriser_quality(*cases([True, False] * 300)).margin == math.inf
+    assert measure_categoriser_quality(*build_cases([True] * 99)).margin == math.inf
+    assert measure_categoriser_quality(*build_cases([True] * 100)).filed == 0
+    assert measure_categoriser_quality(*build_cases([True, False] * 300)).margin == math.inf
 
 
 def test_top3_counts_the_first_three() -> None:

@@ -11,11 +11,11 @@ from mulin.engines.text.query_parsing import broaden_search_question, parse_sear
 from mulin.engines.text.tokens import build_query_from_spellings
 
 
-def finds(typed: str, text: str) -> bool:
+def is_found(typed: str, text: str) -> bool:
     return build_query_from_spellings(parse_search_question(typed)).matches(text)
 
 
-def test_examples() -> None:
+def test_doctests_pass() -> None:
     assert [doctest.testmod(module).failed for module in (query_parsing, initials)] == [0, 0]
 
 
@@ -31,14 +31,14 @@ def test_examples() -> None:
         ("怎么办？", "怎么办"), ("？", "?"), (" ", ""),
     ],
 )  # fmt: skip
-def test_punctuation_and_question_words(typed: str, words: str) -> None:
+def test_punctuation_and_question_words_are_dropped(typed: str, words: str) -> None:
     assert [ways[0] for ways in parse_search_question(typed)] == words.split()
 
 
 @pytest.mark.parametrize("typed", ["7号楼", "七号楼", "7幢", "七栋", "７ 号楼", "7#楼", "第七幢"])
 @pytest.mark.parametrize("text", ["七号楼的电梯", "7号楼的电梯", "电梯在7幢", "7 栋电梯"])
-def test_a_building_in_any_writing(typed: str, text: str) -> None:
-    assert finds(f"{typed}电梯", text)
+def test_building_is_found_in_any_spelling(typed: str, text: str) -> None:
+    assert is_found(f"{typed}电梯", text)
 
 
 @pytest.mark.parametrize(
@@ -49,8 +49,8 @@ def test_a_building_in_any_writing(typed: str, text: str) -> None:
         ("7号楼", "八号楼", False), ("17幢", "七幢", False), ("107幢", "七幢10", False), ("3楼", "三号楼", False),
     ],
 )  # fmt: skip
-def test_numbers(typed: str, text: str, *, found: bool) -> None:
-    assert finds(typed, text) is found
+def test_numbers_match_across_digits_and_characters(typed: str, text: str, *, found: bool) -> None:
+    assert is_found(typed, text) is found
 
 
 def test_loosening_leaves_a_numbered_building_whole() -> None:

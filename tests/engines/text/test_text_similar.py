@@ -3,18 +3,18 @@
 import pytest
 
 from mulin.engines.text import Index
-from tests.engines.text.sample_messages import messages
+from tests.engines.text.sample_messages import generate_messages
 
 
-def filled(count: int = 80) -> Index:
+def build_index(count: int = 80) -> Index:
     index = Index()
-    for number, example in enumerate(messages(count)):
+    for number, example in enumerate(generate_messages(count)):
         index.add(f"v{number}", example.detail, title=example.title)
     return index
 
 
 def test_finds_the_same_issue_first() -> None:
-    index = filled()
+    index = build_index()
     index.add("声", "鼓楼后面的变压器一到晚上嗡嗡响", title="变压器太响")
     index.add("声2", "鼓楼后头变压器嗡嗡响,老人睡不着", title="变压器响声大")
     first, second, *_ = index.similar("鼓楼那个变压器晚上又嗡嗡响了", 5)
@@ -24,16 +24,16 @@ def test_finds_the_same_issue_first() -> None:
 
 
 def test_the_message_itself_is_nearest() -> None:
-    index = filled()
-    for number, example in enumerate(messages(80)):
+    index = build_index()
+    for number, example in enumerate(generate_messages(80)):
         matches = index.similar(example.detail, 3, title=example.title)
         assert matches[0].score > 0.8
-        equal_keys = {f"v{i}" for i, other in enumerate(messages(80)) if other == example}
+        equal_keys = {f"v{i}" for i, other in enumerate(generate_messages(80)) if other == example}
         assert matches[0].key in equal_keys, number
 
 
 def test_nothing_alike_gives_nothing() -> None:
-    index = filled()
+    index = build_index()
     assert index.similar("xyzzy qwerty") == []
     assert index.similar("") == []
     assert index.similar("😀😀😀") == []
@@ -41,7 +41,7 @@ def test_nothing_alike_gives_nothing() -> None:
 
 
 def test_scores_fall_and_respect_the_least() -> None:
-    matches = filled().similar("桂花里烧烤摊油烟呛人", 50, least=0.15)
+    matches = build_index().similar("桂花里烧烤摊油烟呛人", 50, least=0.15)
     scores = [match.score for match in matches]
 
     assert scores == sorted(scores, reverse=True)
@@ -50,7 +50,7 @@ def test_scores_fall_and_respect_the_least() -> None:
 
 
 def test_a_removed_message_is_found_no_more_and_may_come_again() -> None:
-    index = filled()
+    index = build_index()
     index.add("秘", "只有我知道的地窖漏水")
 
     assert index.similar("地窖漏水")[0].key == "秘"
@@ -68,7 +68,7 @@ def test_a_removed_message_is_found_no_more_and_may_come_again() -> None:
 
 
 def test_a_key_is_taken_once() -> None:
-    index = filled(3)
+    index = build_index(3)
     with pytest.raises(KeyError):
         index.add("v1", "另一句话")
     assert len(index) == 3
@@ -76,7 +76,7 @@ def test_a_key_is_taken_once() -> None:
 
 @pytest.mark.parametrize("text", ["", "😀" * 500, "\ud800坏", "路" * 50_000, "\0\0", "？"])
 def test_hostile_text_is_taken_in(text: str) -> None:
-    index = filled(10)
+    index = build_index(10)
     index.add("怪", text, title=text)
 
     assert "怪" in index

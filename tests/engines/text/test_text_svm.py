@@ -7,7 +7,7 @@ import scipy.sparse as sp
 from mulin.engines.text.svm import fit_linear_svm
 
 
-def problem() -> tuple[sp.csr_matrix, np.ndarray, np.ndarray]:
+def generate_problem() -> tuple[sp.csr_matrix, np.ndarray, np.ndarray]:
     rng = np.random.default_rng(4)
     dense = rng.normal(size=(60, 8)) * (rng.random((60, 8)) < 0.5)
     classes = (dense[:, 0] + 0.5 * rng.normal(size=60) > 0).astype(np.int64) + (dense[:, 1] > 0.7)
@@ -15,7 +15,7 @@ def problem() -> tuple[sp.csr_matrix, np.ndarray, np.ndarray]:
 
 
 def test_agrees_with_a_general_minimiser() -> None:
-    rows, classes, costs = problem()
+    rows, classes, costs = generate_problem()
     weights = fit_linear_svm(rows, classes, 3, costs, tolerance=1e-5)
     dense = rows.toarray().astype(float)
     for label in range(3):
@@ -29,7 +29,7 @@ def test_agrees_with_a_general_minimiser() -> None:
 
 
 def test_costs_count_like_copies() -> None:
-    rows, classes, _ = problem()
+    rows, classes, _ = generate_problem()
     weights_for_copies = fit_linear_svm(
         sp.vstack([rows, rows], format="csr"), np.tile(classes, 2), 3, np.ones(120, np.float32), tolerance=1e-5
     )
@@ -39,5 +39,5 @@ def test_costs_count_like_copies() -> None:
 
 
 def test_one_class_alone_is_learnt() -> None:
-    rows, _, costs = problem()
+    rows, _, costs = generate_problem()
     assert np.isfinite(fit_linear_svm(rows, np.zeros(60, np.int64), 1, costs)).all()

@@ -9,20 +9,20 @@ from hypothesis import strategies as st
 
 from mulin.engines.text.tokens import index_terms, normal, query
 
-FEW = st.text(alphabet="路灯坏了aB1９ ，。\n😀𠮷𪜀%_\\'\"*", max_size=12)
-ANY = st.text(alphabet=st.characters(codec=None), max_size=8)
+SHORT_TEXTS = st.text(alphabet="路灯坏了aB1９ ，。\n😀𠮷𪜀%_\\'\"*", max_size=12)
+ANY_TEXTS = st.text(alphabet=st.characters(codec=None), max_size=8)
 
 
-def found_by_fts5(texts: list[str], asked: str) -> set[int]:
+def search_with_fts5(texts: list[str], search_text: str) -> set[int]:
     with sqlite3.connect(":memory:") as database:
         database.execute("CREATE VIRTUAL TABLE texts USING fts5(terms, tokenize=unicode61, prefix='4')")
         database.executemany("INSERT INTO texts(rowid, terms) VALUES (?, ?)", enumerate(map(index_terms, texts)))
-        rows = database.execute("SELECT rowid FROM texts WHERE terms MATCH ?", [query(asked).fts5]).fetchall()
+        rows = database.execute("SELECT rowid FROM texts WHERE terms MATCH ?", [query(search_text).fts5]).fetchall()
     database.close()
     return {row for (row,) in rows}
 
 
-def found_by_tsquery(text: str, tsquery: str) -> bool:
+def matches_tsquery(text: str, tsquery: str) -> bool:
     """Evaluate the subset of the tsquery language that `query` writes, on positions as PostgreSQL counts them."""
     terms = index_terms(text).split()
     for part in tsquery.split(" & "):
@@ -39,29 +39,29 @@ def found_by_tsquery(text: str, tsquery: str) -> bool:
 
 
 @settings(deadline=None)
-@given(st.lists(FEW, min_size=1, max_size=6), FEW)
-def test_found_is_containing(texts: list[str], asked: str) -> None:
+@given(st.lists(SHORT_TEXTS, min_size=1, max_size=6), SHORT_TEXTS)
+def test_text_is_found_exactly_when_it_contains_the_query(texts: list[str], asked: str) -> None:
     parsed_query = query(asked)
     if not parsed_query:
         return
     expected_rows = {i for i, text in enumerate(texts) if all(word in normal(text) for word in normal(asked).split())}
 
-    assert found_by_fts5(texts, asked) == expected_rows
-    assert {i for i, text in enumerate(texts) if found_by_tsquery(text, parsed_query.tsquery)} == expected_rows
+    assert search_with_fts5(texts, asked) == expected_rows
+    assert {i for i, text in enumerate(texts) if matches_tsquery(text, parsed_query.tsquery)} == expected_rows
     assert {i for i, text in enumerate(texts) if parsed_query.matches(text)} == expected_rows
     assert {
-        i for i, text in enumerate(texts) if found_by_tsquery(text, parsed_query.tsquery_any_length)
+        i for i, text in enumerate(texts) if matches_tsquery(text, parsed_query.tsquery_any_length)
     } >= expected_rows
 
 
-@given(FEW, st.integers(0, 11), st.integers(1, 5))
+@given(SHORT_TEXTS, st.integers(0, 11), st.integers(1, 5))
 def test_every_piece_of_a_text_finds_it(text: str, start: int, length: int) -> None:
     piece = normal(text)[start : start + length]
     if query(piece):
-        assert found_by_fts5([text, "别的"], piece) >= {0}
+        assert search_with_fts5([text, "别的"], piece) >= {0}
 
 
-@given(ANY)
+@given(ANY_TEXTS)
 def test_normal_form_is_stable_and_storable(text: str) -> None:
     normalised = normal(text)
     assert normal(normalised) == normalised
@@ -70,7 +70,7 @@ def test_normal_form_is_stable_and_storable(text: str) -> None:
     assert "\0" not in normalised
 
 
-@given(ANY)
+@given(ANY_TEXTS)
 def test_terms_are_plain_letters(text: str) -> None:
     assert re.fullmatch(r"[a-z ]*", index_terms(text))
 
@@ -83,7 +83,7 @@ def test_no_two_characters_share_a_spelling() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "asked"),
+    ("text", "search_text"),
     [
         ("三单元的路灯坏了", "灯"),
         ("三单元的路灯坏了", "了"),
@@ -97,22 +97,22 @@ def test_no_two_characters_share_a_spelling() -> None:
         ("x" * 50_000 + "尾巴", "尾巴"),
     ],
 )
-def test_is_found(text: str, asked: str) -> None:
-    assert found_by_fts5(["别的事情", text], asked) == {1}
+def test_substring_is_found(text: str, search_text: str) -> None:
+    assert search_with_fts5(["别的事情", text], search_text) == {1}
 
 
 @pytest.mark.parametrize(
-    ("text", "asked"),
+    ("text", "search_text"),
     [("路灯 灯坏", "路灯坏"), ("路灯坏了", "路坏"), ("灯路", "路灯"), ("\ue000", "\U000e0000"), ("a%b", "a%c")],
 )
-def test_is_not_found(text: str, asked: str) -> None:
-    assert found_by_fts5([text], asked) == set()
+def test_text_without_the_substring_is_not_found(text: str, search_text: str) -> None:
+    assert search_with_fts5([text], search_text) == set()
 
 
-@pytest.mark.parametrize("asked", ["", "  ", "\n\t", "\u200b", "\0"])
-def test_an_empty_query_says_so(asked: str) -> None:
-    assert not query(asked)
-    assert index_terms(asked) == ""
+@pytest.mark.parametrize("search_text", ["", "  ", "\n\t", "\u200b", "\0"])
+def test_an_empty_query_says_so(search_text: str) -> None:
+    assert not query(search_text)
+    assert index_terms(search_text) == ""
 
 
 def test_like_patterns_hold_every_special_character_literally() -> None:

@@ -19,18 +19,18 @@ def table(postgres_url: str) -> Iterator[psycopg.Cursor]:
         connection.rollback()
 
 
-def put(table: psycopg.Cursor, texts: list[str]) -> None:
+def insert_texts(table: psycopg.Cursor, texts: list[str]) -> None:
     rows = [(text_id, normal(text), index_terms(text)) for text_id, text in enumerate(texts)]
     table.executemany("INSERT INTO said VALUES (%s, %s, to_tsvector('simple', %s))", rows)
 
 
-def found(table: psycopg.Cursor, asked: str) -> set[int]:
-    table.execute("SELECT id FROM said WHERE terms @@ to_tsquery('simple', %s)", [query(asked).tsquery])
+def search_by_tsquery(table: psycopg.Cursor, search_text: str) -> set[int]:
+    table.execute("SELECT id FROM said WHERE terms @@ to_tsquery('simple', %s)", [query(search_text).tsquery])
     return {text_id for (text_id,) in table.fetchall()}
 
 
-def found_in_any_length(table: psycopg.Cursor, asked: str) -> set[int]:
-    parsed_query = query(asked)
+def search_by_tsquery_and_like(table: psycopg.Cursor, search_text: str) -> set[int]:
+    parsed_query = query(search_text)
     table.execute(
         "SELECT id FROM said WHERE terms @@ to_tsquery('simple', %s) AND plain LIKE ALL (%s)",
         [parsed_query.tsquery_any_length, list(parsed_query.like)],
@@ -38,20 +38,20 @@ def found_in_any_length(table: psycopg.Cursor, asked: str) -> set[int]:
     return {text_id for (text_id,) in table.fetchall()}
 
 
-def test_found_is_containing(table: psycopg.Cursor) -> None:
+def test_text_is_found_exactly_when_it_contains_the_query(table: psycopg.Cursor) -> None:
     rng = random.Random(8)  # noqa: S311
     texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(14))) for _ in range(200)]
-    put(table, texts)
+    insert_texts(table, texts)
 
     search_texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(1, 5))) for _ in range(150)]
     for words in [*search_texts, "路", "𠮷", "😀", "灯 了"]:
         if query(words):
             expected_ids = {text_id for text_id, text in enumerate(texts) if query(words).matches(text)}
-            assert found(table, words) == expected_ids
-            assert found_in_any_length(table, words) == expected_ids
+            assert search_by_tsquery(table, words) == expected_ids
+            assert search_by_tsquery_and_like(table, words) == expected_ids
 
 
 def test_the_end_of_a_very_long_text_is_found(table: psycopg.Cursor) -> None:
-    put(table, ["路灯" * 25_000 + "尾巴在这里", "尾在这里巴", "尾巴在 这里"])
-    assert found_in_any_length(table, "尾巴在这里") == {0}
-    assert found_in_any_length(table, "巴") == {0, 1, 2}
+    insert_texts(table, ["路灯" * 25_000 + "尾巴在这里", "尾在这里巴", "尾巴在 这里"])
+    assert search_by_tsquery_and_like(table, "尾巴在这里") == {0}
+    assert search_by_tsquery_and_like(table, "巴") == {0, 1, 2}

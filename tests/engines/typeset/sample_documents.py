@@ -219,7 +219,7 @@ def poster(**changes):
     return Poster(**(defaults | changes))
 
 
-def result(**changes):
+def result_poster(**changes):
     defaults = {
         "kind": "议事结果",
         "blocks": [
@@ -240,15 +240,14 @@ def result(**changes):
     return poster(**(defaults | changes))
 
 
-def kept(**changes):
+def promises_poster(**changes):
     rows = [
         ["划车位线", "桂花新村物业公司", "12月20日", "做到了，12月18日"],
         ["装道闸", "物业公司", "12月31日", "还没做，晚了 5 天"],
     ]
     columns = [Column("我们答应的", 4), Column("谁", 3), Column("到哪天", 2), Column("做到了没有", 4)]
-    return poster(
-        **({"kind": "兑现情况", "title": "我们答应的，我们做到的", "blocks": [Table(columns, rows)]} | changes)
-    )
+    defaults = {"kind": "兑现情况", "title": "我们答应的，我们做到的", "blocks": [Table(columns, rows)]}
+    return poster(**(defaults | changes))
 
 
 def record(**changes):

@@ -24,7 +24,7 @@ RUNS = st.lists(
 )
 
 
-def all_lines(runs):
+def list_lines(runs):
     return [line for run in runs for line in run.lines]
 
 
@@ -46,8 +46,8 @@ def test_lines_are_never_longer_than_their_measure(text, measure):
 @given(RUNS, st.integers(0, 80))
 def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, most):
     first, rest = split_text_at_line_limit(runs, most)
-    assert all_lines(first) + all_lines(rest) == all_lines(runs)
-    assert len(all_lines(first)) <= most
+    assert list_lines(first) + list_lines(rest) == list_lines(runs)
+    assert len(list_lines(first)) <= most
     assert not (rest and first and first[-1].kind == "head")
 
 
@@ -57,18 +57,22 @@ def test_columns_hold_all_in_order_with_text_below_every_heading(runs, rooms, lo
     if placements is None:
         return
 
-    assert all_lines(run for *_, run in placements) == all_lines(runs)
+    assert list_lines(run for *_, run in placements) == list_lines(runs)
 
     next_free_row = 0
     for column, row, run in placements:
-        assert row >= (next_free_row if column == last_column(placements, run) else 0)
+        assert row >= (next_free_row if column == find_previous_column(placements, run) else 0)
         assert row + len(run.lines) + 2 * (run.kind == "head") <= rooms[column]
         next_free_row = row + len(run.lines)
 
 
-def last_column(placed, run):
-    position = next(index for index, (*_, other_run) in enumerate(placed) if other_run is run)
-    return placed[position - 1][0] if position else -1
+def find_previous_column(placements, run):
+    position = next(index for index, (*_, other_run) in enumerate(placements) if other_run is run)
+    if position == 0:
+        return -1
+
+    column, _row, _run = placements[position - 1]
+    return column
 
 
 def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():

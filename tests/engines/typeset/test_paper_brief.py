@@ -6,15 +6,15 @@ import pytest
 
 from mulin.engines.typeset import BadSheet, Section, sheet
 from tests.engines.typeset import sample_documents
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
-def read(piece):
-    return re.sub(r"\s", "", text_of(sheet("brief", piece).pdf))
+def read_brief_text(piece):
+    return re.sub(r"\s", "", extract_pdf_text(sheet("brief", piece).pdf))
 
 
 def test_the_order_is_title_asked_figures_evidence():
-    text = read(sample_documents.brief(answered="区住建局答复", answer="列入了。"))
+    text = read_brief_text(sample_documents.brief(answered="区住建局答复", answer="列入了。"))
     order = [
         "BG-2026-000002-7",
         "老小区的楼道灯",
@@ -40,7 +40,7 @@ def test_bars_are_shares_of_the_longest():
 def test_every_row_of_a_long_one_is_printed():
     rows = [[f"GH-2026-{number:06d}-7", f"第{number}件", "桂花新村社区", f"{number} 次"] for number in range(120)]
     printed = sheet("brief", sample_documents.brief(sections=[Section("根据", "matters", rows)]))
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert printed.pages > 2
     assert all(f"第{number}件" in text for number in range(120))
@@ -62,6 +62,6 @@ def test_rows_that_do_not_fit_their_way_are_refused(way, rows):
 
 
 @pytest.mark.parametrize("changes", [{"title": ""}, {"ask": ""}, {"link": "mulin"}, {"phone": "x"}, {"number": "一"}])
-def test_what_is_wrong_is_refused(changes):
+def test_brief_with_an_invalid_field_is_refused(changes):
     with pytest.raises(BadSheet):
         sample_documents.brief(**changes)

@@ -44,5 +44,5 @@ def test_a_glyph_that_one_weight_lacks_does_not_count(monkeypatch):
     assert FontBook().covers("睦邻").tolist() == [False, True]
 
 
-def test_the_machine_is_read_once():
+def test_machine_fonts_are_read_once():
     assert FontBook.of_machine() is FontBook.of_machine()

@@ -26,13 +26,13 @@ from mulin.engines.typeset import (
     sheet,
 )
 from tests.engines.typeset import sample_documents
-from tests.engines.typeset.pdf_text import sizes_of, text_of
-from tests.engines.typeset.test_paper_sheets import read, size_mm
+from tests.engines.typeset.pdf_text import extract_font_sizes, extract_pdf_text
+from tests.engines.typeset.test_paper_sheets import measure_page_mm, read_sheet_text
 
 VOTED = Table([Column("表决"), Column("人数")], [["赞成", "14"], ["反对", "3"]])
 
 
-def in_order(text, *parts):
+def is_in_order(text, *parts):
     positions = [text.index(part) for part in parts]
     return positions == sorted(positions)
 
@@ -41,10 +41,10 @@ def in_order(text, *parts):
 def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
     printed = sheet("poster", sample_documents.poster(paper=paper))
 
-    assert (printed.pages, printed.missing, size_mm(printed.pdf)) == (1, (), size)
+    assert (printed.pages, printed.missing, measure_page_mm(printed.pdf)) == (1, (), size)
 
-    text = re.sub(r"\s", "", text_of(printed.pdf))
-    assert in_order(
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
+    assert is_in_order(
         text, "民生恳谈会", "车怎么停", "晚上7:00", "二楼会议室", "郑某", "1消防通道", "2晚上外来", "每人两次"
     )
     assert "当日校验码K7QM-2XPD-9R4T" in text
@@ -54,37 +54,35 @@ def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
 
 def test_when_and_where_are_the_largest_words_below_the_title():
     facts = [("时间", "七点")]
-    large_sizes, plain_sizes = (
-        sorted(sizes_of(sheet("poster", sample_documents.poster(blocks=[Facts(facts, large=on)], title="车")).pdf))
-        for on in (True, False)
-    )
+
+    def list_sizes(*, large):
+        poster = sample_documents.poster(blocks=[Facts(facts, large=large)], title="车")
+        return sorted(extract_font_sizes(sheet("poster", poster).pdf))
+
+    large_sizes = list_sizes(large=True)
+    plain_sizes = list_sizes(large=False)
 
     assert pytest.approx(large_sizes[-2]) == 21 * 1.3
     assert 21 * 1.3 not in [pytest.approx(size) for size in plain_sizes]
 
 
 def test_a_poster_is_set_as_large_as_its_page_allows_and_a_long_one_runs_on():
-    sizes = [
-        {
-            size
-            for size in sizes_of(sheet("poster", sample_documents.poster(blocks=[Paragraph("车位。" * n)])).pdf)
-            if size < 22
-        }
-        for n in (20, 260)
-    ]
+    def find_body_size(repeats):
+        poster = sample_documents.poster(blocks=[Paragraph("车位。" * repeats)])
+        return max(size for size in extract_font_sizes(sheet("poster", poster).pdf) if size < 22)
 
-    assert max(sizes[0]) == 21
-    assert max(sizes[1]) < 19
+    assert find_body_size(20) == 21
+    assert find_body_size(260) < 19
 
     printed = sheet("poster", sample_documents.poster(blocks=[Paragraph("车位不够。" * 900)]))
-    text = text_of(printed.pdf)
+    text = extract_pdf_text(printed.pdf)
     assert printed.pages > 1
     assert text.count("K7QM-2XPD-9R4T") == printed.pages
     assert text.count("（续）") == printed.pages - 1
 
 
 @pytest.mark.parametrize("sentences", [1, 4, 7])
-def test_whom_to_turn_to_stays_on_one_page_under_the_mark_of_a_community_too(sentences: int):
+def test_contact_poster_with_a_community_mark_fits_one_page(sentences: int):
     mark = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 48"><rect width="48" height="48"/></svg>'
     look = Look(main="#704000", tint="#f4ead9", gold="#f0c674", mark=mark, reversed=mark)
     hours = ["000-0000-0102", "周一到周五 8:30-17:00"]
@@ -96,32 +94,32 @@ def test_whom_to_turn_to_stays_on_one_page_under_the_mark_of_a_community_too(sen
 
 
 def test_a_result_gives_the_decision_the_figures_and_who_does_what_by_when():
-    text = read("poster", sample_documents.result())
-    assert in_order(text, "通过：划出四十个车位", "过半数是10人", "赞成14", "反对3", "弃权1", "划车位线", "12月20日")
+    text = read_sheet_text("poster", sample_documents.result_poster())
+    assert is_in_order(text, "通过：划出四十个车位", "过半数是10人", "赞成14", "反对3", "弃权1", "划车位线", "12月20日")
 
 
-def test_people_to_turn_to_stand_with_a_face_or_the_first_character_of_their_name():
+def test_contacts_show_a_photo_or_the_first_character_of_their_name():
     photo = io.BytesIO()
     Image.new("RGB", (60, 60), "tan").save(photo, "JPEG")
     people = [Face("林小桂", "社工", ["000-0001", "周一到周五"], photo.getvalue()), Face("王桂芳", "楼组长")]
     printed = sheet("poster", sample_documents.poster(blocks=[Faces(people)]))
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
-    assert in_order(text, "林小桂社工", "000-0001", "周一到周五", "王王桂芳楼组长")
+    assert is_in_order(text, "林小桂社工", "000-0001", "周一到周五", "王王桂芳楼组长")
     assert b"/Subtype /Image" in printed.pdf or b"/Subtype/Image" in printed.pdf
 
 
 def test_what_was_promised_stands_beside_what_was_done():
-    text = read("poster", sample_documents.kept())
-    assert in_order(text, "我们答应的", "做到了没有", "划车位线", "做到了，12月18日", "装道闸", "还没做，晚了5天")
+    text = read_sheet_text("poster", sample_documents.promises_poster())
+    assert is_in_order(text, "我们答应的", "做到了没有", "划车位线", "做到了，12月18日", "装道闸", "还没做，晚了5天")
 
 
 def test_minutes_have_the_form_of_minutes():
     printed = sheet("record", sample_documents.minutes())
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert printed.pages == 1
-    assert in_order(
+    assert is_in_order(
         text,
         "会议纪要",
         "时间",
@@ -146,7 +144,7 @@ def test_minutes_have_the_form_of_minutes():
 
 def test_a_long_record_has_its_name_and_its_fingerprint_on_every_page():
     printed = sheet("record", sample_documents.record(blocks=[Paragraph("有人说车位不够。" * 600)]))
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert printed.pages > 2
     assert text.count("0123456789ab") == printed.pages
@@ -155,15 +153,11 @@ def test_a_long_record_has_its_name_and_its_fingerprint_on_every_page():
 
 
 def test_a_row_to_write_in_is_as_high_as_asked():
-    low, high = (
-        sheet(
-            "record",
-            sample_documents.record(blocks=[Table([Column("票"), Column("张数")], [["赞成", ""]] * 8, row_mm=mm)]),
-        )
-        for mm in (0, 60)
-    )
+    def count_pages(row_mm):
+        table = Table([Column("票"), Column("张数")], [["赞成", ""]] * 8, row_mm=row_mm)
+        return sheet("record", sample_documents.record(blocks=[table])).pages
 
-    assert (low.pages, high.pages) == (1, 3)
+    assert (count_pages(0), count_pages(60)) == (1, 3)
 
 
 def test_a_row_to_write_in_grows_round_a_long_text():
@@ -173,9 +167,9 @@ def test_a_row_to_write_in_grows_round_a_long_text():
 
 def test_eight_ballots_to_a_page_each_like_the_other():
     printed = sheet("ballot", [sample_documents.ballot()] * 21)
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
-    assert (printed.pages, size_mm(printed.pdf)) == (3, (210, 297))
+    assert (printed.pages, measure_page_mm(printed.pdf)) == (3, (210, 297))
     assert text.count("划出四十个车位") == text.count("赞成反对弃权") == text.count("表决票") == 21
 
     with pytest.raises(TypeError):
@@ -190,12 +184,12 @@ def test_the_longest_motion_stays_on_its_ballot(motion):
     printed = sheet("ballot", [long_ballot] * 8)
 
     assert printed.pages == 1
-    assert read("ballot", long_ballot).count(re.sub(r"\s", "", motion)) == 1
+    assert read_sheet_text("ballot", long_ballot).count(re.sub(r"\s", "", motion)) == 1
 
 
 def test_four_slips_to_speak_to_a_page_each_with_its_number():
     printed = sheet("small_form", [sample_documents.small_form(serial=str(serial)) for serial in range(1, 6)])
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert printed.pages == 2
     assert all(f"发言条{serial}" in text for serial in range(1, 6))
@@ -214,7 +208,7 @@ def test_a_full_slip_stays_on_its_quarter(lines):
 
 
 @pytest.mark.parametrize("blocks", [[], ["文字"], [Heading("")], [Space("画", 30)]])
-def test_what_is_no_block_is_refused(blocks):
+def test_invalid_blocks_are_refused(blocks):
     with pytest.raises(BadSheet):
         sample_documents.poster(blocks=blocks)
     with pytest.raises(BadSheet):
@@ -222,7 +216,7 @@ def test_what_is_no_block_is_refused(blocks):
 
 
 @pytest.mark.parametrize(
-    "refused",
+    "build_invalid",
     [
         lambda: Facts([("", "七点")]),
         lambda: Facts([]),
@@ -254,9 +248,9 @@ def test_what_is_no_block_is_refused(blocks):
         lambda: sample_documents.small_form(serial="第七"),
     ],
 )
-def test_what_would_not_fit_is_refused(refused):
+def test_invalid_or_oversized_content_is_refused(build_invalid):
     with pytest.raises(BadSheet):
-        refused()
+        build_invalid()
 
 
 @pytest.mark.parametrize(
@@ -267,8 +261,8 @@ def test_what_would_not_fit_is_refused(refused):
     ],
 )
 def test_the_words_of_the_foot_come_in_english(name, piece, english, chinese):
-    english_text = read(name, piece(english=True))
-    chinese_text = read(name, piece())
+    english_text = read_sheet_text(name, piece(english=True))
+    chinese_text = read_sheet_text(name, piece())
 
     assert english in english_text
     assert chinese not in english_text
@@ -277,5 +271,5 @@ def test_the_words_of_the_foot_come_in_english(name, piece, english, chinese):
 
 def test_a_vote_is_printed_whole_wherever_it_stands():
     blocks = [Paragraph("有人说车位不够。" * 40), VOTED] * 4
-    text = read("poster", sample_documents.poster(blocks=blocks))
+    text = read_sheet_text("poster", sample_documents.poster(blocks=blocks))
     assert text.count("赞成14反对3") == 4

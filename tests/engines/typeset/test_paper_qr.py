@@ -8,7 +8,7 @@ import segno
 from mulin.engines.typeset import BadSheet, sheet
 from mulin.engines.typeset.qr import draw_qr_code
 from tests.engines.typeset import sample_documents
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
 def test_every_dark_module_is_drawn_and_no_light_one():
@@ -24,7 +24,7 @@ def test_every_dark_module_is_drawn_and_no_light_one():
 
 
 @pytest.mark.parametrize("text", ["", "x" * 201, "汉" * 67, chr(0xD800)], ids=["empty", "long", "wide", "half"])
-def test_what_no_camera_could_read_is_refused(text):
+def test_empty_overlong_or_unencodable_text_is_refused(text):
     with pytest.raises(BadSheet):
         draw_qr_code(text)
 
@@ -33,7 +33,7 @@ def test_what_no_camera_could_read_is_refused(text):
 def test_a_paper_without_a_link_gives_the_telephone_and_no_address(kind):
     document = getattr(sample_documents, kind)(link="", phone="0571-88001234")
 
-    text = text_of(sheet(kind, document).pdf)
+    text = extract_pdf_text(sheet(kind, document).pdf)
 
     assert "88001234" in text
     assert not re.search("http|扫码", text)

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from mulin.engines.typeset import BadSheet, marks, sheet
-from tests.engines.typeset.pdf_text import colours_of, text_of
+from tests.engines.typeset.pdf_text import extract_pdf_colours, extract_pdf_text
 from tests.engines.typeset.sample_documents import COMMUNITY, DAY, ENGLISH, SIXTY, slip
 
 LONGEST = {
@@ -45,7 +45,8 @@ def test_folded_up_the_paper_below_the_fold_covers_only_the_band(paper, changes)
     receipt = slip(paper=paper, **changes)
     mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
     fold = mark_heights["fold"] + 9.5 / 2  # the dotted line runs through the middle of its line of text
-    height = float(sheet("slip", receipt).pdf.split(b"/MediaBox[0 0 ")[1].split(b"]")[0].split()[1])
+    media_box = sheet("slip", receipt).pdf.split(b"/MediaBox[0 0 ")[1].split(b"]")[0]
+    height = float(media_box.split()[1])
 
     assert height - fold <= fold - mark_heights["band"]
 
@@ -55,11 +56,11 @@ def test_the_door_stands_outside_the_fold():
     mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
 
     assert mark_heights["door"] < mark_heights["public-end"]
-    assert "送到：3幢201" in text_of(sheet("slip", receipt).pdf).replace(" ", "")
+    assert "送到：3幢201" in extract_pdf_text(sheet("slip", receipt).pdf).replace(" ", "")
 
 
 def test_the_secret_stands_in_two_groups_and_nowhere_else():
-    text = text_of(sheet("slip", slip()).pdf)
+    text = extract_pdf_text(sheet("slip", slip()).pdf)
     assert "7KQ4" in text
     assert "M2XP" in text
     assert (text.count("7KQ4"), text.count("M2XP")) == (1, 1)
@@ -78,12 +79,12 @@ def test_a_stack_is_one_print_run(paper, pages):
 
     assert printed.pages == pages
 
-    text = text_of(printed.pdf)
+    text = extract_pdf_text(printed.pdf)
     assert all(text.count(f"GH-2026-{serial:06d}-7") >= 1 for serial in range(5))
 
 
 def test_the_promise_is_in_plain_words():
-    text = text_of(sheet("slip", slip()).pdf)
+    text = extract_pdf_text(sheet("slip", slip()).pdf)
 
     assert "最迟" in text
     assert "12月3日" in text
@@ -93,23 +94,23 @@ def test_the_promise_is_in_plain_words():
 
 
 def test_a_promise_in_the_next_year_names_the_year():
-    assert "2027年1月4日" in text_of(sheet("slip", slip(answer_by=date(2027, 1, 4))).pdf)
+    assert "2027年1月4日" in extract_pdf_text(sheet("slip", slip(answer_by=date(2027, 1, 4))).pdf)
 
 
 def test_heard_and_recorded_on_one_day_is_said_once():
-    assert "2026年11月24日收到并登记" in text_of(sheet("slip", slip(heard=DAY)).pdf)
+    assert "2026年11月24日收到并登记" in extract_pdf_text(sheet("slip", slip(heard=DAY)).pdf)
 
 
 def test_a_replacement_says_so():
-    assert "补发" in text_of(sheet("slip", slip(reissued=True)).pdf)
-    assert "补发" not in text_of(sheet("slip", slip()).pdf)
+    assert "补发" in extract_pdf_text(sheet("slip", slip(reissued=True)).pdf)
+    assert "补发" not in extract_pdf_text(sheet("slip", slip()).pdf)
 
 
 def test_the_thermal_slip_is_black_only():
     """No colour operator may reach a printer that has no colour: every colour set is one grey value or black."""
     pdf = sheet("slip", slip(paper="roll", **LONGEST)).pdf
-    assert colours_of(pdf) <= {b"0", b"1", b"0 0 0", b"1 1 1"}
-    assert not colours_of(sheet("slip", slip(paper="A5")).pdf) <= {b"0", b"1", b"0 0 0", b"1 1 1"}
+    assert extract_pdf_colours(pdf) <= {b"0", b"1", b"0 0 0", b"1 1 1"}
+    assert not extract_pdf_colours(sheet("slip", slip(paper="A5")).pdf) <= {b"0", b"1", b"0 0 0", b"1 1 1"}
 
 
 @pytest.mark.parametrize(
@@ -130,7 +131,7 @@ def test_the_thermal_slip_is_black_only():
         {"about": None},
     ],
 )
-def test_what_is_wrong_is_refused(changes):
+def test_receipt_with_an_invalid_field_is_refused(changes):
     with pytest.raises(BadSheet):
         slip(**changes)
 
@@ -146,11 +147,11 @@ def test_the_refusal_names_the_field():
 @pytest.mark.parametrize("changes", [{}, LONGEST], ids=["plain", "longest"])
 def test_english_is_added_to_a_slip_and_moves_nothing_over_the_fold(paper, changes):
     receipt = slip(paper=paper, english=True, **changes)
-    text = text_of(sheet("slip", receipt).pdf)
+    text = extract_pdf_text(sheet("slip", receipt).pdf)
 
     assert "3Dec2026" in text.replace(" ", "")
     assert "查询码（请保密）" in text
-    assert "keep private" not in text_of(sheet("slip", slip(paper=paper, **changes)).pdf)
+    assert "keep private" not in extract_pdf_text(sheet("slip", slip(paper=paper, **changes)).pdf)
 
     mark_heights = {mark["name"]: mark["y"] for mark in marks("slip", receipt)}
     assert (

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from mulin.engines.typeset import BadSheet, Blank, Column, Facts, Framed, Noted, Paragraph, marks, pictures, sheet
 from mulin.engines.typeset.rendering import TEMPLATES
 from tests.engines.typeset import sample_documents
-from tests.engines.typeset.pdf_text import TOFU, text_of
+from tests.engines.typeset.pdf_text import TOFU, extract_pdf_text
 
 HOSTILE = '#import "@preview/x:1.0.0": * #read("/etc/passwd") $x^2$ \\#panic() */ // "]) } <end> @a = * _ `'
 WITH_TEXT = {  # one free text of each kind
@@ -33,7 +33,7 @@ WITH_TEXT = {  # one free text of each kind
 }
 
 
-def squeezed(text):
+def remove_whitespace(text):
     return re.sub(r"\s", "", text)
 
 
@@ -47,8 +47,10 @@ def test_plain_piece_is_tagged_in_chinese_on_as_few_pages_as_can_be(name):
     assert b"/MarkInfo<</Marked true" in printed.pdf
     assert b"pdfuaid:part>1" in printed.pdf
 
-    text = squeezed(text_of(printed.pdf))
-    assert squeezed(sample_documents.PHONE) in text or name == "label"  # a sticker on a book has no room for it
+    text = remove_whitespace(extract_pdf_text(printed.pdf))
+    assert (
+        remove_whitespace(sample_documents.PHONE) in text or name == "label"
+    )  # a sticker on a book has no room for it
     assert TOFU not in text
 
 
@@ -62,7 +64,7 @@ def test_equal_input_gives_equal_bytes_without_a_date(name):
     assert b"xmp:CreateDate" not in first_print.pdf
 
 
-def test_a_large_run_leaves_nothing_behind_that_shows():
+def test_rendering_many_pieces_twice_gives_equal_results():
     receipts = [sample_documents.slip(number=f"GH-2026-{serial:06d}-7") for serial in range(10)]
     assert sheet("slip", receipts) == sheet("slip", receipts)
 
@@ -77,8 +79,8 @@ def test_printing_at_the_same_time_gives_the_same_paper():
 @pytest.mark.parametrize("name", WITH_TEXT)
 def test_hostile_text_is_printed_letter_by_letter(name):
     room = 60 if name in {"slip", "card", "small_form"} else 200
-    expected_text = squeezed(HOSTILE)[: room // 2]
-    assert expected_text in squeezed(text_of(sheet(name, WITH_TEXT[name](HOSTILE)).pdf))
+    expected_text = remove_whitespace(HOSTILE)[: room // 2]
+    assert expected_text in remove_whitespace(extract_pdf_text(sheet(name, WITH_TEXT[name](HOSTILE)).pdf))
 
 
 @pytest.mark.parametrize("name", WITH_TEXT)
@@ -87,20 +89,20 @@ def test_hostile_text_is_printed_letter_by_letter(name):
 def test_no_string_crashes_or_becomes_tofu(name, text):
     printed = sheet(name, WITH_TEXT[name](text))
     assert printed.pages >= 1
-    assert TOFU not in text_of(printed.pdf)
+    assert TOFU not in extract_pdf_text(printed.pdf)
 
 
 @pytest.mark.parametrize("name", ["large_print", "notice", "letter", "volume", "brief", "poster"])
 def test_ten_thousand_characters_flow_over_pages(name):
     printed = sheet(name, WITH_TEXT[name]("邻里守望，" * 2_000))
     assert printed.pages > 3
-    assert squeezed(text_of(printed.pdf)).count("邻") >= 2_000
+    assert remove_whitespace(extract_pdf_text(printed.pdf)).count("邻") >= 2_000
 
 
 def test_ten_thousand_letters_without_a_space_stay_on_the_paper():
     printed = sheet("letter", sample_documents.letter(paragraphs=["W" * 10_000]))
     assert printed.pages > 3
-    assert text_of(printed.pdf).count("W") == 10_000
+    assert extract_pdf_text(printed.pdf).count("W") == 10_000
 
 
 def test_missing_characters_are_named_once_and_shown_as_codes():
@@ -108,18 +110,18 @@ def test_missing_characters_are_named_once_and_shown_as_codes():
     printed = sheet("letter", sample_documents.letter(recipient=[odd_name]))
 
     assert printed.missing == ("U+20000", "U+0000", "U+D800", "U+E000")
-    assert "张〔U+20000〕〔U+0000〕〔U+D800〕〔U+E000〕〔U+20000〕三" in text_of(printed.pdf)
+    assert "张〔U+20000〕〔U+0000〕〔U+D800〕〔U+E000〕〔U+20000〕三" in extract_pdf_text(printed.pdf)
 
 
 def test_a_copied_number_loses_its_direction_marks_only():
     printed = sheet("letter", sample_documents.letter(paragraphs=["打\u202d13800001234\u202c吧"]))
-    assert "打13800001234吧" in text_of(printed.pdf)
+    assert "打13800001234吧" in extract_pdf_text(printed.pdf)
     assert printed.missing == ()
 
 
 def test_a_run_of_pieces_is_one_file_and_numbers_pages_afresh():
     printed = sheet("letter", [sample_documents.letter(paragraphs=["很长。" * 900]), sample_documents.letter()])
-    text = squeezed(text_of(printed.pdf))
+    text = remove_whitespace(extract_pdf_text(printed.pdf))
     folios = [(int(page), int(page_count)) for page, page_count in re.findall(r"第(\d+)页，共(\d+)页", text)]
     first_letter_pages = printed.pages - 1
 
@@ -139,7 +141,7 @@ def test_a_run_of_pieces_is_one_file_and_numbers_pages_afresh():
         ("poster", [sample_documents.poster(paper="A4"), sample_documents.poster(paper="A3")]),
     ],
 )
-def test_what_does_not_fit_the_name_is_refused(name, data):
+def test_document_that_does_not_match_the_template_is_refused(name, data):
     with pytest.raises(BadSheet):
         sheet(name, data)
 

@@ -20,23 +20,23 @@ from mulin.engines.typeset import (
     sheet,
 )
 from tests.engines.typeset import sample_documents
-from tests.engines.typeset.pdf_text import sizes_of, text_of
+from tests.engines.typeset.pdf_text import extract_font_sizes, extract_pdf_text
 
 MEDIA = re.compile(rb"/MediaBox\[0 0 ([\d.]+) ([\d.]+)\]")
 
 
-def size_mm(pdf):
+def measure_page_mm(pdf):
     return tuple(round(float(points) * 25.4 / 72) for points in MEDIA.search(pdf).groups())
 
 
-def read(name, piece):
-    return re.sub(r"\s", "", text_of(sheet(name, piece).pdf))
+def read_sheet_text(name, piece):
+    return re.sub(r"\s", "", extract_pdf_text(sheet(name, piece).pdf))
 
 
 def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
     long_notice = sample_documents.notice(paragraphs=["十二月一日起换灯。" * 200])
     printed = sheet("notice", long_notice)
-    text = text_of(printed.pdf)
+    text = extract_pdf_text(printed.pdf)
 
     assert printed.pages > 1
     assert text.count("K7QM-2XPD-9R4T") == printed.pages
@@ -45,12 +45,12 @@ def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
 
 
 def test_notice_comes_on_two_papers_and_keeps_its_title_lines():
-    assert size_mm(sheet("notice", sample_documents.notice()).pdf) == (210, 297)
+    assert measure_page_mm(sheet("notice", sample_documents.notice()).pdf) == (210, 297)
 
     a3_sheet = sheet(
         "notice", sample_documents.notice(paper="A3", title="换灯\n请大家来", community=sample_documents.ENGLISH)
     )
-    assert size_mm(a3_sheet.pdf) == (297, 420)
+    assert measure_page_mm(a3_sheet.pdf) == (297, 420)
     assert a3_sheet.pages == 1
 
 
@@ -59,38 +59,42 @@ def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
     for times in (2, 20):
         printed = sheet("notice", sample_documents.notice(paragraphs=["灯要换。" * times * 6]))
         assert printed.pages == 1
-        sizes.append(set(sizes_of(printed.pdf)))
+        sizes.append(set(extract_font_sizes(printed.pdf)))
 
-    assert 32 in sizes[0] - sizes[1]
-    assert 13 <= min(sizes[1] - sizes[0]) <= 20
+    short_notice_sizes, long_notice_sizes = sizes
+    assert 32 in short_notice_sizes - long_notice_sizes
+    assert 13 <= min(long_notice_sizes - short_notice_sizes) <= 20
 
 
 def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
     words = ["楼道里没有灯。" * 60]
-    usual, large = (sheet("letter", sample_documents.letter(paragraphs=words, large=large)) for large in (False, True))
+    usual_letter = sheet("letter", sample_documents.letter(paragraphs=words, large=False))
+    large_letter = sheet("letter", sample_documents.letter(paragraphs=words, large=True))
 
-    assert 20 in sizes_of(large.pdf)
-    assert max(set(sizes_of(usual.pdf)) - {30}) < 20
-    assert large.pages > 1
+    assert 20 in extract_font_sizes(large_letter.pdf)
+    assert max(set(extract_font_sizes(usual_letter.pdf)) - {30}) < 20
+    assert large_letter.pages > 1
 
 
 def test_large_print_never_sets_the_words_under_twenty_points():
     blocks = [Heading("您说的事"), Paragraph("楼道里没有灯。" * 30), Steps([Step("修", "明天", "now")])]
     pdf = sheet("large_print", sample_documents.large_print(blocks=blocks)).pdf
-    small_sizes = {size for size in sizes_of(pdf) if size < 20}
+    small_sizes = {size for size in extract_font_sizes(pdf) if size < 20}
 
     assert small_sizes <= {10, 11, 12, 13, 14, 15}  # the foot: whose paper it is, the page, the words beside the number
-    assert {size for size in sizes_of(pdf) if size >= 20}
+    assert {size for size in extract_font_sizes(pdf) if size >= 20}
 
 
 def test_large_print_lines_of_a_list_are_no_steps():
-    text = read("large_print", sample_documents.large_print(blocks=[Steps([Step("捐了半小时", "三月五日", "line")])]))
+    text = read_sheet_text(
+        "large_print", sample_documents.large_print(blocks=[Steps([Step("捐了半小时", "三月五日", "line")])])
+    )
     assert "捐了半小时三月五日" in text
     assert "已办" not in text
 
 
 def test_large_print_says_in_words_how_far_each_step_is():
-    text = read("large_print", sample_documents.large_print())
+    text = read_sheet_text("large_print", sample_documents.large_print())
     assert "登记了已办，11月20日" in text
     assert "正在换灯当前" in text
     assert "请您评一评后续" in text
@@ -107,7 +111,7 @@ def test_large_print_says_in_words_how_far_each_step_is():
         {"blocks": [Heading("")]},
     ],
 )
-def test_large_print_refuses(changes):
+def test_large_print_with_an_invalid_field_is_refused(changes):
     with pytest.raises(BadSheet):
         sample_documents.large_print(**changes)
 
@@ -117,24 +121,24 @@ def test_cards_are_ten_to_a_page():
     printed = sheet("card", cards)
 
     assert printed.pages == 2
-    assert size_mm(printed.pdf) == (210, 297)
-    assert all(f"邻居{number}" in re.sub(r"\s", "", text_of(printed.pdf)) for number in range(11))
+    assert measure_page_mm(printed.pdf) == (210, 297)
+    assert all(f"邻居{number}" in re.sub(r"\s", "", extract_pdf_text(printed.pdf)) for number in range(11))
 
 
 def test_card_never_carries_a_pin_or_its_token_in_words():
     with pytest.raises(TypeError):
         sample_documents.card(pin="408215")
-    assert "7QK4M2XPD9R4T8WN" not in read("card", sample_documents.card())
+    assert "7QK4M2XPD9R4T8WN" not in read_sheet_text("card", sample_documents.card())
 
 
 def test_card_says_what_kind_it_is():
-    assert "爱心储蓄卡" in read("card", sample_documents.card(title="爱心储蓄卡"))
-    assert "邻里卡" in read("card", sample_documents.card())
+    assert "爱心储蓄卡" in read_sheet_text("card", sample_documents.card(title="爱心储蓄卡"))
+    assert "邻里卡" in read_sheet_text("card", sample_documents.card())
 
 
 def test_card_holds_a_name_of_sixty_and_refuses_more():
     long_name = sample_documents.SIXTY[:60]
-    assert re.sub(r"\s", "", long_name) in read(
+    assert re.sub(r"\s", "", long_name) in read_sheet_text(
         "card", sample_documents.card(name=long_name, community=sample_documents.ENGLISH)
     )
 
@@ -144,8 +148,9 @@ def test_card_holds_a_name_of_sixty_and_refuses_more():
 
 def test_letter_carries_the_pin_in_a_box_and_never_in_its_title():
     pdf = sheet("letter", sample_documents.letter()).pdf
-    assert "408215" in re.sub(r"\s", "", text_of(pdf))
-    assert b"408" not in re.search(rb"<x:xmpmeta.*?</x:xmpmeta>", pdf, re.DOTALL)[0].split(b"DocumentID")[0]
+    assert "408215" in re.sub(r"\s", "", extract_pdf_text(pdf))
+    metadata = re.search(rb"<x:xmpmeta.*?</x:xmpmeta>", pdf, re.DOTALL)[0]
+    assert b"408" not in metadata.split(b"DocumentID")[0]
 
 
 @pytest.mark.parametrize(
@@ -161,7 +166,7 @@ def test_letter_carries_the_pin_in_a_box_and_never_in_its_title():
         {"greeting": " "},
     ],
 )
-def test_letter_refuses(changes):
+def test_letter_with_an_invalid_field_is_refused(changes):
     with pytest.raises(BadSheet):
         sample_documents.letter(**changes)
 
@@ -169,7 +174,7 @@ def test_letter_refuses(changes):
 def test_list_repeats_its_head_and_numbers_its_rows():
     rows = [[f"{number}幢", "王桂芳", sample_documents.PHONE] for number in range(1, 101)]
     printed = sheet("list", sample_documents.list_sheet(rows=rows, total=["合计", "100户", ""]))
-    text = re.sub(r"\s", "", text_of(printed.pdf))
+    text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
 
     assert printed.pages > 2
     assert text.count("序号门牌姓名电话") == printed.pages
@@ -178,15 +183,15 @@ def test_list_repeats_its_head_and_numbers_its_rows():
     assert f"第{printed.pages}页，共{printed.pages}页" in text
 
 
-def test_list_lying_with_blank_rows_to_sign():
+def test_landscape_list_has_blank_rows_to_sign():
     printed = sheet("list", sample_documents.list_sheet(rows=[], blank_rows=12, row_mm=14, lying=True))
-    assert size_mm(printed.pdf) == (297, 210)
-    assert "12" in text_of(printed.pdf)
+    assert measure_page_mm(printed.pdf) == (297, 210)
+    assert "12" in extract_pdf_text(printed.pdf)
 
 
 def test_list_carries_a_code_to_scan_where_it_has_an_address():
     link_fields = {"link": "http://mulin.example/m/7", "scan": "扫卡签到"}
-    assert "扫卡签到" in read("list", sample_documents.list_sheet(**link_fields))
+    assert "扫卡签到" in read_sheet_text("list", sample_documents.list_sheet(**link_fields))
     assert (
         sheet("list", sample_documents.list_sheet(**link_fields)).pdf
         != sheet("list", sample_documents.list_sheet()).pdf
@@ -199,7 +204,7 @@ def test_list_carries_a_code_to_scan_where_it_has_an_address():
 def test_list_takes_a_cell_longer_than_a_page():
     printed = sheet("list", sample_documents.list_sheet(rows=[["话" * 2_000, "", ""]]))
     assert printed.pages > 1
-    assert text_of(printed.pdf).count("话") > 1_990
+    assert extract_pdf_text(printed.pdf).count("话") > 1_990
 
 
 def test_list_columns_fill_the_page():
@@ -220,13 +225,13 @@ def test_list_columns_fill_the_page():
         {"blank_rows": -1},
     ],
 )
-def test_list_refuses(changes):
+def test_list_with_an_invalid_field_is_refused(changes):
     with pytest.raises(BadSheet):
         sample_documents.list_sheet(**changes)
 
 
 def test_form_numbers_its_fields_and_says_where_it_goes():
-    text = read("form", sample_documents.form())
+    text = read_sheet_text("form", sample_documents.form())
 
     assert "1您说的事" in text
     assert "4画个图" in text
@@ -247,7 +252,7 @@ def test_form_numbers_its_fields_and_says_where_it_goes():
         ["姓名"],
     ],
 )
-def test_form_refuses(fields):
+def test_form_with_invalid_fields_is_refused(fields):
     with pytest.raises(BadSheet):
         sample_documents.form(fields=fields)
 
@@ -255,7 +260,7 @@ def test_form_refuses(fields):
 def test_form_runs_over_pages_with_its_foot_on_each():
     printed = sheet("form", sample_documents.form(fields=[Blank(f"第{number}问", 3) for number in range(20)]))
     assert printed.pages > 2
-    assert text_of(printed.pdf).count("填好后") == printed.pages
+    assert extract_pdf_text(printed.pdf).count("填好后") == printed.pages
 
 
 @pytest.mark.parametrize(
@@ -268,9 +273,9 @@ def test_form_runs_over_pages_with_its_foot_on_each():
         ("list", sample_documents.list_sheet, ",phone", "序号"),
     ],
 )
-def test_whoever_reads_english_finds_no_chinese_round_the_text(name, piece, english, chinese):
-    english_text = read(name, piece(english=True))
-    chinese_text = read(name, piece())
+def test_english_documents_have_no_chinese_labels(name, piece, english, chinese):
+    english_text = read_sheet_text(name, piece(english=True))
+    chinese_text = read_sheet_text(name, piece())
 
     assert english in english_text
     assert chinese not in english_text
@@ -286,21 +291,26 @@ def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_w
         table = Table([Column("姓名"), Column("赞成")], [["王", "3"]] * rows)
         blocks += [Heading(f"第{vote}次投票"), Paragraph("有选举权的" * 12), table, Paragraph("这次投票有效" * 16)]
     blocks += [Paragraph("退出的：周审"), Signing(["监票人", "主持人"])]
-    text = read("poster", sample_documents.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True))
+    text = read_sheet_text(
+        "poster", sample_documents.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True)
+    )
 
     assert text.count("选举结果公告") == text.count("（续）") + 1
     assert re.search(f"{kept}.*监票人", text.rpartition("（续）")[2])
 
 
 def test_a_record_that_residents_fill_in_is_in_large_print():
-    assert 16 in sizes_of(sheet("record", sample_documents.record(blocks=[Paragraph("每行只打一个勾。")], size=16)).pdf)
+    assert 16 in extract_font_sizes(
+        sheet("record", sample_documents.record(blocks=[Paragraph("每行只打一个勾。")], size=16)).pdf
+    )
 
 
 @pytest.mark.parametrize("name", ["brief", "letter", "list_sheet", "record", "volume"])
 def test_the_public_hotline_does_not_pass_for_the_senders_telephone(name):
-    text = "".join(
-        text_of(sheet(name.removesuffix("_sheet"), getattr(sample_documents, name)(phone="12345")).pdf).split()
-    )
+    document = getattr(sample_documents, name)(phone="12345")
+    pdf = sheet(name.removesuffix("_sheet"), document).pdf
+    text = "".join(extract_pdf_text(pdf).split())
+
     assert ("政务服务热线12345" in text, "电话12345" in text) == (True, False)
 
 

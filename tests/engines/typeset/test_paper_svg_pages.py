@@ -20,6 +20,6 @@ def test_each_drawing_gets_a_page_of_its_size_and_is_tagged():
 @pytest.mark.parametrize(
     "changes", [{"svg": "<svg><text>字</text></svg>"}, {"wide_mm": 0}, {"high_mm": 6000}, {"title": ""}]
 )
-def test_what_cannot_be_printed_is_refused(changes):
+def test_invalid_drawing_is_refused(changes):
     with pytest.raises(BadSheet):
         Drawn(**({"svg": SVG, "wide_mm": 60, "high_mm": 30, "title": "门牌"} | changes))

@@ -53,13 +53,14 @@ def draw_sheet(sheet: Any, lines: tuple[str, ...] | list[str]) -> None:
         sheet.merge_cells(None, top + 1, left + 1, bottom + 1, right + 1)
 
 
-def draw(*lines: str, then: Callable[[Any], object] = lambda _sheet: None) -> bytes:
+def draw_workbook(*lines: str, then: Callable[[Any], object] = lambda _sheet: None) -> bytes:
     book = openpyxl.Workbook()
     draw_sheet(book.active, lines)
     then(book.active)
 
-    book.save(out := io.BytesIO())
-    return out.getvalue()
+    output = io.BytesIO()
+    book.save(output)
+    return output.getvalue()
 
 
 def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document: None) -> bytes:
@@ -80,12 +81,15 @@ def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document:
 
     for number, row in enumerate(rows):
         for column, text in enumerate(row):
-            for character in "" if text in {"<", "^"} else text:
+            if text in {"<", "^"}:
+                continue
+            for character in text:
                 table.cell(number, column).paragraphs[0].add_run(character)
 
     then(document)
-    document.save(out := io.BytesIO())
-    return out.getvalue()
+    output = io.BytesIO()
+    document.save(output)
+    return output.getvalue()
 
 
 def read_layout(data: bytes, **answers: Any) -> Layout:
@@ -106,13 +110,13 @@ def open_sheet(data: bytes, *, results: bool = True, name: str = "") -> Any:
     return book[name] if name else book.worksheets[0]
 
 
-def show(data: bytes, first: int = 1, name: str = "") -> list[str]:
+def read_sheet_lines(data: bytes, first: int = 1, name: str = "") -> list[str]:
     """Return what openpyxl reads, drawn as the forms are."""
     rows = open_sheet(data, name=name).iter_rows(min_row=first, values_only=True)
     return ["|".join("" if value is None else str(value) for value in row).rstrip("|") for row in rows]
 
 
-def show_document(data: bytes) -> list[str]:
+def read_document_lines(data: bytes) -> list[str]:
     document = docx.Document(io.BytesIO(data))
     rows = [dict.fromkeys(cell._tc for cell in row.cells) for table in document.tables for row in table.rows]
     texts = ["|".join("".join(paragraph.text for paragraph in cell.p_lst) for cell in row) for row in rows]

@@ -12,10 +12,10 @@ from openpyxl.worksheet.datavalidation import DataValidation
 
 from mulin.engines.workbook import BadWorkbookError, Layout, read_form
 from mulin.engines.workbook.hints import find_form_as_of_date, find_nothing_to_report_symbol, infer_date_pattern
-from tests.engines.workbook.forms import draw, draw_document, draw_sheet, read_layout
+from tests.engines.workbook.forms import draw_document, draw_sheet, draw_workbook, read_layout
 
 
-def name_columns(layout: Layout) -> str:
+def join_column_heads(layout: Layout) -> str:
     return " ".join("/".join(column.heads) for column in layout.columns)
 
 
@@ -103,9 +103,9 @@ SHAPES = {
 @pytest.mark.parametrize("shape", SHAPES)
 def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
     lines, expected = SHAPES[shape]
-    layout = read_layout(draw(*lines))
+    layout = read_layout(draw_workbook(*lines))
 
-    assert (layout.head_rows, name_columns(layout), layout.free_rows) == expected
+    assert (layout.head_rows, join_column_heads(layout), layout.free_rows) == expected
     assert (layout.kind, layout.rows, layout.doubts) == ("blank", (), ())
 
 
@@ -121,26 +121,28 @@ def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
         (["#1|沈桂英|女", "!2|陆阿根|男"], (), [2, 3], ()),
     ],
 )
-def test_an_example_is_told_from_somebody(rows: list[str], examples: tuple, entries: list, doubts: tuple) -> None:
-    layout = read_layout(draw("#序号|姓名|性别", *rows, "#||"))
+def test_example_rows_are_told_from_real_entries(
+    rows: list[str], examples: tuple, entries: list, doubts: tuple
+) -> None:
+    layout = read_layout(draw_workbook("#序号|姓名|性别", *rows, "#||"))
     assert (layout.example_rows, [row.number for row in layout.rows], layout.doubts) == (examples, entries, doubts)
 
 
 def test_answers_override_what_was_found() -> None:
-    form_file = draw("甲方|乙方", "#序号|姓名|性别", "#1|张三|男", "#||")
+    form_file = draw_workbook("甲方|乙方", "#序号|姓名|性别", "#1|张三|男", "#||")
     assert [row.values[2] for row in read_layout(form_file, example_rows=[]).rows] == ["张三"]
-    assert name_columns(read_layout(form_file, head_rows=(1, 1))) == "甲方 乙方"
+    assert join_column_heads(read_layout(form_file, head_rows=(1, 1))) == "甲方 乙方"
 
 
 def test_heads_that_nothing_confirms_are_a_doubt_until_the_caller_knows_them() -> None:
-    form_file = draw("称呼|门户|来由", "阿婆|东头|送米")
+    form_file = draw_workbook("称呼|门户|来由", "阿婆|东头|送米")
     assert read_layout(form_file).doubts == ("heads",)
     assert read_layout(form_file, knows={"称呼", "门户"}.__contains__).doubts == ()
 
 
-def test_their_rows_come_with_their_gaps_and_merged_households() -> None:
+def test_existing_rows_are_read_with_gaps_and_merged_households() -> None:
     layout = read_layout(
-        draw(
+        draw_workbook(
             "#户主|姓名|电话",
             "#第一网格|<|<",
             "#周德明|周德明|13800000004",
@@ -160,30 +162,30 @@ def test_their_rows_come_with_their_gaps_and_merged_households() -> None:
 
 
 def test_a_remark_about_a_sum_makes_no_total() -> None:
-    layout = read_layout(draw("#序号|姓名|备注", "#1|沈桂英|两月合计", "#|合计|"))
+    layout = read_layout(draw_workbook("#序号|姓名|备注", "#1|沈桂英|两月合计", "#|合计|"))
     assert ([row.number for row in layout.rows], [row.number for row in layout.total_rows]) == ([2], [3])
 
 
 def test_grids_and_years_may_be_bare_numbers() -> None:
-    layout = read_layout(draw("#网格|2025|2026", "#1||", "#2||"))
-    assert (name_columns(layout), [row.heads for row in layout.rows]) == (
+    layout = read_layout(draw_workbook("#网格|2025|2026", "#1||", "#2||"))
+    assert (join_column_heads(layout), [row.heads for row in layout.rows]) == (
         "网格 2025 2026",
         [("第1网格",), ("第2网格",)],
     )
 
 
 def test_labels_in_pairs_with_their_cells_are_no_heads() -> None:
-    form = read_form(draw("#总户数||总人口|", "#党员数||低保户数|"))
+    form = read_form(draw_workbook("#总户数||总人口|", "#党员数||低保户数|"))
     assert [blank.heading for blank in form.blanks] == ["总户数", "总人口", "党员数", "低保户数"]
 
 
 def test_a_locked_line_is_not_offered() -> None:
-    form_file = draw("填报单位：", "#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable())
+    form_file = draw_workbook("填报单位：", "#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable())
     assert [blank.reserved for blank in read_layout(form_file).blanks] == [True]
 
 
 def test_a_second_list_below_is_a_doubt_and_can_be_chosen() -> None:
-    form_file = draw("新增人员", "#序号|姓名|电话", "#||", "", "停发人员", "#序号|姓名|停发时间", "#||")
+    form_file = draw_workbook("新增人员", "#序号|姓名|电话", "#||", "", "停发人员", "#序号|姓名|停发时间", "#||")
     assert (read_layout(form_file).free_rows, read_layout(form_file).doubts) == ((3,), ("second-table",))
     assert read_layout(form_file, head_rows=(6, 6)).free_rows == (7,)
 
@@ -194,33 +196,37 @@ def test_the_table_is_found_behind_a_sheet_of_instructions_and_uses_its_codes() 
         draw_sheet(sheet.parent.create_sheet("名单"), ["姓名|民族|出生日期"])
         draw_sheet(sheet.parent.create_sheet("代码表"), ["民族|学历", "01汉族|1小学", "03回族|2初中"])
 
-    layout = read_layout(draw("项目|填写要求", "出生日期|格式为1950/1/31", "年龄|计算到2026年底", then=add_sheets))
+    layout = read_layout(
+        draw_workbook("项目|填写要求", "出生日期|格式为1950/1/31", "年龄|计算到2026年底", then=add_sheets)
+    )
     assert (layout.sheet, layout.doubts, layout.day) == ("名单", (), date(2026, 12, 31))
     assert (layout.columns[1].choices, layout.columns[2].date_pattern) == (("01汉族", "03回族"), "YYYY/M/D")
 
 
 def test_two_sheets_with_tables_are_a_doubt() -> None:
-    form_file = draw("姓名|电话", then=lambda sheet: draw_sheet(sheet.parent.create_sheet("停发"), ["姓名|停发时间"]))
+    form_file = draw_workbook(
+        "姓名|电话", then=lambda sheet: draw_sheet(sheet.parent.create_sheet("停发"), ["姓名|停发时间"])
+    )
 
     assert (read_layout(form_file).sheet, read_layout(form_file).doubts) == ("Sheet", ("sheet",))
-    assert (name_columns(read_layout(form_file, sheet="停发")), read_layout(form_file, sheet="停发").doubts) == (
+    assert (join_column_heads(read_layout(form_file, sheet="停发")), read_layout(form_file, sheet="停发").doubts) == (
         "姓名 停发时间",
         (),
     )
 
 
-def test_what_a_form_says_about_its_columns() -> None:
-    def mark(sheet: Any) -> None:
+def test_column_rules_are_read_from_heads_comments_and_notes() -> None:
+    def annotate(sheet: Any) -> None:
         sheet["B1"].font = Font(color="FFFF0000")
         sheet["E1"].comment = Comment("必填。写成yyyy-mm-dd", "民政")
         sheet.add_data_validation(DataValidation("textLength", operator="lessThanOrEqual", formula1="50", sqref="H2"))
 
     layout = read_layout(
-        draw(
+        draw_workbook(
             "#姓名*|电话|性别\n1.男 2.女|独居（是/否）|出生日期|入住时间|低保|情况（限80字）|户籍|本人签字",
             "#|||||||||",
             "说明：1.入住时间填写为2020.07，低保的打“√”。2.户籍：1-本地，2-外地。3.没有的项目划“—”。|<|<|<|<|<",
-            then=mark,
+            then=annotate,
         )
     )
     by_name = {column.heading: column for column in layout.columns}
@@ -238,7 +244,7 @@ def test_what_a_form_says_about_its_columns() -> None:
 
 def test_a_count_table_with_a_row_for_each_community() -> None:
     layout = read_layout(
-        draw(
+        draw_workbook(
             "#序号|村（社区）|网格员姓名|总人口|其中|<",
             "#^|^|^|^|人数（男）|人数（女）",
             "#|||人|人|人",
@@ -250,14 +256,14 @@ def test_a_count_table_with_a_row_for_each_community() -> None:
     )
 
     assert (layout.kind, layout.head_rows, layout.label_columns) == ("counts", (1, 4), (2,))
-    assert name_columns(layout) == "序号 村(社区) 网格员姓名 总人口 其中/人数男 其中/人数女"
+    assert join_column_heads(layout) == "序号 村(社区) 网格员姓名 总人口 其中/人数男 其中/人数女"
     assert [(row.heads, row.open) for row in layout.rows] == [(("河埠头",), (4, 5, 6)), (("桂花新村",), (5, 6))]
     assert [(row.number, row.open) for row in layout.total_rows] == [(5, (3, 5, 6))]
 
 
 def test_a_count_table_whose_figures_run_downwards() -> None:
     layout = read_layout(
-        draw(
+        draw_workbook(
             "#指标名称|<|代码|计量单位|第一网格|第二网格",
             "#一、人口|<|<|<|<|<",
             "#常住人口|<|101|人||",
@@ -280,7 +286,7 @@ def test_a_count_table_whose_figures_run_downwards() -> None:
 
 @pytest.mark.parametrize("corner", ["", "      性别\n年龄段"])
 def test_a_cross_table_with_an_empty_or_divided_corner(corner: str) -> None:
-    layout = read_layout(draw(f"#{corner}|男|女|合计", "#60-69岁|||=B2+C2", "#70岁及以上|||=B3+C3"))
+    layout = read_layout(draw_workbook(f"#{corner}|男|女|合计", "#60-69岁|||=B2+C2", "#70岁及以上|||=B3+C3"))
     assert [(row.heads, row.open) for row in layout.rows] == [(("60-69岁",), (2, 3)), (("70岁及以上",), (2, 3))]
 
 
@@ -295,7 +301,7 @@ def test_a_cross_table_with_an_empty_or_divided_corner(corner: str) -> None:
         ("截至2026年2月30日", None),
     ],
 )
-def test_the_day_to_count_to(note: str, day: date | None) -> None:
+def test_as_of_date_is_read_from_a_note(note: str, day: date | None) -> None:
     assert find_form_as_of_date([note]) == day
 
 
@@ -309,19 +315,17 @@ def test_the_day_to_count_to(note: str, day: date | None) -> None:
         ("990101195001310011", ""),
     ],
 )
-def test_how_a_day_is_to_be_written(hint: str, pattern: str) -> None:
+def test_date_pattern_is_inferred_from_a_hint(hint: str, pattern: str) -> None:
     assert infer_date_pattern(hint) == pattern
 
 
-def test_a_note_without_a_sign_for_nothing_gives_none() -> None:
-    assert (
-        find_nothing_to_report_symbol(["没有的项目写“/”。"]),
-        find_nothing_to_report_symbol(["没有身份证的写明原因"]),
-    ) == ("/", "")
+def test_symbol_for_nothing_to_report_is_found_only_where_a_note_names_one() -> None:
+    assert find_nothing_to_report_symbol(["没有的项目写“/”。"]) == "/"
+    assert find_nothing_to_report_symbol(["没有身份证的写明原因"]) == ""
 
 
 @pytest.mark.parametrize(
-    ("data", "reason"),
+    ("form_file", "reason"),
     [
         (b"\xd0\xcf\x11\xe0" + "WordDocument".encode("utf-16-le"), "doc"),
         (b"\xd0\xcf\x11\xe0" + "Workbook".encode("utf-16-le"), "xls"),
@@ -333,15 +337,15 @@ def test_a_note_without_a_sign_for_nothing_gives_none() -> None:
         (b"", "not-xlsx"),
     ],
 )
-def test_another_kind_of_file_is_refused_by_its_name(data: bytes, reason: str) -> None:
+def test_another_kind_of_file_is_refused_by_its_name(form_file: bytes, reason: str) -> None:
     with pytest.raises(BadWorkbookError, match=f"^{reason}$"):
-        read_form(data)
+        read_form(form_file)
 
 
 def test_a_notice_has_nothing_to_fill() -> None:
     for form_file in (
-        draw(),
-        draw("通知", "请各社区于月底前报送。"),
+        draw_workbook(),
+        draw_workbook("通知", "请各社区于月底前报送。"),
         draw_document("通知", "现通知如下：", "请于月底前报送。"),
     ):
         with pytest.raises(BadWorkbookError, match="no-table"):

@@ -13,7 +13,13 @@ from docx.oxml.ns import nsdecls
 
 from mulin.engines.workbook import Filled, ReadBackError, fill_document
 from mulin.engines.workbook.word import WordPassage
-from tests.engines.workbook.forms import draw, draw_document, read_document, show, show_document
+from tests.engines.workbook.forms import (
+    draw_document,
+    draw_workbook,
+    read_document,
+    read_document_lines,
+    read_sheet_lines,
+)
 
 APPLICATION = (
     "高龄津贴申请审批表",
@@ -27,20 +33,21 @@ APPLICATION = (
 )
 
 
-def fill(data: bytes, values: dict[str, Any]) -> Filled:
+def fill_by_heads(data: bytes, values: dict[str, Any]) -> Filled:
     keys = {"/".join(blank.heads): blank.key for blank in reversed(read_document(data).blanks)}
     return fill_document(data, {keys[heads]: value for heads, value in values.items()})
 
 
-def list_blanks(data: bytes) -> str:
+def list_blanks(form_file: bytes) -> str:
+    """List the blanks by their heads; "!" marks a reserved one, and each "'" counts a repeated line."""
     return " ".join(
-        "/".join(blank.heads) + "!" * blank.reserved + "'" * blank.line for blank in read_document(data).blanks
+        "/".join(blank.heads) + "!" * blank.reserved + "'" * blank.line for blank in read_document(form_file).blanks
     )
 
 
-@pytest.mark.parametrize("make", [draw_document, draw])
-def test_blanks_are_named_by_their_labels(make: Any) -> None:
-    form_file = make(*APPLICATION)
+@pytest.mark.parametrize("draw_form", [draw_document, draw_workbook])
+def test_blanks_are_named_by_their_labels(draw_form: Any) -> None:
+    form_file = draw_form(*APPLICATION)
     assert read_document(form_file).title == "高龄津贴申请审批表"
     assert list_blanks(form_file) == (
         "街道 社区 编号 姓名 性别 出生日期 民族 有关情况 代办人/姓名 代办人/联系电话 社区意见! 申请人签字!"
@@ -51,9 +58,9 @@ VALUES = {"社区": "桂花", "姓名": "=沈桂英", "出生日期": date(1935,
 
 
 def test_a_word_form_gets_its_values_and_nothing_else_changes() -> None:
-    filled = fill(draw_document(*APPLICATION), {**VALUES, "申请人签字": "沈桂英"})
+    filled = fill_by_heads(draw_document(*APPLICATION), {**VALUES, "申请人签字": "沈桂英"})
 
-    assert show_document(filled.files[0]) == [
+    assert read_document_lines(filled.files[0]) == [
         "高龄津贴申请审批表",
         "________街道桂花社区        编号：",
         "申请人签字：",
@@ -66,11 +73,11 @@ def test_a_word_form_gets_its_values_and_nothing_else_changes() -> None:
     assert [(problem.reason, problem.wanted) for problem in filled.problems] == [("locked", "沈桂英")]
 
 
-def test_the_same_form_as_a_sheet() -> None:
-    form_file = draw(*APPLICATION)
+def test_sheet_form_gets_the_same_values() -> None:
+    form_file = draw_workbook(*APPLICATION)
 
     assert read_document(form_file).extension == "xlsx"
-    assert show(fill(form_file, VALUES).files[0], 2)[:4] == [
+    assert read_sheet_lines(fill_by_heads(form_file, VALUES).files[0], 2)[:4] == [
         "________街道桂花社区        编号：",
         "姓  名|=沈桂英|性  别||照片",
         "出生日期|    1935年3月8日|民族",
@@ -78,7 +85,7 @@ def test_the_same_form_as_a_sheet() -> None:
     ]
 
 
-@pytest.mark.parametrize("make", [draw_document, draw])
+@pytest.mark.parametrize("draw_form", [draw_document, draw_workbook])
 @pytest.mark.parametrize(
     ("lines", "blanks"),
     [
@@ -96,23 +103,27 @@ def test_the_same_form_as_a_sheet() -> None:
         ),
     ],
 )
-def test_other_peoples_blanks_are_not_taken_for_her_own(make: Any, lines: list[str], blanks: str) -> None:
-    assert list_blanks(make(*lines)) == blanks
+def test_blanks_for_other_people_are_kept_apart_from_the_applicants(
+    draw_form: Any, lines: list[str], blanks: str
+) -> None:
+    assert list_blanks(draw_form(*lines)) == blanks
 
 
-def test_boxes_behind_their_words_and_a_cell_for_each_digit() -> None:
+def test_trailing_checkboxes_and_one_cell_per_digit_are_filled() -> None:
     form_file = draw_document("#性别|男□  女□" + "|<" * 17, "#身份证号" + "|" * 18)
-    filled = fill(form_file, {"性别": "女", "身份证号": "990101193503080124"})
+    filled = fill_by_heads(form_file, {"性别": "女", "身份证号": "990101193503080124"})
 
-    assert show_document(filled.files[0]) == ["性别|男□  女☑", "身份证号|" + "|".join("990101193503080124")]
-    assert [problem.reason for problem in fill(form_file, {"性别": "不详", "身份证号": "9" * 19}).problems] == [
+    assert read_document_lines(filled.files[0]) == ["性别|男□  女☑", "身份证号|" + "|".join("990101193503080124")]
+    assert [
+        problem.reason for problem in fill_by_heads(form_file, {"性别": "不详", "身份证号": "9" * 19}).problems
+    ] == [
         "not-a-choice",
         "too-long",
     ]
 
 
-def test_underlined_spaces_symbols_and_content_controls() -> None:
-    def add(document: Any) -> None:
+def test_underlined_spaces_symbols_and_content_controls_are_filled() -> None:
+    def add_paragraphs(document: Any) -> None:
         underlined_run = '<w:r><w:rPr><w:u w:val="single"/></w:rPr><w:t xml:space="preserve">     </w:t></w:r>'
         prompt = "<w:sdtPr><w:showingPlcHdr/></w:sdtPr><w:sdtContent><w:r><w:t>单击输入</w:t></w:r></w:sdtContent>"
         for content in (
@@ -123,25 +134,24 @@ def test_underlined_spaces_symbols_and_content_controls() -> None:
         ):
             document.element.body.insert(0, parse_xml(f"<w:p {nsdecls('w')}>{content}</w:p>"))
 
-    filled = fill(
-        draw_document(then=add), {"姓名": "沈桂英", "类别": ["独居"], "住址": "1幢101", "情况": "一\n二"}
-    ).files[0]
-    assert show_document(filled) == ["情况：一\n二", "住址：", "类别：独居", "姓名：沈桂英"]
+    values = {"姓名": "沈桂英", "类别": ["独居"], "住址": "1幢101", "情况": "一\n二"}
+    filled = fill_by_heads(draw_document(then=add_paragraphs), values).files[0]
+
+    assert read_document_lines(filled) == ["情况：一\n二", "住址：", "类别：独居", "姓名：沈桂英"]
+
     xml = unpack_document(filled)
-    assert ('w:char="0052"' in xml, "1幢101" in xml, "单击" in xml, "showingPlcHdr" in xml) == (
-        True,
-        True,
-        False,
-        False,
-    )
+    assert 'w:char="0052"' in xml
+    assert "1幢101" in xml
+    assert "单击" not in xml
+    assert "showingPlcHdr" not in xml
 
 
-def unpack_document(data: bytes) -> str:
-    with zipfile.ZipFile(io.BytesIO(data)) as file:
+def unpack_document(form_file: bytes) -> str:
+    with zipfile.ZipFile(io.BytesIO(form_file)) as file:
         return file.read("word/document.xml").decode()
 
 
 def test_a_document_that_does_not_show_what_was_written_is_not_handed_out(monkeypatch) -> None:
     monkeypatch.setattr(WordPassage, "edit", lambda _passage, _edits: None)
     with pytest.raises(ReadBackError):
-        fill(draw_document(*APPLICATION), VALUES)
+        fill_by_heads(draw_document(*APPLICATION), VALUES)

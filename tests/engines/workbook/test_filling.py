@@ -15,7 +15,7 @@ from openpyxl.worksheet.table import Table
 
 from mulin.engines.workbook import Filled, ReadBackError, empty_form, fill_sheet
 from mulin.engines.workbook.copies import CopiedRows
-from tests.engines.workbook.forms import UNLOCKED, draw, draw_sheet, open_sheet, read_layout, show
+from tests.engines.workbook.forms import UNLOCKED, draw_sheet, draw_workbook, open_sheet, read_layout, read_sheet_lines
 
 NAMES = ["沈桂英", "陆阿根", "周德明", "吴月娥", "蒋宝林"]
 ALLOWANCE = (
@@ -29,23 +29,23 @@ ALLOWANCE = (
 )
 
 
-def fill(data: bytes, rows: Any = (), **more: Any) -> Filled:
+def fill_form(data: bytes, rows: Any = (), **more: Any) -> Filled:
     return fill_sheet(data, read_layout(data), rows=rows, **more)
 
 
-def name_rows(count: int, column: int = 2) -> list[dict[int, str]]:
+def build_name_rows(count: int, column: int = 2) -> list[dict[int, str]]:
     return [{column: name} for name in NAMES[:count]]
 
 
-def unpack(data: bytes) -> str:
-    with zipfile.ZipFile(io.BytesIO(data)) as file:
+def unpack_workbook(form_file: bytes) -> str:
+    with zipfile.ZipFile(io.BytesIO(form_file)) as file:
         return "".join(file.read(name).decode() for name in file.namelist())
 
 
 def test_a_list_grows_and_keeps_texts_as_texts() -> None:
-    form_file = draw(*ALLOWANCE)
+    form_file = draw_workbook(*ALLOWANCE)
     blanks = {blank.heading: blank.key for blank in read_layout(form_file).blanks}
-    filled = fill(
+    filled = fill_form(
         form_file,
         [
             {2: "=沈桂英", 3: "990101193503080124", 4: date(1935, 3, 8), 5: 91},
@@ -56,7 +56,7 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
         blanks={blanks["填报单位"]: "桂花社区", blanks["填报日期"]: date(2026, 7, 1)},
     )
 
-    assert [line.replace("_x005F", "") for line in show(filled.files[0], 2)] == [
+    assert [line.replace("_x005F", "") for line in read_sheet_lines(filled.files[0], 2)] == [
         "填报单位（盖章）：桂花社区        填报日期：    2026年7月1日",
         "序号|姓名|身份证号码|出生年月|年龄|月标准",
         "1|=沈桂英|990101193503080124|1935.03|91|200",
@@ -74,29 +74,29 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
 
 
 def test_the_example_gives_way_and_no_row_stays_red() -> None:
-    form_file = draw(
+    form_file = draw_workbook(
         "#序号|姓名|独居（打√）|金额", "!例|张某某|√|100", "#1|||=LEN(B3)", "#2|||=LEN(B4)", "#3|||=LEN(B5)"
     )
-    filled = fill(form_file, [{2: "沈桂英", 3: True}, {2: "陆阿", 3: False}]).files[0]
+    filled = fill_form(form_file, [{2: "沈桂英", 3: True}, {2: "陆阿", 3: False}]).files[0]
 
-    assert show(filled, 2) == ["1|沈桂英|√|3", "2|陆阿||2", "3|||0", "4|||0"]
+    assert read_sheet_lines(filled, 2) == ["1|沈桂英|√|3", "2|陆阿||2", "3|||0", "4|||0"]
     assert "FF0000" not in str([cell.font.color.rgb for cell in open_sheet(filled)[2]])
-    assert "张某某" not in unpack(filled)
+    assert "张某某" not in unpack_workbook(filled)
 
 
 def test_an_example_that_is_the_only_row_is_the_model_but_not_red() -> None:
-    filled = fill(draw("#姓名|电话", "!张三|13800000000", "填表人："), name_rows(2, 1)).files[0]
-    assert show(filled, 2) == ["沈桂英", "陆阿根", "填表人："]
+    filled = fill_form(draw_workbook("#姓名|电话", "!张三|13800000000", "填表人："), build_name_rows(2, 1)).files[0]
+    assert read_sheet_lines(filled, 2) == ["沈桂英", "陆阿根", "填表人："]
     assert [(cell.font.color, cell.border.left.style) for cell in open_sheet(filled)["A"][1:3]] == [(None, "thin")] * 2
 
 
 @pytest.mark.parametrize(("end", "covered"), [(1000, "B2:B1000"), (3, "B2:B6")])
 def test_a_template_without_lines_goes_on_and_its_drop_down_covers_every_row(end: int, covered: str) -> None:
     rule = DataValidation("list", formula1='"1-是,0-否"', sqref=f"B2:B{end}")
-    form_file = draw("#姓名|是否独居", then=lambda sheet: sheet.add_data_validation(rule))
-    filled = fill(form_file, [{1: name, 2: name == "沈桂英"} for name in NAMES]).files[0]
+    form_file = draw_workbook("#姓名|是否独居", then=lambda sheet: sheet.add_data_validation(rule))
+    filled = fill_form(form_file, [{1: name, 2: name == "沈桂英"} for name in NAMES]).files[0]
 
-    assert show(filled, 2) == ["沈桂英|1-是", "陆阿根|0-否", "周德明|0-否", "吴月娥|0-否", "蒋宝林|0-否"]
+    assert read_sheet_lines(filled, 2) == ["沈桂英|1-是", "陆阿根|0-否", "周德明|0-否", "吴月娥|0-否", "蒋宝林|0-否"]
 
     sheet = open_sheet(filled)
     assert str(sheet.data_validations.dataValidation[0].sqref) == covered
@@ -104,21 +104,23 @@ def test_a_template_without_lines_goes_on_and_its_drop_down_covers_every_row(end
 
 
 def test_an_excel_table_grows() -> None:
-    form_file = draw("姓名|电话", "|", then=lambda sheet: sheet.add_table(Table(displayName="people", ref="A1:B2")))
-    assert open_sheet(fill(form_file, name_rows(3, 1)).files[0]).tables["people"].ref == "A1:B4"
+    form_file = draw_workbook(
+        "姓名|电话", "|", then=lambda sheet: sheet.add_table(Table(displayName="people", ref="A1:B2"))
+    )
+    assert open_sheet(fill_form(form_file, build_name_rows(3, 1)).files[0]).tables["people"].ref == "A1:B4"
 
 
-def protect(sheet: Any) -> None:
+def protect_sheet(sheet: Any) -> None:
     sheet.protection.sheet = True
     for row in (2, 3):
         sheet.cell(row, 2).protection = UNLOCKED
 
 
 def test_a_protected_form_is_copied_when_its_rows_run_out() -> None:
-    form_file = draw("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", "填表人：", then=protect)
-    filled = fill(form_file, [*name_rows(4), {2: "蒋宝林", 3: 7}])
+    form_file = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", "填表人：", then=protect_sheet)
+    filled = fill_form(form_file, [*build_name_rows(4), {2: "蒋宝林", 3: 7}])
 
-    assert [show(file, 2) for file in filled.files] == [
+    assert [read_sheet_lines(file, 2) for file in filled.files] == [
         ["1|沈桂英|3", "2|陆阿根|3", "填表人："],
         ["1|周德明|3", "2|吴月娥|3", "填表人："],
         ["1|蒋宝林|3", "2||0", "填表人："],
@@ -128,22 +130,29 @@ def test_a_protected_form_is_copied_when_its_rows_run_out() -> None:
 
 
 def test_further_copies_do_not_repeat_the_rows_that_the_form_came_with() -> None:
-    filled = fill(draw("#序号|姓名", "#1|钱福生", "#2|孙阿娣", then=protect), name_rows(1))
-    assert [show(file, 2) for file in filled.files] == [["1|钱福生", "2|孙阿娣"], ["1|沈桂英", "2"]]
+    filled = fill_form(draw_workbook("#序号|姓名", "#1|钱福生", "#2|孙阿娣", then=protect_sheet), build_name_rows(1))
+    assert [read_sheet_lines(file, 2) for file in filled.files] == [["1|钱福生", "2|孙阿娣"], ["1|沈桂英", "2"]]
 
 
 def test_a_form_that_is_locked_all_over_takes_nobody_and_says_so() -> None:
-    filled = fill(draw("#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable()), name_rows(2))
+    filled = fill_form(
+        draw_workbook("#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable()), build_name_rows(2)
+    )
     assert [(problem.reason, problem.index) for problem in filled.problems] == [("locked", 0), ("locked", 1)]
     assert len(filled.files) == 1
 
 
-def test_their_rows_keep_what_they_say_and_new_ones_follow() -> None:
-    form_file = draw("#序号|姓名|电话|人数", "#7|陆 阿根|13900000000|", "#8|沈桂英||", "#合计|||")
+def test_existing_rows_are_kept_and_new_ones_follow() -> None:
+    form_file = draw_workbook("#序号|姓名|电话|人数", "#7|陆 阿根|13900000000|", "#8|沈桂英||", "#合计|||")
     cells = {(2, 2): "陆阿根", (2, 3): "13800000002", (3, 3): "13800000001", (4, 4): 3}
-    filled = fill(form_file, [{2: "周德明"}], cells=cells)
+    filled = fill_form(form_file, [{2: "周德明"}], cells=cells)
 
-    assert show(filled.files[0], 2) == ["7|陆 阿根|13900000000", "8|沈桂英|13800000001", "9|周德明", "合计|||3"]
+    assert read_sheet_lines(filled.files[0], 2) == [
+        "7|陆 阿根|13900000000",
+        "8|沈桂英|13800000001",
+        "9|周德明",
+        "合计|||3",
+    ]
     assert [(problem.reason, problem.cell, problem.wanted, problem.found) for problem in filled.problems] == [
         ("differs", "C2", "13800000002", "13900000000")
     ]
@@ -153,9 +162,9 @@ LAST_MONTH = ("#序号|户主|姓名", "#1|钱福生|钱福生", "#2|^|孙阿娣
 
 
 def test_last_months_rows_are_replaced_and_leave_no_trace() -> None:
-    filled = fill(draw(*LAST_MONTH), [{2: name, 3: name} for name in NAMES[:2]], replace=True).files[0]
-    assert show(filled, 2) == ["1|沈桂英|沈桂英", "2|陆阿根|陆阿根", "", "填表人："]
-    assert not re.search("钱福生|孙阿娣|赵阿三", unpack(filled))
+    filled = fill_form(draw_workbook(*LAST_MONTH), [{2: name, 3: name} for name in NAMES[:2]], replace=True).files[0]
+    assert read_sheet_lines(filled, 2) == ["1|沈桂英|沈桂英", "2|陆阿根|陆阿根", "", "填表人："]
+    assert not re.search("钱福生|孙阿娣|赵阿三", unpack_workbook(filled))
 
 
 def test_an_emptied_form_names_nobody_or_is_not_given() -> None:
@@ -163,39 +172,44 @@ def test_an_emptied_form_names_nobody_or_is_not_given() -> None:
         sheet["C3"].comment = Comment("孙阿娣住院了", "王芳")
         sheet.protection.enable()
 
-    form_file = draw(*LAST_MONTH, then=annotate)
+    form_file = draw_workbook(*LAST_MONTH, then=annotate)
     emptied = empty_form(form_file, read_layout(form_file))
 
     assert emptied is not None
-    assert (read_layout(emptied).kind, re.findall("钱福生|孙阿娣|赵阿三", unpack(emptied))) == ("blank", [])
+    assert (read_layout(emptied).kind, re.findall("钱福生|孙阿娣|赵阿三", unpack_workbook(emptied))) == ("blank", [])
 
-    form_file = draw(*LAST_MONTH, then=lambda sheet: draw_sheet(sheet.parent.create_sheet("上月"), LAST_MONTH))
+    form_file = draw_workbook(*LAST_MONTH, then=lambda sheet: draw_sheet(sheet.parent.create_sheet("上月"), LAST_MONTH))
     assert empty_form(form_file, read_layout(form_file)) is None
 
 
 def test_counts_are_summed_and_unknown_stays_empty() -> None:
-    form_file = draw("#社区|总人口|低保", "#合计|=SUM(B3:B4)|=SUMIF(C3:C4,1)", "#河埠头|9|9", "#青石桥|9|")
-    filled = fill(form_file, cells={(3, 2): 1, (3, 3): 0, (4, 2): None}, replace=True)
-    assert (show(filled.files[0], 2), filled.uncomputed) == (["合计|1", "河埠头|1|0", "青石桥"], ["Sheet!C2"])
+    form_file = draw_workbook("#社区|总人口|低保", "#合计|=SUM(B3:B4)|=SUMIF(C3:C4,1)", "#河埠头|9|9", "#青石桥|9|")
+    filled = fill_form(form_file, cells={(3, 2): 1, (3, 3): 0, (4, 2): None}, replace=True)
+    assert (read_sheet_lines(filled.files[0], 2), filled.uncomputed) == (
+        ["合计|1", "河埠头|1|0", "青石桥"],
+        ["Sheet!C2"],
+    )
 
 
-def test_noughts_that_wait_for_figures_give_way_also_to_unknown() -> None:
-    filled = fill(draw("#社区|人数", "#河埠头|0", "#青石桥|0"), cells={(2, 2): 7})
-    assert (show(filled.files[0], 2), filled.problems) == (["河埠头|7", "青石桥"], [])
+def test_placeholder_zeros_are_cleared_even_where_the_figure_is_unknown() -> None:
+    filled = fill_form(draw_workbook("#社区|人数", "#河埠头|0", "#青石桥|0"), cells={(2, 2): 7})
+    assert (read_sheet_lines(filled.files[0], 2), filled.problems) == (["河埠头|7", "青石桥"], [])
 
 
 def test_a_list_in_two_halves_runs_down_the_left_first() -> None:
-    filled = fill(draw("#序号|姓名|序号|姓名", "#1||3|", "#2||4|", "居委会（盖章）"), name_rows(5)).files[0]
-    assert show(filled, 2) == ["1|沈桂英|4|吴月娥", "2|陆阿根|5|蒋宝林", "3|周德明", "居委会（盖章）"]
+    filled = fill_form(
+        draw_workbook("#序号|姓名|序号|姓名", "#1||3|", "#2||4|", "居委会（盖章）"), build_name_rows(5)
+    ).files[0]
+    assert read_sheet_lines(filled, 2) == ["1|沈桂英|4|吴月娥", "2|陆阿根|5|蒋宝林", "3|周德明", "居委会（盖章）"]
 
 
 def test_printed_words_and_boxes_are_in_new_rows_too() -> None:
-    form_file = draw("#街道|姓名|独居|性别（1男 2女）", "#百果街道||□是 □否|", "#百果街道||□是 □否|")
-    filled = fill(
+    form_file = draw_workbook("#街道|姓名|独居|性别（1男 2女）", "#百果街道||□是 □否|", "#百果街道||□是 □否|")
+    filled = fill_form(
         form_file, [{2: "沈桂英", 3: True, 4: "女"}, {2: "陆阿根"}, {1: "百果街道", 2: "周德明", 3: "否", 4: "男"}]
     )
 
-    assert show(filled.files[0], 2) == [
+    assert read_sheet_lines(filled.files[0], 2) == [
         "百果街道|沈桂英|☑是 □否|2",
         "百果街道|陆阿根|□是 □否",
         "百果街道|周德明|□是 ☑否|1",
@@ -207,13 +221,18 @@ def test_nobody_is_written_into_a_hidden_row_or_under_a_merge() -> None:
     def hide(sheet: Any) -> None:
         sheet.row_dimensions[4].hidden = True
 
-    filled = fill(draw("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide), [{1: name, 2: name} for name in NAMES[:3]])
-    assert show(filled.files[0], 2) == ["沈桂英|沈桂英", "陆阿根|陆阿根", "", "周德明|周德明"]
+    filled = fill_form(
+        draw_workbook("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide), [{1: name, 2: name} for name in NAMES[:3]]
+    )
+    assert read_sheet_lines(filled.files[0], 2) == ["沈桂英|沈桂英", "陆阿根|陆阿根", "", "周德明|周德明"]
 
 
 def test_rows_that_cannot_be_copied_give_further_files() -> None:
-    filled = fill(draw("#姓名|电话", "#|", "#^|^", "填表人："), name_rows(2, 1))
-    assert [show(file, 2) for file in filled.files] == [["沈桂英", "", "填表人："], ["陆阿根", "", "填表人："]]
+    filled = fill_form(draw_workbook("#姓名|电话", "#|", "#^|^", "填表人："), build_name_rows(2, 1))
+    assert [read_sheet_lines(file, 2) for file in filled.files] == [
+        ["沈桂英", "", "填表人："],
+        ["陆阿根", "", "填表人："],
+    ]
 
 
 def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
@@ -222,8 +241,8 @@ def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
         sheet.column_dimensions["B"].width = 20.5
         sheet.add_data_validation(DataValidation("list", formula1='"是,否"', sqref="D2"))
 
-    form_file = draw("#工单编号|办理情况（50字以内）|办结时间|是否解决", "#|||", then=fix_heights)
-    filled = fill(form_file, [{2: "修" * 51, 4: "不详"}, {2: "修" * 50, 3: date(2026, 6, 30)}])
+    form_file = draw_workbook("#工单编号|办理情况（50字以内）|办结时间|是否解决", "#|||", then=fix_heights)
+    filled = fill_form(form_file, [{2: "修" * 51, 4: "不详"}, {2: "修" * 50, 3: date(2026, 6, 30)}])
 
     assert [(problem.reason, problem.cell, problem.index) for problem in filled.problems] == [
         ("too-long", "B2", 0),
@@ -237,14 +256,17 @@ def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
 
 
 def test_a_sheet_whose_elements_have_a_prefix_is_filled() -> None:
-    with zipfile.ZipFile(io.BytesIO(draw(*ALLOWANCE))) as file, zipfile.ZipFile(out := io.BytesIO(), "w") as copy:
+    output = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(draw_workbook(*ALLOWANCE))) as file, zipfile.ZipFile(output, "w") as copy:
         for name in file.namelist():
             text = file.read(name).decode()
             if name.endswith("sheet1.xml"):
                 text = re.sub(r"<(/?)(?=\w)", r"<\1x:", text).replace("xmlns=", "xmlns:x=")
             copy.writestr(name, text)
 
-    assert show(fill(out.getvalue(), name_rows(3)).files[0], 6)[0] == "3|周德明"
+    filled = fill_form(output.getvalue(), build_name_rows(3)).files[0]
+
+    assert read_sheet_lines(filled, 6)[0] == "3|周德明"
 
 
 @pytest.mark.parametrize(
@@ -254,20 +276,21 @@ def test_a_file_that_does_not_show_what_was_written_is_not_handed_out(monkeypatc
     serialize = CopiedRows.serialize
     monkeypatch.setattr(CopiedRows, "serialize", lambda copies: serialize(copies).replace(old, new))
     with pytest.raises(ReadBackError):
-        fill(draw(*ALLOWANCE), name_rows(3))
+        fill_form(draw_workbook(*ALLOWANCE), build_name_rows(3))
 
 
 def test_a_merge_that_would_hide_somebody_is_noticed(monkeypatch) -> None:
     monkeypatch.setattr("mulin.engines.workbook.insertion._shift_merged_areas", lambda _sheet, _insertion: None)
     monkeypatch.setattr("mulin.engines.workbook.sheet.Sheet.find_merge", lambda _sheet, _row, _column: None)
     with pytest.raises(ReadBackError, match="B3"):
-        fill(draw("#序号|姓名", "#|", "填表人：|<"), name_rows(2))
+        fill_form(draw_workbook("#序号|姓名", "#|", "填表人：|<"), build_name_rows(2))
 
 
 @pytest.mark.parametrize(
-    ("value", "held"), [(-99_999_999_999, -99_999_999_999), (-(10**11), "-100000000000"), (10**11, "100000000000")]
+    ("value", "stored_value"),
+    [(-99_999_999_999, -99_999_999_999), (-(10**11), "-100000000000"), (10**11, "100000000000")],
 )
-def test_a_long_number_in_a_labelled_cell_is_a_text_whatever_its_sign(value: int, held: object) -> None:
-    form_file = draw("收支情况表|<|<|<", "#填报单位||本年结余|", "#负责人||联系电话|")
+def test_a_long_number_in_a_labelled_cell_is_a_text_whatever_its_sign(value: int, stored_value: object) -> None:
+    form_file = draw_workbook("收支情况表|<|<|<", "#填报单位||本年结余|", "#负责人||联系电话|")
     (blank,) = (candidate for candidate in read_layout(form_file).blanks if candidate.heading == "本年结余")
-    assert open_sheet(fill(form_file, blanks={blank.key: value}).files[0])["D2"].value == held
+    assert open_sheet(fill_form(form_file, blanks={blank.key: value}).files[0])["D2"].value == stored_value

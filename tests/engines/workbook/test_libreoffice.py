@@ -13,13 +13,13 @@ from openpyxl.comments import Comment
 from openpyxl.worksheet.datavalidation import DataValidation
 
 from tests.engines.workbook import test_documents, test_filling
-from tests.engines.workbook.forms import draw, draw_document
+from tests.engines.workbook.forms import draw_document, draw_workbook
 
 pytestmark = [pytest.mark.full, pytest.mark.once]
 CSV = "csv:Text - txt - csv (StarCalc):44,34,76"  # commas, quotes, UTF-8
 
 
-def convert(folder: Path, files: dict[str, bytes], target: str) -> list[list[str]]:
+def convert_with_libreoffice(folder: Path, files: dict[str, bytes], target: str) -> list[list[str]]:
     program = shutil.which("soffice")
     if program is None:
         pytest.skip("needs libreoffice-calc and libreoffice-writer")
@@ -36,7 +36,7 @@ def convert(folder: Path, files: dict[str, bytes], target: str) -> list[list[str
     ]
 
 
-def decorate(sheet: Any) -> None:
+def decorate_sheet(sheet: Any) -> None:
     sheet.add_data_validation(DataValidation("list", formula1='"沈桂英,陆阿根"', sqref="B4:B5"))
     sheet["A7"].comment = Comment("请照此填写", "民政")
     sheet.print_area = "A1:F7"
@@ -45,14 +45,14 @@ def decorate(sheet: Any) -> None:
 
 def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
     rows = [{2: "=1+1", 3: "990101194010120516", 4: date(1940, 10, 12), 5: age} for age in (91, 85, 93)]
-    protected = draw("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", then=test_filling.protect)
-    template = draw("姓名|办结日期", "!张三|2026/1/31")
+    protected = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", then=test_filling.protect_sheet)
+    template = draw_workbook("姓名|办结日期", "!张三|2026/1/31")
     sheets = {
-        "list.xlsx": test_filling.fill(draw(*test_filling.ALLOWANCE, then=decorate), rows).files[0],
-        "copy.xlsx": test_filling.fill(protected, test_filling.name_rows(3)).files[1],
-        "open.xlsx": test_filling.fill(template, [{1: name, 2: date(2026, 6, 3)} for name in "甲乙丙"]).files[0],
+        "list.xlsx": test_filling.fill_form(draw_workbook(*test_filling.ALLOWANCE, then=decorate_sheet), rows).files[0],
+        "copy.xlsx": test_filling.fill_form(protected, test_filling.build_name_rows(3)).files[1],
+        "open.xlsx": test_filling.fill_form(template, [{1: name, 2: date(2026, 6, 3)} for name in "甲乙丙"]).files[0],
     }
-    grown_list, second_copy, continued_list = convert(tmp_path, sheets, CSV)
+    grown_list, second_copy, continued_list = convert_with_libreoffice(tmp_path, sheets, CSV)
 
     assert grown_list[3:7] == [
         "1,=1+1,990101194010120516,1940.10,91,200",
@@ -65,8 +65,8 @@ def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
         ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"],
     )
 
-    document = test_documents.fill(draw_document(*test_documents.APPLICATION), test_documents.VALUES).files[0]
-    (lines,) = convert(tmp_path, {"form.docx": document}, "txt:Text (encoded):UTF8")
+    document = test_documents.fill_by_heads(draw_document(*test_documents.APPLICATION), test_documents.VALUES).files[0]
+    (lines,) = convert_with_libreoffice(tmp_path, {"form.docx": document}, "txt:Text (encoded):UTF8")
     assert {"=沈桂英", "1935年3月8日", "☑独居   ☑低保   □残疾"} <= {
         cell.strip() for line in lines for cell in line.split("\t")
     }

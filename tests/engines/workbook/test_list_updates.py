@@ -11,18 +11,25 @@ from openpyxl.comments import Comment
 from openpyxl.styles import PatternFill
 
 from mulin.engines.workbook import CellRefusedError, ListUpdate, fill_sheet
-from tests.engines.workbook.forms import draw, draw_document, open_sheet, read_layout, show, show_document
+from tests.engines.workbook.forms import (
+    draw_document,
+    draw_workbook,
+    open_sheet,
+    read_document_lines,
+    read_layout,
+    read_sheet_lines,
+)
 
 HOUSEHOLDS = ("名册", "#序号|姓名|金额", "#1|周德明|300", "#2|吴月娥|^", "#3|周建华|^", "#4|沈桂英|100")
 
 
-def remove(data: bytes, *rows: int, **more: Any) -> bytes:
+def remove_rows(data: bytes, *rows: int, **more: Any) -> bytes:
     filled = fill_sheet(data, read_layout(data), update=ListUpdate(frozenset(rows)), **more)
     assert filled.problems == []
     return filled.files[0]
 
 
-def decorate(sheet: Any) -> None:
+def decorate_sheet(sheet: Any) -> None:
     sheet["H1"] = 2
     sheet["E4"] = "表外的话"
     sheet["B3"].fill = PatternFill("solid", fgColor="FF0000")
@@ -35,7 +42,7 @@ def decorate(sheet: Any) -> None:
 
 def test_entries_close_up_with_their_formats_formulas_and_comments():
     lines = ("名册", "#序号|姓名|月数|金额", "#1|周德明|1|=50*3", "#2|吴月娥|3|=C4*H1", "#|||", "#合计|||=SUM(D3:D5)")
-    filled = remove(draw(*lines, then=decorate), 3, rows=[{2: "陆阿根"}])
+    filled = remove_rows(draw_workbook(*lines, then=decorate_sheet), 3, rows=[{2: "陆阿根"}])
 
     sheet = open_sheet(filled, results=False)
     assert [[cell.value for cell in row] for row in sheet["A3:E4"]] == [
@@ -52,28 +59,28 @@ def test_entries_close_up_with_their_formats_formulas_and_comments():
 
 
 def test_what_a_households_rows_share_stays_when_its_first_row_goes():
-    filled = remove(draw(*HOUSEHOLDS), 3)
+    filled = remove_rows(draw_workbook(*HOUSEHOLDS), 3)
 
-    assert show(filled, 3)[:3] == ["1|吴月娥|300", "2|周建华", "3|沈桂英|100"]
+    assert read_sheet_lines(filled, 3)[:3] == ["1|吴月娥|300", "2|周建华", "3|沈桂英|100"]
     assert "C3:C4" in open_sheet(filled).merged_cells
 
 
 def test_a_word_table_closes_up_with_its_merged_cells():
     form_file = draw_document(*HOUSEHOLDS)
-    filled = remove(form_file, 3, 4, rows=[{2: "陆阿根"}])
+    filled = remove_rows(form_file, 3, 4, rows=[{2: "陆阿根"}])
 
-    assert show_document(filled)[2:5] == ["1|周建华|300", "2|沈桂英|100", "3|陆阿根|"]
+    assert read_document_lines(filled)[2:5] == ["1|周建华|300", "2|沈桂英|100", "3|陆阿根|"]
 
 
 def test_the_title_and_single_cells_are_written_over():
-    form_file = draw("2026 年 9 月 名册", *HOUSEHOLDS[1:])
+    form_file = draw_workbook("2026 年 9 月 名册", *HOUSEHOLDS[1:])
     layout = read_layout(form_file)
     update = ListUpdate(changed={(6, 3): 200}, title=layout.title.replace("9", "10"))
 
-    lines = show(fill_sheet(form_file, layout, update=update).files[0])
+    lines = read_sheet_lines(fill_sheet(form_file, layout, update=update).files[0])
     assert (lines[0], lines[5]) == ("2026 年 10 月 名册", "4|沈桂英|200")
 
 
 def test_no_row_is_taken_out_of_a_protected_sheet():
     with pytest.raises(CellRefusedError):
-        remove(draw(*HOUSEHOLDS, then=lambda sheet: sheet.protection.enable()), 3)
+        remove_rows(draw_workbook(*HOUSEHOLDS, then=lambda sheet: sheet.protection.enable()), 3)

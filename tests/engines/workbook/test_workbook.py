@@ -36,15 +36,16 @@ NEWER_DROP_DOWN = (
 )
 
 
-def build(prepare: Callable[[Any], object] = lambda _sheet: None, **cells: object) -> bytes:
+def build_workbook(prepare: Callable[[Any], object] = lambda _sheet: None, **cells: object) -> bytes:
     book = openpyxl.Workbook()
     book.active.title = "名册"
     for name, value in cells.items():
         book.active[name] = value
     prepare(book.active)
 
-    book.save(out := io.BytesIO())
-    return out.getvalue()
+    output = io.BytesIO()
+    book.save(output)
+    return output.getvalue()
 
 
 def read_parts(data: bytes) -> dict[str, bytes]:
@@ -52,20 +53,21 @@ def read_parts(data: bytes) -> dict[str, bytes]:
         return {name: file.read(name) for name in file.namelist()}
 
 
-def patch(data: bytes, part: str, old: str, new: str) -> bytes:
+def patch_part(data: bytes, part: str, old: str, new: str) -> bytes:
     parts = read_parts(data)
 
     assert old.encode() in parts.get(part, b"")
 
     parts[part] = parts.get(part, b"").replace(old.encode(), new.encode()) if old else new.encode()
 
-    with zipfile.ZipFile(out := io.BytesIO(), "w") as file:
+    output = io.BytesIO()
+    with zipfile.ZipFile(output, "w") as file:
         for name, content in parts.items():
             file.writestr(name, content)
-    return out.getvalue()
+    return output.getvalue()
 
 
-def reopen(data: bytes, *, results: bool = False) -> Any:
+def open_first_sheet(data: bytes, *, results: bool = False) -> Any:
     return openpyxl.load_workbook(io.BytesIO(data), data_only=results).worksheets[0]
 
 
@@ -94,7 +96,8 @@ def lay_out_form(sheet: Any) -> None:
     sheet.auto_filter.ref = "A2:G4"
     sheet.row_breaks.append(Break(5))
 
-    Picture.new("RGB", (4, 4)).save(seal := io.BytesIO(), "PNG")
+    seal = io.BytesIO()
+    Picture.new("RGB", (4, 4)).save(seal, "PNG")
     sheet.add_image(Image(seal), "G6")
 
     codes = sheet.parent.create_sheet("字典")
@@ -109,7 +112,7 @@ def lay_out_form(sheet: Any) -> None:
 
 @pytest.fixture(scope="module")
 def form() -> bytes:
-    return patch(build(lay_out_form), SHEET, "</worksheet>", NEWER_DROP_DOWN)
+    return patch_part(build_workbook(lay_out_form), SHEET, "</worksheet>", NEWER_DROP_DOWN)
 
 
 @pytest.fixture(scope="module")
@@ -123,18 +126,18 @@ def filled(form: bytes) -> bytes:
 
 @pytest.mark.filterwarnings("ignore:Data Validation extension")
 def test_new_rows_are_empty_copies_and_the_total_covers_them(filled: bytes) -> None:
-    sheet = reopen(filled)
+    sheet = open_first_sheet(filled)
 
     assert [cell.value for cell in sheet["A"][3:]] == [2, None, None, "合计", "填表人："]
     assert [sheet["D6"].value, sheet["D7"].value] == ['=IF(C6="","",IF(C6>=90,200,100))', "=SUM(D3:D6)"]
     assert (sheet["B6"].border.left.style, sheet.row_dimensions[6].height) == ("thin", 30)
-    assert [cell.value for cell in reopen(filled, results=True)["D"][2:7]] == [200, 100, 100, 200, 600]
+    assert [cell.value for cell in open_first_sheet(filled, results=True)["D"][2:7]] == [200, 100, 100, 200, 600]
     assert sheet.parent["字典"]["C1"].value == "=名册!D7+D5"
 
 
 @pytest.mark.filterwarnings("ignore:Data Validation extension")
-def test_everything_around_the_rows_follows(filled: bytes) -> None:
-    sheet = reopen(filled)
+def test_merges_rules_and_drawings_move_with_inserted_rows(filled: bytes) -> None:
+    sheet = open_first_sheet(filled)
 
     assert sorted(map(str, sheet.merged_cells)) == ["A8:G8", "F3:G3", "F4:G4", "F5:G5", "F6:G6"]
     assert [str(rule.sqref) for rule in sheet.data_validations.dataValidation] == ["B3:B6", "F4:F6"]
@@ -174,19 +177,21 @@ def test_the_layout_and_drop_downs_are_read(form: bytes) -> None:
 
 
 def test_a_table_grows() -> None:
-    book = Workbook(build(lambda sheet: sheet.add_table(Table(displayName="T", ref="A1:B2")), A1="甲", B1="乙", A2=1))
+    book = Workbook(
+        build_workbook(lambda sheet: sheet.add_table(Table(displayName="T", ref="A1:B2")), A1="甲", B1="乙", A2=1)
+    )
     book.insert_rows(book.sheets[0], after=2, count=3)
-    assert reopen(book.save().data).tables["T"].ref == "A1:B5"
+    assert open_first_sheet(book.save().data).tables["T"].ref == "A1:B5"
 
 
 @pytest.mark.parametrize("text", ["990101193503080124", "1940.10", "=王", " 王 ", "<&>", "𠮷", "_x0041_", "甲\n乙"])
 def test_a_text_stays_that_text(text: str) -> None:
-    book = Workbook(build())
+    book = Workbook(build_workbook())
     book.sheets[0].write(2, 2, text)
     saved = book.save().data
 
     assert Workbook(saved).sheets[0].read_cell(2, 2)[:2] == (text, "")
-    assert reopen(saved)["B2"].data_type == "s"
+    assert open_first_sheet(saved)["B2"].data_type == "s"
 
 
 @pytest.mark.parametrize("epoch", [None, MAC_EPOCH])
@@ -196,13 +201,18 @@ def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> 
         sheet["B1"].number_format = 'yyyy"年"m"月"d"日" hh:mm'
         sheet["C1"].number_format = "@"
 
-    book = Workbook(build(prepare))
+    book = Workbook(build_workbook(prepare))
     moment = datetime.fromisoformat("2026-06-30 17:30")
     for column, value in ((3, date(2026, 6, 30)), (1, date(2026, 6, 30)), (2, moment), (4, Decimal("12.50"))):
         book.sheets[0].write(1, column, value)
 
     saved = book.save().data
-    assert [cell.value for cell in reopen(saved)[1]] == [moment.replace(hour=0, minute=0), moment, "2026-06-30", 12.5]
+    assert [cell.value for cell in open_first_sheet(saved)[1]] == [
+        moment.replace(hour=0, minute=0),
+        moment,
+        "2026-06-30",
+        12.5,
+    ]
     assert [Workbook(saved).sheets[0].read_cell(1, column).value for column in (1, 2)] == [date(2026, 6, 30), moment]
 
 
@@ -211,7 +221,7 @@ def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row(
         sheet.column_dimensions["B"].number_format = "@"
         sheet["A1"].font = Font(color="FFFF0000")
 
-    book = Workbook(build(prepare, A1="例：张三", A5="尾"))
+    book = Workbook(build_workbook(prepare, A1="例：张三", A5="尾"))
     sheet = book.sheets[0]
 
     assert sheet.read_cell(1, 1).red
@@ -219,7 +229,7 @@ def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row(
     sheet.copy_format(5, 1)
     sheet.write(3, 2, "0571")
     assert not sheet.read_cell(1, 1).red
-    assert reopen(book.save().data)["B3"].number_format == "@"
+    assert open_first_sheet(book.save().data)["B3"].number_format == "@"
 
 
 @pytest.mark.parametrize(
@@ -236,7 +246,7 @@ def test_a_protected_sheet_takes_values_only_in_unlocked_cells() -> None:
         sheet.protection.sheet = True
         sheet["B1"].protection = Protection(locked=False)
 
-    book = Workbook(build(protect, A1=1))
+    book = Workbook(build_workbook(protect, A1=1))
     book.sheets[0].write(1, 2, "陆阿根")
 
     with pytest.raises(CellRefusedError, match="A1: locked"):
@@ -244,28 +254,27 @@ def test_a_protected_sheet_takes_values_only_in_unlocked_cells() -> None:
     with pytest.raises(CellRefusedError, match="locked"):
         book.insert_rows(book.sheets[0], after=1, count=1)
 
-    sheet = reopen(book.save().data)
+    sheet = open_first_sheet(book.save().data)
     assert (sheet.protection.sheet, sheet["B1"].value) == (True, "陆阿根")
 
 
 def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
-    form_file = patch(
-        build(A1=1, A2=2, B1="=A1*2", B2="=X"), SHEET, "<f>A1*2</f>", '<f t="shared" ref="B1:B2" si="0">A1*2</f>'
+    form_file = patch_part(
+        build_workbook(A1=1, A2=2, B1="=A1*2", B2="=X"),
+        SHEET,
+        "<f>A1*2</f>",
+        '<f t="shared" ref="B1:B2" si="0">A1*2</f>',
     )
-    form_file = patch(form_file, SHEET, "<f>X</f>", '<f t="shared" si="0"/>')
+    form_file = patch_part(form_file, SHEET, "<f>X</f>", '<f t="shared" si="0"/>')
     chain = '<Relationship Id="c" Target="calcChain.xml" Type="http://example.org/calcChain"/></Relationships>'
-    form_file = patch(
-        patch(form_file, "xl/calcChain.xml", "", "<calcChain/>"),
-        "xl/_rels/workbook.xml.rels",
-        "</Relationships>",
-        chain,
-    )
+    form_file = patch_part(form_file, "xl/calcChain.xml", "", "<calcChain/>")
+    form_file = patch_part(form_file, "xl/_rels/workbook.xml.rels", "</Relationships>", chain)
 
     book = Workbook(form_file)
     book.insert_rows(book.sheets[0], after=1, count=1)
     saved = book.save().data
 
-    assert [cell.value for cell in reopen(saved)["B"]] == ["=A1*2", "=A2*2", "=A3*2"]
+    assert [cell.value for cell in open_first_sheet(saved)["B"]] == ["=A1*2", "=A2*2", "=A3*2"]
     assert not any(b"calcChain" in name.encode() + part for name, part in read_parts(saved).items())
 
 
@@ -294,8 +303,8 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
     ],
 )
 def test_plain_formulas_get_results_and_others_none(formula: str, result: object) -> None:
-    saved = Workbook(build(A1=3, A2=3, A3="990101193503080124", B5=f"={formula}", C5="=B5")).save()
-    assert reopen(saved.data, results=True)["C5"].value == result
+    saved = Workbook(build_workbook(A1=3, A2=3, A3="990101193503080124", B5=f"={formula}", C5="=B5")).save()
+    assert open_first_sheet(saved.data, results=True)["C5"].value == result
     assert saved.uncomputed == (["名册!B5", "名册!C5"] if result is None else [])
 
 
@@ -319,20 +328,23 @@ def test_a_formula_is_copied_across_columns() -> None:
 
 
 @pytest.mark.parametrize(
-    ("make", "reason"),
+    ("build_file", "reason"),
     [
         (lambda: b"\xd0\xcf\x11\xe0" + bytes(600), "xls"),
         (lambda: b"\xd0\xcf\x11\xe0" + "EncryptedPackage".encode("utf-16-le"), "encrypted"),
-        (lambda: patch(build(), "xl/vbaProject.bin", "", "macro"), "macro"),
-        (lambda: patch(build(), "xl/media/large.bin", "", " " * 100_000_001), "too-large"),
+        (lambda: patch_part(build_workbook(), "xl/vbaProject.bin", "", "macro"), "macro"),
+        (lambda: patch_part(build_workbook(), "xl/media/large.bin", "", " " * 100_000_001), "too-large"),
         ("姓名,电话".encode, "not-xlsx"),
-        (lambda: build()[:-200], "not-xlsx"),
-        (lambda: patch(build(), SHEET, "</worksheet>", ""), "not-xlsx"),
-        (lambda: patch(build(A1=7), SHEET, "<v>7</v>", "<v>七</v>"), "not-xlsx"),
-        (lambda: patch(build(), SHEET, "<worksheet", '<!DOCTYPE a [<!ENTITY b "c">]><worksheet'), "not-xlsx"),
+        (lambda: build_workbook()[:-200], "not-xlsx"),
+        (lambda: patch_part(build_workbook(), SHEET, "</worksheet>", ""), "not-xlsx"),
+        (lambda: patch_part(build_workbook(A1=7), SHEET, "<v>7</v>", "<v>七</v>"), "not-xlsx"),
+        (
+            lambda: patch_part(build_workbook(), SHEET, "<worksheet", '<!DOCTYPE a [<!ENTITY b "c">]><worksheet'),
+            "not-xlsx",
+        ),
     ],
 )
-def test_a_file_that_cannot_be_filled_is_refused_with_its_reason(make: Callable[[], bytes], reason: str) -> None:
+def test_a_file_that_cannot_be_filled_is_refused_with_its_reason(build_file: Callable[[], bytes], reason: str) -> None:
     with pytest.raises(BadWorkbookError) as refusal:
-        Workbook(make())
+        Workbook(build_file())
     assert refusal.value.reason == reason

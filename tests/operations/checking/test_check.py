@@ -32,7 +32,7 @@ NOW = timezone.now()
 
 
 @pytest.fixture(autouse=True)
-def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def _sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     tmp_path.chmod(0o700)
     settings.SILENCED_SYSTEM_CHECKS = ["async.E001"]  # browser tests need this check silenced
     settings.PRODUCTION = True
@@ -58,16 +58,16 @@ def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Mon
     monkeypatch.setattr(shutil, "which", lambda name, **_options: f"/usr/bin/{name}")
 
 
-def codes() -> dict[str, int]:
+def run_checks() -> dict[str, int]:
     return {finding.code: finding.level for finding in command.run_deployment_checks(NOW)}
 
 
 @pytest.mark.django_db
-def test_a_sound_installation_has_nothing() -> None:
-    assert codes() == {}
+def test_sound_installation_has_no_findings() -> None:
+    assert run_checks() == {}
 
 
-def said(**changes: Any) -> Callable[[Any], None]:
+def build_settings_change(**changes: Any) -> Callable[[Any], None]:
     def change(settings: Any) -> None:
         for name, value in changes.items():
             setattr(settings, name, value)
@@ -79,20 +79,22 @@ def said(**changes: Any) -> Callable[[Any], None]:
 @pytest.mark.parametrize(
     ("change", "code", "level"),
     [
-        (said(DEBUG=True), "debug", UNSAFE),
-        (said(PRODUCTION=False, MULIN_MODE="demo"), "mode", UNSAFE),
-        (said(SECRET_KEY="short"), "key", UNSAFE),
-        (said(SECRET_KEY="ab" * 40), "key", UNSAFE),
-        (said(SECRET_KEY_FALLBACKS=["old"]), "key", UNSAFE),
-        (said(ALLOWED_HOSTS=[]), "hosts", UNSAFE),
-        (said(ALLOWED_HOSTS=["*"]), "hosts", UNSAFE),
-        (said(HTTPS=False), "https", WARNING),
-        (said(MULIN_SMS="flie"), "port", UNSAFE),
+        (build_settings_change(DEBUG=True), "debug", UNSAFE),
+        (build_settings_change(PRODUCTION=False, MULIN_MODE="demo"), "mode", UNSAFE),
+        (build_settings_change(SECRET_KEY="short"), "key", UNSAFE),
+        (build_settings_change(SECRET_KEY="ab" * 40), "key", UNSAFE),
+        (build_settings_change(SECRET_KEY_FALLBACKS=["old"]), "key", UNSAFE),
+        (build_settings_change(ALLOWED_HOSTS=[]), "hosts", UNSAFE),
+        (build_settings_change(ALLOWED_HOSTS=["*"]), "hosts", UNSAFE),
+        (build_settings_change(HTTPS=False), "https", WARNING),
+        (build_settings_change(MULIN_SMS="flie"), "port", UNSAFE),
     ],
 )
-def test_settings_that_are_unsafe(settings: Any, change: Callable[[Any], None], code: str, level: int) -> None:
+def test_unsafe_setting_is_reported_with_its_level(
+    settings: Any, change: Callable[[Any], None], code: str, level: int
+) -> None:
     change(settings)
-    assert codes().get(code) == level
+    assert run_checks().get(code) == level
 
 
 def test_a_mistyped_variable_is_named_with_what_was_meant() -> None:
@@ -112,27 +114,27 @@ def test_every_variable_the_code_reads_is_known() -> None:
     assert variables - environment.KNOWN_VARIABLES == set()
 
 
-def fail(*_: object) -> None:
+def raise_operational_error(*_: object) -> None:
     raise OperationalError
 
 
 @pytest.mark.django_db
-def test_a_database_that_does_not_answer_or_is_behind(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pending_migrations_and_unreachable_database_are_unsafe(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(database, "count_pending_migrations", lambda: 2)
-    assert codes() == {"migrations": UNSAFE}
+    assert run_checks() == {"migrations": UNSAFE}
 
-    monkeypatch.setattr(database, "count_pending_migrations", fail)
-    assert codes() == {"database": UNSAFE}
+    monkeypatch.setattr(database, "count_pending_migrations", raise_operational_error)
+    assert run_checks() == {"database": UNSAFE}
 
 
 @pytest.mark.django_db
-def test_the_demo_in_production() -> None:
+def test_demo_data_in_production_is_unsafe() -> None:
     Once.objects.create(key=build.BUILT_KEY, result=build.DemoInfo(timezone.localdate(), 1, 3, 5).text, at=NOW)
-    assert codes() == {"demo": UNSAFE}
+    assert run_checks() == {"demo": UNSAFE}
 
 
 @pytest.mark.django_db
-def test_locks_that_are_gone() -> None:
+def test_missing_append_only_trigger_is_unsafe() -> None:
     on_table = "" if connection.vendor == "sqlite" else " ON records_entry"
     connection.cursor().execute(f"DROP TRIGGER records_entry_no_update{on_table}")
     (finding,) = command.run_deployment_checks(NOW)
@@ -141,11 +143,11 @@ def test_locks_that_are_gone() -> None:
     assert "records_entry_no_update" in finding.en
 
     appendonly.install_append_only_triggers()
-    assert codes() == {}
+    assert run_checks() == {}
 
 
 @pytest.mark.django_db
-def test_a_role_that_owns_the_tables(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_database_role_that_owns_the_tables_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.undo()
     is_postgresql = connection.vendor == "postgresql"
 
@@ -157,44 +159,46 @@ def test_a_role_that_owns_the_tables(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.django_db
-def test_a_clock_behind_the_last_entry() -> None:
-    place = world.build().gh
+def test_clock_behind_the_last_entry_is_unsafe() -> None:
+    place = world.build_world().gh
     intake.record_voice(by=SYSTEM, now=NOW + timedelta(minutes=6), words="话", channel="counter", place=place)
 
-    assert codes() == {"clock": UNSAFE}
+    assert run_checks() == {"clock": UNSAFE}
     assert {finding.code for finding in command.run_deployment_checks(NOW + timedelta(minutes=2))} == set()
 
 
-def test_a_folder_that_others_may_look_into(tmp_path: Path) -> None:
+def test_data_folder_readable_by_others_is_reported(tmp_path: Path) -> None:
     assert list(machine.check_data_folder_permissions(tmp_path)) == []
     tmp_path.chmod(0o750)
     assert [finding.code for finding in machine.check_data_folder_permissions(tmp_path)] == ["home"]
 
 
-def test_a_disk_that_is_full_soon() -> None:
+def test_low_disk_space_is_a_warning_and_then_unsafe() -> None:
     levels = [[finding.level for finding in machine.check_disk_space(mb * 2**20)] for mb in (3000, 1000, 100)]
     assert levels == [[], [WARNING], [UNSAFE]]
 
 
-def test_backups_that_are_off_old_or_beside_the_data(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    def found() -> list[str]:
+def test_disabled_old_or_misplaced_backups_are_reported(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    def list_backup_findings() -> list[str]:
         return [finding.code for finding in machine.check_backups(NOW)]
 
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
-    assert found() == ["backup-place"]
+    assert list_backup_findings() == ["backup-place"]
 
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: None)
-    failed_drill = dataclasses.replace(status.find_latest_restore_drill(None) or pytest.fail("no drill"), wrong=("x",))
+    drill = status.find_latest_restore_drill(None)
+    assert drill, "no drill"
+    failed_drill = dataclasses.replace(drill, wrong=("x",))
     monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: failed_drill)
-    assert found() == ["backup-old", "drill"]
+    assert list_backup_findings() == ["backup-old", "drill"]
 
     monkeypatch.setenv("MULIN_BACKUP", "off")
-    assert found() == ["backup"]
+    assert list_backup_findings() == ["backup"]
 
     monkeypatch.delenv("MULIN_BACKUP")
     monkeypatch.setenv("MULIN_BACKUP_KEEP", "often")
-    assert found() == ["backup"]
+    assert list_backup_findings() == ["backup"]
 
 
 def test_check_and_backup_find_the_newest_tools_outside_the_path(
@@ -209,22 +213,20 @@ def test_check_and_backup_find_the_newest_tools_outside_the_path(
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(shutil, "which", lambda _name, **_options: None)
 
-    assert (snapshot.locate_postgres_tool("pg_dump"), list(machine._check_postgres_tools())) == (
-        str(tmp_path / "16/bin/pg_dump"),
-        [],
-    )
+    assert snapshot.locate_postgres_tool("pg_dump") == str(tmp_path / "16/bin/pg_dump")
+    assert list(machine._check_postgres_tools()) == []
 
 
-def test_tools_and_typefaces(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_missing_postgres_tools_and_fonts_are_reported(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
     monkeypatch.setattr(shutil, "which", lambda _name, **_options: None)
     assert [finding.code for finding in machine._check_postgres_tools()] == ["pg-tools"]
 
-    def none() -> None:
+    def raise_no_font() -> None:
         raise machine.NoFont
 
-    monkeypatch.setattr(machine, "FontBook", none)
+    monkeypatch.setattr(machine, "FontBook", raise_no_font)
     assert [finding.code for finding in machine._check_chinese_fonts()] == ["fonts"]
 
 
@@ -244,20 +246,20 @@ def test_the_status_is_the_worst_level(
     assert "太短" in output
     assert "is short" in output
 
-    def unset() -> None:
+    def raise_missing_setting() -> None:
         raise ImproperlyConfigured("MULIN_SECRET_KEY is missing")
 
-    monkeypatch.setattr("django.setup", unset)
+    monkeypatch.setattr("django.setup", raise_missing_setting)
     assert main(["check"]) == UNSAFE
     assert "MULIN_SECRET_KEY" in capsys.readouterr().out
 
 
-def test_each_finding_says_it_twice_and_what_to_do() -> None:
+def test_finding_prints_problem_and_remedy_in_both_languages() -> None:
     text = str(Finding(WARNING, "x", "一", "one", "二", "two"))
     assert text == "! [x] 一二\n    one two"
 
 
-def test_little_memory_and_a_clock_left_to_itself() -> None:
+def test_low_memory_and_unsynchronised_clock_are_reported() -> None:
     assert [finding.code for finding in capacity.check_free_memory("MemFree: 9 kB\nMemAvailable:   200000 kB\n")] == [
         "memory"
     ]
@@ -268,13 +270,15 @@ def test_little_memory_and_a_clock_left_to_itself() -> None:
 
 @pytest.mark.postgresql
 @pytest.mark.django_db
-def test_more_connections_than_the_server_has(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_more_threads_than_database_connections_is_a_warning(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MULIN_THREADS", "10000")
-    assert codes() == {"connections": WARNING}
+    assert run_checks() == {"connections": WARNING}
 
 
 @pytest.mark.django_db
-def test_alerts_without_a_gateway_and_a_copy_that_is_not_there(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_alerts_without_a_gateway_and_a_missing_backup_copy_are_warnings(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     monkeypatch.setenv("MULIN_ALERT_TO", "00000000001")
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path))
-    assert codes() == {"alerts": WARNING, "backup-copy": WARNING}
+    assert run_checks() == {"alerts": WARNING, "backup-copy": WARNING}

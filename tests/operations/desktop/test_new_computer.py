@@ -18,8 +18,8 @@ from mulin.operations.backup import creation, recovery_key
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.installing import empty_home
 from tests.operations.desktop.computers import Computer
-from tests.project.homes import settle
-from tests.schema_dump import furnish
+from tests.project.homes import populate_town
+from tests.schema_dump import create_home_tables
 
 pytestmark = [pytest.mark.full, pytest.mark.once]
 
@@ -32,7 +32,7 @@ def computer(transactional_db, settings, tmp_path) -> Computer:
     """A new computer, with the backup of a street whose secret key was once changed."""
     settings.SECRET_KEY = SECRET
     settings.SECRET_KEY_FALLBACKS = ["former"]
-    Login.objects.update(place=settle().world.gh)
+    Login.objects.update(place=populate_town().world.gh)
     actions.start_second_factor_setup(Login.objects.get(username="gh-worker"))
 
     computer = Computer(tmp_path)
@@ -89,7 +89,8 @@ def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
 
 @pytest.mark.django_db
 def test_a_community_a_file_or_a_damaged_database_counts_as_data(tmp_path):
-    furnish(unused := tmp_path / "unused")
+    unused = tmp_path / "unused"
+    create_home_tables(unused)
     with_file, with_places, damaged = (shutil.copytree(unused, tmp_path / name) for name in "abc")
     (with_file / "files").mkdir()
     (with_file / "files/photo.jpg").touch()
@@ -99,9 +100,5 @@ def test_a_community_a_file_or_a_damaged_database_counts_as_data(tmp_path):
             "DROP TABLE places_place; CREATE TABLE places_place (name); INSERT INTO places_place VALUES ('街'), ('区')"
         )
 
-    assert [empty_home.holds_data(home) for home in (unused, with_file, with_places, damaged)] == [
-        False,
-        True,
-        True,
-        True,
-    ]
+    homes = (unused, with_file, with_places, damaged)
+    assert [empty_home.holds_data(home) for home in homes] == [False, True, True, True]

@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 
 from mulin.operations import settings_file
-from tests.engines.typeset.pdf_text import text_of
+from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.operations.desktop.browser import Browser, build_upload
 from tests.operations.desktop.computers import Computer, WineComputer
-from tests.world import photo
+from tests.world import build_jpeg
 
 pytestmark = [pytest.mark.full, pytest.mark.once]
 
@@ -75,11 +75,11 @@ def make_report(site: str, **typed: object) -> Browser:
 
 
 def make_first_report(browser: Browser, papers: Papers) -> None:
-    resident = make_report(browser.page.url, words="楼下的路灯坏了", photos=build_upload("灯.jpg", photo()))
+    resident = make_report(browser.page.url, words="楼下的路灯坏了", photos=build_upload("灯.jpg", build_jpeg()))
     papers.number = re.search(r"DX-\d{4}-\d{6}-\w", resident.page.text)[0]
     papers.secret = re.search(r"(?<![\w-])[0-9A-Z]{4}-[0-9A-Z]{4}(?![\w-])", resident.page.text)[0]
 
-    receipt = text_of(resident.open("slip.pdf").body)
+    receipt = extract_pdf_text(resident.open("slip.pdf").body)
     assert "88001234" in receipt
     assert "127.0.0.1" not in receipt
 
@@ -108,7 +108,8 @@ def assert_everything_is_back(browser: Browser, papers: Papers) -> None:
     assert "第 2 个" in browser.submit(username="zhoumin", password=PASSWORD).text
     browser.submit(code=papers.codes[1])
 
-    record = next(link for link in browser.open("/desk/people/").tree.xpath("//main//a/@href") if len(link) == 50)
+    links = browser.open("/desk/people/").tree.xpath("//main//a/@href")
+    record = next(link for link in links if len(link) == len("/desk/people/") + 37)  # a uuid and a slash
     browser.open(record)
     assert IDENTITY_NUMBER in browser.open(f"{record}number/show/", browser.read_token()).text
 
@@ -150,7 +151,7 @@ def test_from_the_first_page_to_a_report_and_back_from_a_dead_computer(tmp_path:
 
 
 @pytest.mark.windows
-def test_the_same_on_windows_where_the_drill_and_the_check_also_pass(windows: Computer) -> None:
+def test_loss_and_restore_work_on_windows_and_the_drill_and_check_pass(windows: Computer) -> None:
     walk_through_loss_and_restore(windows)
 
     for command in ("backup", "drill", "verify"):

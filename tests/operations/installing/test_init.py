@@ -26,10 +26,15 @@ from mulin.operations import create_admin, settings_file
 from mulin.operations.django_setup import NotReady
 from mulin.operations.installing.address import parse_site_address
 from mulin.operations.installing.service_files import render_caddyfile
-from tests.core.access.sign_in_steps import code
-from tests.live_server import PATIENCE, free_port, started
+from tests.core.access.sign_in_steps import generate_totp_code
+from tests.live_server import PATIENCE, find_free_port, start_server
 
-HERS = {"name": "周敏", "username": "zhoumin", "password": "桂花开了满院香 2026", "again": "桂花开了满院香 2026"}
+ADMIN_FIELDS = {
+    "name": "周敏",
+    "username": "zhoumin",
+    "password": "桂花开了满院香 2026",
+    "again": "桂花开了满院香 2026",
+}
 
 
 @pytest.mark.parametrize(
@@ -46,7 +51,7 @@ def test_an_address_is_read_as_typed(typed: str, origin: str, bind: str) -> None
 
 
 @pytest.mark.parametrize("typed", ["", "*", "192.168.1", "a.cn:99999", "ftp://a.cn", "a.cn b.cn"])
-def test_what_is_no_address_is_refused(typed: str) -> None:
+def test_invalid_address_is_refused(typed: str) -> None:
     with pytest.raises(NotReady):
         parse_site_address(typed)
 
@@ -67,7 +72,7 @@ def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: 
     create_admin.get_or_create_street("百果街道", "BG", now)
     for invalid_token in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
         client.get("/in/first/", {"t": invalid_token})
-        assert client.post("/in/first/", HERS).status_code == 422
+        assert client.post("/in/first/", ADMIN_FIELDS).status_code == 422
 
     token = create_first_admin_link(now=now)
     other_browser = Client()
@@ -76,13 +81,16 @@ def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: 
 
     for browser in (other_browser, client):
         browser.get("/in/first/", {"t": token}, follow=True)
-    assert client.post("/in/first/", HERS | {"password": "123", "again": "123"}).status_code == 422
+    assert client.post("/in/first/", ADMIN_FIELDS | {"password": "123", "again": "123"}).status_code == 422
 
-    assert client.post("/in/first/", HERS)["Location"] == "/in/second/"
-    assert client.post("/in/second/", {"code": code(SecondFactor.objects.get())})["Location"] == "/desk/setup/"
+    assert client.post("/in/first/", ADMIN_FIELDS)["Location"] == "/in/second/"
+    assert (
+        client.post("/in/second/", {"code": generate_totp_code(SecondFactor.objects.get())})["Location"]
+        == "/desk/setup/"
+    )
     assert client.get("/desk/setup/").status_code == 200
 
-    assert other_browser.post("/in/first/", HERS | {"username": "other"}).status_code == 422
+    assert other_browser.post("/in/first/", ADMIN_FIELDS | {"username": "other"}).status_code == 422
     assert [login.username for login in Login.objects.all()] == ["zhoumin"]
     assert create_first_admin_link(now=now) == ""
 
@@ -115,31 +123,31 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         if key.startswith("MULIN_TEST") or not key.startswith(own_prefixes)
     }
     env |= {"XDG_CONFIG_HOME": str(tmp_path / "config"), "XDG_DATA_HOME": str(tmp_path / "data")}
-    port = free_port()
+    port = find_free_port()
     file = tmp_path / "config/mulin/mulin.env"
 
-    def init(*words: str) -> str:
+    def run_init(*words: str) -> str:
         command = [sys.executable, "-m", "mulin", "init", *words]
         return subprocess.check_output(command, env=env, cwd=tmp_path, stdin=subprocess.DEVNULL, text=True)
 
-    assert "百果街道（BG）" in init("--street", "百果街道", "--address", f"127.0.0.1:{port}")
+    assert "百果街道（BG）" in run_init("--street", "百果街道", "--address", f"127.0.0.1:{port}")
 
     settings_text = file.read_text(encoding="utf-8")
-    [link] = re.findall(r"http://\S+\?t=\S+", init("--service"))
+    [link] = re.findall(r"http://\S+\?t=\S+", run_init("--service"))
     assert (file.read_text(encoding="utf-8"), file.stat().st_mode & 0o777) == (settings_text, 0o600)
     assert f"EnvironmentFile={file}\n" in (tmp_path / "data/mulin/deploy/mulin.service").read_text(encoding="utf-8")
 
     file.rename(tmp_path / "aside")
     with pytest.raises(subprocess.CalledProcessError, match="status 2"):  # the data is there, its key is not
-        init("--street", "百果街道")
+        run_init("--street", "百果街道")
     assert not file.exists()
     (tmp_path / "aside").rename(file)
 
-    with started(env, port, tmp_path / "log") as server:
+    with start_server(env, port, tmp_path / "log") as server:
         server.answers()
         admin = Browser()
         site = f"http://127.0.0.1:{port}"
-        admin.open(link).press(**HERS)
+        admin.open(link).press(**ADMIN_FIELDS)
         secret = base64.b32decode(admin.page.xpath("string(//p[@class='number']/b)").replace(" ", ""))
         assert admin.press(code=f"{totp(secret):06d}").url == f"{site}/desk/setup/"
 

@@ -13,14 +13,14 @@ from mulin.core.records.models import Day
 from mulin.operations import nightly
 from mulin.operations.serving import worker
 from mulin.operations.serving.clock_jumps import ClockJumpDetector
-from tests.project.homes import settle
+from tests.project.homes import populate_town
 
 pytestmark = pytest.mark.django_db
 MONTH = timedelta(days=30)
 
 
 def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
-    settle()
+    populate_town()
     now = timezone.now()
     detector = ClockJumpDetector()
     observations = []
@@ -56,14 +56,14 @@ def test_a_weekend_of_sleep_is_no_jump_and_hides_none(error: timedelta, trusted:
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
-    last_entry_at = settle().photo.thread.opened_at
+    last_entry_at = populate_town().photo.thread.opened_at
     detector = ClockJumpDetector()
 
     assert detector.is_clock_trusted(last_entry_at - 100 * MONTH, uptime=0)
     assert detector.is_clock_trusted(last_entry_at + timedelta(hours=12), uptime=60)
 
 
-def test_a_night_done_under_the_wrong_clock_is_done_again_on_its_day() -> None:
+def test_nightly_jobs_run_under_a_wrong_clock_are_queued_again_on_their_day() -> None:
     noon = start_of_day(to_local_date(timezone.now())) + timedelta(hours=12)
     for now in (noon + MONTH, noon, noon + MONTH, noon + MONTH):
         nightly.queue_due_nightly_jobs(now)

@@ -19,9 +19,9 @@ from django.db import connection
 from mulin.apps.voice.models import Voice
 from mulin.core.jobs.models import State
 from mulin.core.records import checks
-from tests.core.jobs.counting_job import ask, know
-from tests.live_server import Server, children, serving
-from tests.world import build
+from tests.core.jobs.counting_job import enqueue_counting_job, register_counting_job
+from tests.live_server import Server, list_child_pids, run_live_server
+from tests.world import build_world
 
 CANARY = "只有她自己说的话"
 ASKED = "typedintotheaddress"
@@ -76,11 +76,11 @@ class Speaker(threading.Thread):
         return number_match[1]
 
 
-def kill(times: int, home: Path) -> None:
-    build()
-    know()
-    job = ask(40)
-    with serving(home) as server:
+def kill_server_under_load(times: int, home: Path) -> None:
+    build_world()
+    register_counting_job()
+    job = enqueue_counting_job(40)
+    with run_live_server(home) as server:
         speakers = [Speaker(server, net) for net in (1, 2)]
         for speaker in speakers:
             speaker.start()
@@ -97,7 +97,7 @@ def kill(times: int, home: Path) -> None:
             os.kill(killed_pid, signal.SIGKILL)
 
         # a web process answers for a moment after its master is dead, so an answer alone does not show the restart
-        while killed_pid in children(server.process.pid):
+        while killed_pid in list_child_pids(server.process.pid):
             time.sleep(0.02)
 
         server.part("web process")
@@ -128,10 +128,10 @@ def kill(times: int, home: Path) -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_six_kills_while_posts_arrive(tmp_path: Path) -> None:
-    kill(6, tmp_path)
+    kill_server_under_load(6, tmp_path)
 
 
 @pytest.mark.soak
 @pytest.mark.django_db(transaction=True)
 def test_two_hundred_kills_while_posts_arrive(tmp_path: Path) -> None:
-    kill(200, tmp_path)
+    kill_server_under_load(200, tmp_path)

@@ -17,7 +17,7 @@ import pytest
 
 from tests import schema_dump
 from tests.cluster import cluster, empty_database
-from tests.live_server import PATIENCE, PRODUCTION, Server, children, free_port, started
+from tests.live_server import PATIENCE, PRODUCTION, Server, find_free_port, list_child_pids, start_server
 from tests.project.homes import Home
 from tests.trust import test_database_restart as postgres
 from tests.trust.servers import Visit
@@ -34,9 +34,9 @@ class Street:
 
     def __init__(self, folder: Path, url: str = "") -> None:
         self.home = Home(folder / "home", url, PRODUCTION)
-        self.port = free_port()
+        self.port = find_free_port()
         self.home.folder.mkdir(mode=0o700)
-        schema_dump.furnish(self.home.folder, url)
+        schema_dump.create_home_tables(self.home.folder, url)
         self.community = self.home.ask(postgres.PREPARE)
         self.heard: set[str] = set()
         self.turns = count(1)
@@ -52,14 +52,14 @@ class Street:
         home.succeeds("backup")
         name = f"restored_{next(self.turns)}"
         with ExitStack() as stack:
-            url = home.url and stack.enter_context(empty_database(home.url, name))
+            url = stack.enter_context(empty_database(home.url, name)) if home.url else ""
             restored_home = replace(self.home, folder=home.folder.with_name(name), url=url)
             restored_home.succeeds("restore", str(home.folder / "backups"))  # which verifies too
             assert self.heard
             assert self.heard <= set(restored_home.ask(NUMBERS).split())
 
 
-def until_it_waits(server: Server) -> None:
+def wait_until_server_waits(server: Server) -> None:
     deadline = time.monotonic() + PATIENCE
     while "Mulin waits" not in server.log.read_text(encoding="utf-8"):
         assert server.process.poll() is None
@@ -68,11 +68,13 @@ def until_it_waits(server: Server) -> None:
 
 
 @pytest.mark.postgresql
-def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_property) -> None:
+def test_acknowledged_voices_survive_two_hundred_kills_of_server_worker_and_database(
+    tmp_path: Path, record_property
+) -> None:
     with cluster(durable=True) as url, ExitStack() as stack:
         street = Street(tmp_path, url)
         folder = Path(parse_qs(urlsplit(url).query)["host"][0])
-        server = stack.enter_context(started(street.home.env(), street.port, tmp_path / "log"))
+        server = stack.enter_context(start_server(street.home.env(), street.port, tmp_path / "log"))
         neighbours = postgres.Neighbours(street.port, street.community, pause=0.4, outages=True)
         stack.callback(neighbours.end)
         for turn in range(200):
@@ -82,21 +84,21 @@ def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_
             if victim == "connection":
                 postgres.kill_one_connection(url)
             elif victim == "database":
-                postgres.kill_all_of_it(folder)
+                postgres.kill_and_restart_database(folder)
             elif victim == "everything":  # a power cut, after which the database comes up late
                 server.kill()
-                postgres.control(folder, "-m", "immediate", "stop")
-                server = stack.enter_context(started(street.home.env(), street.port, server.log))
-                until_it_waits(server)
-                postgres.start(folder)
+                postgres.run_pg_ctl(folder, "-m", "immediate", "stop")
+                server = stack.enter_context(start_server(street.home.env(), street.port, server.log))
+                wait_until_server_waits(server)
+                postgres.start_database(folder)
             else:
                 os.kill(server.part(victim), signal.SIGKILL)
 
-            postgres.back(url)
+            postgres.wait_for_database(url)
 
         neighbours.wait_for_another()
 
-        assert all(map(postgres.clear, neighbours.end()))
+        assert all(map(postgres.is_clear_answer, neighbours.end()))
 
         street.heard = neighbours.heard()
         record_property("acknowledged", len(street.heard))
@@ -104,26 +106,26 @@ def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_
 
 
 @contextmanager
-def little_room(server: Server) -> Iterator[None]:
+def limit_file_size(server: Server) -> Iterator[None]:
     """No file of the server grows beyond a megabyte. Unlike a small file system, this needs no root."""
-    pids = [server.part("web process"), *children(server.process.pid)]
-    before = resource.getrlimit(resource.RLIMIT_FSIZE)
+    pids = [server.part("web process"), *list_child_pids(server.process.pid)]
+    soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_FSIZE)
     for pid in pids:
-        resource.prlimit(pid, resource.RLIMIT_FSIZE, (2**20, before[1]))
+        resource.prlimit(pid, resource.RLIMIT_FSIZE, (2**20, hard_limit))
     yield
     for pid in pids:
-        resource.prlimit(pid, resource.RLIMIT_FSIZE, before)
+        resource.prlimit(pid, resource.RLIMIT_FSIZE, (soft_limit, hard_limit))
 
 
 @pytest.mark.once
-def test_a_disk_that_fills_and_a_clock_thirty_days_ahead_and_back(tmp_path: Path) -> None:
+def test_acknowledged_voices_survive_a_full_disk_and_a_clock_jump(tmp_path: Path) -> None:
     street = Street(tmp_path)
     ahead_environment = {**PRODUCTION, "MULIN_TEST_AHEAD": str(float(os.environ["MULIN_TEST_AHEAD"]) + MONTH)}
     for home in (street.home, replace(street.home, extra=ahead_environment), street.home):
-        with started(home.env(), street.port, tmp_path / "log") as server:
+        with start_server(home.env(), street.port, tmp_path / "log") as server:
             server.answers()
             assert street.say() == 302
-            with little_room(server):
+            with limit_file_size(server):
                 assert any(street.say() == 507 for _try in range(60))
             assert street.say() == 302
             street.restores_everything(home)

@@ -31,23 +31,23 @@ def test_nothing_stands_in_the_way_of_a_sound_installation() -> None:
     assert preflight.find_startup_obstacle() == ""
 
 
-def test_only_production(settings: object) -> None:
+def test_non_production_mode_is_refused(settings: object) -> None:
     settings.PRODUCTION = False  # type: ignore[attr-defined]
     assert preflight.find_startup_obstacle() == preflight.NOT_PRODUCTION
 
 
-def test_no_server_that_nobody_could_reach(settings: object) -> None:
+def test_empty_allowed_hosts_are_refused(settings: object) -> None:
     settings.ALLOWED_HOSTS = []  # type: ignore[attr-defined]
     assert preflight.find_startup_obstacle() == preflight.NO_HOSTS
 
 
-def test_no_demo() -> None:
+def test_demo_database_is_refused() -> None:
     demo_info = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
     Once.objects.create(key=build.BUILT_KEY, result=demo_info.text, at=timezone.now())
     assert preflight.find_startup_obstacle() == preflight.DEMO
 
 
-def test_a_demo_is_known_however_old_it_grows() -> None:
+def test_demo_marker_survives_retention() -> None:
     long_ago = timezone.now() - timedelta(days=400)
     demo_info = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
     for key in (build.BUILT_KEY, build_story_form_token("a-story"), "form-of-a-year-ago"):
@@ -61,17 +61,17 @@ def test_a_demo_is_known_however_old_it_grows() -> None:
     assert preflight.find_startup_obstacle() == preflight.DEMO
 
 
-def test_no_database_that_is_behind() -> None:
+def test_pending_migrations_are_refused() -> None:
     MigrationRecorder.Migration.objects.filter(app="voice").order_by("-pk").first().delete()
     assert "mulin migrate" in preflight.find_startup_obstacle()
     assert "1 migrations" in preflight.find_startup_obstacle()
 
 
-def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
-    def silent() -> None:
+def test_unreachable_database_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+    def raise_operational_error() -> None:
         raise OperationalError
 
-    monkeypatch.setattr(demo_marker, "find_demo_marker", silent)
+    monkeypatch.setattr(demo_marker, "find_demo_marker", raise_operational_error)
     assert preflight.find_startup_obstacle() == command_errors.UNREACHABLE
 
 
@@ -100,7 +100,8 @@ def test_an_outside_app_that_was_taken_out_is_no_newer_version() -> None:
 
 @pytest.fixture
 def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
-    monkeypatch.setattr(startup, "sleep", sleep := Mock(side_effect=[None] * 5))
+    sleep = Mock(side_effect=[None] * 5)
+    monkeypatch.setattr(startup, "sleep", sleep)
     monkeypatch.setattr("django.db.connections.close_all", Mock())
     return sleep
 
@@ -114,11 +115,9 @@ def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatc
     startup.wait_until_ready(static=True)
     stderr = capsys.readouterr().err
 
-    assert (pauses.call_count, stderr.count(command_errors.UNREACHABLE), stderr.count(command_errors.DISK_FULL)) == (
-        3,
-        1,
-        1,
-    )
+    assert pauses.call_count == 3
+    assert stderr.count(command_errors.UNREACHABLE) == 1
+    assert stderr.count(command_errors.DISK_FULL) == 1
     assert [call.kwargs["clear"] for call in collect.mock_calls] == [False, True], "half-written files are not kept"
 
 

@@ -71,21 +71,21 @@ time.sleep(600)
 """
 
 
-def lines_of(process: subprocess.Popen[str], many: int) -> list[str]:
+def read_lines(process: subprocess.Popen[str], count: int) -> list[str]:
     assert process.stdout is not None
-    return [process.stdout.readline().strip() for _ in range(many)]
+    return [process.stdout.readline().strip() for _ in range(count)]
 
 
 def test_a_killed_child_comes_back_and_sigterm_waits_for_both_to_end() -> None:
     command = [sys.executable, "-c", KEEPER, DRAINS, "30"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     try:
-        first_pid, second_pid = lines_of(keeper, 2)
+        first_pid, second_pid = read_lines(keeper, 2)
         os.kill(int(first_pid), signal.SIGKILL)
-        (restarted_pid,) = lines_of(keeper, 1)
+        (restarted_pid,) = read_lines(keeper, 1)
         assert restarted_pid not in {first_pid, second_pid}
         keeper.send_signal(signal.SIGTERM)
-        assert lines_of(keeper, 1) == ["drained"]
+        assert read_lines(keeper, 1) == ["drained"]
         assert keeper.wait(30) == 0
     finally:
         keeper.kill()
@@ -100,9 +100,9 @@ def test_a_child_that_died_just_before_sigterm_is_no_failure_to_end() -> None:
     command = [sys.executable, "-c", slow_keeper, DRAINS, "30"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     try:
-        first_pid, _second_pid = lines_of(keeper, 2)
+        first_pid, _second_pid = read_lines(keeper, 2)
         os.kill(int(first_pid), signal.SIGKILL)
-        while _lives(int(first_pid)):
+        while _is_alive(int(first_pid)):
             time.sleep(0.01)
         keeper.send_signal(signal.SIGTERM)
         _out, log = keeper.communicate(timeout=30)
@@ -121,14 +121,14 @@ time.sleep(600)
 """
 
 
-def test_a_child_that_does_not_end_is_killed_and_that_is_told() -> None:
+def test_child_that_ignores_sigterm_is_killed_and_the_exit_status_says_so() -> None:
     command = [sys.executable, "-c", KEEPER, DEAF, "0.3"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
-    pids = lines_of(keeper, 2)
+    pids = read_lines(keeper, 2)
     keeper.send_signal(signal.SIGTERM)
 
     assert keeper.wait(30) == 1
-    assert not [pid for pid in pids if _lives(int(pid))]
+    assert not [pid for pid in pids if _is_alive(int(pid))]
 
 
 def test_a_child_ends_with_a_parent_that_was_killed() -> None:
@@ -146,18 +146,18 @@ def test_a_child_ends_with_a_parent_that_was_killed() -> None:
         "subprocess.Popen([sys.executable, '-c', sys.argv[1], str(os.getpid())])\ntime.sleep(600)"
     )
     process = subprocess.Popen([sys.executable, "-c", parent, follower], stdout=subprocess.PIPE, text=True)
-    (child_pid,) = lines_of(process, 1)
+    (child_pid,) = read_lines(process, 1)
     process.kill()
     process.wait()
     for _ in range(300):
-        if not _lives(int(child_pid)):
+        if not _is_alive(int(child_pid)):
             return
         time.sleep(0.05)
 
     pytest.fail("the child lives on alone")
 
 
-def _lives(pid: int) -> bool:
+def _is_alive(pid: int) -> bool:
     try:
         state = Path(f"/proc/{pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()[0]
     except FileNotFoundError:

@@ -14,8 +14,14 @@ from django.db import OperationalError
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.work import JobRun
 from mulin.operations.serving import worker
-from tests.child_processes import nursery
-from tests.core.jobs.counting_job import ask, count, counted, know, say
+from tests.child_processes import start_nursery
+from tests.core.jobs.counting_job import (
+    count_row,
+    enqueue_counting_job,
+    list_row_counts,
+    register_counting_job,
+    write_line,
+)
 
 
 def child(word: str) -> None:
@@ -23,31 +29,31 @@ def child(word: str) -> None:
     worker.STOP_GRACE_SECONDS = 0.2
     worker.run_minute_tick = lambda _now: None
 
-    def for_ever(work: JobRun) -> None:
+    def run_endless_job(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
-            count(0)
+            count_row(0)
 
         if word == "within":
             with work.step(done=2, size=2, row=2):
-                count(1)
-                say("deep in work")
+                count_row(1)
+                write_line("deep in work")
                 time.sleep(600)
 
-        say("deep in work")
+        write_line("deep in work")
         time.sleep(600)
 
-    know(for_ever)
+    register_counting_job(run_endless_job)
     worker.run_worker_loop(worker.install_stop_handlers())
-    say("ended")
+    write_line("ended")
 
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("where", ["within", "outside"])
-def test_told_to_stop_in_the_middle_it_hands_the_job_back(tmp_path: Path, where: str) -> None:
-    know()
-    ask()
+def test_worker_stopped_mid_job_hands_the_job_back(tmp_path: Path, where: str) -> None:
+    register_counting_job()
+    enqueue_counting_job()
     output_lines: list[str] = []
-    with nursery("operations.serving.test_worker", "child", tmp_path) as cradle:
+    with start_nursery("operations.serving.test_worker", "child", tmp_path) as cradle:
         pid = 0
         for line in cradle.child(where):
             output_lines.append(line)
@@ -60,7 +66,7 @@ def test_told_to_stop_in_the_middle_it_hands_the_job_back(tmp_path: Path, where:
 
     job = Job.objects.get()
     assert (job.state, job.holder, job.done, job.failures) == (State.WAITING, "", 1, 0)
-    assert counted() == [1], "the finished step is kept, the other left nothing"
+    assert list_row_counts() == [1], "the finished step is kept, the other left nothing"
 
 
 @pytest.mark.django_db

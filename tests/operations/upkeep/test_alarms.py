@@ -70,7 +70,7 @@ def test_nothing_to_do_when_all_is_well() -> None:
         ({"sealed_day": date(2026, 11, 22)}, "未封存", True),
     ],
 )
-def test_one_fact_one_alarm(change: dict[str, object], word: str, *, grave: bool) -> None:
+def test_each_fault_raises_one_alarm(change: dict[str, object], word: str, *, grave: bool) -> None:
     (alarm,) = list_operator_alarms(replace(WELL, **change), NOW)
     assert word in str(alarm.what)
     assert alarm.grave is grave

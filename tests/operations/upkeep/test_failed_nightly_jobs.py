@@ -15,21 +15,21 @@ from mulin.core.jobs import running
 from mulin.core.jobs.models import Job, State
 from mulin.core.records import tasks
 from mulin.operations.upkeep import alerts
-from tests.core.imports.test_import_pages import client
-from tests.world import build
+from tests.core.imports.test_import_pages import sign_in_with_role
+from tests.world import build_world
 
 NIGHT = datetime(2026, 3, 3, 2, tzinfo=ZONE)
 STEWARD = Viewer(ref="login:1", grants=(Grant("system.run"),))
 
 
 @pytest.fixture(autouse=True)
-def _failed(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
+def _failed_backup(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
     jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
     running.run_next_job(lambda: NIGHT)
 
 
-def test_it_waits_for_the_steward_until_a_night_goes_well() -> None:
+def test_failed_night_is_the_stewards_task_until_a_night_succeeds() -> None:
     [task] = tasks.list_open_tasks(STEWARD, now=NIGHT)
 
     assert (task.due, task.url.partition("?")[2]) == (NIGHT.date(), "state=failed")
@@ -42,13 +42,13 @@ def test_it_waits_for_the_steward_until_a_night_goes_well() -> None:
     assert tasks.list_open_tasks(STEWARD, now=NIGHT) == []
 
 
-def test_the_steward_lands_on_it() -> None:
-    page = client("steward", build().street).get("/desk/", follow=True)
+def test_failed_night_is_first_on_the_stewards_desk() -> None:
+    page = sign_in_with_role("steward", build_world().street).get("/desk/", follow=True)
     (row, href), *_rest = page.context["rows"]
     assert (row.kind.name, href) == ("upkeep.night", "/desk/upkeep/?state=failed")
 
 
-def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_alert_is_sent_each_morning_and_retried_after_a_gateway_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MULIN_ALERT_TO", "00000000001，zhou@example.invalid")
     gateways = {"sms": Mock(spec=["send"]), "email": Mock(spec=["send"])}
     gateways["email"].send.side_effect = [OSError, None, None]
@@ -68,7 +68,7 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     assert "校验失败" in message["text"]
 
 
-def test_a_database_that_is_down_is_itself_the_news(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unreachable_database_is_a_grave_problem(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(alerts, "collect_system_status", Mock(side_effect=OperationalError))
     monkeypatch.setattr(alerts.connections, "close_all", Mock())
     assert alerts.list_grave_problems(NIGHT) == ["无法连接数据库。"]

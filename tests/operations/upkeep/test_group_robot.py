@@ -21,7 +21,7 @@ from mulin.core.notifications.gateways.group_robot import find_group_robot
 from mulin.operations.upkeep.alerts import AlertSender
 from mulin.operations.upkeep.urgent_tasks import announce_new_urgent_tasks
 from mulin.project import cli
-from tests.world import build
+from tests.world import build_world
 
 NIGHT = datetime(2026, 3, 3, 2, tzinfo=ZONE)
 
@@ -56,7 +56,7 @@ def group(settings, monkeypatch) -> Iterator[HTTPServer]:
 
 @pytest.mark.django_db
 def test_a_danger_is_told_once_at_night_without_name_door_or_words(group):
-    world = build()
+    world = build_world()
     speaker = intake.Speaker(person=world.wang)
     intake.record_voice(
         by=world.worker, now=NIGHT, words="王桂芳家煤气泄漏了", channel="counter", place=world.door, speaker=speaker
@@ -74,10 +74,9 @@ def test_a_danger_is_told_once_at_night_without_name_door_or_words(group):
 
 @pytest.mark.django_db
 def test_a_failed_backup_is_told_in_the_morning_and_not_while_the_computer_wakes(group):
-    build()
-    Job.objects.filter(pk=jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT).pk).update(
-        state=State.FAILED, ended_at=NIGHT
-    )
+    build_world()
+    job = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
+    Job.objects.filter(pk=job.pk).update(state=State.FAILED, ended_at=NIGHT)
     sender = AlertSender()
     for minute in range(19):
         sender.send_due_alerts(NIGHT + timedelta(minutes=minute))

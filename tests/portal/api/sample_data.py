@@ -16,7 +16,7 @@ NAME = "王桂芳"
 PHONE = "00000001001"
 
 
-def matter(world: World, title: str, *, category: str = "shared") -> str:
+def create_matter(world: World, title: str, *, category: str = "shared") -> str:
     """A matter from a resident's words, promised by a unit."""
     now = timezone.now()
     speaker = Speaker(person=world.wang)
@@ -40,12 +40,12 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
     return number
 
 
-def make(world: World) -> list[str]:
+def create_sample_matters(world: World) -> list[str]:
     """Create three matters and a waiting voice, and return the numbers of the matters."""
     numbers = [
-        matter(world, "=1+1 楼道灯"),
-        matter(world, '路灯，"一排"不亮'),
-        matter(world, "河边的树", category="green"),
+        create_matter(world, "=1+1 楼道灯"),
+        create_matter(world, '路灯，"一排"不亮'),
+        create_matter(world, "河边的树", category="green"),
     ]
     intake.record_voice(by=world.worker, now=timezone.now(), words=WORDS, channel="counter", place=world.door)
     return numbers

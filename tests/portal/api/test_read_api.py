@@ -18,8 +18,8 @@ from mulin.core.records.models import Entry
 from mulin.portal.api import endpoints
 from mulin.portal.api.endpoints import list_endpoints
 from tests.browsers import signed_in
-from tests.portal.api.sample_data import NAME, PHONE, WORDS, make, matter
-from tests.world import NOON, World, build
+from tests.portal.api.sample_data import NAME, PHONE, WORDS, create_matter, create_sample_matters
+from tests.world import NOON, World, build_world
 
 API = "/api/v1"
 
@@ -27,92 +27,95 @@ API = "/api/v1"
 @pytest.fixture
 def world(db: None) -> World:
     cache.clear()
-    return build()
+    return build_world()
 
 
-def got(path: str, client: Client | None = None, **headers: str) -> dict[str, object]:
+def fetch_json(path: str, client: Client | None = None, **headers: str) -> dict[str, object]:
     response = (client or Client()).get(f"{API}/{path}", headers=headers)
     assert response.status_code == 200, response.content
     return json.loads(response.content)
 
 
-def asked(path: str) -> int:
+def count_queries(path: str) -> int:
     with CaptureQueriesContext(connection) as queries:
         assert Client().get(f"{API}/{path}").status_code == 200
     return len(queries)
 
 
-def test_filters(world: World) -> None:
-    first, second, tree = make(world)
-    numbers = lambda path: [one["number"] for one in got(path)["items"]]  # noqa: E731
-
-    assert numbers("matters") == [tree, second, first]
-    assert numbers("matters?category=green") == [tree]
-    assert numbers("matters?q=%E8%B7%AF%E7%81%AF") == [second]
-    assert numbers("matters?place=BG/GH/&state=running") == [tree, second, first]
-    assert numbers("matters?place=BG/YX/") == []
-    assert numbers("matters?state=solved") == []
+def list_matter_numbers(path: str) -> list[str]:
+    return [matter["number"] for matter in fetch_json(path)["items"]]
 
 
-def test_a_list_in_parts_is_the_list_also_when_it_grows_meanwhile(world: World) -> None:
-    expected_numbers = [matter(world, f"第 {index} 件") for index in range(5)][::-1]
+def test_matters_are_filtered_by_category_text_place_and_state(world: World) -> None:
+    first, second, tree = create_sample_matters(world)
+
+    assert list_matter_numbers("matters") == [tree, second, first]
+    assert list_matter_numbers("matters?category=green") == [tree]
+    assert list_matter_numbers("matters?q=%E8%B7%AF%E7%81%AF") == [second]
+    assert list_matter_numbers("matters?place=BG/GH/&state=running") == [tree, second, first]
+    assert list_matter_numbers("matters?place=BG/YX/") == []
+    assert list_matter_numbers("matters?state=solved") == []
+
+
+def test_paging_returns_each_row_once_while_the_list_grows(world: World) -> None:
+    expected_numbers = [create_matter(world, f"第 {index} 件") for index in range(5)][::-1]
     numbers = []
     path = "matters?limit=2"
     while path:
-        page = got(path)
+        page = fetch_json(path)
         numbers += [matter["number"] for matter in page["items"]]
         path = (page["next"] or "").removeprefix(f"{API}/")
         if len(numbers) == 2:
-            matter(world, "后来的")
+            create_matter(world, "后来的")
 
     assert numbers == expected_numbers
 
     seqs = []
     path = "register?limit=7"
     while path:
-        page = got(path)
+        page = fetch_json(path)
         seqs += [entry["seq"] for entry in page["items"]]
         path = (page["next"] or "").removeprefix(f"{API}/")
     assert seqs == list(range(Entry.objects.count(), 0, -1))
 
 
-def test_the_lines_of_the_register_chain(world: World) -> None:
-    make(world)
-    entries = got("register?limit=100")["items"]
+def test_each_register_entry_names_the_previous_hash(world: World) -> None:
+    create_sample_matters(world)
+    entries = fetch_json("register?limit=100")["items"]
     assert all(later["previous"] == earlier["hash"] for later, earlier in pairwise(entries))
 
 
-def test_the_rates_say_how_many_they_are_of(world: World) -> None:
-    make(world)
-    rates = got("rates?months=1")
+def test_rates_give_no_share_for_too_few_matters(world: World) -> None:
+    create_sample_matters(world)
+    rates = fetch_json("rates?months=1")
 
     assert set(rates) >= {"answered", "solved", "satisfied", "places", "least"}
     assert rates["answered"]["share"] is None, "a share of too few"
-    assert [place_rates["place"] for place_rates in got("rates")["places"]] in ([], ["BG/GH/"])
+    assert [place_rates["place"] for place_rates in fetch_json("rates")["places"]] in ([], ["BG/GH/"])
 
 
 def test_one_matter_with_its_timeline(world: World) -> None:
-    first = make(world)[0]
-    detail = got(f"matters/{first}")
+    first = create_sample_matters(world)[0]
+    detail = fetch_json(f"matters/{first}")
 
     assert (detail["state"], detail["place"], detail["holder"]) == ("running", "BG/GH/", "桂花新村物业")
     assert [promise["what"] for promise in detail["promises"]] == ["修好"]
     assert detail["timeline"][0]["verb"] == "heard"
 
-    english = got(f"matters/{first}?lang=en")
+    english = fetch_json(f"matters/{first}?lang=en")
     assert english["category_name"] != detail["category_name"]
 
 
 def test_a_merged_matter_says_where_it_went(world: World) -> None:
-    first, second, _tree = make(world)
+    first, second, _tree = create_sample_matters(world)
     matter_merging.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
 
-    assert got(f"matters/{second}")["merged_into"] == first
-    assert second not in [one["number"] for one in got("matters")["items"]]
+    assert fetch_json(f"matters/{second}")["merged_into"] == first
+    assert second not in list_matter_numbers("matters")
 
 
 def test_nothing_private_is_in_any_answer_whoever_asks(world: World) -> None:
-    first = make(world)[0]
+    first = create_sample_matters(world)[0]
     paths = ["matters", f"matters/{first}", "places", "rates", "register?limit=100", "meetings", "matters.csv"]
     bodies = {}
 
@@ -126,8 +129,8 @@ def test_nothing_private_is_in_any_answer_whoever_asks(world: World) -> None:
             assert client.cookies or not response.cookies  # a sign-in is at most prolonged
 
 
-def test_unchanged_is_304(world: World) -> None:
-    first = make(world)[0]
+def test_unchanged_resource_returns_304(world: World) -> None:
+    first = create_sample_matters(world)[0]
     response = Client().get(f"{API}/matters/{first}")
     for header, value in (("If-None-Match", response["ETag"]), ("If-Modified-Since", response["Last-Modified"])):
         repeat_response = Client().get(f"{API}/matters/{first}", headers={header: value})
@@ -135,7 +138,7 @@ def test_unchanged_is_304(world: World) -> None:
         assert repeat_response["Access-Control-Allow-Origin"] == "*"
 
     list_response = Client().get(f"{API}/matters")
-    matter(world, "新的一件")
+    create_matter(world, "新的一件")
 
     assert Client().get(f"{API}/matters", headers={"If-None-Match": list_response["ETag"]}).status_code == 200
 
@@ -158,7 +161,7 @@ def test_unchanged_is_304(world: World) -> None:
         ("meetings/none", 404),
     ],
 )
-def test_bad_questions_get_a_sentence(world: World, path: str, status: int) -> None:
+def test_bad_request_gets_an_error_message(world: World, path: str, status: int) -> None:
     response = Client().get(f"{API}/{path}")
     assert response.status_code == status
     assert json.loads(response.content)["error"]
@@ -173,7 +176,7 @@ def test_other_sites_may_read_and_nobody_may_write(world: World) -> None:
     assert "Access-Control-Allow-Credentials" not in read_response
 
 
-def test_who_asks_too_often_waits(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_too_many_requests_get_429(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(endpoints, "REQUESTS_PER_MINUTE", 3)
     monkeypatch.setattr(endpoints.timezone, "now", lambda: NOON)
     responses = [Client().get(f"{API}/places") for _ in range(5)]
@@ -184,18 +187,18 @@ def test_who_asks_too_often_waits(world: World, monkeypatch: pytest.MonkeyPatch)
     assert Client(REMOTE_ADDR="192.0.2.7").get(f"{API}/places").status_code == 200
 
 
-def test_the_questions_do_not_grow_with_the_rows(world: World) -> None:
-    make(world)
-    query_counts = [asked(path) for path in ("matters", "register?limit=100", "matters.csv")]
+def test_query_count_does_not_grow_with_the_rows(world: World) -> None:
+    create_sample_matters(world)
+    query_counts = [count_queries(path) for path in ("matters", "register?limit=100", "matters.csv")]
     for index in range(6):
-        matter(world, f"再一件 {index}")
+        create_matter(world, f"再一件 {index}")
 
-    assert [asked(path) for path in ("matters", "register?limit=100", "matters.csv")] == query_counts
+    assert [count_queries(path) for path in ("matters", "register?limit=100", "matters.csv")] == query_counts
     assert max(query_counts) <= 6
 
 
-def test_the_open_table(world: World) -> None:
-    make(world)
+def test_csv_export_has_a_bom_and_escapes_formulas(world: World) -> None:
+    create_sample_matters(world)
     response = Client().get(f"{API}/matters.csv")
     body = b"".join(response)
 
@@ -206,17 +209,17 @@ def test_the_open_table(world: World) -> None:
     assert {row["place_name"] for row in rows} == {"桂花新村社区"}
 
 
-def test_the_open_table_is_built_once_for_each_head(world: World) -> None:
-    make(world)
+def test_csv_export_is_built_once_for_each_register_head(world: World) -> None:
+    create_sample_matters(world)
     first_response = Client().get(f"{API}/matters.csv")
 
     assert first_response.streaming
-    assert asked("matters.csv") == 1
+    assert count_queries("matters.csv") == 1
 
     etag_header = {"If-None-Match": first_response["ETag"]}
     assert Client().get(f"{API}/matters.csv", headers=etag_header).status_code == 304
 
-    matter(world, "新的一件")
+    create_matter(world, "新的一件")
     assert "新的一件" in Client().get(f"{API}/matters.csv", headers=etag_header).getvalue().decode()
 
 
@@ -231,7 +234,7 @@ def test_search_engines_are_kept_from_matters(world: World, client: Client, path
 
 
 @pytest.mark.django_db
-def test_the_document_names_every_address_there_is() -> None:
+def test_openapi_document_lists_every_endpoint() -> None:
     document = json.loads(Client().get("/api/openapi.json").content)
     assert document["openapi"] == "3.1.0"
     assert {endpoint.path for endpoint in list_endpoints()} <= set(document["paths"])

@@ -39,21 +39,20 @@ def enrol(street: Street) -> None:
 
 def match(street: Street) -> Story:
     """Whoever has nobody is proposed a helper; some say no."""
-    proposed_pairs = street.do(
-        pairing.adopt_pairing_run, run=street.do(pairing.create_pairing_run, path=street.world.gh.path)
-    )
+    run = street.do(pairing.create_pairing_run, path=street.world.gh.path)
+    proposed_pairs = street.do(pairing.adopt_pairing_run, run=run)
     yield 1
     for pair in proposed_pairs:
-        street.begin(_answers(street, pair))
+        street.begin(_answer_proposal(street, pair))
 
 
-def _answers(street: Street, pair: Pair) -> Story:
+def _answer_proposal(street: Street, pair: Pair) -> Story:
     street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HELPER, yes=True)
     yield 1
     street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HOME, yes=street.chance(0.85))
 
 
-def _a_pair(street: Street) -> Pair:
+def _pick_active_pair(street: Street) -> Pair:
     if pairs := list(Pair.objects.filter(state="active").order_by("pk")):
         return street.dice.choice(pairs)
     raise StuckError
@@ -62,7 +61,7 @@ def _a_pair(street: Street) -> Pair:
 def visit(street: Street) -> Story:
     """Any outcome; it may be called off, never scanned out of, or denied."""
     planned_visit = street.do(
-        visits.plan_visit, pair=_a_pair(street), starts_at=street.now + DAY, minutes=60, service="company"
+        visits.plan_visit, pair=_pick_active_pair(street), starts_at=street.now + DAY, minutes=60, service="company"
     )
     do = partial(street.do, visit=planned_visit)
     if street.chance(0.1):
@@ -88,21 +87,19 @@ def visit(street: Street) -> Story:
 
 def holiday(street: Street) -> Story:
     """A helper is away for a month."""
-    pair = _a_pair(street)
+    pair = _pick_active_pair(street)
     street.do(absence.record_helper_absence, helper=pair.helper, first_on=street.day(4), last_on=street.day(34))
     yield 1
-    busy = Pair.objects.exclude(state="ended").values("helper")
-    for helper in (
-        Helper.objects.filter(left_at=None, person__place_path__startswith=street.world.gh.path)
-        .exclude(pk__in=busy)
-        .order_by("-pk")[:1]
-    ):
-        yield from _answers(street, street.do(absence.propose_stand_in, pair=pair, helper=helper))
+    busy_helpers = Pair.objects.exclude(state="ended").values("helper")
+    local_helpers = Helper.objects.filter(left_at=None, person__place_path__startswith=street.world.gh.path)
+    for helper in local_helpers.exclude(pk__in=busy_helpers).order_by("-pk")[:1]:
+        stand_in_pair = street.do(absence.propose_stand_in, pair=pair, helper=helper)
+        yield from _answer_proposal(street, stand_in_pair)
 
 
 def parting(street: Street, how: str) -> Story:
     """One of a pair has had enough, moves, dies, or is recorded as dead by mistake."""
-    pair = _a_pair(street)
+    pair = _pick_active_pair(street)
     person = street.dice.choice([pair.person, pair.helper.person])
     if how == "enough" or person == street.world.wang:
         street.do(pair_ending.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))

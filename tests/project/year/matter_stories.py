@@ -20,7 +20,7 @@ from mulin.core.meetings.models import Listed
 from mulin.core.meetings.rules import ChannelCount, Procedure
 from mulin.core.places.models import Place
 from tests.project.year.street import Story, Street
-from tests.world import photo
+from tests.world import build_jpeg
 
 CAPACITY = {
     "representatives": "representative",
@@ -32,7 +32,7 @@ CAPACITY = {
 }
 
 
-def _opened(street: Street, place: Place) -> str:
+def _open_matter(street: Street, place: Place) -> str:
     person = street.dice.choice(street.residents(place))
     voice_fields = {"words": "楼道灯不亮", "channel": "counter", "speaker": intake.Speaker(person=person)}
     number = street.do(intake.record_voice, place=person.place, **voice_fields).voice.thread.number
@@ -44,7 +44,7 @@ def _opened(street: Street, place: Place) -> str:
 
 def matter(street: Street) -> Story:
     """A unit answers by itself or through a worker; it may decline or want more time."""
-    number = _opened(street, street.world.gh)
+    number = _open_matter(street, street.world.gh)
     unit = street.dice.choice(street.units)
     do = partial(street.do, number=number)
     by = street.dice.choice([None, street.unit_logins[unit.pk]])
@@ -62,10 +62,10 @@ def matter(street: Street) -> Story:
         yield 1
         do(matters.decide_extension_request, agreed=street.chance(0.7))
 
-    yield from _kept(street, number, by)
+    yield from _deliver_and_evaluate(street, number, by)
 
 
-def _kept(street: Street, number: str, by: Viewer | None) -> Story:
+def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Story:
     for commitment in Commitment.objects.filter(matter__thread__number=number, delivered_at=None, dropped_at=None):
         street.do(
             unit_actions.deliver_commitment,
@@ -73,7 +73,7 @@ def _kept(street: Street, number: str, by: Viewer | None) -> Story:
             number=number,
             commitment=commitment.uuid,
             text="好了",
-            photos=[unit_actions.Photo(photo())],
+            photos=[unit_actions.Photo(build_jpeg())],
         )
 
     yield 2
@@ -82,7 +82,7 @@ def _kept(street: Street, number: str, by: Viewer | None) -> Story:
     )
 
 
-def _called(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
+def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
     convenor = street.body("committee" if "committee" in procedure.convenes else procedure.convenes[0], place)
     new_meeting = street.do(
         meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
@@ -121,7 +121,7 @@ def _called(street: Street, procedure: Procedure, place: Place, about: str, days
     return new_meeting.thread.number
 
 
-def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
+def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
     do = partial(street.do, number=number)
     people = street.residents(place)
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
@@ -131,21 +131,20 @@ def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> 
         seats = [do(meetings.sign_in_attendee, person=person).uuid for person in people[4 : 4 + attendee_count]]
 
     needs_outside_chair = procedure.supervisor_chairs or procedure.neutral_chair
-    do(
-        meetings.record_meeting_chair,
-        seat=do(meetings.sign_in_attendee, person=people[1], capacity="guest").uuid
-        if needs_outside_chair
-        else seats[-1],
-    )
+    if needs_outside_chair:
+        chair_seat = do(meetings.sign_in_attendee, person=people[1], capacity="guest").uuid
+    else:
+        chair_seat = seats[-1]
+    do(meetings.record_meeting_chair, seat=chair_seat)
     return seats
 
 
 def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> Story:
     """From the call to the signed minutes. A fickle one may be moved or called off."""
     place = street.world.yx if procedure.held_in == "village" else street.world.gh
-    about = _opened(street, place)
+    about = _open_matter(street, place)
     days = procedure.notice_days + 5
-    number = _called(street, procedure, place, about, days)
+    number = _call_meeting(street, procedure, place, about, days)
     do = partial(street.do, number=number)
     if fickle:
         yield 1
@@ -157,7 +156,7 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
 
     yield days
     street.now += timedelta(minutes=30)
-    seats = _seated(street, number, procedure, place)
+    seats = _seat_attendees(street, number, procedure, place)
     do(meetings.open_meeting_sitting)
     if procedure.answer_opinions:
         opinion = do(opinions.record_opinion, item=1, seat=seats[0], side="against", text="太亮")
@@ -197,12 +196,8 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
         person = street.dice.choice(street.residents(new_resolution.meeting.place))
         objection = do(objections.object_to_resolution, text="太贵", channel="counter", person=person)
         yield 2
-        do(
-            objections.answer_objections,
-            orders=[objection.order],
-            upheld=(upheld := street.chance(0.3)),
-            reason="问过价了",
-        )
+        upheld = street.chance(0.3)
+        do(objections.answer_objections, orders=[objection.order], upheld=upheld, reason="问过价了")
         if upheld:
             return
 
@@ -215,7 +210,7 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
         duty=new_resolution.duties.get(number="").uuid,
         text="数过了",
     )
-    yield from _kept(street, about, None)
+    yield from _deliver_and_evaluate(street, about, None)
 
 
 def article(street: Street, kind: str) -> Story:
@@ -223,7 +218,8 @@ def article(street: Street, kind: str) -> Story:
     content = articles.ArticleContent(
         "明天停水", (Paragraph("上午八点到十一点停水，请先存一点。" * 8),), kind=kind, byline="居委会"
     )
-    do = partial(street.do, uuid=street.do(articles.create_article, said=content, place=street.world.gh).uuid)
+    draft = street.do(articles.create_article, said=content, place=street.world.gh)
+    do = partial(street.do, uuid=draft.uuid)
     do(article_review.submit_article_for_review)
     if kind == "notice":
         do(article_review.publish_urgent_notice)

@@ -25,40 +25,51 @@ class Date(NamedTuple):
     place: str
 
 
-def _clock(part: str, hour: str, minutes: str | None) -> str:
-    later = 12 if part in {"下午", "晚上"} and hour != "12" else 0
-    return f"{int(hour) + later}:{30 if minutes == '半' else int((minutes or '0').rstrip('分')):02}"
+def _format_clock(part: str, hour: str, minutes: str | None) -> str:
+    offset = 12 if part in {"下午", "晚上"} and hour != "12" else 0
+    minute = 30 if minutes == "半" else int((minutes or "0").rstrip("分"))
+    return f"{int(hour) + offset}:{minute:02}"
 
 
-def _in_digits(text: str) -> str:
-    def span(found: re.Match[str]) -> str:
-        until = f"-{_clock(found[4] or found[1], found[5], found[6])}" if found[5] else ""
-        return _clock(found[1], found[2], found[3]) + until
+def _write_times_in_digits(text: str) -> str:
+    def format_span(match: re.Match[str]) -> str:
+        start_part, start_hour, start_minutes, end_part, end_hour, end_minutes = match.groups()
+        start = _format_clock(start_part, start_hour, start_minutes)
+        if not end_hour:
+            return start
+        return f"{start}-{_format_clock(end_part or start_part, end_hour, end_minutes)}"
 
-    return re.sub(rf"（星期.）{HOUR}(?:到{HOUR})?", span, text)
+    return re.sub(rf"（星期.）{HOUR}(?:到{HOUR})?", format_span, text)
 
 
-def _day(text: str) -> date:
+def _read_day(text: str) -> date:
     month, day = re.findall(r"\d+", text)[:2]
     return date(YEAR, int(month), int(day))
 
 
-def _read_one(text: str, place: str) -> Date:
-    first = _day(text)
-    if clocks := [time(int(hour), int(minute)) for hour, minute in re.findall(r"(\d+):(\d\d)", text)]:
-        starts, *ends = (datetime.combine(first, one) for one in clocks)
+def _read_date(text: str, place: str) -> Date:
+    first_day = _read_day(text)
+    clocks = [time(int(hour), int(minute)) for hour, minute in re.findall(r"(\d+):(\d\d)", text)]
+    if clocks:
+        starts, *ends = (datetime.combine(first_day, clock) for clock in clocks)
         return Date(starts, ends[0] if ends else None, place)
-    last = _day(re.findall(DAY, text)[-1])
-    return Date(datetime.combine(first, time()), datetime.combine(last + timedelta(days=1), time()), place)
+
+    last_day = _read_day(re.findall(DAY, text)[-1])
+    return Date(datetime.combine(first_day, time()), datetime.combine(last_day + timedelta(days=1), time()), place)
 
 
-def _read_many(text: str, place: str = "") -> list[Date]:
-    first, weekly, last = text.partition("起每星期，到")
+def _read_dates_in(text: str, place: str = "") -> list[Date]:
+    first_text, weekly, last_text = text.partition("起每星期，到")
     if not weekly:
-        return [_read_one(one, place) for one in re.findall(ONE, text)]
-    one = _read_one(first, place)
-    weeks = range((_day(last) - one.starts.date()) // WEEK + 1)
-    return [Date(one.starts + n * WEEK, one.ends and one.ends + n * WEEK, place) for n in weeks]
+        return [_read_date(date_text, place) for date_text in re.findall(ONE, text)]
+
+    first = _read_date(first_text, place)
+    week_count = (_read_day(last_text) - first.starts.date()) // WEEK + 1
+    dates = []
+    for week in range(week_count):
+        ends = first.ends + week * WEEK if first.ends else None
+        dates.append(Date(first.starts + week * WEEK, ends, place))
+    return dates
 
 
 # In the long and in the short form. `was` is off, `when` is on in `place`, `only` replaces all, `since` ends a series.
@@ -96,9 +107,9 @@ class Listener:
         warned: set[tuple[str, str]] = set()
         for message in messages:
             self.log.append(message)
-            text = re.sub(rf"({DAY})到({DAY})(?!为止)", r"\1-\2", _in_digits(message))
+            text = re.sub(rf"({DAY})到({DAY})(?!为止)", r"\1-\2", _write_times_in_digits(message))
             if match := re.search(rf"书.*留好，请在?({DAY})前领取", text):
-                self.fetch_by = _day(match[1])
+                self.fetch_by = _read_day(match[1])
                 self.understood["book"] += 1
             if title := next((known_title for known_title in self.titles if known_title in text), ""):
                 self._read_dates(title, text, warned)
@@ -112,15 +123,14 @@ class Listener:
             for match in re.finditer(pattern, text):
                 groups = match.groupdict(default="")
                 self.understood[name] += 1
-                announced_dates |= set(
-                    _read_many(groups.get("when", "") + groups.get("only", ""), groups.get("place", ""))
-                )
-                dropped_starts |= {occasion.starts for occasion in _read_many(groups.get("was", ""))}
+                announced_text = groups.get("when", "") + groups.get("only", "")
+                announced_dates |= set(_read_dates_in(announced_text, groups.get("place", "")))
+                dropped_starts |= {occasion.starts for occasion in _read_dates_in(groups.get("was", ""))}
                 if "since" in groups:
                     dropped_starts |= {
                         occasion.starts
                         for occasion in known_dates
-                        if occasion.starts >= _read_one(groups["since"], "").starts
+                        if occasion.starts >= _read_date(groups["since"], "").starts
                     }
                 if "only" in groups or "nothing" in groups:
                     dropped_starts |= {occasion.starts for occasion in known_dates}
@@ -141,7 +151,7 @@ class Listener:
             self.closed[title].discard(match[1])
             self.understood["room open"] += 1
         if match := re.search(rf"轮到您.*?({ONE})前(?:答复|致电)", text):
-            self.answer_by[title] = _read_one(match[1], "").starts
+            self.answer_by[title] = _read_date(match[1], "").starts
             self.understood["offer"] += 1
         if "抱歉" in text:
             self.apologies.add(title)

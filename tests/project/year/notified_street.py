@@ -20,8 +20,8 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.records import calendar
 from mulin.operations.tick import run_minute_tick
-from tests.apps.care.town import seen_by
-from tests.apps.sharing.station_setup import facility
+from tests.apps.care.town import build_card_viewer
+from tests.apps.sharing.station_setup import create_facility
 from tests.project.year.delivery_channels import Network
 from tests.project.year.notified_resident import Date, Listener
 from tests.project.year.street import Street, StuckError
@@ -33,7 +33,7 @@ WISHES = (("call", "once"), ("sms", "once"), ("email", "once"), ("visit", "once"
 REASONS = ("老师有事", "修路", "场地那天另有用处，请大家互相转告一声，带好自己的东西，给各位添麻烦了，实在抱歉")
 
 
-def _local(at: datetime) -> datetime:
+def _to_naive_local(at: datetime) -> datetime:
     return at.astimezone(ZONE).replace(tzinfo=None)
 
 
@@ -51,8 +51,8 @@ class ListeningStreet(Street):
         self.faults: list[str] = []
         self._lost: set[tuple[str, int]] = set()
 
-        self.rooms = [facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
-        library = facility("图书室", self.world.gh)
+        self.rooms = [create_facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
+        library = create_facility("图书室", self.world.gh)
         self.station = stations.open_lending_station(
             facility=library, group=self.world.committee, by=SYSTEM, now=self.now
         )
@@ -64,7 +64,8 @@ class ListeningStreet(Street):
             phone = f"139000000{index:02}"
             Person.objects.filter(pk=person_id).update(phone=phone)
             self._listeners[phone] = Listener(self.titles, self.understood)
-            self._weekly |= {phone} if pace == "week" else set()
+            if pace == "week":
+                self._weekly.add(phone)
             self.do(
                 notifications.set_notification_preference,
                 person=Person.objects.get(pk=person_id),
@@ -94,7 +95,8 @@ class ListeningStreet(Street):
     def some_people(self, many: int, *, busy: bool = False) -> list[Person]:
         residents = list(Person.objects.filter(pk__in=self._people, left_on=None).order_by("pk"))
         busy_phones = {phone for phone, _title in self._find_truth()} if busy else set()
-        return self.dice.sample([one for one in residents if one.phone in busy_phones] or residents, many)
+        busy_residents = [person for person in residents if person.phone in busy_phones]
+        return self.dice.sample(busy_residents or residents, many)
 
     def listener(self, person: Person) -> Listener:
         return self._listeners[person.phone]
@@ -104,7 +106,9 @@ class ListeningStreet(Street):
 
     def add_thing(self, *, room: bool = False, kind: str = "tool") -> Copy:
         title = self.name("物")
-        details = {"kind": "room", "facility": facility(title, self.world.gh, "activity")} if room else {"kind": kind}
+        details = (
+            {"kind": "room", "facility": create_facility(title, self.world.gh, "activity")} if room else {"kind": kind}
+        )
         return self.do(
             cataloguing.add_catalogue_item, facts=cataloguing.ItemDetails(title, **details), station=self.station
         )
@@ -128,15 +132,15 @@ class ListeningStreet(Street):
         for title, starts, ends, room, spot in occasions.values_list(
             "activity__title", "starts_at", "ends_at", "room__name", "spot"
         ):
-            dates[title].add(Date(_local(starts), _local(ends), f"{room or ''}{spot}"))
+            dates[title].add(Date(_to_naive_local(starts), _to_naive_local(ends), f"{room or ''}{spot}"))
 
         called_meetings = rows("meetings.Meeting", state="noticed", starts_at__gt=self.now)
         for title, starts, room in called_meetings.values_list("title", "starts_at", "room"):
-            dates[title].add(Date(_local(starts), None, room))
+            dates[title].add(Date(_to_naive_local(starts), None, room))
 
         ready_loans = rows("sharing.Loan", state="ready", ends_at__gt=self.now)
         for title, starts, ends in ready_loans.values_list("item__title", "starts_at", "ends_at"):
-            dates[title].add(Date(_local(starts), _local(ends), "图书室"))
+            dates[title].add(Date(_to_naive_local(starts), _to_naive_local(ends), "图书室"))
 
         sign_ups = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
         phones_and_titles = [
@@ -149,45 +153,59 @@ class ListeningStreet(Street):
 
     def find_faults(self) -> Iterator[str]:
         """Yield each difference between a resident's belief and the truth. Weekly digests are checked on Fridays."""
-        now = _local(self.now)
-        closed = self._find_closed()
-        asked = {phone for phone in self._listeners if phone not in self._weekly or now.weekday() == FRIDAY}
+        now = _to_naive_local(self.now)
+        closed_rooms = self._find_closed()
+        checked_phones = {phone for phone in self._listeners if phone not in self._weekly or now.weekday() == FRIDAY}
+
         for (phone, title), truth in sorted(self._find_truth().items()):
-            her = self._listeners[phone]
-            places = {one.place for one in truth}
-            believed = {one for one in her.dates[title] if (one.ends or one.starts) > now}
-            if phone in asked and (believed != truth or her.closed[title] & places != closed & places):
-                wrong = f"{believed - truth} for {truth - believed}, closed {her.closed[title]} for {closed}"
-                yield f"{now} {phone} {title}: {wrong}; {[one for one in her.log if title in one][-5:]}"
+            listener = self._listeners[phone]
+            places = {occasion.place for occasion in truth}
+            belief = {occasion for occasion in listener.dates[title] if (occasion.ends or occasion.starts) > now}
+            if phone in checked_phones and (
+                belief != truth or listener.closed[title] & places != closed_rooms & places
+            ):
+                difference = (
+                    f"{belief - truth} for {truth - belief}, closed {listener.closed[title]} for {closed_rooms}"
+                )
+                messages = [message for message in listener.log if title in message]
+                yield f"{now} {phone} {title}: {difference}; {messages[-5:]}"
 
         for person, title in self.owed_apologies:
-            her = self.listener(person)
-            if person.phone in asked and title not in {*her.apologies, *her.answer_by}:
-                yield f"{now} {person.phone} lost {title} untold; {[one for one in her.log if title in one][-5:]}"
+            listener = self.listener(person)
+            if person.phone in checked_phones and title not in {*listener.apologies, *listener.answer_by}:
+                messages = [message for message in listener.log if title in message]
+                yield f"{now} {person.phone} lost {title} untold; {messages[-5:]}"
 
-        self.owed_apologies = [pair for pair in self.owed_apologies if pair[0].phone not in asked]
+        self.owed_apologies = [
+            (person, title) for person, title in self.owed_apologies if person.phone not in checked_phones
+        ]
 
     def _note_lost_turns(self) -> None:
         """Record a fault for each turn that lapsed before the deadline that the resident was told."""
-        lapsed = rows("culture.SignUp", state="lapsed").values_list("pk", "person__phone", "activity__title")
-        for key, phone, title in lapsed:
-            if ("place", key) not in self._lost:
-                self._lost.add(("place", key))
-                told = self._listeners[phone].answer_by.pop(title, None)
-                if told is None or told > _local(self.now):
-                    heard = [one for one in self._listeners[phone].log if title in one][-4:]
-                    left = rows("culture.Occasion", activity__title=title, cancelled=False, starts_at__gt=self.now)
-                    self.faults.append(f"{self.now} {phone} lost her turn, {left.count()} dates left: {told} {heard}")
+        lapsed_sign_ups = rows("culture.SignUp", state="lapsed").values_list("pk", "person__phone", "activity__title")
+        for sign_up_id, phone, title in lapsed_sign_ups:
+            if ("place", sign_up_id) in self._lost:
+                continue
 
-        for key, phone in rows("sharing.Loan", state="dropped", why="lapsed", item__kind="book").values_list(
-            "pk", "person__phone"
-        ):
-            if ("book", key) not in self._lost:
-                self._lost.add(("book", key))
-                her = self._listeners[phone]
-                if (her.fetch_by or date.max) >= self.day():
-                    self.faults.append(f"{self.now} {phone} lost her book untold")
-                her.fetch_by = None
+            self._lost.add(("place", sign_up_id))
+            deadline = self._listeners[phone].answer_by.pop(title, None)
+            if deadline is None or deadline > _to_naive_local(self.now):
+                messages = [message for message in self._listeners[phone].log if title in message][-4:]
+                occasions = rows("culture.Occasion", activity__title=title, cancelled=False, starts_at__gt=self.now)
+                self.faults.append(
+                    f"{self.now} {phone} lost her turn, {occasions.count()} dates left: {deadline} {messages}"
+                )
+
+        lapsed_loans = rows("sharing.Loan", state="dropped", why="lapsed", item__kind="book")
+        for loan_id, phone in lapsed_loans.values_list("pk", "person__phone"):
+            if ("book", loan_id) in self._lost:
+                continue
+
+            self._lost.add(("book", loan_id))
+            listener = self._listeners[phone]
+            if (listener.fetch_by or date.max) >= self.day():
+                self.faults.append(f"{self.now} {phone} lost her book untold")
+            listener.fetch_by = None
 
     def count_lost_turns(self) -> Counter[str]:
         return Counter(kind for kind, _key in self._lost)
@@ -206,15 +224,16 @@ class ListeningStreet(Street):
     def _ring(self) -> None:
         """The worker reads out her list; now and then a plan changes while she is on the telephone."""
         worker = self.staff[2]
-        for line in sorted(
-            queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(worker)), worker, self.now),
-            key=self._order_calls,
-        ):
-            if reached := self.clear or self.chance(0.3):
-                self._listeners[line.contact.phone].hear(one.text for one in line.texts)
+        recipients = list(queries.list_recipients_to_call_or_visit(worker))
+        lines = queries.build_recipient_rows(recipients, worker, self.now)
+        for line in sorted(lines, key=self._order_calls):
+            reached = self.clear or self.chance(0.3)
+            if reached:
+                self._listeners[line.contact.phone].hear(message.text for message in line.texts)
                 if self.meanwhile and not self.clear and self.chance(0.5):
                     with suppress(StuckError):
-                        self.dice.choice(self.meanwhile)()
+                        change_plan = self.dice.choice(self.meanwhile)
+                        change_plan()
 
             with suppress(StuckError):
                 self.do(
@@ -231,7 +250,7 @@ class ListeningStreet(Street):
         self.listener(person).hear(message.text for message in unread)
         self.do(
             notifications.mark_notifications_read,
-            seen_by(person),
+            build_card_viewer(person),
             person=person,
             said=notifications.encode_shown_message_ids(unread),
         )

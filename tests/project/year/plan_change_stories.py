@@ -28,19 +28,18 @@ if TYPE_CHECKING:
 ACTIVE = ("in", "offered", "waiting", "entered")
 
 
-def _try(*steps: Callable[[], object]) -> None:
+def _attempt_steps(*steps: Callable[[], object]) -> None:
     """Take each step, and skip those that are refused because a room is taken or a day is past."""
     for step in steps:
         with suppress(StuckError):
             step()
 
 
-def _some_time(street: Street, later: int, hours: int = 2) -> OccasionPlan:
+def _draw_occasion(street: Street, later: int, hours: int = 2) -> OccasionPlan:
     starts = street.at(later, street.dice.choice((9, 13, 15, 18)))
     room = street.dice.choice(street.rooms) if street.chance(0.6) else None
-    return OccasionPlan(
-        starts, starts + timedelta(hours=hours), room, "" if room else street.dice.choice(("东门", "西门"))
-    )
+    spot = "" if room else street.dice.choice(("东门", "西门"))
+    return OccasionPlan(starts, starts + timedelta(hours=hours), room, spot)
 
 
 def _change_a_date(street: Street, activity: Activity, first: dict[int, OccasionPlan]) -> None:
@@ -52,7 +51,7 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
     do = partial(street.do, number=activity.number)
     current_plan = OccasionPlan(occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
     day = to_local_date(occasion.starts_at)
-    other_plan = _some_time(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
+    other_plan = _draw_occasion(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
     first.setdefault(occasion.order, current_plan)
 
     taken_starts = set(
@@ -87,19 +86,22 @@ def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
 
 
 def _give_back_and_accept(street: Street, activity: Activity) -> None:
-    rows = SignUp.objects.filter(activity=activity).select_related("person").order_by("pk")
-    if (placed := list(rows.filter(state="in"))) and street.chance(0.3):
-        _try(partial(street.do, sign_ups.cancel_sign_up, number=activity.number, code=street.dice.choice(placed).code))
-    for row in rows.filter(state="offered"):
-        if activity.title in street.listener(row.person).answer_by and street.chance(0.3):
-            _try(partial(street.do, sign_ups.accept_offered_seat, number=activity.number, code=row.code))
+    all_sign_ups = SignUp.objects.filter(activity=activity).select_related("person").order_by("pk")
+    placed_sign_ups = list(all_sign_ups.filter(state="in"))
+    if placed_sign_ups and street.chance(0.3):
+        code = street.dice.choice(placed_sign_ups).code
+        _attempt_steps(partial(street.do, sign_ups.cancel_sign_up, number=activity.number, code=code))
+
+    for sign_up in all_sign_ups.filter(state="offered"):
+        if activity.title in street.listener(sign_up.person).answer_by and street.chance(0.3):
+            _attempt_steps(partial(street.do, sign_ups.accept_offered_seat, number=activity.number, code=sign_up.code))
 
 
 def activity(street: Street, kind: str) -> Story:
     """A course with fewer places than pupils, or a festival of three days with a stall that wants helpers."""
     title = street.name("课" if kind == "course" else "节")
     do = street.do
-    first_plan = _some_time(street, 8)
+    first_plan = _draw_occasion(street, 8)
     offsets = (
         [timedelta(days=7 * index) for index in range(5)]
         if kind == "course"
@@ -125,7 +127,8 @@ def activity(street: Street, kind: str) -> Story:
                 kind=kind, words=planning.ActivityDescription(title), when=occasion_plans, leader=leader
             )
         stall_plans = [OccasionPlan(occasion.starts, occasion.ends, spot="草坪") for occasion in occasion_plans]
-        with street.shown_to(helpers[0], stall_title := street.name("摊")):
+        stall_title = street.name("摊")
+        with street.shown_to(helpers[0], stall_title):
             changing_activity = announce(
                 kind="stall",
                 words=planning.ActivityDescription(stall_title),
@@ -140,13 +143,15 @@ def activity(street: Street, kind: str) -> Story:
         if day in {3, 4, 12} and kind == "course":
             _sign_up(street, changing_activity, street.some_people(2))
         if street.chance(0.4):
-            _try(*[change] * street.dice.randint(1, 4))
+            _attempt_steps(*[change] * street.dice.randint(1, 4))
             street.meanwhile.append(change)
         if kind == "course" and day == 5 and street.every(3, "course given up"):
-            _try(partial(do, dates.move_or_cancel_activity_day, number=changing_activity.number, day=None, why="停办"))
+            _attempt_steps(
+                partial(do, dates.move_or_cancel_activity_day, number=changing_activity.number, day=None, why="停办")
+            )
         if kind == "festival" and day in {4, 7}:
             rain = {"day": to_local_date(occasion_plans[day % 3].starts), "to": street.day(14) if day == 4 else None}
-            _try(partial(do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", **rain))
+            _attempt_steps(partial(do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", **rain))
 
         _give_back_and_accept(street, changing_activity)
         yield 1
@@ -156,9 +161,8 @@ def meeting(street: Street) -> Story:
     title = street.name("会")
     do = street.do
     thread = do(meetings.create_meeting, kind="talk", title=title, place=street.world.gh).thread
-    options = [
-        (street.at(9 + n, 19), street.dice.choice([*(room.name for room in street.rooms), "二楼"])) for n in range(3)
-    ]
+    room_names = [*(room.name for room in street.rooms), "二楼"]
+    options = [(street.at(9 + offset, 19), street.dice.choice(room_names)) for offset in range(3)]
 
     def call() -> None:
         starts, room = street.dice.choice(options)
@@ -172,7 +176,7 @@ def meeting(street: Street) -> Story:
 
     for _day in range(4):
         yield 2
-        _try(*[call] * street.dice.randint(0, 3))
+        _attempt_steps(*[call] * street.dice.randint(0, 3))
         street.meanwhile.append(call)
 
     if street.chance(0.5):
@@ -186,20 +190,19 @@ def booking(street: Street) -> Story:
     copy = street.add_thing(room=street.chance(0.5))
     for days_ahead in (5, 8):
         first_day = street.day(days_ahead)
-        weekly = (time(9), time(11), 5)
-        wish = (
-            reservations.RequestedPeriod(first_day, first_day, *weekly)
-            if copy.item.facility
-            else reservations.RequestedPeriod(first_day, street.day(days_ahead + 1))
-        )
+        if copy.item.facility:
+            wish = reservations.RequestedPeriod(first_day, first_day, time(9), time(11), 5)  # weekly, five times
+        else:
+            wish = reservations.RequestedPeriod(first_day, street.day(days_ahead + 1))
+
         loans = do(reservations.reserve_item, item=copy.item, person=person, wish=wish)
         do(reservations.approve_reservation, loan=loans[0])
         for loan in street.dice.sample(loans, min(len(loans), street.dice.randint(0, 2))):
             yield street.dice.randint(0, 1) + 1
-            _try(partial(do, waiting_list.cancel_loan_request, loan=loan))
+            _attempt_steps(partial(do, waiting_list.cancel_loan_request, loan=loan))
 
         if street.chance(0.3):
-            _try(partial(do, reservations.decline_reservation, loan=loans[-1], answer="要检修"))
+            _attempt_steps(partial(do, reservations.decline_reservation, loan=loans[-1], answer="要检修"))
 
         yield 3
 
@@ -213,7 +216,9 @@ def book(street: Street, copy: Copy) -> Story:
     if not Loan.objects.filter(item=copy.item, state__in=("asked", "ready", "out")).exists():
         street.do(lending.lend_copy, copy=copy, person=reader, station=copy.station)
         for person in others:
-            _try(partial(street.do, waiting_list.request_book, item=copy.item, person=person, station=copy.station))
+            _attempt_steps(
+                partial(street.do, waiting_list.request_book, item=copy.item, person=person, station=copy.station)
+            )
         yield 4
         street.do(lending.return_copy, copy=copy, station=copy.station)
 

@@ -42,7 +42,7 @@ class Street:
     def __init__(self, seed: int) -> None:
         self.dice = random.Random(seed)  # noqa: S311 - a die
         self.now = world.NOON
-        self.world = base = world.build()
+        self.world = base = world.build_world()
         base.yx.kind = "village"
         base.yx.save()
 
@@ -52,7 +52,7 @@ class Street:
             for given in "春夏秋冬梅兰竹菊金玉文武国家永福秀美德明"
         ]
         for index, name in enumerate(names[Person.objects.count() :]):
-            town.person(base, name, community="YX" if index < VILLAGERS else "GH")
+            town.add_neighbour(base, name, community="YX" if index < VILLAGERS else "GH")
 
         self.units = [
             base.property,
@@ -112,7 +112,8 @@ class Street:
         self.now += timedelta(seconds=1)
         name = f"{action.__module__.rpartition('.')[2]}.{action.__name__}"
         reasons = []
-        for viewer in [by] if by else self.staff:
+        viewers = [by] if by else self.staff
+        for viewer in viewers:
             try:
                 result = action(by=viewer, now=self.now, **facts)
             except (Refusal, Http404) as refusal:

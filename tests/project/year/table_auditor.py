@@ -31,13 +31,13 @@ def rows(model: str, *conditions: Q, **columns: Any) -> QuerySet[Any]:
     return apps.get_model(model).objects.filter(*conditions, **columns)
 
 
-def _plain(reference: object) -> str:
+def _normalize_reference(reference: object) -> str:
     return str(reference).removeprefix("login:").replace("-", "")
 
 
 def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
     """`tasks`: the keys of everything that stands, with a day, on anybody's list."""
-    listed_keys = set(map(_plain, tasks))
+    listed_keys = set(map(_normalize_reference, tasks))
     today = now.date()
     paired_people = rows("care.Pair", ~Q(state="ended")).values("person")
     overdue = (
@@ -52,13 +52,13 @@ def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
     )
     for model, condition, column in (*OPEN, *overdue):
         for key in rows(model, condition).values_list(column, flat=True):
-            if _plain(key) not in listed_keys:
+            if _normalize_reference(key) not in listed_keys:
                 yield f"{model} {key} is on nobody's list"
 
-    yield from _without_next_step()
+    yield from _find_missing_next_steps()
 
 
-def _without_next_step() -> Iterator[str]:
+def _find_missing_next_steps() -> Iterator[str]:
     for matter in rows("voice.Matter", LIVE, due_at=None, window_ends=None):
         yield f"matter {matter.pk} has no day"
 
@@ -78,12 +78,13 @@ def _without_next_step() -> Iterator[str]:
         yield f"pair {pair.pk} has no next day"
 
 
-def _news() -> Iterator[tuple[str, datetime | None, list[int]]]:
+def _list_news() -> Iterator[tuple[str, datetime | None, list[int]]]:
     """Yield each event as its kind, its time and the ids of the people whom it concerns."""
     speakers = dict(rows("voice.VoiceLink").values_list("matter__thread__number", "voice__speaker"))
     for commitment in rows("voice.Commitment").select_related("matter__thread"):
-        yield "promise", commitment.promised_at, [speakers[commitment.matter.thread.number]]
-        yield "delivery", commitment.delivered_at, [speakers[commitment.matter.thread.number]]
+        speaker = speakers[commitment.matter.thread.number]
+        yield "promise", commitment.promised_at, [speaker]
+        yield "delivery", commitment.delivered_at, [speaker]
 
     for meeting in rows("meetings.Meeting", starts_at__isnull=False):
         roll = list(meeting.roll.values_list("person", flat=True))
@@ -93,23 +94,16 @@ def _news() -> Iterator[tuple[str, datetime | None, list[int]]]:
             yield call.verb, call.at, reporters + (roll if index else [])
 
         for entry in entries.filter(verb="enlisted").reverse()[:1]:
-            yield (
-                "invitation",
-                entry.at,
-                list(
-                    meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters)).values_list(
-                        "person", flat=True
-                    )
-                ),
-            )
+            invited = meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters))
+            yield "invitation", entry.at, list(invited.values_list("person", flat=True))
 
         for entry in entries.filter(verb="disposed")[:1]:
             yield "decision", entry.at, reporters + roll
 
-        for commitment in rows("deliberation.Resolution", meeting=meeting):
-            yield "posting", commitment.posted_at, reporters + roll
-            yield "in force", commitment.in_force_at, reporters + roll
-            for duty in commitment.duties.all():
+        for resolution in rows("deliberation.Resolution", meeting=meeting):
+            yield "posting", resolution.posted_at, reporters + roll
+            yield "in force", resolution.in_force_at, reporters + roll
+            for duty in resolution.duties.all():
                 yield "due day", duty.reminded_at, reporters + roll
 
     for kind, model, time_column, person_columns, condition in (
@@ -127,29 +121,37 @@ def _news() -> Iterator[tuple[str, datetime | None, list[int]]]:
 
 
 def kinds_of_news() -> set[str]:
-    return {kind for kind, at, people in _news() if at and people}
+    return {kind for kind, at, people in _list_news() if at and people}
 
 
 def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
     """`absent`: people and the days on which they counted as dead or gone. Staff know what they did themselves."""
-    told = set(rows("notifications.Notification").values_list("person", "at"))
+    notifications = set(rows("notifications.Notification").values_list("person", "at"))
     staff = set(rows("access.Login", kind="staff").values_list("person", flat=True))
-    for what, at, people in _news():
-        for person in set(people) - staff if at else ():
-            if (person, at) not in told and (person, at.date()) not in absent:
-                yield f"person {person} was not told of the {what} at {at}"
+    for kind, at, people in _list_news():
+        if not at:
+            continue
+        for person in set(people) - staff:
+            if (person, at) not in notifications and (person, at.date()) not in absent:
+                yield f"person {person} was not told of the {kind} at {at}"
 
 
 def on_both_sides() -> Iterator[str]:
     """Yield each check that was made by a party to it. A login and the resident it belongs to are one person."""
-    same = {_plain(a): _plain(b) for a, b in rows("access.Login", ~Q(person=None)).values_list("uuid", "person__uuid")}
-    for what, second, first in _guards():
-        checker, *others = (same.get(_plain(one), _plain(one)) for one in (second, *first))
-        if second and checker in others:
-            yield f"one person on both sides: {what}"
+    logins = rows("access.Login", ~Q(person=None)).values_list("uuid", "person__uuid")
+    person_by_login = {_normalize_reference(login): _normalize_reference(person) for login, person in logins}
+
+    def identify(reference: object) -> str:
+        key = _normalize_reference(reference)
+        return person_by_login.get(key, key)
+
+    for check, checker, parties in _list_checks():
+        party_keys = [identify(party) for party in parties]
+        if checker and identify(checker) in party_keys:
+            yield f"one person on both sides: {check}"
 
 
-def _guards() -> Iterator[tuple[str, str, Iterable[object]]]:
+def _list_checks() -> Iterator[tuple[str, str, Iterable[object]]]:
     for model, columns in (
         ("care.Visit", ("confirmer", "recorder", "began_by", "pair__helper__person__uuid")),
         ("timebank.Help", ("approver", "arranger", "recorder", "confirmer", "helper__uuid", "served__uuid")),

@@ -22,7 +22,7 @@ def _gateways(settings: Any) -> None:
         setattr(settings, name, value)
 
 
-def live(seed: int, days: int) -> ListeningStreet:
+def simulate_days(seed: int, days: int) -> ListeningStreet:
     street = ListeningStreet(seed)
     book = street.add_thing(kind="book")
     for first_day, interval, story in (
@@ -50,8 +50,8 @@ def live(seed: int, days: int) -> ListeningStreet:
 
 
 @pytest.mark.once
-def test_everybody_last_heard_the_truth_and_nobody_lost_a_turn_untold() -> None:
-    street = live(1, days=68)  # over Qingming and the first of May
+def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
+    street = simulate_days(1, days=68)  # over Qingming and the first of May
 
     assert set(street.understood) >= {*notified_resident.SENTENCES, "room closed", "room open", "offer", "book"}, (
         street.stuck
@@ -68,5 +68,5 @@ def test_everybody_last_heard_the_truth_and_nobody_lost_a_turn_untold() -> None:
 
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(2, 12))
-def test_most_of_a_year(seed: int) -> None:
-    live(seed, days=240)
+def test_residents_know_the_current_plans_over_most_of_a_year(seed: int) -> None:
+    simulate_days(seed, days=240)

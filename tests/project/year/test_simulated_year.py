@@ -16,9 +16,10 @@ from tests.project.year import care_stories, matter_stories, table_auditor
 from tests.project.year.street import Street
 from tests.project.year.table_auditor import rows
 
+# This street has no collective.
 PROCEDURES = [
-    one for one in DEFAULT_PROCEDURES if not one.steps and "collective" not in one.convenes
-]  # this street has none
+    procedure for procedure in DEFAULT_PROCEDURES if not procedure.steps and "collective" not in procedure.convenes
+]
 RARE = (
     "absence.propose_stand_in",
     "applications.approve_card_application",
@@ -32,7 +33,7 @@ RARE = (
 pytestmark = pytest.mark.django_db
 
 
-def plan(street: Street, days: int) -> None:
+def schedule_stories(street: Street, days: int) -> None:
     care_stories.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
         street.begin(matter_stories.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
@@ -56,21 +57,21 @@ def plan(street: Street, days: int) -> None:
             street.begin(story(), day)
 
 
-def tasks(street: Street) -> list[str]:
+def list_task_keys(street: Street) -> list[str]:
     return [task.key for viewer in street.staff for task in records_tasks.list_open_tasks(viewer, now=street.now)]
 
 
-def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
+def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
     street = Street(seed)
     absent = set()
-    plan(street, days)
+    schedule_stories(street, days)
     for day in range(1, days + 1):
         street.live_a_day()
         departed_ids = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
         absent |= {(person, street.day(shift)) for person in departed_ids for shift in (-1, 0)}
         if day % 90 == 0:
             faults = [
-                *table_auditor.without_owner(tasks(street), street.now),
+                *table_auditor.without_owner(list_task_keys(street), street.now),
                 *table_auditor.untold(absent),
                 *table_auditor.on_both_sides(),
             ]
@@ -81,8 +82,8 @@ def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
 
 
 @pytest.mark.once
-def test_nobody_is_left_alone_between_two_steps() -> None:
-    street, absent = live(20, days=180)
+def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
+    street, absent = simulate_days(20, days=180)
 
     held_procedures = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
     assert {code.partition("@")[0] for code in held_procedures} == {procedure.code for procedure in PROCEDURES}, (
@@ -103,5 +104,5 @@ def test_nobody_is_left_alone_between_two_steps() -> None:
 
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", range(10))
-def test_whole_years(seed: int) -> None:
-    live(seed, days=360)
+def test_whole_years_leave_no_fault(seed: int) -> None:
+    simulate_days(seed, days=360)

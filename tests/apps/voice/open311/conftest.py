@@ -14,29 +14,29 @@ from mulin.core.access.models import ApiKey
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from tests.apps.voice.open311.spec import Client
-from tests.world import World, build
+from tests.world import World, build_world
 
 INSIDE = {"lat": "31.105", "long": "121.105"}
 OUTSIDE = {"lat": "48.8566", "long": "2.3522"}
 
 
-def square(lon: float, lat: float, size: float) -> str:
+def build_square(lon: float, lat: float, size: float) -> str:
     ring = [[lon, lat], [lon + size, lat], [lon + size, lat + size], [lon, lat + size], [lon, lat]]
     return f'{{"type": "Polygon", "coordinates": [{ring}]}}'
 
 
-def outlined() -> World:
-    world = build()
+def build_outlined_world() -> World:
+    world = build_world()
     for place, shape, lat, lon in (
-        (world.street, square(121.1, 31.1, 0.04), 311100000, 1211100000),
-        (world.gh, square(121.1, 31.1, 0.01), 311050000, 1211050000),
-        (world.yx, square(121.12, 31.1, 0.01), 311050000, 1211250000),
+        (world.street, build_square(121.1, 31.1, 0.04), 311100000, 1211100000),
+        (world.gh, build_square(121.1, 31.1, 0.01), 311050000, 1211050000),
+        (world.yx, build_square(121.12, 31.1, 0.01), 311050000, 1211250000),
     ):
         Place.objects.filter(pk=place.pk).update(shape=shape, lat_e7=lat, lon_e7=lon)
     return world
 
 
-def token(scope: str = ApiKey.Scope.POST, name: str = "市民热线小程序") -> str:
+def create_api_token(scope: str = ApiKey.Scope.POST, name: str = "市民热线小程序") -> str:
     street = Place.objects.get(path="BG/")
     return create_api_key(street, name=name, scope=scope, by=SYSTEM, now=timezone.now()).token
 
@@ -44,7 +44,7 @@ def token(scope: str = ApiKey.Scope.POST, name: str = "市民热线小程序") -
 @pytest.fixture
 def town(transactional_db: None) -> Iterator[World]:
     cache.clear()
-    yield outlined()
+    yield build_outlined_world()
     cache.clear()
 
 

@@ -23,19 +23,19 @@ _MAYBE = {"type": ["string", "null"]}
 _YES = {"type": "boolean"}
 
 
-def _object(**fields: Any) -> dict[str, Any]:
+def _build_object_schema(**fields: Any) -> dict[str, Any]:
     """Exactly these fields: the specification asks for no foreign tags."""
     return {"type": "object", "properties": fields, "required": list(fields), "additionalProperties": False}
 
 
-def _list(item: dict[str, Any]) -> dict[str, Any]:
+def _build_list_schema(item: dict[str, Any]) -> dict[str, Any]:
     return {"type": "array", "items": item}
 
 
 _MOMENT = {"type": "string", "pattern": W3}
 SCHEMAS: dict[str, dict[str, Any]] = {
-    "services": _list(
-        _object(
+    "services": _build_list_schema(
+        _build_object_schema(
             service_code=_TEXT,
             service_name=_TEXT,
             description=_TEXT,
@@ -45,10 +45,10 @@ SCHEMAS: dict[str, dict[str, Any]] = {
             group=_MAYBE,
         )
     ),
-    "service_definition": _object(
+    "service_definition": _build_object_schema(
         service_code=_TEXT,
-        attributes=_list(
-            _object(
+        attributes=_build_list_schema(
+            _build_object_schema(
                 variable=_YES,
                 code=_TEXT,
                 datatype={"enum": ["string", "number", "datetime", "text", "singlevaluelist", "multivaluelist"]},
@@ -56,12 +56,12 @@ SCHEMAS: dict[str, dict[str, Any]] = {
                 datatype_description=_MAYBE,
                 order={"type": "integer", "minimum": 1},
                 description=_TEXT,
-                values=_list(_object(key=_TEXT, name=_TEXT)),
+                values=_build_list_schema(_build_object_schema(key=_TEXT, name=_TEXT)),
             )
         ),
     ),
-    "service_requests": _list(
-        _object(
+    "service_requests": _build_list_schema(
+        _build_object_schema(
             service_request_id=_TEXT,
             status={"enum": ["open", "closed"]},
             status_notes=_MAYBE,
@@ -81,20 +81,22 @@ SCHEMAS: dict[str, dict[str, Any]] = {
             media_url=_MAYBE,
         )
     ),
-    "posted": _list(_object(service_request_id=_TEXT, service_notice=_MAYBE, account_id=_MAYBE)),
-    "token": _list(_object(service_request_id=_TEXT, token=_TEXT)),
-    "errors": {**_list(_object(code={"type": "integer"}, description=_TEXT)), "minItems": 1},
-    "discovery": _object(
+    "posted": _build_list_schema(
+        _build_object_schema(service_request_id=_TEXT, service_notice=_MAYBE, account_id=_MAYBE)
+    ),
+    "token": _build_list_schema(_build_object_schema(service_request_id=_TEXT, token=_TEXT)),
+    "errors": {**_build_list_schema(_build_object_schema(code={"type": "integer"}, description=_TEXT)), "minItems": 1},
+    "discovery": _build_object_schema(
         changeset=_TEXT,
         contact=_TEXT,
         key_service=_TEXT,
-        endpoints=_list(
-            _object(
+        endpoints=_build_list_schema(
+            _build_object_schema(
                 specification={"const": "http://wiki.open311.org/GeoReport_v2"},
                 url={"type": "string", "pattern": "^https?://"},
                 changeset=_TEXT,
                 type={"enum": ["production", "test"]},
-                formats=_list({"enum": ["text/xml", "application/json"]}),
+                formats=_build_list_schema({"enum": ["text/xml", "application/json"]}),
             )
         ),
     ),
@@ -104,7 +106,7 @@ _INTEGERS = {"code": {"errors"}, "order": {"attributes"}}
 _BOOLEANS = {"metadata", "variable", "required"}
 
 
-def spark(element: ET.Element, above: str = "") -> Any:
+def convert_xml_to_json(element: ET.Element, container: str = "") -> Any:
     """XML to JSON by the Spark convention; types as the fields' descriptions have them."""
     if element.attrib:
         raise AssertionError(f"attributes on {element.tag}: the specification has none")
@@ -112,10 +114,10 @@ def spark(element: ET.Element, above: str = "") -> Any:
     if element.tag in CONTAINERS:
         if len({child.tag for child in element}) > 1:
             raise AssertionError(f"{element.tag} holds more than one kind of child")
-        return [spark(child, element.tag) for child in element]
+        return [convert_xml_to_json(child, element.tag) for child in element]
 
     if len(element):
-        return {child.tag: spark(child, above) for child in element}
+        return {child.tag: convert_xml_to_json(child, container) for child in element}
 
     text = element.text
     if text is None or element.tag not in _BOOLEANS | _NUMBERS | set(_INTEGERS):
@@ -125,11 +127,11 @@ def spark(element: ET.Element, above: str = "") -> Any:
     if element.tag in _NUMBERS:
         return float(text)
 
-    return int(text) if above in _INTEGERS[element.tag] else text
+    return int(text) if container in _INTEGERS[element.tag] else text
 
 
 @dataclass(frozen=True)
-class Said:
+class Reply:
     """What a server answered."""
 
     status: int
@@ -154,7 +156,7 @@ class Client:
         self.api_key = api_key
         self._opener = build_opener(ProxyHandler({}))
 
-    def _ask(self, url: str, data: bytes | None = None, headers: Mapping[str, str] | None = None) -> Said:
+    def _ask(self, url: str, data: bytes | None = None, headers: Mapping[str, str] | None = None) -> Reply:
         request = Request(url, data=data, headers=dict(headers or {}))  # noqa: S310 - loopback
         try:
             response = self._opener.open(request, timeout=20)
@@ -171,22 +173,23 @@ class Client:
             if not body.startswith(b'<?xml version="1.0" encoding="UTF-8"?>'):
                 raise AssertionError("no XML declaration")
             element = ET.fromstring(body.decode("utf-8"))  # noqa: S314 - our own server
-            return Said(status, content_type, response_headers, body, element.tag, spark(element))
+            return Reply(status, content_type, response_headers, body, element.tag, convert_xml_to_json(element))
 
         if content_type == "application/json; charset=utf-8":
-            return Said(status, content_type, response_headers, body, "", json.loads(body.decode("utf-8")))
+            return Reply(status, content_type, response_headers, body, "", json.loads(body.decode("utf-8")))
 
         raise AssertionError(f"{content_type} is neither of the two formats")
 
-    def get(self, path: str, **query: str) -> Said:
+    def get(self, path: str, **query: str) -> Reply:
         """GET a resource in the client's format."""
-        return self._ask(f"{self.endpoint}/{path}.{self.form}" + (f"?{urlencode(query)}" if query else ""))
+        query_string = f"?{urlencode(query)}" if query else ""
+        return self._ask(f"{self.endpoint}/{path}.{self.form}{query_string}")
 
-    def bare(self, path: str, accept: str) -> Said:
+    def bare(self, path: str, accept: str) -> Reply:
         """GET a resource without a format in its address."""
         return self._ask(f"{self.endpoint}/{path}", headers={"Accept": accept})
 
-    def post(self, *pairs: tuple[str, str], **fields: str) -> Said:
+    def post(self, *pairs: tuple[str, str], **fields: str) -> Reply:
         """POST a service request."""
         all_fields: Sequence[tuple[str, str]] = [("api_key", self.api_key), *fields.items(), *pairs]
         content_type = "application/x-www-form-urlencoded; charset=utf-8"
@@ -194,6 +197,6 @@ class Client:
             f"{self.endpoint}/requests.{self.form}", urlencode(all_fields).encode(), {"Content-Type": content_type}
         )
 
-    def raw(self, body: bytes, kind: str) -> Said:
+    def raw(self, body: bytes, kind: str) -> Reply:
         """POST anything at all."""
         return self._ask(f"{self.endpoint}/requests.{self.form}", body, {"Content-Type": kind})

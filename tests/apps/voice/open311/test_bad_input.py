@@ -17,12 +17,12 @@ from mulin.apps.voice.views.open311 import endpoints
 from mulin.core.access.actions import revoke_api_key
 from mulin.core.access.models import ApiKey
 from mulin.core.gate import SYSTEM
-from tests.apps.voice.open311.conftest import INSIDE, token
+from tests.apps.voice.open311.conftest import INSIDE, create_api_token
 from tests.apps.voice.open311.spec import Client
 from tests.world import NOON, World
 
 pytestmark = pytest.mark.django_db(transaction=True)
-Make = Callable[..., Client]
+MakeClient = Callable[..., Client]
 BOMB = (
     b'<?xml version="1.0"?><!DOCTYPE a [<!ENTITY a "aaaaaaaaaa">'
     + b"".join(b'<!ENTITY b%d "&b%d;&b%d;">' % (n, n - 1, n - 1) for n in range(1, 60))
@@ -31,7 +31,7 @@ BOMB = (
 
 
 @pytest.mark.parametrize(
-    ("fields", "status", "about"),
+    ("fields", "status", "error_text"),
     [
         ({"description": "x", **INSIDE}, 400, "service_code"),
         ({"service_code": "no-such", "description": "x", **INSIDE}, 404, "service_code"),
@@ -46,29 +46,31 @@ BOMB = (
         ({"service_code": "clean", "jurisdiction_id": "sfgov.org", "description": "x", **INSIDE}, 404, "jurisdiction"),
     ],
 )
-def test_what_is_wrong_is_said(client_of: Make, fields: dict[str, str], status: int, about: str) -> None:
-    answer = client_of(token()).post(**fields)
+def test_invalid_field_is_named_in_the_error(
+    client_of: MakeClient, fields: dict[str, str], status: int, error_text: str
+) -> None:
+    answer = client_of(create_api_token()).post(**fields)
     errors = answer.valid("errors")
 
     assert (answer.status, {error["code"] for error in errors}) == (status, {status})
-    assert any(about in error["description"] for error in errors), errors
+    assert any(error_text in error["description"] for error in errors), errors
     assert Voice.objects.count() == 0
 
 
-def test_everything_wrong_is_said_at_once(client_of: Make) -> None:
-    answer = client_of(token()).post(service_code="utilities", lat="x", long="y")
+def test_all_errors_are_reported_at_once(client_of: MakeClient) -> None:
+    answer = client_of(create_api_token()).post(service_code="utilities", lat="x", long="y")
     assert len(answer.valid("errors")) == 2
 
 
-@pytest.mark.parametrize("given", ["", "wrong", "\x00", "桂花" * 500])
-def test_without_a_good_key_nothing_is_taken(client_of: Make, given: str) -> None:
-    answer = client_of(given).post(service_code="clean", description="x", **INSIDE)
+@pytest.mark.parametrize("api_key", ["", "wrong", "\x00", "桂花" * 500])
+def test_without_a_good_key_nothing_is_taken(client_of: MakeClient, api_key: str) -> None:
+    answer = client_of(api_key).post(service_code="clean", description="x", **INSIDE)
     assert (answer.status, answer.valid("errors")[0]["code"]) == (403, 403)
     assert Voice.objects.count() == 0
 
 
-def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: Make, town: World) -> None:
-    client = client_of(token())
+def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: MakeClient, town: World) -> None:
+    client = client_of(create_api_token())
     number = client.post(service_code="clean", description="x", **INSIDE).value[0]["service_request_id"]
     revoke_api_key(ApiKey.objects.get(), town.street, by=SYSTEM, now=NOON)
 
@@ -78,8 +80,8 @@ def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: Make, tow
 
 
 @pytest.mark.parametrize("words", ["🌙🌧️👵🏻", "\x00\x01\x0b坏了\ufffe", "<b>&amp;]]>", " 𠮷野家门口 ", "a" * 20_000])
-def test_odd_words_are_kept_and_never_break_the_answer(client_of: Make, words: str) -> None:
-    client = client_of(token(), "v2")
+def test_odd_words_are_kept_and_never_break_the_answer(client_of: MakeClient, words: str) -> None:
+    client = client_of(create_api_token(), "v2")
     answer = client.post(service_code="clean", description=words, address_string=words, **INSIDE)
 
     assert answer.status == 201
@@ -92,8 +94,8 @@ def test_odd_words_are_kept_and_never_break_the_answer(client_of: Make, words: s
     client.get("requests").valid("service_requests")
 
 
-def test_no_words_but_answers_are_a_voice(client_of: Make) -> None:
-    answer = client_of(token()).post(service_code="utilities", **{"attribute[supply]": "gas"}, **INSIDE)
+def test_attributes_without_a_description_become_a_voice(client_of: MakeClient) -> None:
+    answer = client_of(create_api_token()).post(service_code="utilities", **{"attribute[supply]": "gas"}, **INSIDE)
     assert answer.status == 201
     assert Voice.objects.select_related("words").get().words.text == "水电气\n哪一样：燃气"
 
@@ -119,7 +121,7 @@ def test_no_words_but_answers_are_a_voice(client_of: Make) -> None:
         ({"service_request_id": ",".join(["x"] * 1001)}, 400),
     ],
 )
-def test_questions(client_of: Make, query: dict[str, str], status: int) -> None:
+def test_query_parameters_are_validated(client_of: MakeClient, query: dict[str, str], status: int) -> None:
     answer = client_of().get("requests", **query)
     assert answer.status == status
     answer.valid("errors" if status >= 400 else "service_requests")
@@ -128,7 +130,7 @@ def test_questions(client_of: Make, query: dict[str, str], status: int) -> None:
 @pytest.mark.parametrize(
     "path", ["services/no-such", "requests/GH-2026-000001-0", "tokens/12345", "services/clean.yaml"]
 )
-def test_what_there_is_not_answers_404(client_of: Make, path: str) -> None:
+def test_unknown_resource_answers_404(client_of: MakeClient, path: str) -> None:
     answer = client_of().get(path)
     assert (answer.status, answer.valid("errors")[0]["code"]) == (404, 404)
 
@@ -142,7 +144,7 @@ def test_what_there_is_not_answers_404(client_of: Make, path: str) -> None:
         ("*/*", "text/xml"),
     ],
 )
-def test_a_broken_accept_gets_xml(client_of: Make, accept: str, kind: str) -> None:
+def test_a_broken_accept_gets_xml(client_of: MakeClient, accept: str, kind: str) -> None:
     assert client_of().bare("services", accept).kind == f"{kind}; charset=utf-8"
 
 
@@ -161,7 +163,7 @@ def test_a_broken_accept_gets_xml(client_of: Make, accept: str, kind: str) -> No
         (b"description=" + b"x" * 6_000_000, "application/x-www-form-urlencoded"),
     ],
 )
-def test_bodies_that_are_no_form(client_of: Make, body: bytes, kind: str) -> None:
+def test_body_that_is_not_a_form_is_refused(client_of: MakeClient, body: bytes, kind: str) -> None:
     answer = client_of().raw(body, kind)
     assert answer.status in {400, 403}
     answer.valid("errors")
@@ -188,12 +190,12 @@ def test_only_lists_and_wechat_messages_are_read_from_xml_and_entities_never() -
 
 
 def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
-    client_of: Make, monkeypatch: pytest.MonkeyPatch
+    client_of: MakeClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A thousand in a minute, at the size of a test."""
     monkeypatch.setattr(endpoints, "POSTS_PER_MINUTE", 12)
-    client = client_of(token())
-    other_client = client_of(token(name="别的程序"))
+    client = client_of(create_api_token())
+    other_client = client_of(create_api_token(name="别的程序"))
     answers = [client.post(service_code="clean", description=f"第 {number} 条", **INSIDE) for number in range(30)]
     accepted_numbers = [answer.value[0]["service_request_id"] for answer in answers if answer.status == 201]
     throttled_answers = [answer for answer in answers if answer.status == 429]
@@ -207,7 +209,7 @@ def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
     assert other_client.post(service_code="clean", description="我没有多递", **INSIDE).status == 201  # each key its own
 
 
-def test_a_browser_of_somebody_signed_in_sends_no_more_than_a_program(live_server: LiveServer, town: World) -> None:
+def test_browser_session_cannot_post_without_a_key(live_server: LiveServer, town: World) -> None:
     """Without a key nothing is accepted, so another site cannot post with a signed-in user's cookies."""
     cache.clear()
     browser = Browser(enforce_csrf_checks=True)

@@ -21,23 +21,23 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
-from tests.apps.voice.open311.conftest import INSIDE, OUTSIDE, token
+from tests.apps.voice.open311.conftest import INSIDE, OUTSIDE, create_api_token
 from tests.apps.voice.open311.spec import Client
-from tests.world import World, photo
+from tests.world import World, build_jpeg
 
 pytestmark = pytest.mark.django_db(transaction=True)
-Make = Callable[..., Client]
+MakeClient = Callable[..., Client]
 WORDS = "三幢二楼的灯不亮，我妈晚上不敢下楼 🌙"
 
 
-def test_discovery_names_both_endpoints(client_of: Make, live_server: LiveServer) -> None:
+def test_discovery_names_both_endpoints(client_of: MakeClient, live_server: LiveServer) -> None:
     discovery = Client(f"{live_server.url}/open311", client_of().form).get("discovery").valid("discovery")
     assert [endpoint["type"] for endpoint in discovery["endpoints"]] == ["production", "test"]
     assert {*discovery["endpoints"][0]["formats"]} == {"text/xml", "application/json"}
     assert discovery["endpoints"][0]["url"] == f"{live_server.url}/open311/v2"
 
 
-def test_services_and_their_questions(client_of: Make) -> None:
+def test_services_and_their_attributes_are_listed(client_of: MakeClient) -> None:
     client = client_of()
     services = client.get("services").valid("services")
 
@@ -55,8 +55,8 @@ def test_services_and_their_questions(client_of: Make) -> None:
     assert client.get("services/clean").valid("service_definition")["attributes"] == []
 
 
-def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Make, town: World) -> None:
-    client = client_of(token())
+def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: MakeClient, town: World) -> None:
+    client = client_of(create_api_token())
     now = timezone.now()
     create_or_reword_category(
         code="well", name="老井", name_en="Old well", words="井台 井水", order=99, by=town.clerk, now=now
@@ -78,8 +78,8 @@ def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Ma
     assert client.get("requests", service_code="well").valid("service_requests") == [service_request]
 
 
-def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
-    client = client_of(token())
+def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClient, town: World) -> None:
+    client = client_of(create_api_token())
     response = client.post(
         ("attribute[parts][]", "light"),
         ("attribute[parts][]", "stairs"),
@@ -136,7 +136,7 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
     )
     promise = Commitment.objects.get(matter__thread__number=number)
     unit_actions.deliver_commitment(
-        number=number, commitment=promise.uuid, text="换好了", photos=[Photo(photo())], by=town.unit, now=now
+        number=number, commitment=promise.uuid, text="换好了", photos=[Photo(build_jpeg())], by=town.unit, now=now
     )
     assert client.get(f"requests/{number}").value[0]["status"] == "open"  # done is not solved
 
@@ -158,8 +158,8 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_client_by_somebody_else_reads_the_same(live_server: LiveServer, town: World) -> None:
-    client = Client(f"{live_server.url}/open311/v2", "json", token())
+def test_third_party_client_reads_the_same_data(live_server: LiveServer, town: World) -> None:
+    client = Client(f"{live_server.url}/open311/v2", "json", create_api_token())
     [receipt] = client.post(service_code="clean", description="垃圾桶满了", **INSIDE).value
     number = receipt["service_request_id"]
 
@@ -171,8 +171,8 @@ def test_a_client_by_somebody_else_reads_the_same(live_server: LiveServer, town:
         assert number in str(third_party_client.get_service_requests())
 
 
-def test_the_same_post_again_is_the_same_voice(client_of: Make) -> None:
-    client = client_of(token())
+def test_the_same_post_again_is_the_same_voice(client_of: MakeClient) -> None:
+    client = client_of(create_api_token())
     first_response = client.post(service_code="green", description="树倒了", **INSIDE)
     repeated_response = client.post(service_code="green", description="树倒了", **INSIDE)
     other_device_response = client.post(service_code="green", description="树倒了", device_id="another", **INSIDE)
@@ -188,8 +188,8 @@ def test_the_same_post_again_is_the_same_voice(client_of: Make) -> None:
     assert Voice.objects.count() == 3
 
 
-def test_outside_the_street_it_is_kept_and_said(client_of: Make) -> None:
-    client = client_of(token())
+def test_post_from_outside_the_street_is_kept_with_a_notice(client_of: MakeClient) -> None:
+    client = client_of(create_api_token())
     [receipt] = client.post(service_code="other", description="在外地看到的", **OUTSIDE).valid("posted")
 
     assert "不在百果街道辖区内" in receipt["service_notice"]
@@ -203,8 +203,8 @@ def test_outside_the_street_it_is_kept_and_said(client_of: Make) -> None:
     assert "无法确定所属社区" in receipt["service_notice"]
 
 
-def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: Make) -> None:
-    test_key = token(ApiKey.Scope.TEST)
+def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: MakeClient) -> None:
+    test_key = create_api_token(ApiKey.Scope.TEST)
     entry_count = Entry.objects.count()
     test_response = client_of(test_key, "test/v2").post(service_code="clean", description="试一试", **INSIDE)
 
@@ -219,8 +219,8 @@ def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: Make) 
     assert (Voice.objects.count(), Entry.objects.count()) == (0, entry_count)
 
 
-def test_linked_voices_lead_to_their_matter(client_of: Make, town: World) -> None:
-    client = client_of(token())
+def test_linked_voices_lead_to_their_matter(client_of: MakeClient, town: World) -> None:
+    client = client_of(create_api_token())
     now = timezone.now()
     numbers = [
         client.post(service_code="green", description=f"树要倒了 {index}", **INSIDE).value[0]["service_request_id"]

@@ -31,7 +31,7 @@ CIPHER = Cipher(algorithms.AES(AES), modes.CBC(AES[:16]))
 ids = count(24086087575195331)
 
 
-def sha1(*parts: str) -> str:
+def compute_signature(*parts: str) -> str:
     return hashlib.sha1("".join(sorted(parts)).encode(), usedforsecurity=False).hexdigest()
 
 
@@ -51,7 +51,7 @@ def decrypt(text: str) -> str:
     return plaintext[20 : 20 + length].decode()
 
 
-def read(xml: str) -> dict[str, str]:
+def parse_xml_fields(xml: str) -> dict[str, str]:
     return {
         name: text or number
         for name, text, number in re.findall(r"<(\w+)>(?:<!\[CDATA\[(.*?)]]>|(\d+))<", xml, re.DOTALL)
@@ -79,7 +79,9 @@ class Api(HTTPServer):
         if path != "/cgi-bin/media/get" or query["access_token"] != self.token:
             return {"errcode": 40001}
 
-        return self.troubles.pop(0) if self.troubles else self.media.get(query["media_id"], {"errcode": 40007})
+        if self.troubles:
+            return self.troubles.pop(0)
+        return self.media.get(query["media_id"], {"errcode": 40007})
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -117,10 +119,13 @@ class Phone:
 
     def post(self, body: bytes, *, token: str = TOKEN, age: int = 0, app: str = APP) -> Any:
         query = {"timestamp": str(int(timezone.now().timestamp()) - age), "nonce": "486452656", "openid": self.openid}
-        query["signature"] = sha1(token, query["timestamp"], query["nonce"])
+        query["signature"] = compute_signature(token, query["timestamp"], query["nonce"])
         if self.safe:
             encrypted = encrypt(body, app)
-            query |= {"encrypt_type": "aes", "msg_signature": sha1(token, query["timestamp"], "486452656", encrypted)}
+            query |= {
+                "encrypt_type": "aes",
+                "msg_signature": compute_signature(token, query["timestamp"], "486452656", encrypted),
+            }
             body = f"<xml><ToUserName>gh_1</ToUserName><Encrypt><![CDATA[{encrypted}]]></Encrypt></xml>".encode()
         return Client(enforce_csrf_checks=True).post(f"/wechat/?{urlencode(query)}", body, content_type="text/xml")
 
@@ -130,10 +135,12 @@ class Phone:
 
         assert response.status_code == 200
 
-        reply = read(response.content.decode())
+        reply = parse_xml_fields(response.content.decode())
         if self.safe:
-            assert reply["MsgSignature"] == sha1(TOKEN, reply["TimeStamp"], reply["Nonce"], reply["Encrypt"])
-            reply = read(decrypt(reply["Encrypt"]))
+            assert reply["MsgSignature"] == compute_signature(
+                TOKEN, reply["TimeStamp"], reply["Nonce"], reply["Encrypt"]
+            )
+            reply = parse_xml_fields(decrypt(reply["Encrypt"]))
         assert (reply["ToUserName"], reply["FromUserName"], reply["MsgType"]) == (
             self.openid,
             "gh_97417a04a28d",

@@ -24,22 +24,22 @@ from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 from tests.apps.voice.wechat.fake_wechat import Phone
 from tests.browsers import signed_in
-from tests.sounds import amr
-from tests.world import NOON, photo
+from tests.sounds import build_amr
+from tests.world import NOON, build_jpeg
 
 pytestmark = pytest.mark.usefixtures("world")
 
 
-def work(hours=0):
+def run_jobs(hours=0):
     while running.run_next_job(lambda: timezone.now() + timedelta(hours=hours)):
         pass
 
 
-def wait(minutes):
+def backdate_messages(minutes):
     WeChatMessage.objects.update(at=timezone.now() - timedelta(minutes=minutes))
 
 
-def list_added():
+def list_supplements():
     return list(Correction.objects.order_by("pk").values_list("words__text", flat=True))
 
 
@@ -56,7 +56,7 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
 
     assert reply.startswith(f"已收到，编号 {voice.thread.number}，已交给桂花新村社区。")
     assert (voice.words.text, voice.channel, voice.place) == ("桂花新村社区的路灯坏了 <b>&", "account", world.gh)
-    assert (voice.speaker, voice.by_another_hand, list_added(), api.asked) == (None, False, [], [])
+    assert (voice.speaker, voice.by_another_hand, list_supplements(), api.asked) == (None, False, [], [])
     assert "公众号" in read_desk(world)
     assert list(checks.run_integrity_checks()) == []
 
@@ -71,7 +71,7 @@ def test_two_senders_with_the_same_message_id_are_both_heard():
     assert Voice.objects.count() == 2
 
 
-def test_the_link_of_the_reply_opens_her_receipt_and_nobody_elses(api):
+def test_link_in_the_reply_opens_the_receipt_only_for_its_sender(api):
     phone = Phone()
     address = re.search(r"http://\S+", phone.write("路灯坏了"))[0]
 
@@ -82,22 +82,22 @@ def test_the_link_of_the_reply_opens_her_receipt_and_nobody_elses(api):
     assert other_phone.browser.get(f"/slip/{Voice.objects.get().thread.number}/").status_code == 404
 
 
-def test_what_follows_at_once_is_added_until_she_or_the_worker_moves_on(world):
+def test_follow_up_messages_are_added_until_the_sender_or_the_worker_moves_on(world):
     phone = Phone()
     phone.write("路灯坏了")
     second_message = phone.compose("text", Content="在三号门")
 
     assert phone.deliver(second_message) == phone.deliver(second_message)
-    assert (Voice.objects.count(), list_added()) == (1, ["在三号门"])
+    assert (Voice.objects.count(), list_supplements()) == (1, ["在三号门"])
 
     phone.write("另外，井盖松了")
-    wait(6)
+    backdate_messages(6)
     phone.write("树倒了")
     intake.answer_voice_directly(
         number=Voice.objects.latest("pk").thread.number, text="扶好了", by=world.clerk, now=timezone.now()
     )
     phone.write("又倒了")
-    assert (Voice.objects.count(), list_added()) == (4, ["在三号门"])
+    assert (Voice.objects.count(), list_supplements()) == (4, ["在三号门"])
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_what_follows_at_once_is_added_until_she_or_the_worker_moves_on(world):
         (["路灯坏了", "银杏里社区", "另外井盖松了"], ["BG/YX/", "BG/YX/"]),
     ],
 )
-def test_the_community_of_a_stranger(world, texts, paths):
+def test_community_of_an_unknown_sender_is_read_from_the_messages(world, texts, paths):
     Place.objects.create(kind="compound", code="TH", name="藤花里", parent=world.gh, path="BG/GH/TH/")
     replies = [Phone().write(text) for text in texts]
 
@@ -139,7 +139,7 @@ def test_thirty_messages_a_day_and_retries_do_not_count():
 
     assert all(phone.write("快来").startswith("已补充到") for _message in range(29))
     assert phone.write("快来").startswith("这条消息未能登记。今日提交次数已达上限")
-    assert len(list_added()) == 29
+    assert len(list_supplements()) == 29
     assert phone.deliver(first_message).startswith("已收到")
     assert Phone("B").write("井盖松了").startswith("已收到")
 
@@ -158,21 +158,21 @@ def test_other_messages_and_events_make_no_report():
 
 def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     phone = Phone()
-    api.media["one"] = photo()
-    api.media["two"] = photo("red")
+    api.media["one"] = build_jpeg()
+    api.media["two"] = build_jpeg("red")
     body = phone.compose("image", MediaId="one", PicUrl="unused")
 
     assert phone.deliver(body) == phone.deliver(body)
     assert (api.asked, Voice.objects.get().words.text) == ([], f"（照片 {Voice.objects.get().thread.number}）")
 
-    work()
+    run_jobs()
     api.token = "renewed"
     api.troubles = [None]
     phone.send("image", "two")
-    work()
+    run_jobs()
     assert Attachment.objects.count() == 1
 
-    work(1)
+    run_jobs(1)
     assert read_desk(world).count('src="/say/photo/') == 2
     assert set(WeChatMessage.objects.values_list("media_key", flat=True)) == {""}
     assert list(checks.run_integrity_checks()) == []
@@ -191,9 +191,9 @@ def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, tro
     api.troubles = list(troubles)
     Phone().send("image", "one")
     for hours in range(6):
-        work(hours)
+        run_jobs(hours)
 
-    (note,) = list_added()
+    (note,) = list_supplements()
 
     assert cause in note.removeprefix("（系统提示：从公众号发来的照片没有收到，")
     assert "从公众号发来的照片没有收到" in read_desk(world)
@@ -202,13 +202,13 @@ def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, tro
 
 def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
     phone = Phone()
-    api.media["one"] = amr(3)
+    api.media["one"] = build_amr(3)
     body = phone.compose("voice", MediaId="one", Format="amr")
 
     assert phone.deliver(body) == phone.deliver(body)
     assert (api.asked, Voice.objects.get().only_aloud) == ([], True)
 
-    work()
+    run_jobs()
     (address,) = set(re.findall(r'<audio[^>]* src="([^"]+)"', read_desk(world)))
     assert signed_in("office-1", "office", world.street).get(address).status_code == 200
     assert (Attachment.objects.count(), Client().get(address).status_code) == (1, 404)
@@ -218,7 +218,7 @@ def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
 def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api):
     api.media["one"] = b"Speex   1.2"
     Phone().send("voice", "one")
-    work()
+    run_jobs()
 
     assert "从公众号发来的语音没有收到，需要反映人重发或另行说明。文件不是录音" in read_desk(world)
 
@@ -231,10 +231,10 @@ def test_files_of_different_senders_are_not_taken_for_the_same_words(world):
 
     first_voice = Voice.objects.earliest("pk")
     number = first_voice.thread.number
-    assert (
-        find_similar_items(first_voice.words.text, viewer=world.clerk, path="BG/", now=timezone.now(), without=number)
-        == []
+    similar_items = find_similar_items(
+        first_voice.words.text, viewer=world.clerk, path="BG/", now=timezone.now(), without=number
     )
+    assert similar_items == []
 
 
 def test_the_office_hands_on_a_report_without_a_community(world):
@@ -251,12 +251,12 @@ def test_the_office_hands_on_a_report_without_a_community(world):
 
 @pytest.mark.parametrize("forget", [False, True])
 def test_nothing_is_fetched_for_a_withdrawn_report(world, api, forget):
-    api.media["one"] = photo()
+    api.media["one"] = build_jpeg()
     Phone().send("image", "one")
     intake.withdraw_voice(number=Voice.objects.get().thread.number, by=world.clerk, now=timezone.now(), forget=forget)
-    work()
+    run_jobs()
 
-    assert (api.asked, list_added(), WeChatLink.objects.exists()) == ([], [], not forget)
+    assert (api.asked, list_supplements(), WeChatLink.objects.exists()) == ([], [], not forget)
 
 
 def test_the_record_of_messages_goes_after_a_year():

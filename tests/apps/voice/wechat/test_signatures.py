@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.voice.models import Voice
 from mulin.core.notifications import backends
 from mulin.core.notifications.wechat_messages import WeChatEnvelope
-from tests.apps.voice.wechat.fake_wechat import KEY, TOKEN, Phone, encrypt, sha1
+from tests.apps.voice.wechat.fake_wechat import KEY, TOKEN, Phone, compute_signature, encrypt
 
 EXAMPLE = (
     "+qdx1OKCy+5JPCBFWw70tm0fJGb2Jmeia4FCB7kao+/Q5c/ohsOzQHi8khUOb05JCpj0JB4RvQMkUyus8TPxLKJGQqcvZqzDpVzazhZv6JsXUnnR8X"
@@ -39,7 +39,7 @@ def test_wechats_published_examples():
 
 def test_the_address_is_verified_by_an_echo(phone):
     query = {"timestamp": str(int(timezone.now().timestamp())), "nonce": "7", "echostr": "4375120948345356249"}
-    response = Client().get("/wechat/", {**query, "signature": sha1(TOKEN, query["timestamp"], "7")})
+    response = Client().get("/wechat/", {**query, "signature": compute_signature(TOKEN, query["timestamp"], "7")})
 
     assert (response.content, response["Content-Type"]) == (b"4375120948345356249", "text/plain; charset=utf-8")
 

@@ -29,21 +29,21 @@ def show_receipt(browser, slip):
     assert browser.post("/slip/", {"number": slip.voice.thread.number, "secret": slip.secret}).status_code == 302
 
 
-def issue(world, person=None):
+def issue_card(world, person=None):
     return access.issue_neighbour_card(person or world.wang, by=world.worker, now=timezone.now(), pin=PIN).card
 
 
-def is_in(phone):
+def is_signed_in(phone):
     return phone.browser.get("/me/").status_code == 200
 
 
-def opens(phone, slip):
+def can_open_slip(phone, slip):
     return phone.browser.get(f"/slip/{slip.voice.thread.number}/").status_code == 200
 
 
 @pytest.fixture
 def card(world):
-    return issue(world)
+    return issue_card(world)
 
 
 @pytest.fixture
@@ -67,7 +67,7 @@ def phone(api, card):
     return linked_phone
 
 
-def test_nobody_gets_in_before_she_confirmed_the_link(api, card):
+def test_nobody_is_signed_in_before_the_link_is_confirmed(api, card):
     phone = Phone()
 
     assert "该微信尚未绑定" in phone.sign_in(api).text
@@ -80,8 +80,8 @@ def test_nobody_gets_in_before_she_confirmed_the_link(api, card):
     assert not WeChatLink.objects.exists()
 
 
-def test_a_linked_card_signs_her_in_and_makes_her_the_speaker(world, api, phone):
-    assert is_in(phone)
+def test_linked_card_signs_the_resident_in_and_identifies_the_speaker(world, api, phone):
+    assert is_signed_in(phone)
     assert "王桂芳" in phone.sign_in(api, "/in/wechat/?next=/me/").text
     assert phone.browser.session["access.how"] == "card"
     assert phone.sign_in(api, "/in/wechat/?next=//elsewhere.example/").redirect_chain == [("/me/wechat/", 302)]
@@ -93,7 +93,7 @@ def test_a_linked_card_signs_her_in_and_makes_her_the_speaker(world, api, phone)
     assert "已绑定微信" in [row.text for part in personal_data.collect_personal_data(world.wang) for row in part.rows]
 
 
-def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monkeypatch):
+def test_oauth_return_url_works_once_for_ten_minutes_in_one_browser(api, phone, monkeypatch):
     phone.browser = Client()
     return_url = phone.authorise(api)
     other_phone = Phone("B")
@@ -102,7 +102,7 @@ def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monk
 
     other_phone.authorise(api)
     other_phone.browser.get(return_url)
-    assert not is_in(other_phone)
+    assert not is_signed_in(other_phone)
 
     return_url = phone.authorise(api)
     api.codes.clear()
@@ -112,7 +112,7 @@ def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monk
     later = timezone.now() + timedelta(minutes=11)
     monkeypatch.setattr(timezone, "now", lambda: later)
     phone.browser.get(return_url)
-    assert not is_in(phone)
+    assert not is_signed_in(phone)
 
 
 def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
@@ -124,30 +124,30 @@ def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
     phone.link(api)
     phone.sign_in(api)
 
-    assert (opens(phone, slip), is_in(phone)) == (True, False)
+    assert (can_open_slip(phone, slip), is_signed_in(phone)) == (True, False)
 
     later = timezone.now() + timedelta(minutes=1)
     receipts.issue_receipts_for_printing(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
     phone.sign_in(api)
-    assert not opens(phone, slip)
+    assert not can_open_slip(phone, slip)
 
     thief.link(api)
     thief.sign_in(api)
-    assert not opens(thief, slip), "a visit that showed the old secret cannot link the new one"
+    assert not can_open_slip(thief, slip), "a visit that showed the old secret cannot link the new one"
 
 
 @pytest.mark.parametrize("lost", [False, True])
-def test_she_unlinks_in_wechat_or_with_her_card_elsewhere(api, card, phone, lost):
+def test_resident_unlinks_in_wechat_or_by_card_elsewhere(api, card, phone, lost):
     phone.sign_in(api)
     browser = Client() if lost else phone.browser
     if lost:
         show_card(browser, card)
 
     assert "已解除绑定" in browser.post("/me/wechat/", {"do": "unlink"}, follow=True).text
-    assert not is_in(phone)
+    assert not is_signed_in(phone)
 
     phone.sign_in(api)
-    assert not is_in(phone)
+    assert not is_signed_in(phone)
 
 
 def test_a_stranger_unlinks_nothing(api, phone):
@@ -156,7 +156,7 @@ def test_a_stranger_unlinks_nothing(api, phone):
     for browser in (stranger.browser, Client()):
         browser.post("/me/wechat/", {"do": "unlink"})
 
-    assert is_in(phone)
+    assert is_signed_in(phone)
     assert WeChatLink.objects.count() == 1
 
 
@@ -165,14 +165,14 @@ def test_a_card_has_one_wechat_and_a_wechat_one_card(world, api, card, phone):
     show_card(new_phone.browser, card)
     new_phone.link(api)
 
-    assert (is_in(new_phone), is_in(phone)) == (True, False)
+    assert (is_signed_in(new_phone), is_signed_in(phone)) == (True, False)
 
-    show_card(new_phone.browser, issue(world, world.li))
+    show_card(new_phone.browser, issue_card(world, world.li))
     new_phone.link(api)
     assert WeChatLink.objects.get().card.person == world.li
 
 
-def erase(world, now):
+def erase_wang(world, now):
     erasure_request = people.create_data_request(
         person=world.wang, kind="erasure", proof="identity", by=world.worker, now=now
     )
@@ -181,31 +181,31 @@ def erase(world, now):
 
 ENDINGS = {
     "revoked": lambda world, now: access.revoke_card(Card.objects.get(), by=world.worker, now=now),
-    "replaced": lambda world, _now: issue(world),
+    "replaced": lambda world, _now: issue_card(world),
     "died": lambda world, now: people.record_departure(person=world.wang, by=world.worker, now=now, died=True),
     "moved away": lambda world, now: people.record_departure(person=world.wang, by=world.worker, now=now),
     "merged away": lambda world, now: merge_people(keep=world.li, other=world.wang, by=SYSTEM, now=now),
     "merged into": lambda world, now: merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=now),
-    "erased": erase,
+    "erased": erase_wang,
 }
 
 
 @pytest.mark.parametrize("ending", ENDINGS)
-def test_the_link_ends(world, api, phone, slip, ending):
+def test_link_ends_with_the_card_or_the_persons_record(world, api, phone, slip, ending):
     show_receipt(phone.browser, slip)
     phone.link(api)
     phone.write("井盖松了")
     phone.sign_in(api)
 
-    assert (is_in(phone), WeChatLink.objects.count()) == (True, 2)
+    assert (is_signed_in(phone), WeChatLink.objects.count()) == (True, 2)
 
     ENDINGS[ending](world, timezone.now())
-    assert not is_in(phone)
+    assert not is_signed_in(phone)
     if ending == "erased":
         assert (WeChatLink.objects.count(), WeChatMessage.objects.count()) == (0, 0)
 
     phone.sign_in(api)
-    assert (is_in(phone), opens(phone, slip)) == (False, ending in {"revoked", "replaced"})
+    assert (is_signed_in(phone), can_open_slip(phone, slip)) == (False, ending in {"revoked", "replaced"})
     assert phone.write("树倒了").startswith("已收到")
     assert Voice.objects.latest("pk").speaker is None
 
@@ -213,4 +213,4 @@ def test_the_link_ends(world, api, phone, slip, ending):
 def test_a_locked_card_does_not_open_through_wechat(api, phone):
     Card.objects.update(locked_at=timezone.now())
     phone.sign_in(api)
-    assert not is_in(phone)
+    assert not is_signed_in(phone)
