@@ -152,7 +152,7 @@ def test_erasing_a_holder_keeps_the_ledger_intact_and_anonymous(world: World, ca
     certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
     store = next(candidate for candidate in personal_data.list_personal_data_stores() if candidate.name == "timebank")
 
-    assert next(str(card.account) in row.text for row in store.lines(world.li))
+    assert any(str(card.account) in row.text for row in store.lines(world.li))
 
     erasure = store.erase(world.li, world.worker, later(days=5))
     assert (erasure.gone, erasure.kept[0][0]) == (3, 1)

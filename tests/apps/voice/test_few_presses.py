@@ -90,7 +90,7 @@ def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ..
     assert (unit.presses, Matter.objects.get().phase) == (4, "done")
     assert Commitment.objects.count() == len(promises)
     assert ("签收" in unit.main.xpath("string(.//*[@class='progress'])")) == bool(promises)
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
@@ -108,7 +108,7 @@ def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
     assert (matter.phase, matter.round, matter.holder) == ("done", 2, world.committee)
     assert Commitment.with_unpromised.get(round=2).owner == world.property
     assert signed_in("unit-water", None, world.gh).get(f"/unit/matter/{number}/").status_code == 404
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_a_worker_enters_the_units_report_with_who_said_so(world: World) -> None:

@@ -53,7 +53,7 @@ def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> Non
     figures = build_overview_figure_queries(day)
     assert [figures[name].rows.count() for name in ("delivered", "due", "on-time", "missed")] == [1, 1, 1, 0]
     assert Matter.objects.filter(match_matters_completed_between(day, day)).count() == 1
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
@@ -90,7 +90,7 @@ def test_the_unit_finishes_whatever_is_pending(world: World, state: str) -> None
 
     assert (matter.phase, matter.paused_until, matter.proposal) == ("done", None, None)
     assert (matter.handover, matter.milestone) == ("", "")
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_several_promises_are_finished_in_one_entry(world: World) -> None:
@@ -101,7 +101,7 @@ def test_several_promises_are_finished_in_one_entry(world: World) -> None:
     assert finish_as_unit(world, number).phase == "done"
     assert list_verbs(number).count("delivered") == 1
     assert Commitment.with_unpromised.filter(delivered_at=later(hours=5)).count() == 2
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_a_unit_does_not_finish_what_another_owes(world: World) -> None:
@@ -114,7 +114,7 @@ def test_a_unit_does_not_finish_what_another_owes(world: World) -> None:
     assert finish_as_unit(world, number).phase == "promised"
     with pytest.raises(Refusal, match="正在等待其他单位"):
         finish_as_unit(world, number)
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_pressing_twice_finishes_once(world: World) -> None:
@@ -139,7 +139,7 @@ def test_work_entered_late_counts_from_the_day_it_was_done(world: World) -> None
     assert Entry.objects.get(verb="delivered").on_behalf_of == f"unit:{world.property.uuid}"
     assert Commitment.with_unpromised.get().delivered_at == done_at
     assert Round.objects.get().answered_at == done_at
-    is_register_intact()
+    assert is_register_intact()
 
 
 def test_work_cannot_be_dated_before_the_report(world: World) -> None:

@@ -226,7 +226,7 @@ def test_unverified_joiners_only_follow_and_cannot_outvote_the_speaker(world: Wo
 
 def test_a_follower_becomes_known_by_card_at_the_counter_and_by_a_call(world: World) -> None:
     (first_number,) = create_matter_of_speakers(world, [Speaker(person=world.wang)], done=False)
-    card_number, counter_number, called_number, follower_number = (
+    card_number, counter_number, called_number, _follower_number = (
         join_anonymously(world, first_number).voice.thread.number for _ in range(4)
     )
     with pytest.raises(Http404):
@@ -255,7 +255,6 @@ def test_a_follower_becomes_known_by_card_at_the_counter_and_by_a_call(world: Wo
     for number in (first_number, card_number, counter_number):
         evaluate_voice(number)
     assert load_only_matter().outcome == "solved"
-    assert follower_number
     assert is_register_intact()
 
 

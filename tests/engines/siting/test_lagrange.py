@@ -42,10 +42,6 @@ def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
     assert ascent.bound == compute_lagrangian_bound(ascent.price, gains, np.zeros(7, np.int8), 3)
     assert ascent.bound <= best * 16
 
-    fixed = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, np.zeros(7, np.int8), 3, (best - 1) * 16 + 1)
-    cheaper_choices = [choice for choice, total_cost in cost_by_choice.items() if total_cost < best]
-    assert not cheaper_choices
-
     # With a target above the best, what is fixed away must really cost that much.
     target = best + 200
     fixed = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, np.zeros(7, np.int8), 3, target * 16)
