@@ -263,7 +263,7 @@ def _build_indicator_rows_for_buildings(
 
 
 @declare_page_access(everybody=True)
-def list_cases_counted_in_indicator(request: Request, key: str) -> HttpResponse:
+def list_indicator_observations(request: Request, key: str) -> HttpResponse:
     """Show the threads or buildings counted in an indicator, those that fail to meet it first."""
     history, place, (indicator,) = _load_stored_indicators_or_404(request, key)
     text = IndicatorText(history, indicator, place.path)

@@ -40,7 +40,7 @@ def get_comparison_headings() -> tuple[str, str, str]:
 
 
 def format_rate_for_table(rate: Rate) -> str:
-    """Format a rate as a percentage, or say that there are too few cases for one."""
+    """Format a rate as a percentage, or say that there are too few matters for one."""
     if rate.enough:
         return f"{rate.percent}%"
     return _("样本过少") if rate.n else "—"

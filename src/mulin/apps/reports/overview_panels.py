@@ -66,7 +66,7 @@ class GroupRow(NamedTuple):
 
 
 def format_rate(rate: Rate) -> str:
-    """Format a rate as a percentage, or as two counts when there are too few cases."""
+    """Format a rate as a percentage, or as two counts when there are too few matters."""
     if rate.enough:
         return f"{rate.percent}%"
     return f"{rate.good}/{rate.n}" if rate.n else "—"

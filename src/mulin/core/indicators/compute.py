@@ -38,10 +38,10 @@ VILLAGE = "village"
 ENTRY_TEXTS = {"month_kept": _("保存了上月的“四个距离”统计"), "month_recounted": _("因记录有变动，重新统计了上月数据")}
 COLUMNS = [field.attname for field in Measured._meta.fields if field.name not in {"id", "counted_at"}]  # noqa: SLF001
 MOST_MONTHS = 12  # the most months that are caught up after the machine was off
-Cases = list[tuple[Observation, int]]  # each with how often it occurs
+CountedObservations = list[tuple[Observation, int]]  # each with how often it occurs
 
 
-def _aggregate_indicator_observations(observations: Cases, shape: Aggregation) -> dict[str, int | None]:
+def _aggregate_indicator_observations(observations: CountedObservations, shape: Aggregation) -> dict[str, int | None]:
     counted_observations = [(observation, times) for observation, times in observations if observation.good is not None]
     noted_observations = [(observation, times) for observation, times in counted_observations if observation.noted]
     columns: dict[str, int | None] = {
@@ -74,10 +74,10 @@ def _aggregate_indicator_observations(observations: Cases, shape: Aggregation) -
 
 def _group_observations_by_place(
     observations: Iterable[Observation], street_path: str, estates: dict[str, str]
-) -> dict[str, Cases]:
+) -> dict[str, CountedObservations]:
     """Group an indicator's observations by sub-district, community, kind of estate and population group."""
-    by_place: dict[str, Cases] = defaultdict(list, {street_path: []})
-    by_compound_and_groups: dict[tuple[str, ...], Cases] = defaultdict(list)
+    by_place: dict[str, CountedObservations] = defaultdict(list, {street_path: []})
+    by_compound_and_groups: dict[tuple[str, ...], CountedObservations] = defaultdict(list)
     for observation, times in Counter(observations).items():
         compound = "/".join(observation.path.split("/", 3)[:3]).rstrip("/") + "/"
         by_compound_and_groups[compound, *observation.groups].append((observation, times))
