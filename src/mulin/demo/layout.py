@@ -148,7 +148,7 @@ class CommunityLayout:
     @property
     def middle(self) -> Spot:
         """The centre point of the community's outline."""
-        return _compute_centre(self.outline)
+        return compute_centre(self.outline)
 
 
 @dataclass(frozen=True)
@@ -255,7 +255,7 @@ def _compute_midpoint(start: Spot, end: Spot) -> Spot:
     return (start_x + end_x) // 2, (start_y + end_y) // 2
 
 
-def _compute_centre(ring: Ring) -> Spot:
+def compute_centre(ring: Ring) -> Spot:
     return sum(x for x, _ in ring) // len(ring), sum(y for _, y in ring) // len(ring)
 
 

@@ -20,6 +20,7 @@ from mulin.demo.layout import (
     Ring,
     Spot,
     Town,
+    compute_centre,
     compute_latitude_e7,
     compute_longitude_e7,
 )
@@ -73,10 +74,6 @@ def _build_place(
         lon_e7=compute_longitude_e7(at) if at else None,
         shape=shape,
     )
-
-
-def _compute_centre(ring: Ring) -> Spot:
-    return sum(x for x, _ in ring) // len(ring), sum(y for _, y in ring) // len(ring)
 
 
 def create_demo_places(town: Town) -> DemoPlaces:
@@ -138,7 +135,7 @@ def _build_compound_place(community: Place, area: CommunityLayout, index: int) -
         kind,
         f"{'ABC'[index]}",
         part.name,
-        _compute_centre(outline),
+        compute_centre(outline),
         name_en=PARTS_EN[part.name],
         shape=format_geojson_polygon(outline),
     )

@@ -39,7 +39,6 @@ _SUBJECT_OF_ROLE: dict[str, str] = {
     Contact.Role.GRID: "网格员",
     Contact.Role.STAIR: "楼组长",
 }
-CONTACT_SUBJECTS = frozenset(_SUBJECT_OF_ROLE.values())
 _PLACE_SUFFIX = re.compile("(?<=..)(?:社区|小区|村)$")
 
 

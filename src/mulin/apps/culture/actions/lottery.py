@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
 
 from django.db.models import Min
@@ -26,10 +25,6 @@ Stage = Activity.Stage
 State = SignUp.State
 
 
-def _update_sign_ups(sign_ups: Sequence[SignUp], **values: object) -> None:
-    SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in sign_ups]).update(**values)
-
-
 def _close_sign_up_list(locked: ActivityTransaction) -> None:
     """Close the sign-up list and write its hash to the register.
 
@@ -47,7 +42,7 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
         entrants_by_slips.setdefault(slips, []).extend(party)
 
     for slips, slip_holders in entrants_by_slips.items():
-        _update_sign_ups(slip_holders, slips=slips)
+        waiting_list_offers.update_sign_ups(slip_holders, slips=slips)
 
     tickets = sign_up_lists.list_lottery_tickets(activity)
     activity.closed_on = today
@@ -58,7 +53,7 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
     facts = {"codes": len(tickets), "people": len(entrants), "places": activity.drawn_for}
     locked.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
     if activity.stage == Stage.FITS:
-        _update_sign_ups(entrants, state=State.IN)
+        waiting_list_offers.update_sign_ups(entrants, state=State.IN)
         notify_admitted_people(locked, entrants)
 
 
@@ -79,8 +74,8 @@ def _draw_lots_for_seats(locked: ActivityTransaction, day: Day) -> None:
     entrants = [sign_up for sign_up in drawn_sign_ups if sign_up.state == State.ENTERED]
     winners = [sign_up for sign_up in entrants if placed_by_code[sign_up.code]]
     losers = [sign_up for sign_up in entrants if not placed_by_code[sign_up.code]]
-    _update_sign_ups(winners, state=State.IN)
-    _update_sign_ups(losers, state=State.WAITING, lost=True)
+    waiting_list_offers.update_sign_ups(winners, state=State.IN)
+    waiting_list_offers.update_sign_ups(losers, state=State.WAITING, lost=True)
 
     placed_count = sum(lot.ticket.people for lot in lots if lot.placed)
     waiting_count = len(drawn_sign_ups) - placed_count

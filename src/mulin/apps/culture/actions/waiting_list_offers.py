@@ -41,7 +41,7 @@ def find_last_occasion_start_time(activity: Activity) -> datetime | None:
     return last_start
 
 
-def _update_sign_ups(sign_ups: Sequence[SignUp], **values: object) -> None:
+def update_sign_ups(sign_ups: Sequence[SignUp], **values: object) -> None:
     SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in sign_ups]).update(**values)
 
 
@@ -108,7 +108,7 @@ def _start_seat_offer_answer_period(message: Notification, now: datetime) -> Non
             until = deadlines.compute_response_deadline(
                 ANSWER_ALLOWANCE, now, rung=deadlines.is_delivered_by_worker(message), latest=last_start
             )
-            _update_sign_ups(party, untold=False, offer_until=until)
+            update_sign_ups(party, untold=False, offer_until=until)
             Activity.objects.filter(pk=contact.activity_id).update(look_at=now)
 
 
@@ -120,7 +120,7 @@ def record_seat_offer_notified(*, number: str, code: str, by: Viewer, now: datet
             until = deadlines.compute_response_deadline(
                 ANSWER_ALLOWANCE, now, rung=True, latest=find_last_occasion_start_time(locked.activity)
             )
-            _update_sign_ups(party, untold=False, offer_until=until)
+            update_sign_ups(party, untold=False, offer_until=until)
             private_notices.mark_notifications_told_in_person(
                 [format_sign_up_reference(sign_up) for sign_up in party], by=by, now=now
             )
@@ -137,7 +137,7 @@ def withdraw_all_seat_offers(locked: ActivityTransaction) -> None:
 
 def _withdraw_seat_offers(sign_ups: Sequence[SignUp], now: datetime) -> None:
     if sign_ups:
-        _update_sign_ups(sign_ups, state=State.WAITING, untold=False)
+        update_sign_ups(sign_ups, state=State.WAITING, untold=False)
         private_notices.cancel_pending_private_notices(
             [format_sign_up_reference(sign_up) for sign_up in sign_ups], now=now
         )
@@ -155,7 +155,7 @@ def _expire_or_renew_seat_offer(
         if last_start <= now:
             _withdraw_seat_offers(party, now)
             return
-        _update_sign_ups(party, offer_until=new_deadline)
+        update_sign_ups(party, offer_until=new_deadline)
         if contact and (
             format_sign_up_reference(contact),
             contact.person_id,
@@ -164,7 +164,7 @@ def _expire_or_renew_seat_offer(
     elif last_start <= now < until:  # the last dates were cancelled, and may be put back
         _withdraw_seat_offers(party, now)
     elif until <= now:
-        _update_sign_ups(party, state=State.LAPSED)
+        update_sign_ups(party, state=State.LAPSED)
         private_notices.cancel_pending_private_notices(
             [format_sign_up_reference(sign_up) for sign_up in party], now=now
         )
@@ -174,7 +174,7 @@ def _expire_or_renew_seat_offer(
                 for sign_up in party
             )
     elif last_start < until:
-        _update_sign_ups(party, untold=True, offer_until=new_deadline)
+        update_sign_ups(party, untold=True, offer_until=new_deadline)
         _notify_of_seat_offer(locked, party, new_deadline)
 
 
@@ -221,7 +221,7 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
         locked.writer.add_entry(activity.thread, "places_changed", {"places": activity.places, "kept": activity.kept})
 
     if offered_sign_ups:
-        _update_sign_ups(offered_sign_ups, state=State.OFFERED, untold=True, offer_until=until)
+        update_sign_ups(offered_sign_ups, state=State.OFFERED, untold=True, offer_until=until)
         _notify_of_seat_offer(locked, offered_sign_ups, until)
 
     return release_at

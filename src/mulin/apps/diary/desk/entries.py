@@ -23,10 +23,9 @@ from mulin.apps.diary.forms import DiaryForm
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
-from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
+from mulin.apps.voice.desk.intake import get_default_community_path, list_communities_allowed_for_intake
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.core.dates import to_local_date
-from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
@@ -45,11 +44,6 @@ from mulin.core.workbench import (
 from mulin.core.workbench.list_pages import render_list
 
 EXCERPT_LENGTH = 120
-
-
-def get_default_community_path(viewer: Viewer) -> str:
-    """Return the path of the community in which a worker's entries are filed by default."""
-    return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
 
 
 def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:

@@ -15,9 +15,9 @@ from django.utils.cache import patch_cache_control
 from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.desk.entries import build_diary_input, get_default_community_path
+from mulin.apps.diary.desk.entries import build_diary_input
 from mulin.apps.diary.forms import DiaryForm
-from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
+from mulin.apps.voice.desk.intake import get_default_community_path, list_communities_allowed_for_intake
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline

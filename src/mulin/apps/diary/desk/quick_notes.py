@@ -15,12 +15,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions import entries as actions
 from mulin.apps.diary.actions.entries import DiaryInput
-from mulin.apps.diary.desk.entries import get_default_community_path
 from mulin.apps.diary.desk.offline_sync import build_form_error_response
 from mulin.apps.diary.forms import QuickNoteForm
 from mulin.apps.diary.models import DiaryEntry, VisitResult
 from mulin.apps.diary.visit_results import infer_visit_result
-from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
+from mulin.apps.voice.desk.intake import get_default_community_path, list_communities_allowed_for_intake
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger, find_current_danger_advice
 from mulin.core import gate
 from mulin.core.gate import Viewer

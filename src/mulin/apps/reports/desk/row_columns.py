@@ -9,9 +9,9 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
+from mulin.apps.voice.desk.matter_columns import build_status_cell
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.stored_titles import translate_stored_text
@@ -78,11 +78,6 @@ def _build_completion_date_cell(commitment: Commitment) -> Cell:
     return Cell(day, tags=((_("逾期办结"), "warm"),) if day > commitment.due_on else ())
 
 
-def _build_status_cell(matter: Matter) -> Cell:
-    status = get_staff_status(matter.phase, matter.outcome)
-    return Cell(status.label, style=status.style)
-
-
 def _build_round_result_cell(handling_round: Round) -> Cell:
     return Cell(
         RESULTS[RoundResult(handling_round.result)],
@@ -108,7 +103,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             _build_community_column("place_path"),
             Column(_("类别"), lambda row: categories.get_category_name(row.category), sort="category"),
             Column(UNIT, "holder__title", sort="holder__name"),
-            Column(_("状态"), _build_status_cell, sort="phase"),
+            Column(_("状态"), build_status_cell, sort="phase"),
             _build_day_column(_("受理日期"), "opened_at"),
         ],
     ),

@@ -145,7 +145,7 @@ def save_intake_form(
     return None
 
 
-def _get_default_community_path(viewer: Viewer) -> str:
+def get_default_community_path(viewer: Viewer) -> str:
     return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
 
 
@@ -175,7 +175,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         }
     else:
         initial = {
-            "community": _get_default_community_path(viewer),
+            "community": get_default_community_path(viewer),
             "heard_on": to_local_date(now),
             "channel": Channel.PAPER if stack else Channel.COUNTER,
         }

@@ -44,7 +44,7 @@ def list_matter_tags(matter: Matter) -> Iterator[tuple[str, str]]:
         yield _("%(n)s 人反映") % {"n": matter.speaker_count}, ""
 
 
-def _build_status_cell(matter: Matter) -> Cell:
+def build_status_cell(matter: Matter) -> Cell:
     status = get_staff_status(matter.phase, matter.outcome)
     return Cell(status.label, style=status.style)
 
@@ -83,7 +83,7 @@ def build_matter_list_columns(
 
     return [
         Column(pgettext("kind", "事项"), build_title_cell, sort="title"),
-        Column(_("状态"), _build_status_cell, sort="step"),
+        Column(_("状态"), build_status_cell, sort="step"),
         Column(_("承办单位"), "holder__title", sort="holder__name"),
         Column(_("社区"), lambda matter: get_community_title(matter.place_path), sort="place_path", shown=communities),
         Column(_("来源"), _build_intake_channel_cell),

@@ -7,12 +7,12 @@ from contextlib import contextmanager
 from datetime import datetime
 
 from django.db.models import QuerySet
-from django.http import Http404
 
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import LastSteward
 from mulin.core.dates import to_local_date
-from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.gate import Viewer
+from mulin.core.places.permission import require_permission_at
 from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 
 KIND = "access"
@@ -26,16 +26,10 @@ def open_access_register_transaction(path: str, *, by: Viewer, now: datetime) ->
         yield entries
 
 
-def require_permission_or_system(by: Viewer, verb: str, path: str) -> None:
-    """Raise 404 unless the actor has the permission at the place or is the system (first setup, demo)."""
-    if by.ref != SYSTEM.ref and not by.can(verb, path):
-        raise Http404
-
-
 def require_permission_to_manage_login(by: Viewer, login: Login) -> None:
     """Raise 404 unless the actor manages access at a login's home place and wherever it holds a role."""
     for path in (login.home, *login.role_grants.filter(ended_at=None).values_list("place__path", flat=True)):
-        require_permission_or_system(by, "access.manage", path)
+        require_permission_at(by, "access.manage", path)
 
 
 def require_remaining_administrator(ending_grants: QuerySet[RoleGrant], *, now: datetime) -> None:

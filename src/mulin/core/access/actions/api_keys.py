@@ -9,11 +9,12 @@ from django.db.models import F
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.models import ApiKey
 from mulin.core.access.refusals import BadLogin, ShownOnce
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token
 
 
@@ -33,7 +34,7 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
     BadLogin
         It has no name.
     """
-    require_permission_or_system(by, "access.manage", street.path)
+    require_permission_at(by, "access.manage", street.path)
     name = " ".join(name.split())
     if not name:
         raise BadLogin(_("请填写单位和系统名称。"))
@@ -52,7 +53,7 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
 
 def revoke_api_key(api_key: ApiKey, street: Place, *, by: Viewer, now: datetime) -> None:
     """Revoke an API key from the next request on; data submitted with it stays."""
-    require_permission_or_system(by, "access.manage", street.path)
+    require_permission_at(by, "access.manage", street.path)
     with open_access_register_transaction(street.path, by=by, now=now) as entries:
         if ApiKey.objects.filter(pk=api_key.pk, revoked_at=None).update(revoked_at=now):
             entries.add_entry("key.revoked", key=str(api_key.uuid))

@@ -10,12 +10,13 @@ from django.db.models import F
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import BadPin, CardLocked, ShownOnce, WrongCard
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token
 from mulin.core.refusals import Refusal
 
@@ -44,7 +45,7 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
     BadPin
         Not six digits, or one that everybody tries first.
     """
-    require_permission_or_system(by, "card.issue", person.place_path)
+    require_permission_at(by, "card.issue", person.place_path)
     if person.left_on or person.guest:
         raise Refusal(_("%(name)s不在本辖区居住，无法发放邻里卡。") % {"name": person.name})
 
@@ -81,7 +82,7 @@ def _revoke_card_and_sessions(card: Card, *, now: datetime) -> None:
 
 def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Revoke a lost or returned card, and end the sessions of its holder."""
-    require_permission_or_system(by, "card.issue", card.person.place_path)
+    require_permission_at(by, "card.issue", card.person.place_path)
     with open_access_register_transaction(card.person.place_path, by=by, now=now) as entries:
         if Card.objects.filter(pk=card.pk, revoked_at=None).exists():
             _revoke_card_and_sessions(card, now=now)
@@ -90,7 +91,7 @@ def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
 
 def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Reset a card's failed PIN attempts, at the counter and for a person the worker knows."""
-    require_permission_or_system(by, "card.issue", card.person.place_path)
+    require_permission_at(by, "card.issue", card.person.place_path)
     with open_access_register_transaction(card.person.place_path, by=by, now=now) as entries:
         if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
             card.failures = 0

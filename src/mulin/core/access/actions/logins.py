@@ -12,7 +12,6 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.actions.access_thread import (
     open_access_register_transaction,
-    require_permission_or_system,
     require_permission_to_manage_login,
     require_remaining_administrator,
 )
@@ -22,6 +21,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token, store_form_token_result
 
 USERNAME = re.compile(r"[\w.\-]{2,40}")
@@ -66,7 +66,7 @@ def create_staff_login(
     key: str = "",
 ) -> Login:
     """Create a login for a staff member, without a password or role yet."""
-    require_permission_or_system(by, "access.manage", place.path)
+    require_permission_at(by, "access.manage", place.path)
     cleaned_username = clean_username(username)
     with open_access_register_transaction(place.path, by=by, now=now) as entries:
         earlier_uuid = claim_form_token(key, now=now)
@@ -104,7 +104,7 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
     """
     require_permission_to_manage_login(by, login)
     if person is not None:
-        require_permission_or_system(by, "access.manage", person.place_path)
+        require_permission_at(by, "access.manage", person.place_path)
     if login.kind != Login.Kind.STAFF:
         raise BadLogin
     if login.owner == person:
@@ -129,7 +129,7 @@ def create_unit_login(
     *, username: str, display_name: str, group: Group, by: Viewer, now: datetime, key: str = ""
 ) -> Login:
     """Create a personal login for a member of a unit, without a password yet."""
-    require_permission_or_system(by, "access.manage", group.place_path)
+    require_permission_at(by, "access.manage", group.place_path)
     cleaned_username = clean_username(username)
     with open_access_register_transaction(group.place_path, by=by, now=now) as entries:
         earlier_uuid = claim_form_token(key, now=now)

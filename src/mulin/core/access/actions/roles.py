@@ -9,7 +9,6 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.actions.access_thread import (
     open_access_register_transaction,
-    require_permission_or_system,
     require_permission_to_manage_login,
     require_remaining_administrator,
 )
@@ -19,6 +18,7 @@ from mulin.core.access.refusals import BadGrant
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token, store_form_token_result
 
 
@@ -34,7 +34,7 @@ def grant_role(
     key: str = "",
 ) -> RoleGrant:
     """Grant a staff login a role for a place and all below it, by default from today and without an end."""
-    require_permission_or_system(by, "access.manage", place.path)
+    require_permission_at(by, "access.manage", place.path)
     start = starts_on or to_local_date(now)
     if role not in ROLES:
         raise BadGrant(_("角色“%(role)s”不存在。") % {"role": role})
@@ -75,7 +75,7 @@ def build_grant_payload(grant: RoleGrant) -> dict[str, str]:
 
 def revoke_role(grant: RoleGrant, *, by: Viewer, now: datetime) -> None:
     """Revoke a role grant from the next request on."""
-    require_permission_or_system(by, "access.manage", grant.place.path)
+    require_permission_at(by, "access.manage", grant.place.path)
     require_permission_to_manage_login(by, grant.login)
     with open_access_register_transaction(grant.place.path, by=by, now=now) as entries:
         open_grant = RoleGrant.objects.filter(pk=grant.pk, ended_at=None)

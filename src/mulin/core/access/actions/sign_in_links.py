@@ -9,12 +9,13 @@ from django.contrib.auth.hashers import make_password
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.models import Login, OneTimeLink
 from mulin.core.access.refusals import BadLogin, LinkSpent, ShownOnce
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token
 
 LINK_LIFETIME = timedelta(hours=72)
@@ -36,7 +37,7 @@ def create_unit_sign_in_link(group: Group, *, by: Viewer, now: datetime, key: st
     BadLogin
         The group is not a unit that handles matters, or it has ended.
     """
-    require_permission_or_system(by, "card.issue", group.place_path)
+    require_permission_at(by, "card.issue", group.place_path)
     if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):
         raise BadLogin(_("只能为承办事项的单位生成登录链接。"))
 
