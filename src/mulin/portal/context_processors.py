@@ -89,7 +89,7 @@ FOOTER = (
     _NavEntry("press:issues", _("社区报")),
     _NavEntry("reports:briefs", _("建议和答复")),
     _NavEntry("election:elections", _("选举")),
-    _NavEntry("culture:associations", _("社团")),
+    _NavEntry("culture:associations", pgettext_lazy("menu", "社团")),
     _NavEntry("culture:lessons", _("空中课堂")),
     _NavEntry("collective:overview", _("集体资产")),
     _NavEntry("press:methods", _("工作法")),

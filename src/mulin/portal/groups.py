@@ -106,7 +106,7 @@ class NewGroupForm(GroupForm):
         help_text=gettext_lazy("导入名单时用于识别同一单位，如 GH:property"),
     )
     parent = forms.ModelChoiceField(
-        label=gettext_lazy("所属组织"),
+        label=gettext_lazy("上级组织"),
         required=False,
         queryset=Group.objects.none(),
         to_field_name="uuid",

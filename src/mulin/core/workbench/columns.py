@@ -30,6 +30,7 @@ class Cell:
     of word and tone. `value` is exported in place of the text: a number for a formatted sum, a day for "逾期 3 天".
     A model instance as `text` or `note` is named by the list: a place with its estate where that is needed.
     `post` makes the cell a button that posts to that address, with the list's own address as `back`.
+    `nowrap` keeps its text and its note on one line each.
     """
 
     text: object = ""
@@ -39,6 +40,7 @@ class Cell:
     tags: tuple[tuple[Text, str], ...] = ()
     value: object = None
     post: str = ""
+    nowrap: bool = False
 
     @property
     def is_moment(self) -> bool:
@@ -53,7 +55,7 @@ class Cell:
     @property
     def is_short(self) -> bool:
         """Return whether the cell holds only a few characters, such as "Grid 1", which must not wrap."""
-        return 0 < len(str(self.text)) <= SHORT_TEXT and not self.note
+        return self.nowrap or (0 < len(str(self.text)) <= SHORT_TEXT and not self.note)
 
     @property
     def is_button(self) -> bool:
@@ -178,7 +180,7 @@ def build_due_cell(due: date | None, today: date) -> Cell:
     else:
         text = _("今天到期")
         style = "soon"
-    return Cell(text, note=format_short_date(due, today), style=style, value=due)
+    return Cell(text, note=format_short_date(due, today), style=style, value=due, nowrap=True)
 
 
 def resolve_attribute_path(row: Any, lookup: str) -> Any:

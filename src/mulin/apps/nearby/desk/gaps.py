@@ -87,11 +87,12 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         residents = population.count_residents_by_building(times.ground, now)
         shortfalls = count_unserved_people_per_service(times, residents, list_editable_place_paths(viewer))
 
+    query = "" if walk_options.pace == OLD else walk_options.query  # the list's first tab has no query
     bars = (
         (
             shortfall.need.title,
             shortfall.people,
-            reverse("nearby:gaps", args=[shortfall.need.code]) + walk_options.query,
+            reverse("nearby:gaps", args=[shortfall.need.code]) + query,
         )
         for shortfall in sorted(shortfalls, key=lambda shortfall: -shortfall.people)
     )
