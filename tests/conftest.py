@@ -25,7 +25,7 @@ collect_ignore = ["children"]  # looking there for doctests would set the clock 
 @pytest.fixture(scope="session")
 def postgres_url() -> Iterator[str]:
     """URL of a PostgreSQL to test with: the one the run already uses, else a throw-away cluster."""
-    from tests.cluster import NoPostgres, cluster  # noqa: PLC0415 - settings first
+    from tests.cluster import NoPostgres, cluster  # settings first
 
     if os.environ.get("DATABASE_URL"):
         yield os.environ["DATABASE_URL"]
@@ -57,7 +57,7 @@ def _nothing_went_out(outbound: list[str]) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Never expire the cached duty telephone, so that query counts do not depend on the clock."""
-    from mulin.portal import context_processors  # noqa: PLC0415 - settings first
+    from mulin.portal import context_processors  # settings first
 
     monkeypatch.setattr(context_processors, "DUTY_SECONDS", None)
 
@@ -65,7 +65,7 @@ def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(autouse=True)
 def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
     """Start each test with the feature switches of an empty database; they are read again after a change."""
-    from mulin.core.practices import state  # noqa: PLC0415 - settings first
+    from mulin.core.practices import state  # settings first
 
     monkeypatch.setattr(state, "SECONDS", float("inf"))
     # Changes by other processes are noticed only in tests that ask for it.
@@ -76,7 +76,7 @@ def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(scope="session")
 def _lent(django_db_modify_db_settings: None) -> bool:
     """Return whether the run reuses the tables of an earlier run, because no migration has changed since."""
-    from tests import schema_dump  # noqa: PLC0415 - settings first
+    from tests import schema_dump  # settings first
 
     return schema_dump.create_database_from_cache()
 
@@ -92,9 +92,9 @@ def django_db_setup(
     request: pytest.FixtureRequest, django_db_setup: None, django_db_blocker: DjangoDbBlocker
 ) -> Iterator[Snapshot]:
     """Snapshot the migrated database, and restore the snapshot wherever Django would flush the tables."""
-    from django.core.management.commands import flush  # noqa: PLC0415 - settings first
+    from django.core.management.commands import flush  # settings first
 
-    from tests import schema_dump, snapshot  # noqa: PLC0415 - settings first
+    from tests import schema_dump, snapshot  # settings first
 
     with django_db_blocker.unblock():
         if not request.getfixturevalue("_lent"):
@@ -108,7 +108,7 @@ def django_db_setup(
 @pytest.fixture(scope="module", autouse=True)
 def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: DjangoDbBlocker) -> None:
     """PostgreSQL keeps the rows of every test that was rolled back, and the test cluster runs no vacuum."""
-    from django.db import connection  # noqa: PLC0415 - settings first
+    from django.db import connection  # settings first
 
     if connection.vendor != "postgresql" or connection.connection is None:
         return
@@ -120,7 +120,7 @@ def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: Dj
 
 @pytest.fixture(autouse=True)
 def _prebuilt_data_is_replayed(request: pytest.FixtureRequest) -> Iterator[None]:
-    from tests.prebuilt import track_writes  # noqa: PLC0415 - settings first
+    from tests.prebuilt import track_writes  # settings first
 
     with track_writes(str(request.path)):
         yield
@@ -136,9 +136,9 @@ def _folders(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 @pytest.fixture(autouse=True)
 def _every_page_is_built(monkeypatch: pytest.MonkeyPatch) -> None:
     """No test reads a page or a figure that was cached for another."""
-    from django.core.cache import cache  # noqa: PLC0415 - settings first
+    from django.core.cache import cache  # settings first
 
-    from mulin.core.records import fragment_cache  # noqa: PLC0415 - settings first
+    from mulin.core.records import fragment_cache  # settings first
 
     cache.clear()
     monkeypatch.setattr(fragment_cache, "SECONDS", 0)

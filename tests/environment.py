@@ -23,7 +23,7 @@ settings.load_profile("mulin")
 
 def pytest_configure() -> None:
     """Turn off waiting for the disk, and keep test clients from listing all static files before their first page."""
-    from django.conf import settings as django  # noqa: PLC0415 - after the lines above
+    from django.conf import settings as django  # after the lines above
 
     options = django.DATABASES["default"]["OPTIONS"]
     if "init_command" in options:

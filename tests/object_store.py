@@ -18,7 +18,7 @@ from mulin.operations.storage_settings import build_storage_settings
 @contextmanager
 def start_store() -> Iterator[str]:
     """Run the server, and give its address."""
-    from moto.server import ThreadedMotoServer  # noqa: PLC0415 - slow to import, and most runs need none
+    from moto.server import ThreadedMotoServer  # slow to import, and most runs need none
 
     server = ThreadedMotoServer(ip_address="127.0.0.1", port=0, verbose=False)
     server.start()

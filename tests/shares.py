@@ -77,7 +77,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> None:
     """Free the syntax trees after the last scan of the source."""
     if get_share(item.nodeid) == "the source" and not (nextitem and get_share(nextitem.nodeid) == "the source"):
-        from tests.source_code import list_nodes  # noqa: PLC0415 - only where it is used
+        from tests.source_code import list_nodes  # only where it is used
 
         list_nodes.cache_clear()
 
@@ -85,7 +85,7 @@ def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
     """Hand out whole shares, in this order."""
-    from xdist.scheduler import LoadScopeScheduling  # noqa: PLC0415 - only where it is used
+    from xdist.scheduler import LoadScopeScheduling  # only where it is used
 
     class Shares(LoadScopeScheduling):
         def _split_scope(self, nodeid: str) -> str:

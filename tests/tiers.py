@@ -128,7 +128,7 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
     """Hide the machine's programs and typefaces from a quick test and from the fixtures it sets up."""
     if item.get_closest_marker("full"):
         return (yield)
-    from tests.typeface import load_font_book  # noqa: PLC0415 - settings first
+    from tests.typeface import load_font_book  # settings first
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("PATH", "")

@@ -34,7 +34,7 @@ class LockBusyError(Exception):
 
 def get_data_folder() -> Path:
     """Return the user's folder for an installation's data."""
-    import platformdirs  # noqa: PLC0415
+    import platformdirs
 
     former_folder = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
     return former_folder if os.access(former_folder, os.F_OK) else platformdirs.user_data_path("mulin", appauthor=False)
@@ -42,7 +42,7 @@ def get_data_folder() -> Path:
 
 def get_settings_folder() -> Path:
     """Return the user's folder for the settings file; on Windows it is the data folder."""
-    import platformdirs  # noqa: PLC0415
+    import platformdirs
 
     former_folder = Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin")
     return (
@@ -84,7 +84,7 @@ def lock_file(path: Path, *, wait: bool = True, poll_seconds: float = 0.05) -> I
     LockBusyError
         Somebody else holds it and `wait` is false.
     """
-    import filelock  # noqa: PLC0415
+    import filelock
 
     lock = filelock.FileLock(path, mode=0o600)
     try:
@@ -160,7 +160,7 @@ def read_uptime() -> float:
 
 def measure_peak_memory_mb() -> float:
     """Return the peak resident memory of this process or of its largest finished child, on Unix."""
-    import resource  # noqa: PLC0415
+    import resource
 
     return (
         max(resource.getrusage(process).ru_maxrss for process in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
@@ -170,7 +170,7 @@ def measure_peak_memory_mb() -> float:
 
 def measure_child_cpu_seconds() -> float:
     """Return the CPU time of this process's finished children, on Unix."""
-    import resource  # noqa: PLC0415
+    import resource
 
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime

@@ -154,8 +154,8 @@ def test_error_page_shows_the_request_id_of_the_log(lines: Lines, monkeypatch: p
 @pytest.mark.django_db
 @pytest.mark.parametrize("role", ["worker", None])
 def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, role: str | None) -> None:
-    from tests.browsers import signed_in  # noqa: PLC0415
-    from tests.world import build_world  # noqa: PLC0415
+    from tests.browsers import signed_in
+    from tests.world import build_world
 
     world = build_world()
     name = "gh-worker" if role else "unit-gh-property"

@@ -57,7 +57,7 @@ def start_chrome69() -> Iterator[Chrome69]:
 
 
 def _serve() -> None:
-    from PyQt5 import QtCore, QtNetwork, QtWebEngineWidgets, QtWidgets  # noqa: PLC0415 - only in the child
+    from PyQt5 import QtCore, QtNetwork, QtWebEngineWidgets, QtWidgets  # only in the child
 
     errors: list[str] = []
 

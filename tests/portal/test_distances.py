@@ -206,7 +206,7 @@ def answer_yearly_survey(world: World) -> None:
 
 
 def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
-    rng = random.Random(1)  # noqa: S311
+    rng = random.Random(1)
     street_map.add_walking_network()
     for code, metres in (("1", 150), ("2", 1200)):
         street_map.add_building(world.gh, code, metres)

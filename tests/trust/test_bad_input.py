@@ -85,7 +85,7 @@ def post_delivery(unit: Client, number: str, content: bytes, name: str = "x.jpg"
 
 def build_big_photo() -> bytes:
     """Ten megabytes as a telephone takes them."""
-    noise = random.Random(3).randbytes(2400 * 1800 * 3)  # noqa: S311
+    noise = random.Random(3).randbytes(2400 * 1800 * 3)
     buffer = io.BytesIO()
     Image.frombytes("RGB", (2400, 1800), noise).save(buffer, "JPEG", quality=98)
     return buffer.getvalue()

@@ -27,7 +27,7 @@ from tests.media_folder import get_media_folder
 from tests.trust.crawler import compute_table_checksums
 from tests.world import NOON, build_jpeg, build_world
 
-CHANCE = random.Random(3)  # noqa: S311
+CHANCE = random.Random(3)
 WORDS = "三楼的扶手松了，" + "".join(chr(CHANCE.randrange(0x4E00, 0x9FA5)) for _sign in range(18_000))
 
 

@@ -137,8 +137,8 @@ class Loopback:
         self.processes.start("store", command, self.env)
 
     def create_bucket(self) -> None:
-        import boto3  # noqa: PLC0415 - the machine that only votes has none
-        from botocore.config import Config  # noqa: PLC0415
+        import boto3  # the machine that only votes has none
+        from botocore.config import Config
 
         store = self.cluster.store
         self.processes.wait_for("the store", lambda: ask_status(f"{HOST}:{STORE_PORTS['s3']}", "/"))

@@ -34,7 +34,7 @@ def run(options: Options) -> Iterator[Figure]:
         url = stack.enter_context(provide_database_url(options))
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
         # Django is only set up by the call above, so these imports cannot be at the top.
-        from django.db import connection  # noqa: PLC0415
+        from django.db import connection
 
         stack.callback(connection.close)
         migrate_database()
@@ -43,7 +43,7 @@ def run(options: Options) -> Iterator[Figure]:
 
 def bench_money_apportionment(sums: int) -> Iterator[Figure]:
     """Time dividing a sum among 5,000 random stakes, and check on random sums that no cent (fen) is lost."""
-    rng = random.Random(0)  # noqa: S311
+    rng = random.Random(0)
     stakes = [rng.randint(1, 3000) for _ in range(MEMBERS)]
     timing = time_callables_in_alternation(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
     yield Figure("share5000.cpu_s", timing.cpu_s, "s", 9, target=0.1)
@@ -55,9 +55,9 @@ def bench_money_apportionment(sums: int) -> Iterator[Figure]:
 
 def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
     """Import the asset and contract XLSX files into the database, including the data for an undo."""
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.imports import history, lists, registry  # noqa: PLC0415
-    from mulin.core.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.core.imports import history, lists, registry
+    from mulin.core.spreadsheet import fields, read_spreadsheet
 
     for code, content in files:
         import_type = registry.IMPORT_TYPES[code]
@@ -69,7 +69,7 @@ def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: dateti
 
 
 def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
-    from mulin.core.exports.spreadsheets import build_xlsx  # noqa: PLC0415
+    from mulin.core.exports.spreadsheets import build_xlsx
 
     kinds = ("店面", "厂房", "鱼塘", "土地")
     asset_rows = [
@@ -94,15 +94,15 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
 
 def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     """Time a large spreadsheet import, and a village's public finances page with three years of rent."""
-    from django.test import Client  # noqa: PLC0415
-    from django.urls import reverse  # noqa: PLC0415
-    from django.utils import timezone  # noqa: PLC0415
+    from django.test import Client
+    from django.urls import reverse
+    from django.utils import timezone
 
-    from mulin.apps.collective import queries  # noqa: PLC0415
-    from mulin.apps.collective.actions import books, rent_payments  # noqa: PLC0415
-    from mulin.bench.pages import measuring  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.actions import add_place  # noqa: PLC0415
+    from mulin.apps.collective import queries
+    from mulin.apps.collective.actions import books, rent_payments
+    from mulin.bench.pages import measuring
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.actions import add_place
 
     now = timezone.now()
     today = timezone.localdate()

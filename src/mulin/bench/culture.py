@@ -39,7 +39,7 @@ def run(options: Options) -> Iterator[Figure]:
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
-        from mulin.bench.pages import activities, streaming_load  # noqa: PLC0415
+        from mulin.bench.pages import activities, streaming_load
 
         migrate_database()
         yield from activities.bench_saving_attendance_list(3 * rounds)
@@ -48,7 +48,7 @@ def run(options: Options) -> Iterator[Figure]:
 
 def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     """Time the published lottery script in its own process, start-up included, and compare its result."""
-    rng = random.Random(0)  # noqa: S311
+    rng = random.Random(0)
     tickets = [
         sample.Ticket(str(code), rng.choice((1, 1, 1, 2, 4)), rng.choice((1, 1, 2, 3)))
         for code in rng.sample(range(100_000, 1_000_000), CODES)

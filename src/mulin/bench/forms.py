@@ -35,9 +35,9 @@ Rows = list[dict[int, Value]]
 
 def build_blank_form() -> bytes:
     """Build a blank XLSX list with a title, four ruled rows with a formula, a drop-down, a total and a footer."""
-    import openpyxl  # noqa: PLC0415 - slow to load
-    from openpyxl.styles import Border, Side  # noqa: PLC0415
-    from openpyxl.worksheet.datavalidation import DataValidation  # noqa: PLC0415
+    import openpyxl  # slow to load
+    from openpyxl.styles import Border, Side
+    from openpyxl.worksheet.datavalidation import DataValidation
 
     book = openpyxl.Workbook()
     sheet = book.active
@@ -91,7 +91,7 @@ def fill_xlsx_form_with_mulin(form: bytes, rows: Rows) -> bytes:
 
 def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
     """Fill the form with openpyxl at known cell positions, without giving the new rows borders."""
-    import openpyxl  # noqa: PLC0415 - slow to load
+    import openpyxl  # slow to load
 
     book = openpyxl.load_workbook(io.BytesIO(form))
     sheet = book.active

@@ -151,7 +151,7 @@ def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
 def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int) -> Iterator[Figure]:
     """Crash PostgreSQL under eight writers, retry unanswered transfers, and count lost or doubled ones."""
     lost = doubled = drift = unanswered = acknowledged = 0
-    rng = random.Random(7)  # noqa: S311 - seeded, so that a run can be repeated
+    rng = random.Random(7)
     for crash in range(crashes):
         log_files = [folder / f"ack-{crash}-{writer_number}" for writer_number in range(8)]
         writers = [
@@ -214,7 +214,7 @@ def _open_ledger_accounts(store: ledger.Store) -> None:
 
 
 def _connect_postgres(url: str) -> Any:
-    import psycopg  # noqa: PLC0415 - only where PostgreSQL is measured
+    import psycopg  # only where PostgreSQL is measured
 
     return psycopg.connect(url, autocommit=True)
 
@@ -301,9 +301,9 @@ def _connect_sqlite(path: Path) -> sqlite3.Connection:
 
 def _connect_django_to_bench_postgres(url: str) -> Any:
     """Configure Django for the benchmark's PostgreSQL cluster and return its connection."""
-    from django.apps import apps  # noqa: PLC0415 - only in a writer's process
-    from django.conf import settings  # noqa: PLC0415
-    from django.db import connection  # noqa: PLC0415
+    from django.apps import apps  # only in a writer's process
+    from django.conf import settings
+    from django.db import connection
 
     host = unquote(url.split("host=")[1])
     database = {"ENGINE": "django.db.backends.postgresql", "NAME": "postgres", "USER": "mulin", "HOST": host}
@@ -316,7 +316,7 @@ def _connect_django_to_bench_postgres(url: str) -> Any:
 def _make_orm_transfer_function(url: str, *, hot: bool) -> Any:
     """Return a function that posts a transfer with plain Django ORM calls and sorted `select_for_update`."""
     _connect_django_to_bench_postgres(url)
-    from django.db import models, transaction  # noqa: PLC0415
+    from django.db import models, transaction
 
     def define_unmanaged_model(name: str, **columns: Any) -> Any:
         meta = type("Meta", (), {"app_label": "peer", "db_table": f"peer_{name}", "managed": False})
@@ -410,7 +410,7 @@ def _get_writer_cpu_seconds(mode: str) -> float:
     """Return the CPU seconds of this writer plus, on PostgreSQL, those of its server process."""
     if mode.startswith("sqlite"):
         return time.process_time()
-    from django.db import connection  # noqa: PLC0415 - only in a writer's process
+    from django.db import connection  # only in a writer's process
 
     stat = Path(f"/proc/{connection.connection.info.backend_pid}/stat").read_text()
     # The fields after the command name in /proc/PID/stat; 11 and 12 are user and system clock ticks.

@@ -119,7 +119,7 @@ class _ScipyBaseline:
 
 def _solve_with_ortools(problem: pairing.Problem) -> int:
     """Return the optimal objective from OR-Tools' minimum-cost flow, including building the model."""
-    from ortools.graph.python import min_cost_flow  # noqa: PLC0415 - an optional peer
+    from ortools.graph.python import min_cost_flow  # an optional peer
 
     households = len(problem.households)
     helpers = len(problem.helpers)

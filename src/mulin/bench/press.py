@@ -98,7 +98,7 @@ PAPER = Newspaper(
 
 def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
     """Draw a colourful JPEG of a street with houses and faceless people."""
-    rng = random.Random(seed)  # noqa: S311 - a drawing
+    rng = random.Random(seed)
     image = Image.new("RGB", (width, height), (196 + rng.randrange(30), 214, 226))
     draw = ImageDraw.Draw(image)
     ground = height * 7 // 10
@@ -129,7 +129,7 @@ def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
 
 def generate_articles(count: int, seed: int = 1) -> list[Story]:
     """Generate articles of varying length, a third or more with photos and a quarter marked as required."""
-    rng = random.Random(seed)  # noqa: S311 - made-up texts
+    rng = random.Random(seed)
     stories = []
     for number, title in enumerate(islice(cycle(TITLES), count)):
         priority = 10 if number == 0 else (8, 5, 6, 3, 5, 2)[number % 6]

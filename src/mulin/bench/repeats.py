@@ -66,7 +66,7 @@ def run(options: Options) -> Iterator[Figure]:
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
-        from mulin.bench.voice.repeat_offers import bench_repeat_offers  # noqa: PLC0415
+        from mulin.bench.voice.repeat_offers import bench_repeat_offers
 
         migrate_database()
         for name, trial in trials.items():

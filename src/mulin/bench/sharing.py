@@ -25,7 +25,7 @@ def run(options: Options) -> Iterator[Figure]:
         url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.close_database_connections)
-        from mulin.bench.pages import library  # noqa: PLC0415
+        from mulin.bench.pages import library
 
         migrate_database()
         books, residents = (1000, 2000) if options.quick else (20_000, 50_000)

@@ -68,8 +68,8 @@ class TfidfBaseline:
     """The baseline classifier: separate TF-IDF and LinearSVC models for titles and details, summed for messages."""
 
     def __init__(self, examples: Sequence[Example], labels: Sequence[str]) -> None:
-        from sklearn.feature_extraction.text import TfidfVectorizer  # noqa: PLC0415
-        from sklearn.svm import LinearSVC  # noqa: PLC0415
+        from sklearn.feature_extraction.text import TfidfVectorizer
+        from sklearn.svm import LinearSVC
 
         self.views: list[tuple[Any, Any] | None] = []
         for part in ("title", "detail"):

@@ -113,7 +113,7 @@ def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
 
 def generate_shuffled_messages(originals: Sequence[Message], count: int) -> list[Message]:
     """Generate `count` messages, each from an invented place name and five random sentences of the given ones."""
-    rng = random.Random(3)  # noqa: S311
+    rng = random.Random(3)
     sentences = [
         part for message in originals for part in re.split("[。!！?？;；]", message.text) if 8 < len(part) < 120
     ]
@@ -155,7 +155,7 @@ _STOCK_PHRASES = (
 
 def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
     """Generate labelled messages from word lists, one in twelve also naming a subject of any category."""
-    rng = random.Random(seed)  # noqa: S311
+    rng = random.Random(seed)
     labels = sorted(_SUBJECTS)
     sayings = _STOCK_PHRASES.split()
     all_subjects = [subject for subjects in _SUBJECTS.values() for subject in subjects.split()]
@@ -179,7 +179,7 @@ def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
 
 def generate_topic_messages() -> list[Message]:
     """Generate three topics raised by 50, 40 and 30 people among 800 other messages."""
-    rng = random.Random(2)  # noqa: S311
+    rng = random.Random(2)
     start = datetime(2031, 1, 1)  # noqa: DTZ001
     messages = [
         Message(example.detail, f"u{index}", start + timedelta(hours=index), example.title)

@@ -12,10 +12,10 @@ class ChecklistConfig(AppConfig):
 
     def ready(self) -> None:
         """Make the checklist the administrator's landing page while setup is unfinished."""
-        from mulin.checklist import progress  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.access import pending_sign_in  # noqa: PLC0415
-        from mulin.core.imports.desk import history_views  # noqa: PLC0415
+        from mulin.checklist import progress
+        from mulin.core import events
+        from mulin.core.access import pending_sign_in
+        from mulin.core.imports.desk import history_views
 
         events.subscribe(events.FirstAdminCreated, progress.on_first_admin_created)
         pending_sign_in.register_landing_page(progress.choose_landing_page)

@@ -110,7 +110,7 @@ class PublicPolicy:
     verb: str = ""
     column: str = "place_path"
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the queryset unfiltered, because every row is public."""
         return rows
 
@@ -126,11 +126,11 @@ class PermissionPolicy:
     verb: str
     column: str = "place_path"
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter a queryset to the places where the viewer holds the policy's permission."""
         return rows.filter(viewer.build_scope_filter(self.verb, self.column))
 
-    def may(self, viewer: Viewer, verb: str, row: Any) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow any operation, reading included, to holders of the policy's permission at the row's place."""
         return viewer.can(self.verb, _get_place_path(row, self.column))
 

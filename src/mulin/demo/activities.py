@@ -52,7 +52,7 @@ class ActivitySeeder:
         self.stage = stage
         self.place = stage.ground.communities[code]
         self.worker = stage.cast.get_worker(code, 0)
-        self.chance = random.Random("activities")  # noqa: S311
+        self.chance = random.Random("activities")
 
         residents = [
             person

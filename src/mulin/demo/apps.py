@@ -14,6 +14,6 @@ class DemoConfig(AppConfig):
     def ready(self) -> None:
         """Register the job that prints the demo's newspaper."""
         if settings.MULIN_MODE == "demo":
-            from mulin.demo import newspaper_issues  # noqa: PLC0415
+            from mulin.demo import newspaper_issues
 
             newspaper_issues.register_newspaper_job()

@@ -75,7 +75,7 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
             if code and code not in communities:
                 continue
 
-            rng = random.Random(name)  # noqa: S311
+            rng = random.Random(name)
             if name in UNFILED_MEMBER_COUNTS:
                 size = UNFILED_MEMBER_COUNTS[name]
             elif name == REGISTERED:
@@ -178,7 +178,7 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     first_tuesday = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
     mornings = [start_of_day(first_tuesday + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
     worker = stage.cast.get_worker("GH", 1)
-    rng = random.Random(CHOIR)  # noqa: S311
+    rng = random.Random(CHOIR)
 
     yield (now := mornings[0] - timedelta(days=5))
     sessions = [

@@ -55,7 +55,7 @@ class LendingSeeder:
 
     def __init__(self, stage: DemoContext) -> None:
         self.stage = stage
-        self.chance = random.Random("borrowing")  # noqa: S311
+        self.chance = random.Random("borrowing")
         self.data: dict[str, Any] = tomllib.loads(DATA.read_text(encoding="utf-8"))
         self.stations: dict[str, Station] = {}
         self.adults: dict[str, list[Person]] = {}

@@ -36,9 +36,9 @@ def run_demo_command(args: argparse.Namespace) -> int:
 
     prepare()
     # Imported here because Django can only be set up after MULIN_MODE is set.
-    from django.db import connection, connections  # noqa: PLC0415
+    from django.db import connection, connections
 
-    from mulin.demo import build, newspaper_issues  # noqa: PLC0415
+    from mulin.demo import build, newspaper_issues
 
     demo_info = build.find_installed_demo()
     problem = _describe_database_problem(demo_info, fresh=args.fresh, sqlite=connection.vendor == "sqlite")
@@ -58,7 +58,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
         _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
 
     if not args.no_serve:
-        from mulin.operations.serving import one_process, ports  # noqa: PLC0415
+        from mulin.operations.serving import one_process, ports
 
         port = ports.find_free_port(args.port)
         newspaper_issues.enqueue_latest_issue(port)
@@ -71,8 +71,8 @@ def run_demo_command(args: argparse.Namespace) -> int:
 
 def _describe_database_problem(demo_info: DemoInfo | None, *, fresh: bool, sqlite: bool) -> str:
     """Return why the demo cannot use this database, or an empty string if it can."""
-    from mulin.demo import build  # noqa: PLC0415
-    from mulin.operations.serving.preflight import check_unknown_migrations  # noqa: PLC0415
+    from mulin.demo import build
+    from mulin.operations.serving.preflight import check_unknown_migrations
 
     if demo_info is None:
         if build.is_database_empty():
@@ -94,9 +94,9 @@ def _print_error(message: str) -> int:
 
 
 def _migrate_old_demo() -> None:
-    from django.core.management import call_command  # noqa: PLC0415
+    from django.core.management import call_command
 
-    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+    from mulin.operations.serving.preflight import count_pending_migrations
 
     if count_pending_migrations():
         _print_line("正在升级旧版本生成的演示数据。 Upgrading the demo of an earlier version.")
@@ -104,10 +104,10 @@ def _migrate_old_demo() -> None:
 
 
 def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.dates import to_local_date  # noqa: PLC0415
-    from mulin.demo import build, pictures, year  # noqa: PLC0415
+    from mulin.core.dates import to_local_date
+    from mulin.demo import build, pictures, year
 
     started = time.monotonic()
     end_time = year.compute_demo_end_time(timezone.now())
@@ -141,11 +141,11 @@ def _draw_progress_bar(what: str, hundredths: int) -> None:
 
 
 def _describe_existing_demo(demo_info: DemoInfo, args: argparse.Namespace) -> str:
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.dates import to_local_date  # noqa: PLC0415
-    from mulin.demo.build import RESIDENTS, SEED  # noqa: PLC0415
-    from mulin.demo.year import compute_demo_end_time  # noqa: PLC0415
+    from mulin.core.dates import to_local_date
+    from mulin.demo.build import RESIDENTS, SEED
+    from mulin.demo.year import compute_demo_end_time
 
     line = f"演示数据生成于 {demo_info.today}。 Built on {demo_info.today}."
     if demo_info.today < to_local_date(compute_demo_end_time(timezone.now())):
@@ -157,7 +157,7 @@ def _describe_existing_demo(demo_info: DemoInfo, args: argparse.Namespace) -> st
 
 def format_welcome_message(port: int) -> str:
     """Return the terminal message with the demo's addresses and the sign-in details of each role."""
-    from mulin.demo.staff import PASSWORD  # noqa: PLC0415
+    from mulin.demo.staff import PASSWORD
 
     home = f"http://127.0.0.1:{port}"
     return f"""

@@ -38,7 +38,7 @@ YES = (66, 52, 64, 60)  # the percentage of yes for each question
 
 def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
     """Bulk-create a yearly survey's answers; a thousand single actions would be too slow for the demo."""
-    rng = random.Random(f"yearly {turn}")  # noqa: S311
+    rng = random.Random(f"yearly {turn}")
     answers = []
     answered_ids = []
     # Zero in the first survey: only the second one contains the burst of hastily typed forms.

@@ -41,7 +41,7 @@ def seed_dwellings(
     for index, (door, name) in enumerate(zip(let_doors, OWNERS, strict=False)):
         update_dwelling(door=door, owner=GuestDetails(name, f"0000000810{index}"), by=worker, now=now)
 
-    rng = random.Random(f"{seed} contacts")  # noqa: S311 - a made-up town
+    rng = random.Random(f"{seed} contacts")
     marks = []
     showcase_residents = (person for household in homes for person in household if person.place_path.startswith(path))
     for person in showcase_residents:

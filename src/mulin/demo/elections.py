@@ -91,7 +91,7 @@ def _nominate_candidates(
 
 def _generate_ballots(election: Election, count: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
-    rng = random.Random("ballots")  # noqa: S311
+    rng = random.Random("ballots")
     ballot = load_election_with_state(election).state.votes[-1].ballot
     readings = []
     for _ in range(count - 2):

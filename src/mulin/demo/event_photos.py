@@ -47,7 +47,7 @@ def _render_event_photo(caption: str, variant: int) -> bytes:
 @cache
 def _render_signed_sheet(signatures: int) -> bytes:
     """Draw a ruled sheet on which so many people have scribbled."""
-    rng = random.Random(f"sheet {signatures}")  # noqa: S311
+    rng = random.Random(f"sheet {signatures}")
     image = Image.new("RGB", (420, 594), SURFACE)
     draw = ImageDraw.Draw(image)
     draw.rectangle((140, 36, 280, 50), INK)
@@ -74,7 +74,7 @@ def _choose_caption(title: str) -> str:
 
 def hold_event_files(title: str, day: date, token: str, by: Viewer, now: datetime, *, signatures: int = 0) -> None:
     """Upload a photo that suits a title under a form's token, and a sheet if anybody signed one."""
-    variant = random.Random(f"{title} {day}").randrange(VARIANTS)  # noqa: S311
+    variant = random.Random(f"{title} {day}").randrange(VARIANTS)
     uploads = {PHOTO: [SimpleUploadedFile("photo.jpg", _render_event_photo(_choose_caption(title), variant))]}
     if signatures:
         uploads[SHEET] = [SimpleUploadedFile("sheet.jpg", _render_signed_sheet(signatures))]

@@ -186,7 +186,7 @@ def compute_longitude_e7(spot: Spot) -> int:
 
 def generate_town_layout(seed: int) -> Town:
     """Generate the demo town's layout; the same seed always gives the same town."""
-    rng = random.Random(f"{seed} town")  # noqa: S311
+    rng = random.Random(f"{seed} town")
     corners = {
         (column_index, row_index): _randomly_shift_block_corner(column_index, row_index, rng)
         for row_index in range(len(ROWS))

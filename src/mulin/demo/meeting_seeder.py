@@ -47,7 +47,7 @@ def sample_adult_residents(stage: DemoContext, community: str, count: int, key: 
         and person.birth_year
         and person.birth_year < this_year - 20
     ]
-    return random.Random(key).sample(adults, min(count, len(adults)))  # noqa: S311
+    return random.Random(key).sample(adults, min(count, len(adults)))
 
 
 @dataclass

@@ -93,7 +93,7 @@ def generate_households(
         target_count = remaining_count * weights[code] // sum(weights.values())
         taken_doors = {door for community, door in story_homes if community == code}
         visited_doors = [door for door in dict.fromkeys(visited.get(code, ())) if door not in taken_doors]
-        rng = random.Random(f"{seed} people {code}")  # noqa: S311 - a made-up town
+        rng = random.Random(f"{seed} people {code}")
         households += _generate_community_households(
             area, target_count, taken_doors=taken_doors, visited_doors=visited_doors, rng=rng, year=year
         )
@@ -196,7 +196,7 @@ def generate_neighbours(
     town: Town, households: Sequence[Sequence[PlannedResident]], *, seed: int, year: int
 ) -> list[list[PlannedResident]]:
     """Generate a household for nearly every flat of the showcase community that `households` leave free."""
-    rng = random.Random(f"{seed} neighbours")  # noqa: S311 - a made-up town
+    rng = random.Random(f"{seed} neighbours")
     names = NameGenerator(rng)
     taken_doors = {home[0].door for home in households if home[0].community == SHOWCASE_COMMUNITY}
     free_doors = [
@@ -234,7 +234,7 @@ def create_demo_residents(
 
     Birth dates are set at once, because each month's stored indicators count residents by their age.
     """
-    rng = random.Random("birthdays")  # noqa: S311 - a made-up town
+    rng = random.Random("birthdays")
     create_door_places(ground, ((home[0].community, home[0].door) for home in households))
     household_rows = [Household(door=ground.doors[(home[0].community, home[0].door)]) for home in households]
     Household.objects.bulk_create(household_rows, batch_size=2000)

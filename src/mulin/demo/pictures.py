@@ -173,7 +173,7 @@ def get_demo_photo(caption: str, salt: str = "") -> bytes:
 
 
 def _render_photo(caption: str, salt: str) -> bytes:
-    rng = random.Random(f"{salt} {caption}")  # noqa: S311
+    rng = random.Random(f"{salt} {caption}")
     image = Image.new("RGB", SIZE)
     brush = Brush(image, ImageDraw.Draw(image), rng)
     floor = _draw_background(brush, caption)

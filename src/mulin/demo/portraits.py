@@ -16,7 +16,7 @@ HAIR = ("#2b2724", "#3b322c", "#4a3f37", "#6f6a66")
 
 def render_portrait(name: str) -> bytes:
     """Draw a JPEG portrait for a name; the same name always gives the same bytes."""
-    rng = random.Random(f"face {name}")  # noqa: S311
+    rng = random.Random(f"face {name}")
     image = Image.new("RGB", (SIDE, SIDE), rng.choice(BACKGROUND_COLOURS))
     brush = Brush(image, ImageDraw.Draw(image), rng)
     hair = rng.choice(HAIR)

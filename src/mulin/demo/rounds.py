@@ -55,7 +55,7 @@ class VisitScheduler:
         self.stage = stage
         self.path = path
         self.worker = worker
-        self.chance = random.Random(f"helping {path}")  # noqa: S311 - a made-up town
+        self.chance = random.Random(f"helping {path}")
         self.agenda: list[tuple[datetime, int, Act]] = []
         self.count = 0
 

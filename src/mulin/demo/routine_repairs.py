@@ -48,7 +48,7 @@ def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tupl
 
 def _invent_speaker(day: int) -> StoryVoice:
     """Invent a resident of the showcase community, whose few story residents would otherwise report everything."""
-    rng = random.Random(f"speaker {day}")  # noqa: S311 - a made-up town
+    rng = random.Random(f"speaker {day}")
     born = rng.randint(1952, 1992)
     name = NameGenerator(rng).pick_full_name(born, woman=rng.random() < 0.5)
     door = f"{rng.randint(1, 16)}-{rng.randint(1, 6)}0{rng.randint(5, 6)}"

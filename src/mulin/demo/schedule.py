@@ -35,7 +35,7 @@ def get_demo_date(today: date, day: int) -> date:
 
 def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
     """Return all events of a demo story with their times, in order."""
-    rng = random.Random(f"when {story.key}")  # noqa: S311
+    rng = random.Random(f"when {story.key}")
     events_by_day: dict[int, list[StoryEvent]] = defaultdict(list)
     for day, event in _order_story_events(story):
         events_by_day[day].append(event)

@@ -19,7 +19,7 @@ ByteSource = Callable[[int], bytes]
 @contextmanager
 def use_seeded_urandom(seed: int | str) -> Iterator[None]:
     """Replace `os.urandom` with a seeded generator; use only for invented data and in a single thread."""
-    rng = random.Random(f"mulin demo {seed}")  # noqa: S311 - repeatable on purpose
+    rng = random.Random(f"mulin demo {seed}")
     random_globals = cast("dict[str, ByteSource]", vars(random))
     original_os_urandom = os.urandom
     original_random_urandom = random_globals["_urandom"]

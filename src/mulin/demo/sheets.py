@@ -42,8 +42,8 @@ def _save_document_with_fixed_timestamps(document: Any) -> bytes:
 
 
 def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, widths: Sequence[int]) -> Any:
-    import openpyxl  # noqa: PLC0415 - loaded on first use
-    from openpyxl.styles import Alignment, Border, Font, Side  # noqa: PLC0415
+    import openpyxl  # loaded on first use
+    from openpyxl.styles import Alignment, Border, Font, Side
 
     book = openpyxl.Workbook()
     border = Border(*[Side(style="thin")] * 4)
@@ -71,7 +71,7 @@ def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, wid
 
 def build_old_age_allowance_spreadsheet() -> bytes:
     """Build the old-age allowance spreadsheet, with a drop-down, a formula in each row and a total."""
-    from openpyxl.worksheet.datavalidation import DataValidation  # noqa: PLC0415
+    from openpyxl.worksheet.datavalidation import DataValidation
 
     blank_rows = [(*[None] * 7, f'=IF(F{row}="","",IF(F{row}>=90,200,100))') for row in range(4, 9)]
     rows = [ALLOWANCE_HEADS, *blank_rows, ("合计", *[None] * 6, "=SUM(H4:H8)")]
@@ -92,7 +92,7 @@ def build_blank_population_spreadsheet(communities: Sequence[str]) -> bytes:
 
 def build_application_form() -> bytes:
     """Build a blank Word application form for one person's old-age allowance."""
-    import docx  # noqa: PLC0415 - loaded on first use
+    import docx  # loaded on first use
 
     document = docx.Document()
     document.add_heading("高龄津贴申请审批表", 1)

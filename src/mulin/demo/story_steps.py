@@ -38,7 +38,7 @@ class StorySteps:
         self.story = story
         self.stage = stage
         self.cast = stage.cast
-        self.chance = random.Random(f"telling {story.key}")  # noqa: S311
+        self.chance = random.Random(f"telling {story.key}")
         self.turn = zlib.crc32(story.key.encode())
         self.now = start_of_day(stage.today)
         self.numbers: dict[int, str] = {}

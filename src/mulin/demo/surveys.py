@@ -165,8 +165,8 @@ def _generate_answers(questions: Sequence[Question], chance: random.Random, tick
 
 def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[Question], days: range) -> Timeline:
     """Work through a survey's invitations day by day, recording answers, refusals and absences."""
-    chance = random.Random(f"survey {number}")  # noqa: S311
-    tick_chance = random.Random(number)  # noqa: S311
+    chance = random.Random(f"survey {number}")
+    tick_chance = random.Random(number)
 
     invitations = list(Invitation.objects.filter(survey__thread__number=number).order_by("pk"))
     chance.shuffle(invitations)

@@ -21,7 +21,7 @@ PARKING_DAYS = range(95, 125)
 
 def list_usual_questions() -> list[dict[str, Any]]:
     """Return each asking of a question in the form of `answered.toml`, spread evenly over the year."""
-    chance = random.Random("usual questions")  # noqa: S311 - a made-up town
+    chance = random.Random("usual questions")
     questions = stories.read_toml_file(FILE)["questions"]
     other_communities = cycle(plan.code for plan in COMMUNITIES if plan.code != SHOWCASE_COMMUNITY)
     quiet_days = [day for day in DAYS if day not in PARKING_DAYS]

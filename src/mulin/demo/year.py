@@ -296,7 +296,7 @@ class EverydayVoiceSeeder:
         self.communities = set(self.neighbours) & communities
 
     def _pick_speaker(self, raw: dict[str, Any], index: int) -> Person:
-        chance = random.Random(f"{raw['community']} {index} {raw['words']}")  # noqa: S311
+        chance = random.Random(f"{raw['community']} {index} {raw['words']}")
         candidates = self.neighbours[raw["community"]]
         if "door" in raw:
             community_segment = f"{raw['community']}/"
@@ -343,7 +343,7 @@ class EverydayVoiceSeeder:
 
     def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
-        chance = random.Random(f"answered {index}")  # noqa: S311
+        chance = random.Random(f"answered {index}")
         time_of_day = timedelta(minutes=chance.randint(510, 990), seconds=index % 60)
         at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + time_of_day
         yield at

@@ -12,10 +12,10 @@ class DistrictConfig(AppConfig):
 
     def ready(self) -> None:
         """Register policies, tasks, entry texts and the hourly job; make recorded check codes append-only."""
-        from mulin.core.records import appendonly  # noqa: PLC0415
-        from mulin.district import entry_text, models, operator_alarms, policies, polling, tasks  # noqa: PLC0415
-        from mulin.operations import tick  # noqa: PLC0415
-        from mulin.operations.upkeep import alarms  # noqa: PLC0415
+        from mulin.core.records import appendonly
+        from mulin.district import entry_text, models, operator_alarms, policies, polling, tasks
+        from mulin.operations import tick
+        from mulin.operations.upkeep import alarms
 
         appendonly.register_append_only_model(models.WitnessedCode)
         policies.register_policies()

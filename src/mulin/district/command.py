@@ -35,8 +35,8 @@ def add_district_parser(commands: Any) -> None:
 def run_district_command(args: argparse.Namespace) -> int:
     """Run a `mulin district` subcommand; return 0 on success and 2 on refusal."""
     prepare()
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+    from mulin.core.refusals import Refusal
+    from mulin.operations.serving.preflight import count_pending_migrations
 
     if count_pending_migrations():
         sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
@@ -51,12 +51,12 @@ def run_district_command(args: argparse.Namespace) -> int:
 
 
 def _issue_district_api_key(args: argparse.Namespace) -> str:
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.access.actions import create_api_key  # noqa: PLC0415
-    from mulin.core.access.models import ApiKey  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.district.entry_text import get_top_place  # noqa: PLC0415
+    from mulin.core.access.actions import create_api_key
+    from mulin.core.access.models import ApiKey
+    from mulin.core.gate import SYSTEM
+    from mulin.district.entry_text import get_top_place
 
     return create_api_key(
         get_top_place(), name=args.name, scope=ApiKey.Scope.DISTRICT, by=SYSTEM, now=timezone.now()
@@ -64,12 +64,12 @@ def _issue_district_api_key(args: argparse.Namespace) -> str:
 
 
 def _revoke_district_api_keys(_args: argparse.Namespace) -> str:
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.access.actions import revoke_api_key  # noqa: PLC0415
-    from mulin.core.access.models import ApiKey  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.district.entry_text import get_top_place  # noqa: PLC0415
+    from mulin.core.access.actions import revoke_api_key
+    from mulin.core.access.models import ApiKey
+    from mulin.core.gate import SYSTEM
+    from mulin.district.entry_text import get_top_place
 
     keys = list(ApiKey.objects.filter(scope=ApiKey.Scope.DISTRICT, revoked_at=None))
     for key in keys:
@@ -78,11 +78,11 @@ def _revoke_district_api_keys(_args: argparse.Namespace) -> str:
 
 
 def _connect_street_with_retry(args: argparse.Namespace) -> str:
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.district import actions  # noqa: PLC0415
-    from mulin.district.models import Problem  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.district import actions
+    from mulin.district.models import Problem
 
     # The token is read from standard input, never from the command line.
     token = getpass.getpass("密钥 key: ") if sys.stdin.isatty() else sys.stdin.read(1000)

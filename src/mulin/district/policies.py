@@ -40,11 +40,11 @@ def require_district_access(viewer: Viewer) -> None:
 class DistrictPolicy:
     """The district's access policy: office and administrator read all; only the latter manages sub-districts."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return all rows to a viewer with site-wide access, and none to anybody else."""
         return rows if has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION) else rows.none()
 
-    def may(self, viewer: Viewer, verb: str, row: Model) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Model) -> bool:
         """Allow reading with either site-wide permission; any other action needs exactly that permission."""
         if verb == "read":
             return has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION)

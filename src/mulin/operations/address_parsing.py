@@ -132,7 +132,7 @@ def _find_unsupported_database_options(query: dict[str, str]) -> list[str]:
     Drills and migrations read the database and the role from the address itself, and the schema from `schema`. A secret
     other than the password would stand in the command line of `pg_dump`.
     """
-    from psycopg.pq import Conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
+    from psycopg.pq import Conninfo  # an installation on SQLite need not load it
 
     non_secret_options = {option.keyword.decode() for option in Conninfo.get_defaults() if not option.dispchar}
     supported_options = (non_secret_options | {"password"}) - {"dbname", "user"}

@@ -12,9 +12,9 @@ class OperationsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the nightly jobs and the operator's tasks."""
-        from mulin.operations import nightly  # noqa: PLC0415
-        from mulin.operations.backup import schedule  # noqa: PLC0415
-        from mulin.operations.upkeep import tasks  # noqa: PLC0415
+        from mulin.operations import nightly
+        from mulin.operations.backup import schedule
+        from mulin.operations.upkeep import tasks
 
         nightly.register_nightly_jobs()
         schedule.register_backup_jobs()

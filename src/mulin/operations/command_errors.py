@@ -80,7 +80,7 @@ def is_disk_full_error(error: BaseException) -> bool:
 
 def explain_known_error(fault: Exception) -> str:
     """Return an error's cause and remedy; return "" for a program bug and for most database errors."""
-    from mulin.core.refusals import Refusal  # noqa: PLC0415 - most commands end well
+    from mulin.core.refusals import Refusal  # most commands end well
 
     if isinstance(fault, NotReady | Unusable | Refusal | ImproperlyConfigured):
         return str(fault)

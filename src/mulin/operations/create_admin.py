@@ -34,11 +34,11 @@ def add_create_admin_parser(commands: Any) -> None:
 def run_create_admin_command(args: argparse.Namespace) -> int:
     """Create or reset an administrator and print the one-time password; return 0, or 2 on refusal."""
     prepare()
-    from django.conf import settings  # noqa: PLC0415
-    from django.utils import timezone  # noqa: PLC0415
+    from django.conf import settings
+    from django.utils import timezone
 
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+    from mulin.core.refusals import Refusal
+    from mulin.operations.serving.preflight import count_pending_migrations
 
     if count_pending_migrations():
         sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
@@ -67,15 +67,15 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
     password, may set up the second factor again, and is signed out everywhere. Every step is recorded in
     the register as done by the system.
     """
-    from django.db import transaction  # noqa: PLC0415
-    from django.utils.translation import gettext as _  # noqa: PLC0415
+    from django.db import transaction
+    from django.utils.translation import gettext as _
 
-    from mulin.core import events  # noqa: PLC0415
-    from mulin.core.access import actions  # noqa: PLC0415
-    from mulin.core.access.models import Login  # noqa: PLC0415
-    from mulin.core.dates import to_local_date  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
+    from mulin.core import events
+    from mulin.core.access import actions
+    from mulin.core.access.models import Login
+    from mulin.core.dates import to_local_date
+    from mulin.core.gate import SYSTEM
+    from mulin.core.refusals import Refusal
 
     with transaction.atomic():
         street = get_or_create_street(street_name, code, now)
@@ -96,16 +96,16 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
 
 def get_or_create_street(name: str, code: str, now: datetime) -> Place:
     """Return the sub-district, creating it on an empty installation."""
-    from django.utils.translation import gettext as _  # noqa: PLC0415
+    from django.utils.translation import gettext as _
 
-    from mulin.core.access.models import Login  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.actions import add_place  # noqa: PLC0415
-    from mulin.core.places.models import Kind  # noqa: PLC0415
-    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
-    from mulin.core.practices.actions import disable_optional_features  # noqa: PLC0415
-    from mulin.core.practices.state import load_feature_switches  # noqa: PLC0415
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
+    from mulin.core.access.models import Login
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.actions import add_place
+    from mulin.core.places.models import Kind
+    from mulin.core.places.queries import find_subdistrict
+    from mulin.core.practices.actions import disable_optional_features
+    from mulin.core.practices.state import load_feature_switches
+    from mulin.core.refusals import Refusal
 
     existing_street = find_subdistrict()
     if existing_street is not None:

@@ -26,11 +26,11 @@ def prepare() -> None:
         A setting is missing or cannot be read, or the home folder cannot be written.
     """
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "mulin.project.settings")
-    import django  # noqa: PLC0415 - the command line is read first
-    from django.apps import apps  # noqa: PLC0415
-    from django.conf import settings  # noqa: PLC0415
-    from django.core.exceptions import ImproperlyConfigured  # noqa: PLC0415
-    from django.db import connections  # noqa: PLC0415
+    import django  # the command line is read first
+    from django.apps import apps
+    from django.conf import settings
+    from django.core.exceptions import ImproperlyConfigured
+    from django.db import connections
 
     try:
         settings.HOME.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -30,10 +30,10 @@ def add_send_test_parser(commands: Any) -> None:
 
 def build_test_message(to: str, form: str, now: datetime) -> Message:
     """Build a test notification of the given template kind that nobody can mistake for a real one."""
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
-    from mulin.core.notifications.message import build_text_message  # noqa: PLC0415
-    from mulin.core.notifications.template_fields import ShortMessage, TemplateKind  # noqa: PLC0415
+    from mulin.core.notifications.message import build_text_message
+    from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 
     short_message = ShortMessage("测试消息，请忽略", TemplateKind(form))
     if form not in (TemplateKind.NEWS, TemplateKind.ALARM):
@@ -48,8 +48,8 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
 
 
 def _send_test_to_robot() -> int:
-    from mulin.core.notifications.backends import SettingError  # noqa: PLC0415
-    from mulin.core.notifications.gateways.group_robot import find_group_robot  # noqa: PLC0415
+    from mulin.core.notifications.backends import SettingError
+    from mulin.core.notifications.gateways.group_robot import find_group_robot
 
     try:
         robot = find_group_robot()
@@ -70,7 +70,7 @@ def _send_test_to_robot() -> int:
 
 def _guess_channel(address: str) -> str:
     """Return the channel that an address belongs to, judged by its form."""
-    from mulin.core.notifications import backends  # noqa: PLC0415
+    from mulin.core.notifications import backends
 
     if "@" in address:
         return "email"
@@ -83,10 +83,10 @@ def run_send_test_command(args: argparse.Namespace) -> int:
     if args.to == ROBOT:
         return _send_test_to_robot()
 
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.notifications import backends  # noqa: PLC0415
-    from mulin.core.notifications.models import Channel  # noqa: PLC0415
+    from mulin.core.notifications import backends
+    from mulin.core.notifications.models import Channel
 
     channel = Channel(args.way or _guess_channel(args.to))
     setting = backends.GATEWAY_SETTINGS[channel]

@@ -23,7 +23,7 @@ def add_migrate_parser(commands: Any) -> None:
     parser.set_defaults(run=run_migrate_command)
 
 
-def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
+def run_migrate_command(args: argparse.Namespace) -> int:
     """Apply the migrations, then grant the application's database role its privileges."""
     app_url = os.environ.get("DATABASE_URL", "")
     owner_url = os.environ.get(OWNER_URL, "")
@@ -33,11 +33,11 @@ def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     if owner_url:
         os.environ["DATABASE_URL"] = owner_url
     prepare()
-    from django.conf import settings  # noqa: PLC0415
-    from django.core.management import call_command  # noqa: PLC0415
+    from django.conf import settings
+    from django.core.management import call_command
 
-    from mulin.operations.backup import restore_marker  # noqa: PLC0415
-    from mulin.operations.serving.preflight import RESTORING, check_unknown_migrations  # noqa: PLC0415
+    from mulin.operations.backup import restore_marker
+    from mulin.operations.serving.preflight import RESTORING, check_unknown_migrations
 
     obstacle = RESTORING if restore_marker.has_unfinished_restore(settings.HOME) else check_unknown_migrations()
     if obstacle:
@@ -67,9 +67,9 @@ def switch_to_owner_role() -> str:
 
 def grant_application_privileges(role: str) -> None:
     """Grant a database role read and write access to rows, but only insert on append-only tables."""
-    from django.db import connection, transaction  # noqa: PLC0415
+    from django.db import connection, transaction
 
-    from mulin.core.records import appendonly  # noqa: PLC0415
+    from mulin.core.records import appendonly
 
     quote = connection.ops.quote_name
     with transaction.atomic(), connection.cursor() as cursor:
@@ -86,7 +86,7 @@ def grant_application_privileges(role: str) -> None:
 
 def list_owned_tables() -> list[str]:
     """List the tables owned by the current PostgreSQL role."""
-    from django.db import connection  # noqa: PLC0415
+    from django.db import connection
 
     with connection.cursor() as cursor:
         cursor.execute(

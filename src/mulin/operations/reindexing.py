@@ -13,11 +13,11 @@ def add_reindex_parser(commands: Any) -> None:
     parser.set_defaults(run=run_reindex_command)
 
 
-def run_reindex_command(args: argparse.Namespace) -> int:  # noqa: ARG001
+def run_reindex_command(args: argparse.Namespace) -> int:
     """Rebuild the search index; searches meanwhile still use the old one."""
     prepare()
-    from mulin.core.records import search  # noqa: PLC0415
-    from mulin.operations.verifying import print_progress_bar  # noqa: PLC0415
+    from mulin.core.records import search
+    from mulin.operations.verifying import print_progress_bar
 
     count = search.rebuild_search_index(progress=print_progress_bar)
     print(f"\n✓ 索引已重建：{count} 条 · {count} texts indexed")  # noqa: T201 - what the command says

@@ -13,10 +13,10 @@ class PortalConfig(AppConfig):
 
     def ready(self) -> None:
         """Install plain form error messages, and register indicators, feature switches and menu entries."""
-        from mulin.core.practices import actions, registry  # noqa: PLC0415
-        from mulin.core.records import entry_text  # noqa: PLC0415
-        from mulin.portal import distances, form_errors, list_exports  # noqa: PLC0415
-        from mulin.portal.practices.catalogue import PRACTICES  # noqa: PLC0415
+        from mulin.core.practices import actions, registry
+        from mulin.core.records import entry_text
+        from mulin.portal import distances, form_errors, list_exports
+        from mulin.portal.practices.catalogue import PRACTICES
 
         form_errors.install_plain_error_messages()
         distances.register_indicators()

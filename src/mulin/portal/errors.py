@@ -76,7 +76,7 @@ def _build_submitted_text_context(request: HttpRequest) -> Facts:
 class _SilentCsrfCheck(CsrfViewMiddleware):
     """A CSRF check that logs nothing when it rejects a request."""
 
-    def _reject(self, request: HttpRequest, reason: str) -> HttpResponse:  # noqa: ARG002
+    def _reject(self, request: HttpRequest, reason: str) -> HttpResponse:
         return HttpResponse(status=403)
 
 
@@ -134,7 +134,7 @@ def render_too_large_page(request: HttpRequest, **context: object) -> HttpRespon
     return response
 
 
-def handle_csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:  # noqa: ARG001
+def handle_csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Return the 403 page for an expired form or disabled cookies, showing what the visitor typed."""
     context = {"typed": list_submitted_texts(request), "back": _get_safe_referer(request)}
     return render(request, "errors/csrf.html", context, status=403)
@@ -147,7 +147,7 @@ def _get_safe_referer(request: HttpRequest) -> str:
     return referer if is_on_site else request.path
 
 
-def handle_forbidden(request: HttpRequest, exception: Exception) -> HttpResponse:  # noqa: ARG001
+def handle_forbidden(request: HttpRequest, exception: Exception) -> HttpResponse:
     """Return the 403 page."""
     return render(request, "errors/403.html", status=403)
 

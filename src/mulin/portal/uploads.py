@@ -28,7 +28,7 @@ class DiscardingUploadHandler(FileUploadHandler):
     def receive_data_chunk(self, raw_data: bytes, start: int) -> None:
         """Discard a chunk of the upload."""
 
-    def file_complete(self, file_size: int) -> None:  # noqa: ARG002
+    def file_complete(self, file_size: int) -> None:
         """Note the name of the field whose file was discarded."""
         self.fields.append(self.field_name)
 

@@ -14,8 +14,8 @@ class ProjectConfig(AppConfig):
 
     def ready(self) -> None:
         """Connect the database's signal handlers."""
-        from mulin.core.records.standby import close_read_only_connections  # noqa: PLC0415
-        from mulin.operations.moving import schemas  # noqa: PLC0415
+        from mulin.core.records.standby import close_read_only_connections
+        from mulin.operations.moving import schemas
 
         pre_migrate.connect(schemas.on_pre_migrate)
         request_finished.connect(close_read_only_connections)

@@ -45,7 +45,7 @@ class RedactingParser(argparse.ArgumentParser):
 
 def _run_verify_command(args: argparse.Namespace) -> int:
     prepare()
-    from mulin.operations.verifying import run_register_verification  # noqa: PLC0415
+    from mulin.operations.verifying import run_register_verification
 
     return run_register_verification(args.head)
 
@@ -101,7 +101,7 @@ def main(argv: Sequence[str] | None = None) -> int:
             raise
         explanation = command_errors.explain_known_error(fault)
         if not explanation and isinstance(fault, DatabaseError):
-            from mulin.operations.serving import preflight  # noqa: PLC0415 - Django is set up by now
+            from mulin.operations.serving import preflight  # Django is set up by now
 
             explanation = preflight.diagnose_database_error(fault)
         message = explanation or command_errors.describe_unexpected_error(fault)
@@ -123,7 +123,7 @@ def _make_output_fit_for_chinese() -> None:
 
 def _require_compatible_database() -> None:
     prepare()
-    from mulin.operations.serving.preflight import check_unknown_migrations  # noqa: PLC0415
+    from mulin.operations.serving.preflight import check_unknown_migrations
 
     if problem := check_unknown_migrations():
         raise NotReady(problem)

@@ -22,7 +22,7 @@ def add_demo_parser(commands: Any) -> None:
 
 
 def _run_demo(args: argparse.Namespace) -> int:
-    from mulin.demo.command import run_demo_command  # noqa: PLC0415
+    from mulin.demo.command import run_demo_command
 
     return run_demo_command(args)
 
@@ -45,6 +45,6 @@ def add_bench_parser(commands: Any) -> None:
 
 
 def _run_bench(args: argparse.Namespace) -> int:
-    from mulin.bench.command import run_bench_command  # noqa: PLC0415
+    from mulin.bench.command import run_bench_command
 
     return run_bench_command(args)

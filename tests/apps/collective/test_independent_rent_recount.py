@@ -151,7 +151,7 @@ def take_step(contract, rng, today):
 
 @pytest.mark.usefixtures("_verified")
 def test_the_board_agrees_with_a_recount(coop):
-    rng = random.Random(43)  # noqa: S311
+    rng = random.Random(43)
     seen_kinds = Counter()
     for _lease in range(16):
         first = date(2025, 1, 1) + rng.randint(0, 800) * ONE_DAY

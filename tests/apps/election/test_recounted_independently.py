@@ -111,7 +111,7 @@ def perform_step(poll, step, rng):
 
 @pytest.mark.parametrize("seed", range(4))
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
-    rng = random.Random(seed)  # noqa: S311
+    rng = random.Random(seed)
     poll = Poll(world.committee).representatives(12, 12)
     for name, post in SEVEN.items():  # all women, so that no seat is kept
         candidates.nominate_candidate(

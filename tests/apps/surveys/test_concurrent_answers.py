@@ -57,7 +57,7 @@ def check_concurrent_answers(answer_count: int) -> None:
 
     distinct_answers = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]
     submissions = distinct_answers + distinct_answers[:duplicate_count]  # some are pressed by two people at once
-    random.Random(5).shuffle(submissions)  # noqa: S311 - repeatable
+    random.Random(5).shuffle(submissions)
     outcomes_by_thread: list[list[str]] = [[] for _ in range(THREAD_COUNT)]
     barrier = threading.Barrier(THREAD_COUNT)
 

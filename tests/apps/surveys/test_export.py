@@ -32,7 +32,7 @@ GROUPS = {"age": lambda answer: answer.age, "place": lambda answer: answer.place
 
 def generate_answers(seed: int) -> list[CountedAnswer]:
     """A few hundred answers of equal weight, some of them rare."""
-    rng = random.Random(seed)  # noqa: S311 - repeatable
+    rng = random.Random(seed)
     counted_answers = []
     for _ in range(rng.randint(40, 260)):
         first_choice = rng.choices((1, 2, 3, 4), (50, 30, 6, 5))[0]

@@ -184,7 +184,7 @@ def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world:
     with pytest.raises(DatabaseError), transaction.atomic():
         connection.cursor().execute(update_sql)
 
-    from mulin.core.records import appendonly  # noqa: PLC0415
+    from mulin.core.records import appendonly
 
     appendonly.remove_append_only_triggers()
     connection.cursor().execute(update_sql)

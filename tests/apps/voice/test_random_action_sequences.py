@@ -61,7 +61,7 @@ class Street:
 
     def __init__(self, world: World, seed: int) -> None:
         self.world = world
-        self.dice = random.Random(seed)  # noqa: S311 - a die
+        self.dice = random.Random(seed)
         self.now = NOON
         self.tried: Counter[str] = Counter()
         self.done: Counter[str] = Counter()

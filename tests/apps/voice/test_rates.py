@@ -203,7 +203,7 @@ def test_what_was_merged_counts_once(street: Street, world: World) -> None:
 
 def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     """A random month: whole and in every grouping, counts by the engine equal the list behind the link."""
-    dice = random.Random(5)  # noqa: S311 - a die
+    dice = random.Random(5)
     end = later(days=27)
     for index in range(24):
         start = later(hours=index)
@@ -250,7 +250,7 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
     assert "%</b>" not in page
 
     RateRule.objects.update(least=3)
-    from django.core.cache import cache  # noqa: PLC0415
+    from django.core.cache import cache
 
     cache.clear()
     page = Client().get("/rates/").content.decode()

@@ -235,7 +235,7 @@ def test_resident_reports_location_and_photos_by_phone(world: World) -> None:
     files = [build_jpeg("olive"), build_jpeg("navy"), build_jpeg("teal"), build_jpeg("red")]
 
     def post_report(count: int, **more: object) -> HttpResponse:
-        from django.core.files.uploadedfile import SimpleUploadedFile  # noqa: PLC0415
+        from django.core.files.uploadedfile import SimpleUploadedFile
 
         uploads = [SimpleUploadedFile(f"{index}.jpg", content) for index, content in enumerate(files[:count])]
         fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "where": "3幢楼下", **more}

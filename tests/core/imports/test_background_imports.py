@@ -207,14 +207,14 @@ def child(word: str) -> None:
 
     `word` is "<hours to advance the clock> <media root>".
     """
-    import sys  # noqa: PLC0415
-    import time  # noqa: PLC0415
-    from datetime import timedelta  # noqa: PLC0415
+    import sys
+    import time
+    from datetime import timedelta
 
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
-    from mulin.core.imports.roll import people  # noqa: PLC0415
-    from mulin.core.people import actions  # noqa: PLC0415
+    from mulin.core.imports.roll import people
+    from mulin.core.people import actions
 
     hours, _, media_root = word.partition(" ")
     settings.MEDIA_ROOT = media_root

@@ -65,7 +65,7 @@ def child(word: str) -> None:
 
     `word`: "command FILE" or "HOURS MEDIA_ROOT".
     """
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
     original_write = VoicesImport.write
 

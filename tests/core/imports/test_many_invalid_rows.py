@@ -35,7 +35,7 @@ def world(db: None) -> World:
 
 def generate_message_rows(seed: int) -> tuple[list[list[str]], dict[int, str]]:
     """Return the rows of a message file, and the kind (from `KINDS`) of each row by its index."""
-    rng = random.Random(seed)  # noqa: S311
+    rng = random.Random(seed)
     rows = []
     kind_by_index = {}
     for index in range(ROWS):
@@ -96,7 +96,7 @@ def test_invalid_messages_are_rejected_and_the_rest_is_imported_once(tmp_path: P
 
 def test_every_invalid_resident_row_is_reported(world: World) -> None:
     """A list is all or nothing: every mistake is named with its line, and nothing of it comes in."""
-    rng = random.Random(5)  # noqa: S311
+    rng = random.Random(5)
     lines = ["姓名,社区,门牌,手机,出生年份"]
     invalid_lines = set()
     for index in range(ROWS):

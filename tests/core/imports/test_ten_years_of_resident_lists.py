@@ -252,7 +252,7 @@ def _list_facts(row: dict[str, str], columns: list[str]) -> list[str]:
 
 def simulate_town(seed: int, years: int, people: int) -> int:
     """Run the simulation and return the number of events and imported rows."""
-    town = Town(build(), random.Random(seed))  # noqa: S311
+    town = Town(build(), random.Random(seed))
     for number in range(people):
         town.add_neighbour("GH" if number % 2 else "YX", town.chance.randint(1930, 2015))
 

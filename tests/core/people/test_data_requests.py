@@ -239,8 +239,8 @@ def test_consent_given_as_a_delegate_ends_when_the_delegate_is_erased(town, wang
 
 
 def test_who_works_here_is_not_erased_before_the_login_is_closed(town, wang):
-    from mulin.core.access.actions import create_staff_login, disable_login  # noqa: PLC0415
-    from mulin.core.access.models import Login  # noqa: PLC0415
+    from mulin.core.access.actions import create_staff_login, disable_login
+    from mulin.core.access.models import Login
 
     login = create_staff_login(username="wang", display_name="王", place=town.gh, person=wang, by=SYSTEM, now=NOW)
     data_request = create_request(wang, town.worker, "erasure")
@@ -254,7 +254,7 @@ def test_who_works_here_is_not_erased_before_the_login_is_closed(town, wang):
 
 
 def test_an_office_that_is_held_stays_and_one_that_ended_goes(town, wang):
-    from mulin.core.groups.actions import appoint_to_office  # noqa: PLC0415
+    from mulin.core.groups.actions import appoint_to_office
 
     current_office = appoint_to_office(
         group=town.committee, title="委员", person=wang, starts_on=date(2025, 1, 1), by=SYSTEM, now=NOW

@@ -44,7 +44,7 @@ def list_all_candidates(row: PersonInRow, known: list[RegisteredPerson]) -> list
 
 
 def test_the_answers_are_those_of_comparing_with_everybody() -> None:
-    chance = random.Random(0)  # noqa: S311
+    chance = random.Random(0)
     doubt_counts = Counter[MatchDoubt | None]()
     for _list in range(200):
         rows = [draw_person(chance) for _row in range(8)]

@@ -22,7 +22,7 @@ class Simulation:
 
     def __init__(self, street, seed):
         self.street = street
-        self.chance = random.Random(seed)  # noqa: S311 - a simulation
+        self.chance = random.Random(seed)
         self.counter = count(10)
         self.truth = {
             name: {

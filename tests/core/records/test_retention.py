@@ -238,7 +238,7 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
     assert first_seal is not None
 
     Chain.objects.filter(name="access").update(head="0" * 64)
-    from mulin.core.records import appendonly  # noqa: PLC0415
+    from mulin.core.records import appendonly
 
     appendonly.remove_append_only_triggers()
     Look.objects.filter(pk=first_seal.last_id).update(purpose="别的")

@@ -17,7 +17,7 @@ OTHERS = "路灯坏楼道垃圾水电abcZ019，。！ 　\n𠮷𪚥𫝀𰻝😀�
 
 
 def seed_random(name: str) -> random.Random:
-    return random.Random(f"finding {name}")  # noqa: S311 - made-up texts
+    return random.Random(f"finding {name}")
 
 
 def generate_text(rng: random.Random, length: int) -> str:

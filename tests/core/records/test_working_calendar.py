@@ -146,7 +146,7 @@ def test_the_page_names_the_missing_year_and_takes_a_file_in_the_encoding_of_exc
     page = office.get("/desk/calendar/").content.decode()
     assert f"{year} 年的放假安排尚未录入" in page
 
-    from django.core.files.uploadedfile import SimpleUploadedFile  # noqa: PLC0415
+    from django.core.files.uploadedfile import SimpleUploadedFile
 
     file = SimpleUploadedFile("days.csv", f"{year}-01-01,放假,元旦\n".encode("gb18030"))
     saved_response = office.post("/desk/calendar/", {"year": year, "days": "", "source": "通知", "file": file})

@@ -9,7 +9,7 @@ from mulin.engines.budget import equal_shares, most_ticks
 
 
 def generate_polls(count):
-    rng = random.Random(2)  # noqa: S311 - repeatable polls
+    rng = random.Random(2)
     for _ in range(count):
         costs = {key: rng.randint(1, 30) for key in "abcdef"}
         ballots = [rng.sample("abcdef", rng.randrange(4)) for _ in range(rng.randrange(12))]

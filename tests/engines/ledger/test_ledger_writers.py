@@ -83,7 +83,7 @@ def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None
 
 def kill_writers(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
     """Writers under load, each killed at a moment drawn from the seed, a new one in its place."""
-    rng = random.Random(seed)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed)
     files = []
     kills_left = kills
     running_writers: list[subprocess.Popen] = []

@@ -15,7 +15,7 @@ class Workload:
     """Commands made from a seed; the same seed makes the same commands."""
 
     def __init__(self, seed: int, people: tuple[int, ...] = PEOPLE) -> None:
-        self.random = random.Random(seed)  # noqa: S311 - seeded on purpose
+        self.random = random.Random(seed)
         self.people = people
         self.sent: list[Command] = []
         self.keys: list[str] = []

@@ -41,7 +41,7 @@ class Job(NamedTuple):
 
 def generate_commands(seed: int, writer: int, count: int) -> Iterator[Command]:
     """Transfers between few people; the same seed and writer give the same ones."""
-    rng = random.Random(seed * 1000 + writer)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed * 1000 + writer)
     for number in range(count):
         src, dst = rng.sample(range(100, 100 + PEOPLE), 2)
         yield sample_ledger.build_transfer(

@@ -29,7 +29,7 @@ def find_best_risk_by_brute_force(wishes: list[Wish]) -> int:
 
 @pytest.mark.parametrize("seed", range(6))
 def test_the_rota_places_as_much_risk_as_can_be(seed: int) -> None:
-    rng = random.Random(seed)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed)
     wishes = [
         Wish(
             "h",
@@ -94,7 +94,7 @@ def compute_round_end(
 
 @pytest.mark.parametrize("seed", range(12))
 def test_a_round_ends_as_early_as_any_order_allows(seed: int) -> None:
-    rng = random.Random(seed)  # noqa: S311 - seeded on purpose
+    rng = random.Random(seed)
     count = seed % 6 + 1
     stops = [rng.randrange(300, 1800) for _ in range(count)]
     walk = [[rng.randrange(30, 900) for _ in range(count + 1)] for _ in range(count + 1)]

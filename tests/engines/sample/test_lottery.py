@@ -11,7 +11,7 @@ from mulin.engines.sample.lottery import SCRIPT
 
 
 def test_the_printed_script_gives_the_same_list_and_the_same_order(tmp_path):
-    rng = random.Random(1)  # noqa: S311
+    rng = random.Random(1)
     tickets = [Ticket(str(code), rng.randint(1, 4), rng.randint(1, 3)) for code in rng.sample(range(9**6), 300)]
     (tmp_path / "draw.py").write_text(SCRIPT)
     typed_tickets = "\n\n".join(

@@ -17,7 +17,7 @@ SEEDS = range(60)
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_sizes_add_up_and_nobody_gives_more_than_it_has(seed: int) -> None:
-    rng = random.Random(seed)  # noqa: S311 - repeatable
+    rng = random.Random(seed)
     counts = {f"s{number}": rng.randint(1, 400) for number in range(rng.randint(1, 12))}
     total = rng.randint(2 * len(counts), 500)
 
@@ -130,7 +130,7 @@ def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_hidden_list_entries_are_several_and_sum_to_at_least_ten(seed: int) -> None:
-    rng = random.Random(seed)  # noqa: S311 - repeatable
+    rng = random.Random(seed)
     counts = [rng.choice([0, rng.randint(1, 9), rng.randint(10, 60)]) for _ in range(rng.randint(2, 7))]
     mask = sample.cover_list(counts, 10)
     hidden = [count for count, hide in zip(counts, mask, strict=True) if hide]

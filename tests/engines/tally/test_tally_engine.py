@@ -192,7 +192,7 @@ def test_a_member_who_wins_the_chair_later_leaves_her_seat():
 
 
 def test_random_votes_keep_the_invariants():
-    rng = random.Random(1)  # noqa: S311 - repeatable ballots
+    rng = random.Random(1)
     for _ in range(400):
         posts = (Post("c", 1, tuple(rng.sample("ABCD", 2))), Post("m", 3, tuple(rng.sample("ABCDEFG", 5))))
         ballot = Ballot(posts, frozenset(rng.sample("ABCDEFG", rng.randrange(2))))

@@ -30,6 +30,6 @@ def generate_message(rng: random.Random, label: str) -> Example:
 
 
 def generate_messages(count: int, seed: int = 7) -> list[Example]:
-    rng = random.Random(seed)  # noqa: S311
+    rng = random.Random(seed)
     labels = sorted(ISSUES)
     return [generate_message(rng, labels[i % len(labels)]) for i in range(count)]

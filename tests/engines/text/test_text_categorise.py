@@ -18,7 +18,7 @@ def model() -> Model:
 
 
 def test_learns_what_the_street_speaks_of(model: Model) -> None:
-    rng = random.Random(1)  # noqa: S311
+    rng = random.Random(1)
     for label in ISSUES:
         for _ in range(10):
             example = generate_message(rng, label)
@@ -71,7 +71,7 @@ def test_files_nothing_below_the_published_margin(model: Model) -> None:
 
 
 def test_noise_is_never_sure() -> None:
-    rng = random.Random(5)  # noqa: S311
+    rng = random.Random(5)
     shuffled = [
         Example(rng.choice(sorted(ISSUES)), example.title, example.detail) for example in generate_messages(400)
     ]

@@ -10,7 +10,7 @@ from mulin.engines.text.tokens import normal, query
 
 
 def test_every_marked_piece_is_a_word_and_every_word_is_marked() -> None:
-    rng = random.Random("showing")  # noqa: S311 - made-up texts
+    rng = random.Random("showing")
     alphabet = "路灯坏ＡbＣ１2 　\n𠮷😀é①灯灯"
     span_count = 0
     for _ in range(300):

@@ -77,7 +77,7 @@ def test_terms_are_plain_letters(text: str) -> None:
 
 def test_no_two_characters_share_a_spelling() -> None:
     planes = [*range(0xD800), *range(0xE000, 0x40000), *range(0xE0000, 0x110000)]
-    from mulin.engines.text.tokens import _encode_as_ascii_letters  # noqa: PLC0415
+    from mulin.engines.text.tokens import _encode_as_ascii_letters
 
     assert len({_encode_as_ascii_letters(chr(code)) for code in planes}) == len(planes)
 

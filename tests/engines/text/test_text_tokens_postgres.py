@@ -39,7 +39,7 @@ def search_by_tsquery_and_like(table: psycopg.Cursor, search_text: str) -> set[i
 
 
 def test_text_is_found_exactly_when_it_contains_the_query(table: psycopg.Cursor) -> None:
-    rng = random.Random(8)  # noqa: S311
+    rng = random.Random(8)
     texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(14))) for _ in range(200)]
     insert_texts(table, texts)
 

@@ -21,7 +21,7 @@ def generate_background(count: int) -> list[Message]:
 
 
 def generate_complaints(place: str, issues: list[str], people: int, when: datetime) -> list[Message]:
-    rng = random.Random(place)  # noqa: S311
+    rng = random.Random(place)
     complaints = []
     for index in range(people):
         first_issue, second_issue = rng.sample(issues, 2)

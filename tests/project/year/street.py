@@ -40,7 +40,7 @@ class Street:
     """A community and a village. One secretary also lives there, helps and sits on the committee."""
 
     def __init__(self, seed: int) -> None:
-        self.dice = random.Random(seed)  # noqa: S311 - a die
+        self.dice = random.Random(seed)
         self.now = world.NOON
         self.world = base = world.build_world()
         base.yx.kind = "village"

@@ -12,7 +12,7 @@ class CareConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, retention, figures, jobs, checks and event handlers."""
-        from mulin.apps.care import (  # noqa: PLC0415
+        from mulin.apps.care import (
             checks,
             distances,
             entry_text,
@@ -29,7 +29,7 @@ class CareConfig(AppConfig):
             summary,
             tasks,
         )
-        from mulin.apps.care.actions import (  # noqa: PLC0415
+        from mulin.apps.care.actions import (
             alarms,
             care_thread,
             emergency,
@@ -39,12 +39,12 @@ class CareConfig(AppConfig):
             visits,
             wrong_person,
         )
-        from mulin.apps.care.imports import import_types  # noqa: PLC0415
-        from mulin.apps.care.queries import weekly_visits  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.exports import pdf_response  # noqa: PLC0415
-        from mulin.core.notifications import appointments, contacts  # noqa: PLC0415
-        from mulin.core.people import availability  # noqa: PLC0415
+        from mulin.apps.care.imports import import_types
+        from mulin.apps.care.queries import weekly_visits
+        from mulin.core import events
+        from mulin.core.exports import pdf_response
+        from mulin.core.notifications import appointments, contacts
+        from mulin.core.people import availability
 
         policies.register_policies()
         import_types.register_imports()

@@ -122,7 +122,7 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
             notices.notify_partner_erased(pair, person.pk, now)
 
     deleted_count = 0
-    own_rows = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]  # noqa: SLF001
+    own_rows = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]
     for rows in (
         _select_bans_of_person(person),
         _select_pairs_of_person(person),

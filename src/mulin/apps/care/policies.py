@@ -31,14 +31,14 @@ class _CarePolicy:
         """Return a filter for the rows that concern the viewer personally."""
         return Q(person__uuid=viewer.person)
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         own_filter = self.build_own_rows_filter(viewer) if viewer.person else _build_no_rows_filter()
         return rows.filter(own_filter | viewer.build_scope_filter(CARE_PERMISSION, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading whatever `visible` returns; anything else needs the permission at the row's place."""
         if verb == "read":
-            return self.visible(type(row)._default_manager.filter(pk=row.pk), viewer, verb).exists()  # noqa: SLF001
+            return self.visible(type(row)._default_manager.filter(pk=row.pk), viewer, verb).exists()
         place = row
         for name in self.path.split("__"):
             place = getattr(place, name)
@@ -98,7 +98,7 @@ class VisitPolicy(_CarePolicy):
 class FollowUpPolicy:
     """Access to follow-ups: only the care workers of the place. Residents are notified of the result instead."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         path = Coalesce("pair__person__place_path", "contact__person__place_path")
         with_paths: QuerySet[Any] = rows.annotate(resident_path=path)
         return with_paths.filter(viewer.build_scope_filter(CARE_PERMISSION, "resident_path"))
@@ -111,7 +111,7 @@ class FollowUpPolicy:
 class RunPolicy:
     """Access to pairing runs: care workers whose scope covers the run's whole place."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         return rows.filter(viewer.build_scope_filter(CARE_PERMISSION))
 
     def may(self, viewer: Viewer, verb: str, row: Run) -> bool:
@@ -122,7 +122,7 @@ class RunPolicy:
 class ContactPolicy:
     """Access to household contacts, which are public."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Contact) -> bool:
@@ -137,11 +137,11 @@ class ContactRequestPolicy(_CarePolicy):
 class EmergencyPolicy:
     """Access to emergency accesses: the worker who opened one, for a day, and the reviewers of the place."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         own_filter = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _build_no_rows_filter()
         return rows.filter(own_filter | viewer.build_scope_filter(TRUST, "person__place_path"))
 
-    def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:
         """Allow acting on an emergency access only to the trusted reviewers of the resident's place."""
         return viewer.can(TRUST, row.person.place_path)
 

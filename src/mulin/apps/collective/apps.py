@@ -14,12 +14,12 @@ class CollectiveConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's hooks, voter roll and event handlers with core."""
-        from mulin.apps.collective import checks, entry_text, households, motions, news, personal_data, policies, tasks  # noqa: PLC0415
-        from mulin.apps.collective.actions import resolutions  # noqa: PLC0415
-        from mulin.apps.collective.imports import import_types  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings.actions import eligibility  # noqa: PLC0415
-        from mulin.core.meetings.models import Capacity  # noqa: PLC0415
+        from mulin.apps.collective import checks, entry_text, households, motions, news, personal_data, policies, tasks
+        from mulin.apps.collective.actions import resolutions
+        from mulin.apps.collective.imports import import_types
+        from mulin.core import events
+        from mulin.core.meetings.actions import eligibility
+        from mulin.core.meetings.models import Capacity
 
         checks.register_checks()
         entry_text.register_entry_text()

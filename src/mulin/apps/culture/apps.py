@@ -14,12 +14,12 @@ class CultureConfig(AppConfig):
 
     def ready(self) -> None:
         """Register activities, associations and lessons with core."""
-        from mulin.apps.culture import activities, associations, distances, group_posts, lessons, policies, worklog  # noqa: PLC0415
-        from mulin.apps.culture.actions import date_notices  # noqa: PLC0415
-        from mulin.apps.culture.rules.associations import DEFAULT_REQUIREMENTS  # noqa: PLC0415
-        from mulin.core.i18n import stored_titles  # noqa: PLC0415
-        from mulin.core.notifications import appointments  # noqa: PLC0415
-        from mulin.core.takedowns import registry as takedowns  # noqa: PLC0415
+        from mulin.apps.culture import activities, associations, distances, group_posts, lessons, policies, worklog
+        from mulin.apps.culture.actions import date_notices
+        from mulin.apps.culture.rules.associations import DEFAULT_REQUIREMENTS
+        from mulin.core.i18n import stored_titles
+        from mulin.core.notifications import appointments
+        from mulin.core.takedowns import registry as takedowns
 
         policies.register_policies()
         group_posts.register_group_posts()

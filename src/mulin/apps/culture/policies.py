@@ -80,14 +80,14 @@ class ParticipantPolicy:
     def __init__(self, activity: str) -> None:
         self.lookup = f"{activity}__in"
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the viewer's own rows, those of residents in the viewer's places, and those of activities run."""
         is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         is_in_scope = Q(person__isnull=False) & viewer.build_scope_filter(RUN_PERMISSION, "person__place_path")
         is_run_by_viewer = Q((self.lookup, list_activities_run_by(viewer, timezone.localdate())))
         return rows.filter(is_own | is_in_scope | is_run_by_viewer)
 
-    def may(self, viewer: Viewer, verb: str, row: SignUp | Presence) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: SignUp | Presence) -> bool:
         """Return whether the row is visible to the viewer, whatever the permission asked for."""
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, "read").exists()
 

@@ -12,7 +12,7 @@ class DeliberationConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the room's event types and the app's policies, personal data, checks and event handlers."""
-        from mulin.apps.deliberation import (  # noqa: PLC0415
+        from mulin.apps.deliberation import (
             checks,
             entry_text,
             figures,
@@ -27,20 +27,20 @@ class DeliberationConfig(AppConfig):
             tasks,
             worklog,
         )
-        from mulin.apps.deliberation.actions import event_handlers, notifying  # noqa: PLC0415
-        from mulin.apps.deliberation.desk.meeting_record import build_meeting_page_additions  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.option_ballots import list_final_spending_poll_results  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.related_meetings import (  # noqa: PLC0415
+        from mulin.apps.deliberation.actions import event_handlers, notifying
+        from mulin.apps.deliberation.desk.meeting_record import build_meeting_page_additions
+        from mulin.apps.deliberation.queries.option_ballots import list_final_spending_poll_results
+        from mulin.apps.deliberation.queries.related_meetings import (
             build_matter_origin_meetings_filter,
             build_posting_period_end_subquery,
         )
-        from mulin.apps.deliberation.rules import room  # noqa: PLC0415
-        from mulin.core.meetings import audience, rules  # noqa: PLC0415
-        from mulin.core.meetings.queries import upcoming  # noqa: PLC0415
-        from mulin.core.meetings.queries.related_meetings import register  # noqa: PLC0415
-        from mulin.core.meetings.views import record  # noqa: PLC0415
-        from mulin.core.notifications import contacts  # noqa: PLC0415
-        from mulin.core.publications import priorities  # noqa: PLC0415
+        from mulin.apps.deliberation.rules import room
+        from mulin.core.meetings import audience, rules
+        from mulin.core.meetings.queries import upcoming
+        from mulin.core.meetings.queries.related_meetings import register
+        from mulin.core.meetings.views import record
+        from mulin.core.notifications import contacts
+        from mulin.core.publications import priorities
 
         rules.register_event_types(room.ROOM_EVENT_TYPES, self.label)
         register(build_matter_origin_meetings_filter)

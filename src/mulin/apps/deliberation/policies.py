@@ -39,7 +39,7 @@ class DutyPolicy:
 class ObjectionPolicy:
     """The access policy for objections: only the objector and local staff see the text and the name."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the viewer's own objections and those where the viewer runs meetings or records voices."""
         visible_rows = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
         for verb in ("meeting.call", "voice.record"):

@@ -147,7 +147,7 @@ def load_all_meeting_room_rows() -> RowsByMeeting:
     """Return every meeting's speeches, motions and similar rows, keyed by model and the meeting's primary key."""
     rows_by_meeting: RowsByMeeting = defaultdict(list)
     for _name, model, _build_columns in PARTS:
-        fields = model._meta.concrete_fields  # noqa: SLF001
+        fields = model._meta.concrete_fields
         relations = [field.name for field in fields if field.is_relation and field.name != "meeting"]
         for row in model.objects.select_related(*relations):
             rows_by_meeting[model, row.meeting_id].append(row)

@@ -12,7 +12,7 @@ class DiaryConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policy, personal data, retention, search, the nightly check and tasks."""
-        from mulin.apps.diary import (  # noqa: PLC0415
+        from mulin.apps.diary import (
             checks,
             merging,
             personal_data,
@@ -22,8 +22,8 @@ class DiaryConfig(AppConfig):
             search,
             tasks,
         )
-        from mulin.apps.diary.actions import listed_visits, recordings  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
+        from mulin.apps.diary.actions import listed_visits, recordings
+        from mulin.core import events
 
         policies.register_policies()
         personal_data.register_personal_data()

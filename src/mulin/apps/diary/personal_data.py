@@ -57,7 +57,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(select_entries_mentioning_person(person))
 
 
-def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     entries = list(select_entries_mentioning_person(person).select_related("place"))
     for entry in entries:
         redact_person_from_entry(entry, person)

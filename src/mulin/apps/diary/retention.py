@@ -20,7 +20,7 @@ def _select_expired_diary_entries(now: datetime, days: int) -> QuerySet[DiaryEnt
     return DiaryEntry.objects.filter(heard_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delete_diary_entries(rows: Sequence[DiaryEntry], now: datetime) -> int:  # noqa: ARG001
+def _delete_diary_entries(rows: Sequence[DiaryEntry], now: datetime) -> int:
     search.remove_from_search_index(DIARY, [entry.pk for entry in rows])
     DiaryEntry.objects.filter(pk__in=[entry.pk for entry in rows]).delete()
     return len(rows)

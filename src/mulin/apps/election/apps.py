@@ -14,7 +14,7 @@ class ElectionConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks, event handlers and meeting guard with core."""
-        from mulin.apps.election import (  # noqa: PLC0415
+        from mulin.apps.election import (
             arrangements,
             checks,
             entry_text,
@@ -26,10 +26,10 @@ class ElectionConfig(AppConfig):
             retention,
             tasks,
         )
-        from mulin.apps.election.actions import date_notices, results, scheduling  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings.actions.transition import register_guard  # noqa: PLC0415
-        from mulin.core.notifications import appointments, bare_names  # noqa: PLC0415
+        from mulin.apps.election.actions import date_notices, results, scheduling
+        from mulin.core import events
+        from mulin.core.meetings.actions.transition import register_guard
+        from mulin.core.notifications import appointments, bare_names
 
         checks.register_checks()
         personal_data.register_personal_data()

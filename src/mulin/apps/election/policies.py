@@ -65,7 +65,7 @@ class ElectionRowPolicy:
         self.lookup = f"{column}__in"
         self.public = public
 
-    def build_resident_filter(self, viewer: Viewer) -> Q:  # noqa: ARG002
+    def build_resident_filter(self, viewer: Viewer) -> Q:
         """Return the filter for the rows that a resident may read; none by default."""
         return Q(pk__in=[])
 

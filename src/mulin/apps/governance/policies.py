@@ -12,7 +12,7 @@ from mulin.core.gate import Viewer
 class SignaturePolicy:
     """The access policy for signatures: visible to the signer and to the local workers who record them."""
 
-    def visible(self, rows: QuerySet[Signature], viewer: Viewer, purpose: str) -> QuerySet[Signature]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Signature], viewer: Viewer, purpose: str) -> QuerySet[Signature]:
         """Return the viewer's own signatures and those in places where the viewer records voices."""
         own_signatures = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
         return own_signatures | rows.filter(viewer.build_scope_filter("voice.record", "demand__place__path"))

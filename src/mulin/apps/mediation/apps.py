@@ -14,7 +14,7 @@ class MediationConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks and other hooks with core."""
-        from mulin.apps.mediation import checks, entry_text, notices, personal_data, policies, retention, tasks  # noqa: PLC0415
+        from mulin.apps.mediation import checks, entry_text, notices, personal_data, policies, retention, tasks
 
         checks.register_checks()
         personal_data.register_personal_data()

@@ -12,9 +12,9 @@ class NearbyConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, entry texts, news, checks and jobs."""
-        from mulin.apps.nearby import checks, entry_text, news, personal_data, policies, public_texts  # noqa: PLC0415
-        from mulin.apps.nearby.actions import map_files, siting  # noqa: PLC0415
-        from mulin.apps.nearby.imports import import_types  # noqa: PLC0415
+        from mulin.apps.nearby import checks, entry_text, news, personal_data, policies, public_texts
+        from mulin.apps.nearby.actions import map_files, siting
+        from mulin.apps.nearby.imports import import_types
 
         policies.register_policies()
         import_types.register_imports()

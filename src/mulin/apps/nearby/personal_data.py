@@ -30,7 +30,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(_list_person_home_services(person))
 
 
-def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001 - as every part is called
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     deleted_count, _by_model = _list_person_home_services(person).delete()
     return ErasureResult(deleted_count)
 

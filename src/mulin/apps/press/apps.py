@@ -12,7 +12,7 @@ class PressConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, checks, jobs and other hooks, and subscribe to events."""
-        from mulin.apps.press import (  # noqa: PLC0415
+        from mulin.apps.press import (
             branding,
             checks,
             entry_text,
@@ -28,8 +28,8 @@ class PressConfig(AppConfig):
             tasks,
             working_methods,
         )
-        from mulin.apps.press.actions import issues, photos, redaction  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
+        from mulin.apps.press.actions import issues, photos, redaction
+        from mulin.core import events
 
         policies.register_policies()
         group_posts.register_group_posts()

@@ -12,7 +12,7 @@ class PrivacyConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's retention rule, tasks and policy."""
-        from mulin.apps.privacy import policies, retention, tasks  # noqa: PLC0415
+        from mulin.apps.privacy import policies, retention, tasks
 
         retention.register_retention()
         tasks.register_tasks()

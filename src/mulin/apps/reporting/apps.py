@@ -12,7 +12,7 @@ class ReportingConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's personal data, retention rule, task and policy."""
-        from mulin.apps.reporting import personal_data, policies, retention, tasks  # noqa: PLC0415
+        from mulin.apps.reporting import personal_data, policies, retention, tasks
 
         personal_data.register_personal_data()
         retention.register_retention()

@@ -43,7 +43,7 @@ class ReportPolicy:
     Nobody reads what others recorded about their own household.
     """
 
-    def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:
         """Return the reports that the viewer wrote or works on, except others' reports on the viewer's household."""
         at_work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(CARE_WORK_PERMISSION, "path")))
         if viewer.person:

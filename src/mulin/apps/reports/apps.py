@@ -12,11 +12,11 @@ class ReportsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, checks, topics job, entry text and the erasure of voices from topics."""
-        from mulin.apps.reports import checks, policies  # noqa: PLC0415
-        from mulin.apps.reports.actions import topics  # noqa: PLC0415
-        from mulin.apps.reports.entry_text import describe_brief_entry  # noqa: PLC0415
-        from mulin.apps.voice import personal_data  # noqa: PLC0415
-        from mulin.core.records import entry_text  # noqa: PLC0415
+        from mulin.apps.reports import checks, policies
+        from mulin.apps.reports.actions import topics
+        from mulin.apps.reports.entry_text import describe_brief_entry
+        from mulin.apps.voice import personal_data
+        from mulin.core.records import entry_text
 
         policies.register_policies()
         checks.register_checks()

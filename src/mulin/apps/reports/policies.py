@@ -30,7 +30,7 @@ class BriefPolicy:
 class TopicPolicy:
     """The policy for hot topics: visible to staff who oversee matters in the whole area the topic covers."""
 
-    def visible(self, rows: QuerySet[Topic], viewer: Viewer, purpose: str) -> QuerySet[Topic]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Topic], viewer: Viewer, purpose: str) -> QuerySet[Topic]:
         return rows.filter(viewer.build_scope_filter("matter.steer"))
 
     def may(self, viewer: Viewer, verb: str, row: Topic) -> bool:

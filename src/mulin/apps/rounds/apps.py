@@ -12,10 +12,10 @@ class RoundsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, tasks, history, personal data, merging, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, merging, personal_data, policies, retention, tasks  # noqa: PLC0415
-        from mulin.apps.rounds.actions import answers  # noqa: PLC0415
-        from mulin.apps.rounds.desk import form_rounds  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
+        from mulin.apps.rounds import history, merging, personal_data, policies, retention, tasks
+        from mulin.apps.rounds.actions import answers
+        from mulin.apps.rounds.desk import form_rounds
+        from mulin.core import events
 
         policies.register_policies()
         tasks.register_tasks()

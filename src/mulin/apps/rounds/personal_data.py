@@ -58,7 +58,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(_select_shared_stops(person), str(SHARED))
 
 
-def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     shared_count = _select_shared_stops(person).count()
     own_stops = Stop.objects.filter(person=person)
     deleted_count = _select_replies(person).delete()[0] + own_stops.count()

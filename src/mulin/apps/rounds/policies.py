@@ -32,7 +32,7 @@ class StopPolicy:
         of_household = Exists(at_door.filter(household=OuterRef("household")))
         return Q(person__uuid=viewer.person) | of_door | of_household
 
-    def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:
         """Allow anything to the workers who see the stop."""
         return self.visible(Stop.objects.filter(pk=row.pk), viewer, "read").exists()
 

@@ -12,7 +12,7 @@ class SharingConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, tasks, checks, room bookings and event handlers."""
-        from mulin.apps.sharing import (  # noqa: PLC0415
+        from mulin.apps.sharing import (
             arrangements,
             checks,
             entry_text,
@@ -23,13 +23,13 @@ class SharingConfig(AppConfig):
             public_texts,
             tasks,
         )
-        from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines  # noqa: PLC0415
-        from mulin.apps.sharing.imports import import_types  # noqa: PLC0415
-        from mulin.apps.sharing.queries import catalogue, loans  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.notifications import appointments  # noqa: PLC0415
-        from mulin.core.people import participation  # noqa: PLC0415
-        from mulin.core.places import bookings  # noqa: PLC0415
+        from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines
+        from mulin.apps.sharing.imports import import_types
+        from mulin.apps.sharing.queries import catalogue, loans
+        from mulin.core import events
+        from mulin.core.notifications import appointments
+        from mulin.core.people import participation
+        from mulin.core.places import bookings
 
         policies.register_policies()
         import_types.register_imports()

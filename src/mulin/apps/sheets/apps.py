@@ -12,8 +12,8 @@ class SheetsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, personal data, merging, retention, tasks, job and link on a resident's record."""
-        from mulin.apps.sheets import event_forms, merging, personal_data, policies, profile, retention, tasks  # noqa: PLC0415
-        from mulin.apps.sheets.actions import uploads  # noqa: PLC0415
+        from mulin.apps.sheets import event_forms, merging, personal_data, policies, profile, retention, tasks
+        from mulin.apps.sheets.actions import uploads
 
         policies.register_policies()
         uploads.register_conversion_job()

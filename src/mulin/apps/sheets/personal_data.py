@@ -33,7 +33,7 @@ def _is_row_about(row: PlannedRow, person: Person) -> bool:
     return person.uuid in row.item.people if row.item.people else person.name in row.cells.values()
 
 
-def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
     names_person = Q(answers__contains=str(person.uuid)) | Q(
         listed__person=person, sealed=True, kept_until__isnull=False

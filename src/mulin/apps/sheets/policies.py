@@ -15,7 +15,7 @@ COLLECT_PERMISSION = "office.see"
 class RememberedFormPolicy:
     """The policy for remembered forms: all who fill forms read them; the office or last saver may delete."""
 
-    def visible(self, rows: QuerySet[RememberedForm], viewer: Viewer, purpose: str) -> QuerySet[RememberedForm]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[RememberedForm], viewer: Viewer, purpose: str) -> QuerySet[RememberedForm]:
         return rows if viewer.can_somewhere(FILL_PERMISSION) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: RememberedForm) -> bool:
@@ -27,7 +27,7 @@ class RememberedFormPolicy:
 class FillPolicy:
     """The policy for filled forms: a draft is private to its creator; a finished one is visible at its place."""
 
-    def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:
         is_shared = Q(done_at__isnull=False) | Q(kept_until__isnull=False)
         return rows.filter(viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | is_shared)
 

@@ -14,7 +14,7 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Link
 
 
-def _build_resident_profile_section(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:  # noqa: ARG001
+def _build_resident_profile_section(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
     link = Link(_("填申请表"), reverse("sheets:for_person", args=[person.uuid]), "file-text", _("档案"), frequent=True)
     return profile.ProfileSection(links=[link] if viewer.can(FILL_PERMISSION, person.place_path) else [])
 

@@ -24,7 +24,7 @@ def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
     return Fill.objects.filter(holds_data, is_over).defer("file").order_by("pk")
 
 
-def _delete_drafts_and_files(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
+def _delete_drafts_and_files(rows: Sequence[Fill], now: datetime) -> int:
     expired_fills = Fill.objects.filter(pk__in=[row.pk for row in rows])
     expired_fills.filter(done_at=None).delete()
     expired_fills.update(file=b"", file_name="", answers="", kept_until=None)
@@ -45,11 +45,11 @@ def _list_expired_submissions(now: datetime, days: int) -> QuerySet[Fill]:
     return Fill.objects.filter(is_over).exclude(submitted_rows=b"").defer("file", "submitted_rows").order_by("pk")
 
 
-def _delete_submitted_rows(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
+def _delete_submitted_rows(rows: Sequence[Fill], now: datetime) -> int:
     return Fill.objects.filter(pk__in=[row.pk for row in rows]).update(submitted_rows=b"")
 
 
-def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:  # noqa: ARG001
+def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:
     for row in rows:
         row.delete()
     return len(rows)

@@ -18,7 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 
 
-def list_unsubmitted_community_forms(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
+def list_unsubmitted_community_forms(viewer: Viewer, now: datetime) -> QuerySet[Answer]:
     """Return the requested forms that the viewer's communities have yet to submit; none for office staff."""
     answers = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
     return answers.none() if viewer.can_somewhere(COLLECT_PERMISSION) else answers

@@ -12,16 +12,16 @@ class SurveysConfig(AppConfig):
 
     def ready(self) -> None:
         """Register policies, personal data, tasks, the sentences of the register and the codes of paper forms."""
-        from mulin.apps.surveys import distances, merging, personal_data, policies, tasks  # noqa: PLC0415
-        from mulin.apps.surveys.desk.paper_entry import redirect_scanned_questionnaire  # noqa: PLC0415
-        from mulin.apps.surveys.entry_text import describe_survey_entry  # noqa: PLC0415
-        from mulin.apps.surveys.queries.results import list_survey_budget_results  # noqa: PLC0415
-        from mulin.apps.surveys.rules import yearly  # noqa: PLC0415
-        from mulin.apps.voice.desk import paper_forms  # noqa: PLC0415
-        from mulin.core.i18n import stored_titles  # noqa: PLC0415
-        from mulin.core.publications import priorities  # noqa: PLC0415
-        from mulin.core.records import entry_text  # noqa: PLC0415
-        from mulin.core.takedowns import registry as takedowns  # noqa: PLC0415
+        from mulin.apps.surveys import distances, merging, personal_data, policies, tasks
+        from mulin.apps.surveys.desk.paper_entry import redirect_scanned_questionnaire
+        from mulin.apps.surveys.entry_text import describe_survey_entry
+        from mulin.apps.surveys.queries.results import list_survey_budget_results
+        from mulin.apps.surveys.rules import yearly
+        from mulin.apps.voice.desk import paper_forms
+        from mulin.core.i18n import stored_titles
+        from mulin.core.publications import priorities
+        from mulin.core.records import entry_text
+        from mulin.core.takedowns import registry as takedowns
 
         policies.register_policies()
         personal_data.register_personal_data()

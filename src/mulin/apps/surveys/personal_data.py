@@ -63,7 +63,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(SurveyAnswer.objects.filter(person=person))
 
 
-def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Anonymise a person's named answers and delete their free text; the figures remain in the results."""
     retention_reasons = [row.stays for row in _list_personal_data_rows(person) if row.stays]
     with transaction.atomic():

@@ -40,7 +40,7 @@ class SurveyPolicy:
 class SurveyAnswerPolicy:
     """The access policy for answers: nobody reads or exports one; the worker who entered it sees it listed."""
 
-    def visible(self, rows: QuerySet[SurveyAnswer], viewer: Viewer, purpose: str) -> QuerySet[SurveyAnswer]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[SurveyAnswer], viewer: Viewer, purpose: str) -> QuerySet[SurveyAnswer]:
         """Return only the answers that the viewer entered."""
         return rows.filter(by=viewer.ref) if viewer.ref else rows.none()
 

@@ -14,7 +14,7 @@ class TimebankConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, ledger guards, checks and event handlers."""
-        from mulin.apps.timebank import (  # noqa: PLC0415
+        from mulin.apps.timebank import (
             checks,
             figures,
             history,
@@ -29,7 +29,7 @@ class TimebankConfig(AppConfig):
             summary,
             tasks,
         )
-        from mulin.apps.timebank.actions import (  # noqa: PLC0415
+        from mulin.apps.timebank.actions import (
             claims,
             corrections,
             departures,
@@ -39,12 +39,12 @@ class TimebankConfig(AppConfig):
             past_help,
             rule_sets,
         )
-        from mulin.apps.timebank.actions.book_delivery import on_book_delivery_cancelled, on_book_delivery_wanted  # noqa: PLC0415
-        from mulin.apps.timebank.queries import helps, person_lookup  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.imports.undo import handlers  # noqa: PLC0415
-        from mulin.core.notifications import appointments  # noqa: PLC0415
-        from mulin.core.people import availability, search  # noqa: PLC0415
+        from mulin.apps.timebank.actions.book_delivery import on_book_delivery_cancelled, on_book_delivery_wanted
+        from mulin.apps.timebank.queries import helps, person_lookup
+        from mulin.core import events
+        from mulin.core.imports.undo import handlers
+        from mulin.core.notifications import appointments
+        from mulin.core.people import availability, search
 
         ledger_store.register_ledger_append_only_triggers()
         policies.register_policies()

@@ -50,7 +50,7 @@ class CardOwnerPolicy:
 class SkillPolicy:
     """Access to offered skills, which are public while their owner is a resident."""
 
-    def visible(self, rows: QuerySet[Skill], viewer: Viewer, purpose: str) -> QuerySet[Skill]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Skill], viewer: Viewer, purpose: str) -> QuerySet[Skill]:
         return rows.filter(person__left_on=None)
 
     def may(self, viewer: Viewer, verb: str, row: Skill) -> bool:

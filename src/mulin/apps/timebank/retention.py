@@ -23,7 +23,7 @@ def _select_help_with_expired_text(now: datetime, days: int) -> QuerySet[Help]:
     )
 
 
-def _erase_help_record_texts(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as every class is called
+def _erase_help_record_texts(rows: Sequence[Help], now: datetime) -> int:
     return Help.objects.filter(pk__in=[help_session.pk for help_session in rows]).update(words="", objection_words="")
 
 
@@ -31,7 +31,7 @@ def _select_expired_applications(now: datetime, days: int) -> QuerySet[Applicati
     return Application.objects.filter(decided_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delete_card_applications(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
+def _delete_card_applications(rows: Sequence[Application], now: datetime) -> int:
     applications = Application.objects.filter(pk__in=[application.pk for application in rows])
     deleted_count, _counts_by_model = applications.delete()
     return deleted_count

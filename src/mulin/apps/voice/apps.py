@@ -13,7 +13,7 @@ class VoiceConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, retention, search, checks, tasks and event handlers."""
-        from mulin.apps.voice import (  # noqa: PLC0415
+        from mulin.apps.voice import (
             attention_tasks,
             checks,
             deadline_tasks,
@@ -35,7 +35,7 @@ class VoiceConfig(AppConfig):
             tasks,
             ticket_rows,
         )
-        from mulin.apps.voice.actions import (  # noqa: PLC0415
+        from mulin.apps.voice.actions import (
             alarms,
             classifier_training,
             consent,
@@ -46,14 +46,14 @@ class VoiceConfig(AppConfig):
             recordings,
             speakers,
         )
-        from mulin.apps.voice.imports import import_types  # noqa: PLC0415
-        from mulin.apps.voice.queries import pre_meeting_input, timeline, voices  # noqa: PLC0415
-        from mulin.apps.voice.wechat import media  # noqa: PLC0415
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings.pre_meeting_input import register as register_meeting_input  # noqa: PLC0415
-        from mulin.core.notifications import contacts, kinds  # noqa: PLC0415
-        from mulin.core.people import search as people  # noqa: PLC0415
-        from mulin.core.records import entry_text  # noqa: PLC0415
+        from mulin.apps.voice.imports import import_types
+        from mulin.apps.voice.queries import pre_meeting_input, timeline, voices
+        from mulin.apps.voice.wechat import media
+        from mulin.core import events
+        from mulin.core.meetings.pre_meeting_input import register as register_meeting_input
+        from mulin.core.notifications import contacts, kinds
+        from mulin.core.people import search as people
+        from mulin.core.records import entry_text
 
         policies.register_policies()
         import_types.register_imports()

@@ -34,7 +34,7 @@ def create_voice_defaults(*, using: str, **_: Any) -> None:
 
 
 def _create_default_categories(using: str) -> None:
-    from mulin.apps.voice.models import Category  # noqa: PLC0415
+    from mulin.apps.voice.models import Category
 
     if Category.objects.using(using).exists():
         return
@@ -45,7 +45,7 @@ def _create_default_categories(using: str) -> None:
 
 
 def _create_default_deadline_rules(using: str) -> None:
-    from mulin.apps.voice.models import RateRule, ResponseClass  # noqa: PLC0415
+    from mulin.apps.voice.models import RateRule, ResponseClass
 
     if not RateRule.objects.using(using).exists():
         RateRule.objects.using(using).create(least=DEFAULT_MINIMUM_SAMPLE, source=LOCAL, starts_on=date(2000, 1, 1))

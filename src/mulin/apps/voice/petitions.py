@@ -24,7 +24,7 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 class PetitionPolicy:
     """Access to a petition: the office handles it, except its speaker and recused staff; the speaker reads it."""
 
-    def visible(self, rows: QuerySet[Petition], viewer: Viewer, purpose: str) -> QuerySet[Petition]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Petition], viewer: Viewer, purpose: str) -> QuerySet[Petition]:
         """Restrict petitions to those that the viewer may handle."""
         rows = rows.filter(viewer.build_scope_filter(HANDLE_PERMISSION, "voice__place_path")).exclude(
             aside__contains=viewer.ref

@@ -31,7 +31,7 @@ class VoicePolicy:
     Staff recused from its petition are excluded.
     """
 
-    def visible(self, rows: QuerySet[Voice], viewer: Viewer, purpose: str) -> QuerySet[Voice]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Voice], viewer: Viewer, purpose: str) -> QuerySet[Voice]:
         own = Q(speaker__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         if viewer.groups:
             own |= Q(speaker_group__uuid__in=viewer.groups)
@@ -68,10 +68,10 @@ class VoicePolicy:
 class SheetPolicy:
     """Access to printed forms, for those who record voices at the form's place."""
 
-    def visible(self, rows: QuerySet[Sheet], viewer: Viewer, purpose: str) -> QuerySet[Sheet]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Sheet], viewer: Viewer, purpose: str) -> QuerySet[Sheet]:
         return rows.filter(viewer.build_scope_filter("voice.record"))
 
-    def may(self, viewer: Viewer, verb: str, row: Sheet) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Sheet) -> bool:
         """Return whether the viewer may record reports at a paper form's place, and so print it and type it in."""
         return viewer.can("voice.record", row.place_path)
 
@@ -137,7 +137,7 @@ _MATTER_PERMISSIONS: dict[str, Callable[[Viewer, Matter], bool]] = {
 class MatterPolicy:
     """Access to a matter, which is public: its page shows what a worker wrote, never who spoke."""
 
-    def visible(self, rows: QuerySet[Matter], viewer: Viewer, purpose: str) -> QuerySet[Matter]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Matter], viewer: Viewer, purpose: str) -> QuerySet[Matter]:
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Matter) -> bool:

@@ -30,7 +30,7 @@ def run(options: Options) -> Iterator[Figure]:
 def bench_community_page(options: Options) -> Iterator[Figure]:
     """Measure the public page of a community in the small benchmark town."""
     with _use_benchmark_town(QUICK, options):
-        from mulin.bench.pages import measuring, routes  # noqa: PLC0415
+        from mulin.bench.pages import measuring, routes
 
         pages = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
         measurements = measuring.bench_page(pages["community"], yardstick=pages["matter_list"], rounds=5, times=10)
@@ -54,9 +54,9 @@ def _use_benchmark_town(size: TownSize, options: Options) -> Iterator[None]:
 
 def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figure]:
     """Measure every listed page of the town that is in the database."""
-    from mulin.apps.voice.models import Matter  # noqa: PLC0415
-    from mulin.bench.pages import baseline_views, elections, measuring, routes  # noqa: PLC0415
-    from mulin.core.people.models import Person  # noqa: PLC0415
+    from mulin.apps.voice.models import Matter
+    from mulin.bench.pages import baseline_views, elections, measuring, routes
+    from mulin.core.people.models import Person
 
     yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
     yield Figure("town.matters", Matter.objects.count())
@@ -72,10 +72,10 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
 
 def _bench_monthly_indicators() -> Figure:
     """Time computing all of last month's figures for the sub-district's performance indicators."""
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.dates import shift_month  # noqa: PLC0415
-    from mulin.core.indicators import compute  # noqa: PLC0415
+    from mulin.core.dates import shift_month
+    from mulin.core.indicators import compute
 
     cpu_start = time.process_time()
     indicators = compute.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")

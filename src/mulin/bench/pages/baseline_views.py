@@ -70,7 +70,7 @@ def show_baseline_matter_list(request: HttpRequest) -> HttpResponse:
     return _render_paginated_matter_list(matters.order_by("-opened_at", "-pk"), request)
 
 
-def list_five_matters_due_soonest(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+def list_five_matters_due_soonest(request: HttpRequest) -> HttpResponse:
     """List the five open matters with the earliest deadlines, as a baseline view."""
     matters = Matter.objects.filter(phase__in=[*LIVE]).select_related("thread", "holder", "place")
     return _render_baseline_page(MATTERS, rows=matters.order_by(F("due_at").asc(nulls_last=True), "-pk")[:5])
@@ -84,7 +84,7 @@ def list_matters_returned_to_office(request: HttpRequest) -> HttpResponse:
 def build_baseline_matter_view(number: str) -> View:
     """Return a baseline view of one matter with its entries, commitments, photos and voices."""
 
-    def show_baseline_matter_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_matter_page(request: HttpRequest) -> HttpResponse:
         matter = Matter.objects.select_related("thread", "holder").get(thread__number=number)
         return _render_baseline_page(
             MATTER,
@@ -101,7 +101,7 @@ def build_baseline_matter_view(number: str) -> View:
 def build_baseline_desk_view(path: str) -> View:
     """Return a baseline view of a community's eight most urgent waiting voices and eight matters."""
 
-    def show_baseline_desk_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_desk_page(request: HttpRequest) -> HttpResponse:
         voices = Voice.objects.filter(state=Voice.State.WAITING, place_path__startswith=path)
         matters = Matter.objects.filter(phase__in=[*LIVE], place_path__startswith=path)
         urgent_voices = voices.select_related("thread", "words").order_by("due_at")[:8]
@@ -134,7 +134,7 @@ def show_baseline_register_entry_list(request: HttpRequest) -> HttpResponse:
 def build_baseline_meeting_view(number: str) -> View:
     """Return a baseline view of one meeting with its agenda and attendance."""
 
-    def show_baseline_meeting_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_meeting_page(request: HttpRequest) -> HttpResponse:
         meeting = Meeting.objects.select_related("thread", "place").get(thread__number=number)
         attendance = Attendance.objects.filter(meeting=meeting)
         return _render_baseline_page(MEETING, row=meeting, items=meeting.agenda.order_by("order"), came=attendance)
@@ -155,7 +155,7 @@ def build_baseline_resident_list_view(path: str) -> View:
 def build_baseline_search_view(path: str, words: str) -> View:
     """Return a baseline view of the matters and people whose title or name contains the words."""
 
-    def show_baseline_search_results(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_search_results(request: HttpRequest) -> HttpResponse:
         matters = Matter.objects.filter(place_path__startswith=path, title__contains=words)
         people = Person.objects.filter(place_path__startswith=path, name__contains=words)
         latest_matters = matters.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]

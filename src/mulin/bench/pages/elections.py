@@ -86,7 +86,7 @@ def create_election_at_counting_stage(community: str, voters: int) -> Election:
 def add_random_transcribed_ballots(election: Election, ballot_count: int) -> None:
     """Add random typed ballots to the election's counting table until it has `ballot_count`."""
     table = election.tables.get()
-    rng = random.Random(ballot_count)  # noqa: S311
+    rng = random.Random(ballot_count)
     ballots = (
         (number, _generate_random_ballot_votes(rng)) for number in range(table.sheets.count() + 1, ballot_count + 1)
     )

@@ -63,7 +63,7 @@ def _create_library_station(residents: int) -> Station:
 
 
 def _bench_book_import(books: int) -> Iterator[Figure]:
-    rng = random.Random(1)  # noqa: S311
+    rng = random.Random(1)
     rows = [
         [
             "".join(rng.choices(TITLE_CHARACTERS, k=6)),

@@ -276,6 +276,6 @@ def _build_voice_intake_benchmark(browser: Browser, community: Place, day: str) 
 
 def format_today() -> str:
     """Return today's local date in ISO format, for filling in forms."""
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
     return to_local_date(timezone.now()).isoformat()

@@ -47,7 +47,7 @@ Row = TypeVar("Row", bound=Model)
 def clone_row(row: Row, by: timedelta, **changes: Any) -> Row:
     """Return an unsaved copy of a row with a new UUID, all dates shifted by `by`, and the given changes."""
     values: dict[str, Any] = {}
-    for column in row._meta.concrete_fields:  # noqa: SLF001 - Django's own documented way to the fields
+    for column in row._meta.concrete_fields:
         if column.primary_key or column.name in changes:
             continue
         value = getattr(row, column.attname)
@@ -178,7 +178,7 @@ class CloneContext:
     """The residents who can be reporters of cloned reports, and the reference numbers issued so far."""
 
     def __init__(self, seed: int) -> None:
-        self.chance = random.Random(f"twins {seed}")  # noqa: S311 - a made-up town
+        self.chance = random.Random(f"twins {seed}")
         self.series = {(series.place_code, series.year): series.last for series in Series.objects.all()}
 
         self.neighbours: dict[str, list[_Neighbour]] = {}
@@ -223,7 +223,7 @@ class CloneBatch:
             referenced_rows: list[list[Any]] = [self.threads, self.sealed, self.keys, self.voices, self.matters]
             for rows in (*referenced_rows, *self.rest.values()):
                 if rows:
-                    type(rows[0])._default_manager.bulk_create(rows)  # noqa: SLF001
+                    type(rows[0])._default_manager.bulk_create(rows)
 
             search_index.refresh_search_index(search.VOICE, [voice.pk for voice in self.voices])
             search_index.refresh_search_index(search.MATTER, [matter.pk for matter in self.matters])

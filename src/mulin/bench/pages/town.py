@@ -49,7 +49,7 @@ def set_up_django_in_folder(folder: Path, url: str = "") -> None:
         MULIN_HOME=str(folder),
         DATABASE_URL=url,
     )
-    import django  # noqa: PLC0415
+    import django
 
     django.setup()
     if url:
@@ -58,7 +58,7 @@ def set_up_django_in_folder(folder: Path, url: str = "") -> None:
 
 def _refuse_to_seed_real_database() -> None:
     """Stop before invented people are written into an installation whose DATABASE_URL is in the environment."""
-    from mulin.demo import build  # noqa: PLC0415
+    from mulin.demo import build
 
     if not build.is_database_empty() and build.find_installed_demo() is None:
         raise Missing("The database of DATABASE_URL is not empty. Name an empty one, or unset it for a throw-away one.")
@@ -73,9 +73,9 @@ def print_progress(text: str) -> None:
 
 def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
     """Seed the benchmark town into an empty, migrated database and return the findings of `mulin verify`."""
-    from mulin.bench.pages import thread_clones  # noqa: PLC0415
-    from mulin.core.records import checks  # noqa: PLC0415
-    from mulin.demo import build  # noqa: PLC0415
+    from mulin.bench.pages import thread_clones
+    from mulin.core.records import checks
+    from mulin.demo import build
 
     build.seed_database(
         build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda step, _part: print_progress(step)
@@ -88,7 +88,7 @@ def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
 
 def update_planner_statistics() -> None:
     """Run ANALYZE, so that queries are planned as in a database that has been in use for long."""
-    from django.db import connection  # noqa: PLC0415
+    from django.db import connection
 
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE")
@@ -96,10 +96,10 @@ def update_planner_statistics() -> None:
 
 def is_benchmark_town_built(size: TownSize) -> bool:
     """Return whether the database already holds a benchmark town of this size."""
-    from django.db import connection  # noqa: PLC0415
+    from django.db import connection
 
-    from mulin.apps.voice.models import Matter  # noqa: PLC0415
-    from mulin.demo import build  # noqa: PLC0415
+    from mulin.apps.voice.models import Matter
+    from mulin.demo import build
 
     if "voice_matter" not in connection.introspection.table_names():
         return False
@@ -114,11 +114,11 @@ def build_benchmark_town(size: TownSize) -> None:
     Missing
         The town that was built fails the integrity checks.
     """
-    from django.db import connection  # noqa: PLC0415
-    from django.utils import timezone  # noqa: PLC0415
+    from django.db import connection
+    from django.utils import timezone
 
-    from mulin.core.dates import to_local_date  # noqa: PLC0415
-    from mulin.demo import build, year  # noqa: PLC0415
+    from mulin.core.dates import to_local_date
+    from mulin.demo import build, year
 
     if is_benchmark_town_built(size):
         migrate_database()
@@ -141,7 +141,7 @@ def build_benchmark_town(size: TownSize) -> None:
 
 def switch_to_database_copy(size: TownSize) -> None:
     """Switch SQLite to a copy of the database, so that writes made while measuring are not kept."""
-    from django.db import connection  # noqa: PLC0415
+    from django.db import connection
 
     if connection.vendor != "sqlite":
         return
@@ -156,6 +156,6 @@ def switch_to_database_copy(size: TownSize) -> None:
 
 
 def close_database_connections() -> None:
-    from django.db import connections  # noqa: PLC0415
+    from django.db import connections
 
     connections.close_all()

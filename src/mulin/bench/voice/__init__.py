@@ -58,13 +58,13 @@ def run(options: Options) -> Iterator[Figure]:
 
 def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
     """Grow the default database from size to size, measure at each, and yield the growth exponents."""
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.apps.voice.models import Voice  # noqa: PLC0415
-    from mulin.bench.voice.bulk_voices import VoiceGenerator  # noqa: PLC0415
-    from mulin.core.dates import to_local_date  # noqa: PLC0415
-    from mulin.core.records import checks  # noqa: PLC0415
-    from mulin.demo import build, year  # noqa: PLC0415
+    from mulin.apps.voice.models import Voice
+    from mulin.bench.voice.bulk_voices import VoiceGenerator
+    from mulin.core.dates import to_local_date
+    from mulin.core.records import checks
+    from mulin.demo import build, year
 
     migrate_database()
     now = timezone.now()
@@ -110,8 +110,8 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
 
 def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure]:
     """Measure search, intake, lists, suggestions and topic grouping at the town's current size."""
-    from mulin.apps.voice.models import Voice  # noqa: PLC0415
-    from mulin.bench.voice import counter_work, search_queries  # noqa: PLC0415
+    from mulin.apps.voice.models import Voice
+    from mulin.bench.voice import counter_work, search_queries
 
     size_label = format_voice_count_label(size)
     query_count = 10 if options.quick else 40

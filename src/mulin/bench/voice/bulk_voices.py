@@ -61,7 +61,7 @@ class VoiceGenerator:
     """A bulk generator of residents' reports (voices), recorded one second apart up to `now`."""
 
     def __init__(self, *, seed: int, now: datetime) -> None:
-        self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
+        self.chance = random.Random(f"crowd {seed}")
         self.words = generate_report_texts(seed)
         self.quarters = list_doors_for_generated_voices()
         self.now = now
@@ -93,7 +93,7 @@ class VoiceGenerator:
                 writer.pending += self._build_voice_rows(text, recorded_at, rows, opens=index % VOICES_PER_MATTER == 0)
 
             for model, model_rows in rows.items():
-                model._default_manager.bulk_create(model_rows, batch_size=1000)  # noqa: SLF001 - public by name
+                model._default_manager.bulk_create(model_rows, batch_size=1000)
             search_index.refresh_search_index(search.VOICE, [voice.pk for voice in rows[Voice]])
             search_index.refresh_search_index(search.MATTER, [matter.pk for matter in rows[Matter]])
             Series.objects.bulk_update(self.series.values(), ["last"])

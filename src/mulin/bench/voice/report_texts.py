@@ -35,7 +35,7 @@ RANDOM_TAIL_SHARE = 0.4  # the share of reports that end in random common charac
 
 def generate_report_texts(seed: int) -> Iterator[str]:
     """Yield invented report texts without end; the same seed gives the same texts."""
-    rng = random.Random(f"sentences {seed}")  # noqa: S311 - made-up words
+    rng = random.Random(f"sentences {seed}")
     while True:
         estate = rng.choice(ESTATES)
         house = rng.randint(1, 60)

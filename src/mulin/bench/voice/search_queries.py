@@ -34,7 +34,7 @@ class SearchQuery:
 
 def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> list[SearchQuery]:
     """Generate `each` queries per class from random pieces of the texts, including some unlikely to match."""
-    rng = random.Random(f"questions {seed}")  # noqa: S311 - a made-up question
+    rng = random.Random(f"questions {seed}")
     queries = [SearchQuery("one", character) for character in FREQUENT]
 
     def pick_random_substring(least: int, most: int) -> str:

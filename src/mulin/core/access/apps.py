@@ -12,9 +12,9 @@ class AccessConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, append-only tables and checks."""
-        from django.contrib.auth.signals import user_logged_in  # noqa: PLC0415
+        from django.contrib.auth.signals import user_logged_in
 
-        from mulin.core.access import (  # noqa: PLC0415
+        from mulin.core.access import (
             actor_names,
             checks,
             entry_text,
@@ -28,11 +28,11 @@ class AccessConfig(AppConfig):
             retention,
             sessions,
         )
-        from mulin.core.access.actions.access_log import write_access_log_rows  # noqa: PLC0415
-        from mulin.core.people import access_log, search  # noqa: PLC0415
-        from mulin.core.people import entry_text as people_entry_text  # noqa: PLC0415
-        from mulin.core.records import appendonly  # noqa: PLC0415
-        from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
+        from mulin.core.access.actions.access_log import write_access_log_rows
+        from mulin.core.people import access_log, search
+        from mulin.core.people import entry_text as people_entry_text
+        from mulin.core.records import appendonly
+        from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
         personal_data.register_personal_data()

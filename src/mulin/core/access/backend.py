@@ -9,7 +9,7 @@ from mulin.core.access.models import Login, SecondFactor
 
 _CONFIRMED_DEVICE = SecondFactor.objects.filter(user=OuterRef("pk"), confirmed=True).values("pk")[:1]
 _COLUMNS = (  # all of the login's columns; of related rows, only those that a `Viewer` needs
-    *(field.name for field in Login._meta.fields),  # noqa: SLF001 - Django's documented options
+    *(field.name for field in Login._meta.fields),
     *(f"{row}__{column}" for row in ("person", "resident", "group") for column in ("uuid", "place_path")),
     *("person__merged_into", "resident__merged_into"),
 )

@@ -95,7 +95,7 @@ def _consists_of_keyboard_runs(text: str) -> bool:
 class PredictablePasswordValidator:
     """A Django password validator that rejects predictable patterns and common Chinese phrases."""
 
-    def validate(self, password: str, user: Login | None = None) -> None:  # noqa: ARG002 - Django's signature
+    def validate(self, password: str, user: Login | None = None) -> None:
         """Reject a predictable password.
 
         Raises

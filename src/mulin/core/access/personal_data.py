@@ -180,7 +180,7 @@ def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Look.objects.filter(subject=person.uuid), _explain_why_access_log_retained())
 
 
-def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     reasons = (row.stays for row in _list_access_log_data(person))
     return ErasureResult(0, tuple(personal_data.count_retention_reasons(reasons)))
 

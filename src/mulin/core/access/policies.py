@@ -43,7 +43,7 @@ def list_viewer_person_and_login_uuids(viewer: Viewer) -> list[UUID]:
 class AccessLogPolicy:
     """Access to the access log: the person concerned, and administrators of the whole sub-district."""
 
-    def visible(self, rows: QuerySet[Look], viewer: Viewer, purpose: str) -> QuerySet[Look]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Look], viewer: Viewer, purpose: str) -> QuerySet[Look]:
         if _is_subdistrict_administrator(viewer):
             return rows
         return rows.filter(subject__in=list_viewer_person_and_login_uuids(viewer))
@@ -58,10 +58,10 @@ class AccessLogPolicy:
 class ApiKeyPolicy:
     """Access to API keys: administrators of the whole sub-district."""
 
-    def visible(self, rows: QuerySet[ApiKey], viewer: Viewer, purpose: str) -> QuerySet[ApiKey]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[ApiKey], viewer: Viewer, purpose: str) -> QuerySet[ApiKey]:
         return rows if _is_subdistrict_administrator(viewer) else rows.none()
 
-    def may(self, viewer: Viewer, verb: str, row: ApiKey) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: ApiKey) -> bool:
         """Allow an administrator of the whole sub-district to read, create and revoke API keys."""
         return _is_subdistrict_administrator(viewer)
 

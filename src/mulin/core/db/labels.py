@@ -35,7 +35,7 @@ _TODAY = {stored: label for label, stored in MOVED.items()}
 
 def get_stored_label(model: type[Model]) -> str:
     """Return the model label (app and model name) by which stored data refers to a Django model."""
-    label = str(model._meta.label)  # noqa: SLF001 - Django's documented options
+    label = str(model._meta.label)
     return MOVED.get(label, label)
 
 

@@ -65,7 +65,7 @@ def _compute_display_width(text: str) -> int:
 
 def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
     """Build an XLSX cell: numbers and dates keep their type, and anything else is forced to text."""
-    from openpyxl.cell.cell import ILLEGAL_CHARACTERS_RE, WriteOnlyCell  # noqa: PLC0415 - slow to load
+    from openpyxl.cell.cell import ILLEGAL_CHARACTERS_RE, WriteOnlyCell  # slow to load
 
     if isinstance(value, int | Decimal) and not isinstance(value, bool):
         return value
@@ -89,8 +89,8 @@ def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
 
 
 def _build_header_cells(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> list[object]:
-    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415 - slow to load
-    from openpyxl.styles import Font  # noqa: PLC0415
+    from openpyxl.cell import WriteOnlyCell  # slow to load
+    from openpyxl.styles import Font
 
     cells = [WriteOnlyCell(sheet, str(name)) for name in names]
     for cell in cells:
@@ -100,8 +100,8 @@ def _build_header_cells(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> l
 
 def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
     """Return rows as the bytes of an XLSX workbook, with the first row as a frozen header."""
-    from openpyxl import Workbook  # noqa: PLC0415 - slow to load
-    from openpyxl.utils import get_column_letter  # noqa: PLC0415
+    from openpyxl import Workbook  # slow to load
+    from openpyxl.utils import get_column_letter
 
     remaining_rows = iter(rows)
     sample_rows = list(islice(remaining_rows, _WIDTH_SAMPLE_ROWS))

@@ -41,7 +41,7 @@ class ReadbackField(forms.Field):
         self.bound = ReadbackBoundField(form, self, field_name)
         return self.bound
 
-    def describe(self, text: str, value: Any) -> str:  # noqa: ARG002 - for subclasses
+    def describe(self, text: str, value: Any) -> str:
         """Return the parsed value in words, or "" if the typed text is already plain."""
         return ""
 

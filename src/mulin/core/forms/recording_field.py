@@ -64,7 +64,7 @@ class RecordingField(forms.FileField):
         super().__init__(required=False, **kwargs)
         self.widget.send_label = send_label  # of the button beside a recording that is not sent yet
 
-    def clean(self, data: Any, initial: Any = None) -> audio.ValidatedRecording | None:  # noqa: ARG002
+    def clean(self, data: Any, initial: Any = None) -> audio.ValidatedRecording | None:
         """Return the checked recording; reject a file that is too long, silent or not audio."""
         if data is None:
             return None
@@ -79,7 +79,7 @@ class RecordingField(forms.FileField):
 class TextareaBesideRecording(forms.Textarea):
     """A textarea without the `required` attribute, because a recording may replace the text."""
 
-    def use_required_attribute(self, initial: Any) -> bool:  # noqa: ARG002
+    def use_required_attribute(self, initial: Any) -> bool:
         """Omit the `required` attribute, leaving the check to the server."""
         return False
 

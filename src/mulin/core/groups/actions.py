@@ -49,7 +49,7 @@ def create_group(
     name: str,
     place: Place,
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     answers: bool | None = None,
     level: int | None = None,
     parent: Group | None = None,
@@ -106,7 +106,7 @@ def update_group(
     group: Group,
     name: str,
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     name_en: str = "",
     phone: str = "",
     hours: str = "",
@@ -302,7 +302,7 @@ def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None
     with transaction.atomic():
         is_referenced = any(
             Office.objects.filter(pk=office.pk, **{f"{relation.name}__isnull": False}).exists()
-            for relation in Office._meta.related_objects  # noqa: SLF001 - Django's documented way
+            for relation in Office._meta.related_objects
         )
         if is_referenced or office.starts_on < to_local_date(now):
             raise Refusal(_("该任期已开始或已被其他记录引用，只能结束，不能删除。"))

@@ -12,7 +12,7 @@ class GroupsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, merge rules and resident facts."""
-        from mulin.core.groups import facts, merging, personal_data, policies  # noqa: PLC0415
+        from mulin.core.groups import facts, merging, personal_data, policies
 
         policies.register_policies()
         personal_data.register_personal_data()

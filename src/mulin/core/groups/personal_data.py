@@ -40,7 +40,7 @@ def _preview_membership_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.memberships.all())
 
 
-def _erase_memberships(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_memberships(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     return ErasureResult(person.memberships.all().delete()[0])
 
 
@@ -75,7 +75,7 @@ def _preview_office_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.offices.filter(ends_on__lte=today))
 
 
-def _anonymize_past_offices(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _anonymize_past_offices(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     erased_count = 0
     retention_reasons = []
     for office in person.offices.order_by("pk"):

@@ -12,7 +12,7 @@ from mulin.core.groups.models import Group, Membership, Office
 class GroupPolicy:
     """Access to groups: public, so that anybody can find whom to call."""
 
-    def visible(self, rows: QuerySet[Group], viewer: Viewer, purpose: str) -> QuerySet[Group]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Group], viewer: Viewer, purpose: str) -> QuerySet[Group]:
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Group) -> bool:
@@ -27,7 +27,7 @@ class GroupPolicy:
 class MembershipPolicy:
     """Access to memberships: the member, and staff of the group's place."""
 
-    def visible(self, rows: QuerySet[Membership], viewer: Viewer, purpose: str) -> QuerySet[Membership]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Membership], viewer: Viewer, purpose: str) -> QuerySet[Membership]:
         own_memberships = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own_memberships | viewer.build_scope_filter("people.read", "group__place_path"))
 

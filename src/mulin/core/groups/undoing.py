@@ -14,7 +14,7 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records.references import find_referenced_rows
 
 
-def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:  # noqa: ARG001
+def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
     """Delete the groups that nothing refers to; return the others with the model that refers to each."""
     for path in {group.place_path for group in groups}:
         require_permission_at(by, "places.edit", path)
@@ -27,7 +27,7 @@ def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) 
     return referenced
 
 
-def reopen_group(*, group: Group, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def reopen_group(*, group: Group, by: Viewer, now: datetime) -> None:
     """Undo a group's dissolution; memberships and offices that ended with it stay ended."""
     require_permission_at(by, "places.edit", group.place_path)
     Group.objects.filter(pk=group.pk).update(ended_on=None)

@@ -12,10 +12,10 @@ class ImportsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register core's own types of import, and the policies, personal data and jobs of all imports."""
-        from mulin.core.imports import background, personal_data, policies  # noqa: PLC0415
-        from mulin.core.imports.roll import import_types as resident_types  # noqa: PLC0415
-        from mulin.core.imports.street import import_types as street_types  # noqa: PLC0415
-        from mulin.core.imports.undo import undo_values  # noqa: PLC0415
+        from mulin.core.imports import background, personal_data, policies
+        from mulin.core.imports.roll import import_types as resident_types
+        from mulin.core.imports.street import import_types as street_types
+        from mulin.core.imports.undo import undo_values
 
         resident_types.register_imports()
         street_types.register_imports()

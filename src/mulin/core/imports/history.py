@@ -63,7 +63,7 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
         Changed.objects.bulk_create(
             Changed(
                 source=source,
-                model=row.model._meta.label,  # noqa: SLF001 - Django's documented options
+                model=row.model._meta.label,
                 key=row.pk,
                 person_id=row.person,
                 old=json.dumps(row.old, ensure_ascii=False),
@@ -88,7 +88,7 @@ def _build_created_row_records(source: Import, written_rows: list[WrittenRow]) -
     created_rows = [row for row in written_rows if row.old is None]
     for model in dict.fromkeys(row.model for row in created_rows):
         checksums = {row.pk: [row.check, ""] for row in created_rows if row.model is model}
-        yield Made(source=source, model=model._meta.label, rows=json.dumps(checksums))  # noqa: SLF001
+        yield Made(source=source, model=model._meta.label, rows=json.dumps(checksums))
 
 
 def mark_import_done(source: Import) -> None:

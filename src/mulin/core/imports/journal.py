@@ -56,7 +56,7 @@ class WrittenRow:
 
 def list_tracked_columns(model: type[Model]) -> list[str]:
     """List the model columns that the journal tracks: all but the primary key and the uuid."""
-    fields = model._meta.concrete_fields  # noqa: SLF001 - Django's documented options
+    fields = model._meta.concrete_fields
     return [field.attname for field in fields if not field.primary_key and field.name != "uuid"]
 
 
@@ -76,12 +76,12 @@ def to_json_value(value: Any) -> Any:
 def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tuple[int, str, tuple[Any, ...]]]:
     """Yield the primary key, place path and current values of the rows with the given keys."""
     columns = list_tracked_columns(model)
-    field_names = {field.name for field in model._meta.concrete_fields}  # noqa: SLF001
+    field_names = {field.name for field in model._meta.concrete_fields}
     path_lookup = OWN_PATHS.get(model) or next(lookup for name, lookup in PATHS.items() if name in field_names)
 
     remaining_keys = iter(keys)
     while batch := list(islice(remaining_keys, BATCH)):
-        rows = model._default_manager.filter(pk__in=batch)  # noqa: SLF001
+        rows = model._default_manager.filter(pk__in=batch)
         for pk, path, *values in rows.values_list("pk", path_lookup, *columns):
             yield pk, str(path), tuple(values)
 

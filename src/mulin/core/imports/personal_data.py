@@ -60,7 +60,7 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(rows=is_listed)
 
 
-def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete every upload that names the person; the uploader has the file and is told to remove them from it."""
     try:
         uploads = [upload for upload in list_pending_uploads() if _is_person_in_upload(person, upload)]
@@ -89,7 +89,7 @@ def _list_expired_uploads(now: datetime, days: int) -> Sequence[StagedUpload]:
     ]
 
 
-def _delete_uploads(rows: Sequence[StagedUpload], now: datetime) -> int:  # noqa: ARG001
+def _delete_uploads(rows: Sequence[StagedUpload], now: datetime) -> int:
     for upload in rows:
         staging.delete_staged_upload(upload.uuid)
     return len(rows)

@@ -15,7 +15,7 @@ from mulin.core.imports.registry import IMPORT_TYPES
 class ImportPolicy:
     """The access policy of imports: the same users may see and undo one."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the imports that the viewer made, or that lie within the viewer's scope for their type."""
         is_visible = Q(pk__in=[])
         for kind in IMPORT_TYPES.values():
@@ -23,7 +23,7 @@ class ImportPolicy:
                 is_visible |= Q(kind=kind.code) & (Q(by=viewer.ref) | viewer.build_scope_filter(kind.verb))
         return rows.filter(is_visible)
 
-    def may(self, viewer: Viewer, verb: str, row: Import) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Import) -> bool:
         """Return whether the viewer may read or undo an import; both need the same permission."""
         import_verb = IMPORT_TYPES[row.kind].verb
         return viewer.can(import_verb, row.place_path) or (row.by == viewer.ref and viewer.can_somewhere(import_verb))

@@ -213,11 +213,11 @@ def _build_xlsx_file(
     title_lines: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[SheetCell]]
 ) -> RejectedRowsFile:
     """Build an XLSX file that keeps numbers and dates, and stores text as text, so no cell becomes a formula."""
-    from openpyxl import Workbook  # noqa: PLC0415 - slow to load
-    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
-    from openpyxl.styles import Alignment, Font  # noqa: PLC0415
-    from openpyxl.utils import get_column_letter  # noqa: PLC0415
-    from openpyxl.worksheet.cell_range import CellRange, MultiCellRange  # noqa: PLC0415
+    from openpyxl import Workbook  # slow to load
+    from openpyxl.cell import WriteOnlyCell
+    from openpyxl.styles import Alignment, Font
+    from openpyxl.utils import get_column_letter
+    from openpyxl.worksheet.cell_range import CellRange, MultiCellRange
 
     struck_fault = cells.flag_struck_through(SheetCell("x")).fault
     wrapped_alignment = Alignment(wrap_text=True, vertical="top")

@@ -36,7 +36,7 @@ KIND = JOB = "distances"
 RESIDENTS = "residents"  # stored beside the indicators, to detect places that are too small or were split
 VILLAGE = "village"
 ENTRY_TEXTS = {"month_kept": _("保存了上月的“四个距离”统计"), "month_recounted": _("因记录有变动，重新统计了上月数据")}
-COLUMNS = [field.attname for field in Measured._meta.fields if field.name not in {"id", "counted_at"}]  # noqa: SLF001
+COLUMNS = [field.attname for field in Measured._meta.fields if field.name not in {"id", "counted_at"}]
 MOST_MONTHS = 12  # the most months that are caught up after the machine was off
 CountedObservations = list[tuple[Observation, int]]  # each with how often it occurs
 

@@ -43,6 +43,6 @@ def enqueue_job(
     at: datetime | None = None,
 ) -> Job:
     """Queue a job in the caller's transaction; the same key gives the same job (see `jobs.queueing`)."""
-    from mulin.core.jobs import queueing  # noqa: PLC0415 - tables are there only once Django is set up
+    from mulin.core.jobs import queueing  # tables are there only once Django is set up
 
     return queueing.enqueue_job(kind, by=by, now=now, key=key, facts=facts, at=at)

@@ -12,6 +12,6 @@ class JobsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the access policy of jobs."""
-        from mulin.core.jobs import policies  # noqa: PLC0415
+        from mulin.core.jobs import policies
 
         policies.register_policies()

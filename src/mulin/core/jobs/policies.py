@@ -14,7 +14,7 @@ RUN = "system.run"
 class JobPolicy:
     """The access policy for jobs, which only their requester and the operator may see."""
 
-    def visible(self, rows: QuerySet[Job], viewer: Viewer, purpose: str) -> QuerySet[Job]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Job], viewer: Viewer, purpose: str) -> QuerySet[Job]:
         """Filter jobs to the viewer's own; the operator sees all."""
         if viewer.can_somewhere(RUN):
             return rows

@@ -13,8 +13,8 @@ class MeetingsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, personal data, retention, checks, tasks and event handlers of meetings."""
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings import (  # noqa: PLC0415
+        from mulin.core import events
+        from mulin.core.meetings import (
             arrangements,
             audience,
             checks,
@@ -27,15 +27,15 @@ class MeetingsConfig(AppConfig):
             retention,
             tasks,
         )
-        from mulin.core.meetings.actions.notifying import STRUCK_OFF  # noqa: PLC0415
-        from mulin.core.meetings.actions.postponing import cancel_meeting_on_verdict_undone  # noqa: PLC0415
-        from mulin.core.meetings.actions.scheduling import request_meeting_on_escalation  # noqa: PLC0415
-        from mulin.core.meetings.models import Attendance  # noqa: PLC0415
-        from mulin.core.meetings.rooms import list_meeting_bookings  # noqa: PLC0415
-        from mulin.core.notifications import appointments, bare_names, kinds  # noqa: PLC0415
-        from mulin.core.people import participation  # noqa: PLC0415
-        from mulin.core.places import bookings  # noqa: PLC0415
-        from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
+        from mulin.core.meetings.actions.notifying import STRUCK_OFF
+        from mulin.core.meetings.actions.postponing import cancel_meeting_on_verdict_undone
+        from mulin.core.meetings.actions.scheduling import request_meeting_on_escalation
+        from mulin.core.meetings.models import Attendance
+        from mulin.core.meetings.rooms import list_meeting_bookings
+        from mulin.core.notifications import appointments, bare_names, kinds
+        from mulin.core.people import participation
+        from mulin.core.places import bookings
+        from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
         personal_data.register_personal_data()

@@ -27,7 +27,7 @@ class MeetingPolicy:
 class ListedPolicy:
     """Policy for a meeting's roll: organisers see all of it, others only the names published with consent."""
 
-    def visible(self, rows: QuerySet[Listed], viewer: Viewer, purpose: str) -> QuerySet[Listed]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Listed], viewer: Viewer, purpose: str) -> QuerySet[Listed]:
         return rows.filter(Q(named=True) | viewer.build_scope_filter("meeting.call", "meeting__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Listed) -> bool:

@@ -12,8 +12,8 @@ class NotificationsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, personal data, retention, delivery job and consent handler of notifications."""
-        from mulin.core import events  # noqa: PLC0415
-        from mulin.core.notifications import (  # noqa: PLC0415
+        from mulin.core import events
+        from mulin.core.notifications import (
             actions,
             arrangement_checks,
             contacts,

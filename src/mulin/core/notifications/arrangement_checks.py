@@ -114,13 +114,13 @@ def _add_obstacle_cause_to_task(task: tasks.Task, _today: date) -> tasks.Task:
 class SetbackPolicy:
     """Access to blocked appointments (setbacks): open to staff with the app's chosen permission at the place."""
 
-    def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:
         is_permitted = Q(pk__in=[])
         for watch in _watches.values():
             is_permitted |= Q(viewer.build_scope_filter(watch.verb), watch=watch.name)
         return rows.filter(is_permitted)
 
-    def may(self, viewer: Viewer, verb: str, row: Setback) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Setback) -> bool:
         return row.watch in _watches and viewer.can(_watches[row.watch].verb, row.place_path)
 
 

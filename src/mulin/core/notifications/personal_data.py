@@ -38,7 +38,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Notification.objects.filter(person=person))
 
 
-def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     notification_count, _by_model = Notification.objects.filter(person=person).delete()
     wish_count, _by_model = Wish.objects.filter(person=person).delete()
     follow_count, _by_model = Follow.objects.filter(person=person).delete()

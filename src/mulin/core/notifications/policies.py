@@ -35,7 +35,7 @@ def build_not_withheld_filter(viewer: Viewer) -> Q:
 class NotificationPolicy:
     """Policy for notifications: visible to the recipient and to the workers of the recipient's place."""
 
-    def visible(self, rows: QuerySet[Notification], viewer: Viewer, purpose: str) -> QuerySet[Notification]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Notification], viewer: Viewer, purpose: str) -> QuerySet[Notification]:
         is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(is_own | viewer.build_scope_filter("people.edit")).filter(build_not_withheld_filter(viewer))
 
@@ -48,11 +48,11 @@ class NotificationPolicy:
 class NotificationPreferencePolicy:
     """Policy for preferences and follows: open to the resident and to the workers of the resident's place."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(is_own | viewer.build_scope_filter("people.edit", "person__place_path"))
 
-    def may(self, viewer: Viewer, verb: str, row: Wish | Follow) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Wish | Follow) -> bool:
         """Allow the resident, or a worker of the resident's place, to do anything with the row."""
         return str(row.person.uuid) == viewer.person or viewer.can("people.edit", row.person.place_path)
 

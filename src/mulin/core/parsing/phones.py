@@ -95,7 +95,7 @@ def _is_possible_phone_number(number: str) -> bool:
     if _SHORT.fullmatch(number) or (is_domestic and "+" not in number):
         return True
 
-    import phonenumbers  # noqa: PLC0415 - slow to load, and most numbers are mobile ones
+    import phonenumbers  # slow to load, and most numbers are mobile ones
 
     try:
         city_service = _OF_A_CITY.fullmatch(number.lstrip("("))

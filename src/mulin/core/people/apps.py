@@ -13,7 +13,7 @@ class PeopleConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, tasks, facts and search."""
-        from mulin.core.people import (  # noqa: PLC0415
+        from mulin.core.people import (
             contact_data,
             entry_text,
             facts,
@@ -31,7 +31,7 @@ class PeopleConfig(AppConfig):
             sensitive_data,
             tasks,
         )
-        from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
+        from mulin.core.records import entry_text as records_entry_text
 
         policies.register_policies()
         own_personal_data.register_personal_data()

@@ -31,7 +31,7 @@ TEN_YEARS = 3653
 class ContactRecordPolicy:
     """Access to contact records: the care workers of the resident's place, and a private one only for its author."""
 
-    def visible(self, rows: QuerySet[ContactRecord], viewer: Viewer, purpose: str) -> QuerySet[ContactRecord]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[ContactRecord], viewer: Viewer, purpose: str) -> QuerySet[ContactRecord]:
         in_scope = viewer.build_scope_filter(CONTACT_PERMISSION, "person__place_path")
         return rows.filter(in_scope, Q(private=False) | Q(actor=viewer.ref))
 
@@ -84,7 +84,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(record.at, record.get_channel_display(), record.get_finding_display(), _("走访记录"))
 
 
-def _erase_contacts(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_contacts(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     listed_count = _select_workers_contacts(person).count()
     ContactRecord.objects.filter(person=person).delete()
     ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")

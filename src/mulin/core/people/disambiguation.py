@@ -59,7 +59,7 @@ def describe_person_among_namesakes(namesake: Namesake) -> str:
 class _PersonChoiceWidget(forms.RadioSelect):
     """Radio buttons with the first focused and none selected; left out of drafts saved on the device."""
 
-    def use_required_attribute(self, initial: Any) -> bool:  # noqa: ARG002 - Django's signature
+    def use_required_attribute(self, initial: Any) -> bool:
         """Require a choice only if "none of them" is offered; otherwise the browser would block a retyped name."""
         return any(str(value).startswith(NEW) for value, _label in self.choices)
 

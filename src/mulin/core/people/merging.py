@@ -183,12 +183,12 @@ def _update_rows_skipping_conflicts(model: type[Model], keys: list[int], name: s
 
 
 def _get_unfiltered_queryset(model: type[Model]) -> QuerySet[Any]:
-    rows: QuerySet[Any] = model._base_manager.all()  # noqa: SLF001 - public by name; merged records too
+    rows: QuerySet[Any] = model._base_manager.all()
     return rows
 
 
 def _get_model_field(model: type[Model], name: str) -> Field[Any, Any]:
-    column: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]  # noqa: SLF001 - Django's documented options
+    column: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]
     return column
 
 

@@ -58,11 +58,11 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(person.added_at, _("家庭成员"), _("、").join(others) or _("无其他成员"), where)
 
 
-def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:  # noqa: ARG001
+def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(rows=True)
 
 
-def _erase_person_record(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_person_record(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     count = sum(1 for _row in _list_person_data(person))
     household = person.household
     Person.records.filter(pk=person.pk).delete()
@@ -86,14 +86,14 @@ def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.consents.all())
 
 
-def _erase_consents(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_consents(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete a person's consents, and withdraw those given for others, whose giver could no longer be shown."""
     Consent.objects.filter(given_by=person, withdrawn_at=None).exclude(person=person).update(withdrawn_at=now)
     return ErasureResult(person.consents.all().delete()[0])
 
 
 def _list_delegation_data(person: Person) -> Iterator[PersonalDataRow]:
-    from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES  # noqa: PLC0415 - actions import this
+    from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES  # actions import this
 
     purpose_labels = dict(DELEGABLE_PURPOSES)
     for delegation in person.delegations_given.select_related("delegate").order_by("pk"):
@@ -125,7 +125,7 @@ def _describe_delegation(delegation: Delegation, other: Person, purpose_labels: 
     return text % {"name": other.name, "purposes": purposes, "start": delegation.starts_on.isoformat(), "until": until}
 
 
-def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     return ErasureResult(person.delegations_given.all().delete()[0] + person.delegations_held.all().delete()[0])
 
 

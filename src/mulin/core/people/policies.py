@@ -28,7 +28,7 @@ from mulin.core.people.residence_models import Dwelling, RecordReview
 class PersonPolicy:
     """Access to people: oneself, and staff of the place of a person's home or second home."""
 
-    def visible(self, rows: QuerySet[Person], viewer: Viewer, purpose: str) -> QuerySet[Person]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Person], viewer: Viewer, purpose: str) -> QuerySet[Person]:
         """Filter people to the viewer and those with a home or second home where the viewer has people.read."""
         own = Q(uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.build_scope_filter("people.read") | self._build_second_home_filter(viewer))
@@ -51,7 +51,7 @@ class PersonPolicy:
 class HouseholdPolicy:
     """Access to households, and to a door's use and owner: staff of their place."""
 
-    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter households to those at addresses where the viewer has the people.read permission."""
         return rows.filter(viewer.build_scope_filter("people.read", "door__path"))
 
@@ -66,7 +66,7 @@ class PersonOwnedRowPolicy:
     def __init__(self, person: str) -> None:
         self.person = person
 
-    def visible(self, rows: QuerySet, viewer: Viewer, purpose: str) -> QuerySet:  # type: ignore[type-arg] # noqa: ARG002
+    def visible(self, rows: QuerySet, viewer: Viewer, purpose: str) -> QuerySet:  # type: ignore[type-arg]
         """Filter rows to the viewer's own and those of people whose records the viewer may read."""
         own = Q(**{f"{self.person}__uuid": viewer.person}) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.build_scope_filter("people.read", f"{self.person}__place_path"))
@@ -81,7 +81,7 @@ class PersonOwnedRowPolicy:
 class DataRequestPolicy:
     """Access to data subject requests: the requester, and the staff who answer them."""
 
-    def visible(self, rows: QuerySet[DataRequest], viewer: Viewer, purpose: str) -> QuerySet[DataRequest]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[DataRequest], viewer: Viewer, purpose: str) -> QuerySet[DataRequest]:
         """Filter data subject requests to the viewer's own and those at places where they have people.edit."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.build_scope_filter("people.edit"))
@@ -128,7 +128,7 @@ class SensitivePolicy:
 class MarkKindPolicy:
     """Access to kinds of resident tag: approved ones are public, proposals only for local staff managing tags."""
 
-    def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:
         """Filter kinds of resident tag to approved ones and those at places where the viewer manages tags."""
         in_scope = viewer.build_scope_filter(SENSITIVE)
         return rows.filter(in_scope | Q(approved_at__isnull=False)) if in_scope else rows
@@ -145,14 +145,14 @@ class VacancyPolicy:
 
     VERBS = ("people.edit", "access.manage")
 
-    def visible(self, rows: QuerySet[Vacancy], viewer: Viewer, purpose: str) -> QuerySet[Vacancy]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Vacancy], viewer: Viewer, purpose: str) -> QuerySet[Vacancy]:
         """Filter vacant roles to those whose required permission the viewer holds at their place."""
         permitted = Q(pk__in=[])
         for verb in self.VERBS:
             permitted |= Q(verb=verb) & viewer.build_scope_filter(verb)
         return rows.filter(permitted)
 
-    def may(self, viewer: Viewer, verb: str, row: Vacancy) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: Vacancy) -> bool:
         """Allow anybody who can see a vacancy to close it."""
         return viewer.can(row.verb, row.place_path)
 
@@ -160,12 +160,12 @@ class VacancyPolicy:
 class RecordReviewPolicy:
     """Access to reviews of a record: staff who edit it and may see its marks, about which some reviews ask."""
 
-    def visible(self, rows: QuerySet[RecordReview], viewer: Viewer, purpose: str) -> QuerySet[RecordReview]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[RecordReview], viewer: Viewer, purpose: str) -> QuerySet[RecordReview]:
         """Filter reviews to those of residents whose records and marks the viewer keeps."""
         editable = viewer.build_scope_filter("people.edit", "person__place_path")
         return rows.filter(editable, viewer.build_scope_filter(SENSITIVE, "person__place_path"))
 
-    def may(self, viewer: Viewer, verb: str, row: RecordReview) -> bool:  # noqa: ARG002
+    def may(self, viewer: Viewer, verb: str, row: RecordReview) -> bool:
         """Allow anybody who can see a review to answer it."""
         return viewer.can("people.edit", row.person.place_path) and viewer.can(SENSITIVE, row.person.place_path)
 

@@ -46,7 +46,7 @@ def _preview_residence_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(RecordReview.objects.filter(person=person))
 
 
-def _erase_residence_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_residence_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     count = sum(1 for _row in _list_residence_data(person))
     Dwelling.objects.filter(owner=person).update(owner=None)
     person.former_values.all().delete()

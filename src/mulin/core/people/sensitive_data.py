@@ -44,7 +44,7 @@ def _preview_sensitive_data_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.marks.all())
 
 
-def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     return ErasureResult(IdentityNumber.objects.filter(person=person).delete()[0] + person.marks.all().delete()[0])
 
 
@@ -57,7 +57,7 @@ def _preview_data_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(HandoverSubject.objects.filter(person=person))
 
 
-def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     return ErasureResult(HandoverSubject.objects.filter(person=person).delete()[0])
 
 

@@ -98,7 +98,7 @@ def add_place(
     code: str,
     name: str,
     by: Viewer,
-    now: datetime,  # noqa: ARG001 - every action takes the moment it happens
+    now: datetime,
     name_en: str = "",
     phone: str = "",
     lat_e7: int | None = None,
@@ -168,7 +168,7 @@ def _create_place(
         raise duplicate_refusal from error
 
 
-def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime) -> Place:  # noqa: ARG001
+def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime) -> Place:
     """Return the door of a typed address, creating it if its building is known; a bare building is returned as is.
 
     Anybody who registers residents may do this. Writes no register entry (reference data, no thread).
@@ -224,7 +224,7 @@ def rename_place(
     place: Place,
     name: str,
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     name_en: str | None = None,
     phone: str | None = None,
     estate: str | None = None,
@@ -295,7 +295,7 @@ def set_place_location(
     lat_e7: int | None,
     lon_e7: int | None,
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     shape: str = "",
     based_on: str = "",
 ) -> Place:

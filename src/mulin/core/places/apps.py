@@ -13,8 +13,8 @@ class PlacesConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the access policies and how lists name places, and seed the everyday needs after migrations."""
-        from mulin.core.places import naming, needs, policies  # noqa: PLC0415
-        from mulin.core.workbench.columns import name_instances  # noqa: PLC0415
+        from mulin.core.places import naming, needs, policies
+        from mulin.core.workbench.columns import name_instances
 
         policies.register_policies()
         name_instances.register(self.get_model("Place"), naming.name_places_in_list)

@@ -40,7 +40,7 @@ def get_places_by_path(paths: Sequence[str]) -> dict[str, Place]:
     return places_by_path
 
 
-def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, now: datetime) -> dict[str, Place]:  # noqa: ARG001
+def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, now: datetime) -> dict[str, Place]:
     """Create the missing doors from (building, address) pairs, and return all of them by path."""
     doors_by_path: dict[str, Place] = {}
     for building, door_address in wanted:
@@ -60,7 +60,7 @@ def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, no
         return get_places_by_path(list(doors_by_path))
 
 
-def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> None:
     """Validate and save unsaved places that have a path and kind; each parent is stored or among the rows."""
     parent_paths = {place.path: place.path.rstrip("/").rpartition("/")[0] for place in rows}
     with transaction.atomic():

@@ -12,7 +12,7 @@ from mulin.core.places.models import Facility, Grid, Kind, Place, WayEdit
 class PlacePolicy:
     """The access policy for places: buildings and above are public, and doors need `people.read`."""
 
-    def visible(self, rows: QuerySet[Place], viewer: Viewer, purpose: str) -> QuerySet[Place]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Place], viewer: Viewer, purpose: str) -> QuerySet[Place]:
         """Filter places to the public ones and the doors whose residents the viewer may read."""
         return rows.exclude(kind=Kind.DOOR) | rows.filter(viewer.build_scope_filter("people.read", "path"))
 

@@ -20,7 +20,7 @@ def delete_unused_places(
     *,
     places: Sequence[Place],
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     but: Collection[str] = (),
 ) -> dict[int, str]:
     """Delete the places that nothing refers to, children before parents.
@@ -58,11 +58,11 @@ def _find_places_referenced_by_path(places: Sequence[Place], but: Collection[str
     ids_by_path = {place.path: place.pk for place in places}
     users_by_place_id = dict[int, str]()
     for model in apps.get_models():
-        options = model._meta  # noqa: SLF001 - Django's documented options
+        options = model._meta
         if options.label in but or not any(field.name == "place_path" for field in options.concrete_fields):
             continue
 
-        used_paths = model._base_manager.filter(place_path__in=ids_by_path).values_list("place_path", flat=True)  # noqa: SLF001
+        used_paths = model._base_manager.filter(place_path__in=ids_by_path).values_list("place_path", flat=True)
         for path in used_paths.distinct():
             users_by_place_id.setdefault(ids_by_path[path], options.label)
     return users_by_place_id

@@ -44,9 +44,9 @@ def register_custom_triggers(locks: CustomTriggers) -> None:
 
 def register_append_only_model(model: type[models.Model], *, gone: type[models.Model] | None = None) -> None:
     """Register a model whose rows are never updated, and deleted only if a tombstone row (in `gone`) allows it."""
-    _protected.add(model, model._meta.db_table)  # noqa: SLF001 - Django's documented options
+    _protected.add(model, model._meta.db_table)
     if gone is not None:
-        _tombstone_tables.add(_protected[model], gone._meta.db_table)  # noqa: SLF001 - Django's documented options
+        _tombstone_tables.add(_protected[model], gone._meta.db_table)
 
 
 def _list_tables_with_standard_triggers() -> list[str]:

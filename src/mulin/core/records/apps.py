@@ -13,8 +13,8 @@ class RecordsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, checks and jobs, and reinstall the append-only triggers after migrations."""
-        from mulin.core import gate  # noqa: PLC0415
-        from mulin.core.records import (  # noqa: PLC0415
+        from mulin.core import gate
+        from mulin.core.records import (
             appendonly,
             archive_tasks,
             calendar,
@@ -26,7 +26,7 @@ class RecordsConfig(AppConfig):
             policies,
             retention_job,
         )
-        from mulin.core.records.search import rebuilding  # noqa: PLC0415
+        from mulin.core.records.search import rebuilding
 
         appendonly.register_append_only_model(models.Entry)
         appendonly.register_append_only_model(models.Day)

@@ -139,7 +139,7 @@ def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
 def _build_corrected_record_key(row: Model) -> str:
     source = find_correctable_date_source(row)
     shown = source.shown_on(row) if source and source.shown_on else row
-    return f"{shown._meta.label_lower}:{shown.pk}"  # noqa: SLF001 - Django's documented name
+    return f"{shown._meta.label_lower}:{shown.pk}"
 
 
 def _translate_to_chinese(label: Text) -> str:

@@ -20,7 +20,7 @@ def lock_row(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | No
 
     In a single query PostgreSQL would find nothing if the row's foreign key changed during the wait.
     """
-    manager = model._base_manager  # noqa: SLF001 - public by name
+    manager = model._base_manager
     if not connection.features.has_select_for_update:  # SQLite: the transaction holds the whole database
         return next(iter(manager.select_related(*joins).filter(**lookup)), None)
     locked_pks = list(manager.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
@@ -38,7 +38,7 @@ def lock_row_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyMod
 def bulk_save_locked_rows(rows: Sequence[Model], fields: list[str]) -> None:
     """Save some fields of many rows that the transaction has locked; `bulk_update` takes ten times as long."""
     if rows:
-        manager = type(rows[0])._base_manager  # noqa: SLF001 - public by name
+        manager = type(rows[0])._base_manager
         manager.bulk_create(rows, update_conflicts=True, unique_fields=["pk"], update_fields=fields)
 
 

@@ -11,7 +11,7 @@ from mulin.core.records.models import Attachment, Money, Thread
 class ThreadPolicy:
     """The access policy for threads: public ones for everybody, others for the staff concerned and receipt holders."""
 
-    def visible(self, rows: QuerySet[Thread], viewer: Viewer, purpose: str) -> QuerySet[Thread]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Thread], viewer: Viewer, purpose: str) -> QuerySet[Thread]:
         """Filter threads to public ones and those of the viewer's places, receipts or unit's matters."""
         return rows.filter(
             Q(public=True)
@@ -31,7 +31,7 @@ class ThreadPolicy:
 class AttachmentPolicy:
     """The access policy for files: public ones of public threads for all, others for local staff and the unit."""
 
-    def visible(self, rows: QuerySet[Attachment], viewer: Viewer, purpose: str) -> QuerySet[Attachment]:  # noqa: ARG002
+    def visible(self, rows: QuerySet[Attachment], viewer: Viewer, purpose: str) -> QuerySet[Attachment]:
         """Filter attachments to those the viewer may read, never including residents' own words."""
         # A resident's own words are handed out only by the thread's app.
         return rows.exclude(audience=Attachment.WORDS).filter(

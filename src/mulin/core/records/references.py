@@ -17,16 +17,16 @@ def find_referenced_rows(rows: Sequence[Model], *, but: Collection[str] = ()) ->
 
     keys = [row.pk for row in rows]
     referrers = dict[int, str]()
-    for relation in rows[0]._meta.get_fields(include_hidden=True):  # noqa: SLF001 - Django's documented options
+    for relation in rows[0]._meta.get_fields(include_hidden=True):
         # A many-to-many relation is covered by the hidden foreign key of its through table.
         if not isinstance(relation, ForeignObjectRel) or relation.many_to_many:
             continue
 
         model = relation.field.model
         name = relation.field.name
-        if model._meta.label in but:  # noqa: SLF001
+        if model._meta.label in but:
             continue
-        referenced_keys = model._base_manager.filter(**{f"{name}__in": keys}).values_list(name, flat=True)  # noqa: SLF001
+        referenced_keys = model._base_manager.filter(**{f"{name}__in": keys}).values_list(name, flat=True)
         for key in referenced_keys.distinct():
-            referrers.setdefault(key, model._meta.label)  # noqa: SLF001
+            referrers.setdefault(key, model._meta.label)
     return referrers

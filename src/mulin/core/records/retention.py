@@ -215,9 +215,9 @@ def compute_retention_cutoff(now: datetime, days: int) -> datetime:
     return now - timedelta(days=days)
 
 
-def delete_rows(rows: Sequence[Any], now: datetime) -> int:  # noqa: ARG001
+def delete_rows(rows: Sequence[Any], now: datetime) -> int:
     """Delete rows of one model and return how many; the usual `remove` of a retention category."""
     if not rows:
         return 0
     model = type(rows[0])
-    return int(model._default_manager.filter(pk__in=[row.pk for row in rows]).delete()[0])  # noqa: SLF001
+    return int(model._default_manager.filter(pk__in=[row.pk for row in rows]).delete()[0])

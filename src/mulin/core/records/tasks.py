@@ -281,7 +281,7 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
     if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
         return
 
-    has_place_path = any(column.name == "place_path" for column in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
+    has_place_path = any(column.name == "place_path" for column in rows.model._meta.fields)
     place = kind.place or ("place_path" if has_place_path else "")
     # The database writes the key as text, because who took a task is stored under the hash of that spelling.
     sources = {

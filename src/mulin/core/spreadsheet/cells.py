@@ -45,7 +45,7 @@ LONGEST_NUMBER = 10**15  # spreadsheets keep 15 digits
 
 def resolve_number_format(number: int, custom_format: str = "") -> str:
     """Return a cell's custom number format, or else the built-in one with that id."""
-    from openpyxl.styles.numbers import BUILTIN_FORMATS  # noqa: PLC0415 - slow to load
+    from openpyxl.styles.numbers import BUILTIN_FORMATS  # slow to load
 
     if custom_format.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
         number = int(custom_format[11:] or "0", 16)
@@ -129,7 +129,7 @@ def _format_rounded_number_error(text: str) -> str:
 @lru_cache(maxsize=512)
 def _classify_number_format(number_format: str) -> str:
     """Classify a number format: zero-padded, duration, date without year, date, percent, unit, or plain."""
-    from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # noqa: PLC0415 - slow to load
+    from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # slow to load
 
     if re.fullmatch(r"0{2,}", number_format):
         return "noughts"
@@ -180,7 +180,7 @@ def may_lack_leading_zero(text: str) -> bool:
 
 
 def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
-    from openpyxl.utils.datetime import from_excel  # noqa: PLC0415 - slow to load
+    from openpyxl.utils.datetime import from_excel  # slow to load
 
     try:
         if kind == "duration":

@@ -34,7 +34,7 @@ def convert_document_to_workbook(data: bytes) -> bytes:
         The document has no table that can be read. The message says why.
     """
     if data.startswith(b"%PDF"):
-        from mulin.core.spreadsheet import pdf  # noqa: PLC0415 - its library is slow to load
+        from mulin.core.spreadsheet import pdf  # its library is slow to load
 
         return _build_workbook(pdf.read_pdf_blocks(data))
 

@@ -71,7 +71,7 @@ def convert_office_file(data: bytes, source: str, target: str) -> bytes:
 
 def _write_source(path: Path, data: bytes, target: str) -> list[str]:
     """Save the file to convert, and return the options that it needs."""
-    from mulin.core.spreadsheet import markup  # noqa: PLC0415 - its libraries are slow to load
+    from mulin.core.spreadsheet import markup  # its libraries are slow to load
 
     text = "" if data.startswith((b"PK", b"\xd0\xcf")) else decode_unknown_encoding(data)
     if target not in _HTML_FILTERS or not markup.is_html_document(text[:3000]):

@@ -152,7 +152,7 @@ def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> byte
     BadTable
         The file is empty or too large, or a document without a table that can be read.
     """
-    from mulin.core.spreadsheet import documents  # noqa: PLC0415 - its libraries are slow to load
+    from mulin.core.spreadsheet import documents  # its libraries are slow to load
 
     if len(data) > most_bytes:
         raise BadTable(_("文件不能超过 %(most)s MB，请拆分为多个文件。") % {"most": most_bytes // 1024 // 1024})
@@ -162,14 +162,14 @@ def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> byte
 
 
 def _open_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
-    from mulin.core.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
+    from mulin.core.spreadsheet import file_formats  # its libraries are slow to load
 
     table = convert_to_spreadsheet(data, most_bytes=most_bytes)
     return file_formats.open_spreadsheet(table, MAX_UNPACK_RATIO * most_bytes)
 
 
 def _read_sheet_grid(source: SheetSource, max_rows: int) -> RawGrid:
-    from mulin.core.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
+    from mulin.core.spreadsheet import file_formats  # its libraries are slow to load
 
     try:
         return source.grid(max_rows)

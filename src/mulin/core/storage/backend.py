@@ -34,11 +34,11 @@ class Backend(Storage):
 
     is_local: bool
 
-    def get_available_name(self, name: str, max_length: int | None = None) -> str:  # noqa: ARG002
+    def get_available_name(self, name: str, max_length: int | None = None) -> str:
         """Return the name unchanged, because callers choose and store it."""
         return name
 
-    def url(self, name: str | None) -> str:  # noqa: ARG002
+    def url(self, name: str | None) -> str:
         """Raise ValueError: files have no URL and are served by views that check permissions."""
         raise ValueError("files have no address of their own")
 

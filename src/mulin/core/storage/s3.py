@@ -104,7 +104,7 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
         with _translate_boto_errors(self.describe()):
             return str(super()._save(name, content))
 
-    def _open(self, name: str, mode: str = "rb") -> File[bytes]:  # noqa: ARG002 - only `save` writes
+    def _open(self, name: str, mode: str = "rb") -> File[bytes]:
         return File(self.open_stream(name), name)
 
     def open_stream(self, name: str, part: range | None = None) -> IO[bytes]:

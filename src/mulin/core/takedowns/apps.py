@@ -12,8 +12,8 @@ class TakedownsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, entry texts, check and task, and the exceptions of core's own models."""
-        from mulin.core.records import sealed_texts  # noqa: PLC0415
-        from mulin.core.takedowns import actions, checks, core_texts, entry_text, policies, tasks  # noqa: PLC0415
+        from mulin.core.records import sealed_texts
+        from mulin.core.takedowns import actions, checks, core_texts, entry_text, policies, tasks
 
         policies.register_policies()
         entry_text.register_entry_text()

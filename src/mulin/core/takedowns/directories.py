@@ -30,8 +30,8 @@ def lock_directory_columns(threads: Collection[Thread]) -> list[StoredText]:
             place_filter |= Q(**{f"{directory.place}__startswith": thread.place_path})
 
         model = apps.get_model(directory.model)
-        fields: list[Any] = [model._meta.get_field(name) for name in directory.fields]  # noqa: SLF001 - documented
-        rows = model._default_manager.filter(place_filter).only(*directory.fields)  # noqa: SLF001 - documented
+        fields: list[Any] = [model._meta.get_field(name) for name in directory.fields]
+        rows = model._default_manager.filter(place_filter).only(*directory.fields)
         for row in rows.select_for_update(of=["self"], no_key=True).order_by("pk"):
             columns += [StoredText(owning_threads[0].pk, row, field) for field in fields]
 

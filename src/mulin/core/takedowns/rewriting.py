@@ -65,7 +65,7 @@ def _save_column(column: StoredText, value: object) -> None:
 
     row = column.row
     setattr(row, column.field.name, value)
-    type(row)._default_manager.filter(pk=row.pk).update(**{column.field.name: value})  # noqa: SLF001 - documented
+    type(row)._default_manager.filter(pk=row.pk).update(**{column.field.name: value})
 
 
 def _save_mask(entry: Entry, payload: str) -> str:

@@ -44,7 +44,7 @@ class StoredText:
     @property
     def label(self) -> str:
         """Return the column's name as `app.Model.field`."""
-        return f"{self.row._meta.label}.{self.field.name}"  # noqa: SLF001 - Django's documented options
+        return f"{self.row._meta.label}.{self.field.name}"
 
 
 @dataclass(frozen=True)
@@ -76,7 +76,7 @@ def _find_path_to_thread(model: type[Model], depth: int = DEEPEST_PATH) -> tuple
         return None
 
     paths = []
-    for field in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
+    for field in model._meta.concrete_fields:
         if isinstance(field.related_model, type) and not field.null:
             remaining_path = _find_path_to_thread(field.related_model, depth - 1)
             if remaining_path is not None:
@@ -91,7 +91,7 @@ def _list_models_of_threads() -> list[tuple[type[Model], tuple[models.Field[Any,
     paths = [
         (model, path)
         for model in apps.get_models()
-        if model is not Entry and not model._meta.proxy  # noqa: SLF001 - Django's documented options
+        if model is not Entry and not model._meta.proxy
         if (path := _find_path_to_thread(model)) is not None
     ]
     # Nearest to the thread first, but `Thread` itself, whose path is empty, last.
@@ -99,13 +99,13 @@ def _list_models_of_threads() -> list[tuple[type[Model], tuple[models.Field[Any,
 
 
 def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[models.Field[Any, Any]]:
-    label = model._meta.label  # noqa: SLF001 - Django's documented options
+    label = model._meta.label
     if label in untouched:
         return []
 
     return [
         field
-        for field in model._meta.concrete_fields  # noqa: SLF001
+        for field in model._meta.concrete_fields
         if isinstance(field, models.CharField | models.TextField | models.JSONField)
         and not (field.choices or field.unique)
         and f"{label}.{field.name}" not in untouched
@@ -116,7 +116,7 @@ def _filter_public_rows(rows: QuerySet[Any], path: tuple[models.Field[Any, Any],
     if rows.model in gate.get_registered_policies():
         return gate.filter_visible(rows, gate.ANONYMOUS, "read")
     parent: Any = path[0].related_model
-    public_parents = _filter_public_rows(parent._default_manager.all(), path[1:])  # noqa: SLF001 - documented
+    public_parents = _filter_public_rows(parent._default_manager.all(), path[1:])
     return rows.filter(**{f"{path[0].name}__in": public_parents.values("pk")})
 
 
@@ -178,7 +178,7 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
             continue
 
         lookup = "__".join(field.name for field in path) or "pk"
-        rows = model._default_manager.filter(**{f"{lookup}__in": thread_ids})  # noqa: SLF001 - documented
+        rows = model._default_manager.filter(**{f"{lookup}__in": thread_ids})
         rows_to_load = rows.select_for_update(of=["self"], no_key=True) if lock else rows
         loaded_rows = list(rows_to_load.annotate(owning_thread=models.F(lookup)).order_by("pk"))
         public_ids = set(_filter_public_rows(rows, path).values_list("pk", flat=True)) if loaded_rows else set()
@@ -200,14 +200,14 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
 
 
 def build_quote_column(thread_id: int, words: Sealed, owner: Model | None) -> StoredText:
-    return StoredText(thread_id, words, Sealed._meta.get_field("text"), owner)  # noqa: SLF001 - documented
+    return StoredText(thread_id, words, Sealed._meta.get_field("text"), owner)
 
 
 def find_quote_owner(words: Sealed) -> Model | None:
     """Return the row of a thread, such as a report, whose own words these are."""
     for model, _path in _list_models_of_threads():
-        for field in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
-            rows = model._default_manager  # noqa: SLF001
+        for field in model._meta.concrete_fields:
+            rows = model._default_manager
             if field.related_model is Sealed and (owner := rows.filter(**{field.name: words}).first()):
                 return owner
     return None

@@ -62,7 +62,7 @@ def _build_value_field(column: Column, editor: CellEditor) -> forms.Field:
 
 
 def _lock_subject(subject: Model) -> Model:
-    locked = type(subject)._base_manager.select_for_update(no_key=True).filter(pk=subject.pk).first()  # noqa: SLF001 - documented
+    locked = type(subject)._base_manager.select_for_update(no_key=True).filter(pk=subject.pk).first()
     if locked is None:
         raise Refusal(_("该行已删除。"))
     return locked

@@ -26,7 +26,7 @@ def _hash_pasted_text(text: str) -> str:
 class PasteField(forms.CharField):
     """A field for pasted text, without `maxlength`, because the browser would silently truncate the paste."""
 
-    def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:  # noqa: ARG002 - Django's signature
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
         """Return no widget attributes, so that `maxlength` is omitted."""
         return {}
 

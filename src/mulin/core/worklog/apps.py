@@ -14,7 +14,7 @@ class WorklogConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the work log's personal data, job, rules, summary paragraph and event handlers."""
-        from mulin.core.worklog import archive, entry_text, party_rules, personal_data, reports, summary  # noqa: PLC0415
+        from mulin.core.worklog import archive, entry_text, party_rules, personal_data, reports, summary
 
         archive.register_archive_job()
         entry_text.register_entry_text()

@@ -44,7 +44,7 @@ def _find_entry_hash(seq: int) -> str | None:
     summary=gettext_lazy("街道名称、版本，以及最近的备份和校验情况。"),
     schema=api_schemas.STATUS,
 )
-def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
     subdistrict = get_top_place()
     system_status = collect_system_status(now)
@@ -79,7 +79,7 @@ def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  
         Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**api_schemas.COUNT, "default": 0}),
     ),
 )
-def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the register's latest hash and all daily check codes (about 16 KB a year), as any may change."""
     days = [
         {"day": day.isoformat(), "code": code} for day, code in Day.objects.order_by("date").values_list("date", "code")
@@ -133,7 +133,7 @@ def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
     summary=gettext_lazy("本街道公开的工作法，以及区级推荐工作法的处理情况。"),
     schema=api_schemas.METHODS,
 )
-def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district's public working-method cards and the state of each one the district offered."""
     own_methods = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     today = to_local_date(now)

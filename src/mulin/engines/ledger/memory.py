@@ -69,7 +69,7 @@ class MemoryStore:
             head=ledger.head,
         )
 
-    def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
+    def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
         """Store new journal rows and changed accounts."""
         for row in rows:
             self._whole.index_row(row)

@@ -106,7 +106,7 @@ class PostgresStore:
         self._loaded = state
         return state
 
-    def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
+    def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
         """Write rows, accounts and head with checked row counts, and commit if the store began the transaction.
 
         Without accounts more will follow: the server copies the rows while the next ones are computed.
@@ -143,7 +143,7 @@ class PostgresStore:
 
     def _execute_in_one_round_trip(self, sql: str, *values: Any) -> psycopg.Cursor[Any]:
         """Send several SQL statements in one round trip, which requires binding their values on the client."""
-        from psycopg import ClientCursor  # noqa: PLC0415 - a ledger on SQLite needs no driver
+        from psycopg import ClientCursor  # a ledger on SQLite needs no driver
 
         return self.connection.execute(ClientCursor(self.connection).mogrify(sql, values).encode())
 

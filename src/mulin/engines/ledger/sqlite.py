@@ -119,7 +119,7 @@ class SqliteStore:
             services=self._run_named_query("services", helpers, wanted.since) if wanted.helpers else (),
         )
 
-    def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
+    def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
         """Write journal rows, accounts and the head, raising TornError if a row count is wrong."""
         connection = self.connection
         last_row = rows[-1]

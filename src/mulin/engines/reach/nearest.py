@@ -243,7 +243,7 @@ def nearest(
     sources: Mapping[str, Snap],
     limit_s: int = 600,
     *,
-    kernel: bool | None = None,  # noqa: ARG001 - released
+    kernel: bool | None = None,
 ) -> Reach:
     """Compute the walking time to the nearest facility of each type, by one multi-source search per type.
 
@@ -345,7 +345,7 @@ def several(
     k: int,
     limit_s: int = 600,
     *,
-    kernel: bool | None = None,  # noqa: ARG001 - released
+    kernel: bool | None = None,
 ) -> Several:
     """Find the k nearest facilities of one type from every junction, by one truncated search per facility.
 

@@ -51,7 +51,7 @@ def many_to_many(
     b: Snap,
     limit_s: int = 900,
     *,
-    kernel: bool | None = None,  # noqa: ARG001 - released
+    kernel: bool | None = None,
 ) -> Pairs:
     """Return the walking times within the limit from every a to every b, searching from the smaller side.
 

@@ -46,13 +46,13 @@ def add_backup_parsers(commands: Any) -> None:
 
 
 def _run_restore_command(args: argparse.Namespace) -> int:
-    from mulin.operations.backup.restore_command import run_restore_command  # noqa: PLC0415 - it loads age
+    from mulin.operations.backup.restore_command import run_restore_command  # it loads age
 
     return run_restore_command(args)
 
 
 def _print_recovery_key() -> int:
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
     print_line(recovery_key.derive_recovery_key(settings.SECRET_KEY))
     print_line("请抄在纸上，和备份分开保管。 Keep it on paper, apart from the backups.")
@@ -62,9 +62,9 @@ def _print_recovery_key() -> int:
 
 def create_backup_key(path: Path) -> int:
     """Generate an age key pair: write the private key to a new file and print the public key."""
-    import pyrage  # noqa: PLC0415
+    import pyrage
 
-    from mulin.operations.backup.streams import create_owner_only_file  # noqa: PLC0415
+    from mulin.operations.backup.streams import create_owner_only_file
 
     identity = pyrage.x25519.Identity.generate()
     try:
@@ -88,13 +88,13 @@ def run_backup_command(args: argparse.Namespace) -> int:
 
 
 def _create_and_copy_backup(args: argparse.Namespace) -> int:
-    from dataclasses import replace  # noqa: PLC0415
+    from dataclasses import replace
 
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.operations.backup import copies, creation  # noqa: PLC0415
-    from mulin.operations.backup import status as backup_status  # noqa: PLC0415
-    from mulin.operations.backup.backup_folder import BackupFolder  # noqa: PLC0415
+    from mulin.operations.backup import copies, creation
+    from mulin.operations.backup import status as backup_status
+    from mulin.operations.backup.backup_folder import BackupFolder
 
     try:
         backup_settings = backup_status.read_backup_settings()
@@ -142,11 +142,11 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
 def run_restore_drill_command(args: argparse.Namespace) -> int:
     """Run `mulin drill`: restore a backup in a scratch location and smoke-test it."""
     prepare()
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.operations.backup import restore_drill  # noqa: PLC0415
-    from mulin.operations.backup import status as backup_status  # noqa: PLC0415
-    from mulin.operations.backup.backup_folder import BackupFolder  # noqa: PLC0415
+    from mulin.operations.backup import restore_drill
+    from mulin.operations.backup import status as backup_status
+    from mulin.operations.backup.backup_folder import BackupFolder
 
     try:
         drill = restore_drill.run_restore_drill(

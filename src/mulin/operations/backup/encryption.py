@@ -26,9 +26,9 @@ NONCE_BYTES = 12
 
 def _build_cipher(key: bytes, salt: bytes, name: UUID) -> ChaCha20Poly1305:
     # imported here because every web process loads this module, and none needs the library
-    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305  # noqa: PLC0415
-    from cryptography.hazmat.primitives.hashes import SHA256  # noqa: PLC0415
-    from cryptography.hazmat.primitives.kdf.hkdf import HKDF  # noqa: PLC0415
+    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+    from cryptography.hazmat.primitives.hashes import SHA256
+    from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
     return ChaCha20Poly1305(HKDF(SHA256(), 32, salt, b"mulin backup\0" + name.bytes).derive(key))
 
@@ -47,7 +47,7 @@ def decrypt_sealed_text(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> 
     Unusable
         It was changed, or belongs to another row, set or key.
     """
-    from cryptography.exceptions import InvalidTag  # noqa: PLC0415
+    from cryptography.exceptions import InvalidTag
 
     try:
         return _build_cipher(key, salt, name).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)

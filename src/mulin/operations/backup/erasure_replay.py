@@ -49,7 +49,7 @@ def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list
 def _find_erased_uuids(model: Any, keys: KeysFile) -> set[UUID]:
     """Return the uuids of a model's restored rows that the keys file no longer lists."""
     listed_uuids = keys.living.get(get_stored_label(model))
-    return set() if listed_uuids is None else set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids  # noqa: SLF001
+    return set() if listed_uuids is None else set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids
 
 
 def _fetch_rows_by_uuids(rows: QuerySet[Any], uuids: set[UUID]) -> Iterator[Any]:
@@ -138,7 +138,7 @@ def _delete_rows_erased_since_backup(keys: KeysFile, wrong: list[str]) -> int:
                 made_progress = True
 
     wrong += [
-        f"{model._meta.label}:{len(uuids)} 行已删除的数据未能再次删除。 Erased rows could not be erased again."  # noqa: SLF001
+        f"{model._meta.label}:{len(uuids)} 行已删除的数据未能再次删除。 Erased rows could not be erased again."
         for model, uuids in uuids_by_model.items()
     ]
     return count
@@ -150,7 +150,7 @@ def _try_delete_rows(model: Any, uuids: set[UUID]) -> bool:
     try:
         with transaction.atomic():
             for start in range(0, len(sorted_uuids), BATCH):
-                rows = model._base_manager.filter(uuid__in=sorted_uuids[start : start + BATCH])  # noqa: SLF001
+                rows = model._base_manager.filter(uuid__in=sorted_uuids[start : start + BATCH])
                 rows.delete()
     except ProtectedError:
         return False
@@ -163,8 +163,8 @@ def _clear_fields_emptied_since_backup(keys: KeysFile) -> int:
     count = 0
     for field_label, emptied_uuids in keys.emptied.items():
         label, _, field_name = field_label.rpartition(".")
-        rows: Any = get_model_by_stored_label(label)._base_manager  # noqa: SLF001
-        empty_value = {field_name: None if rows.model._meta.get_field(field_name).null else ""}  # noqa: SLF001
+        rows: Any = get_model_by_stored_label(label)._base_manager
+        empty_value = {field_name: None if rows.model._meta.get_field(field_name).null else ""}
         filled_uuids = [
             uuid for uuid in rows.exclude(**empty_value).values_list("uuid", flat=True) if uuid in emptied_uuids
         ]

@@ -55,9 +55,9 @@ def rolled() -> list[type[Model]]:
         model
         for model in apps.get_models()
         if model.__module__.startswith("mulin.")
-        and not model._meta.proxy  # noqa: SLF001 - Django's documented options
-        and any(column.name == "uuid" for column in model._meta.concrete_fields)  # noqa: SLF001
-        and model._meta.db_table not in {SEALED, *appendonly.list_append_only_tables()}  # noqa: SLF001 - its keys tell; never erased
+        and not model._meta.proxy
+        and any(column.name == "uuid" for column in model._meta.concrete_fields)
+        and model._meta.db_table not in {SEALED, *appendonly.list_append_only_tables()}
     ]
 
 
@@ -90,7 +90,7 @@ def _build_keys_file_records(
 
     tables = set(snapshot.tables())
     for model in rolled():
-        meta = model._meta  # noqa: SLF001
+        meta = model._meta
         label = get_stored_label(model)
         columns = snapshot.columns(meta.db_table) if meta.db_table in tables else []
         if "uuid" not in columns:  # a backup before `mulin migrate` meets the tables of the version before

@@ -43,7 +43,7 @@ def is_recovery_key_of(secret_key: str, typed: str) -> bool:
 
 
 def _build_cipher(recovery_key: str) -> ChaCha20Poly1305:
-    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305  # noqa: PLC0415 - no web process needs it
+    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305  # no web process needs it
 
     return ChaCha20Poly1305(hashlib.sha256(canon.normalize_typed_code(recovery_key).encode()).digest())
 
@@ -63,7 +63,7 @@ def decrypt_secret_keys(data: bytes, typed: str) -> list[str]:
     Unusable
         The recovery key is another one.
     """
-    from cryptography.exceptions import InvalidTag  # noqa: PLC0415
+    from cryptography.exceptions import InvalidTag
 
     try:
         plain_text = _build_cipher(typed).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)

@@ -30,8 +30,8 @@ def describe_system_error(error: Exception) -> str:
     if not apps.ready:  # a key is made, and a new home prepared, before Django starts
         return description
 
-    from mulin.core.records.locking import iter_exception_chain  # noqa: PLC0415 - wants Django, this module is read before it
-    from mulin.portal.errors import is_disk_full_error  # noqa: PLC0415
+    from mulin.core.records.locking import iter_exception_chain  # wants Django, this module is read before it
+    from mulin.portal.errors import is_disk_full_error
 
     if any(map(is_disk_full_error, iter_exception_chain(error))):
         return ERRNO_MESSAGES[errno.ENOSPC]

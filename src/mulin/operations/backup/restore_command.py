@@ -112,7 +112,7 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
             raise
         return print_error(f"恢复失败：{cause}。未留下任何数据，可以重试。 Nothing was restored, try again ({error}).")
 
-    from mulin.operations.backup import unpack  # noqa: PLC0415 - Django is set up by now
+    from mulin.operations.backup import unpack  # Django is set up by now
 
     unpack.finalize_restore(work_folder, plan.home, good=status == DONE, store=store)
     if status == DONE:
@@ -126,9 +126,9 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
 
 def _unpack_and_verify(args: argparse.Namespace, plan: RestorePlan, role: str, store: dict[str, Any] | None) -> int:
     prepare()
-    from django.db import connections  # noqa: PLC0415
+    from django.db import connections
 
-    from mulin.operations.backup import unpack  # noqa: PLC0415
+    from mulin.operations.backup import unpack
 
     object_store_restore.require_empty_object_store(store)
     status = unpack.unpack_backup(
@@ -153,19 +153,19 @@ def _unpack_and_verify(args: argparse.Namespace, plan: RestorePlan, role: str, s
 
 def _reset_second_factors() -> None:
     """Reset every second factor: under a new secret key no code fits, and nobody could sign in."""
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.access.actions import reset_second_factor  # noqa: PLC0415
-    from mulin.core.access.models import Login, SecondFactor  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.access.actions import reset_second_factor
+    from mulin.core.access.models import Login, SecondFactor
+    from mulin.core.gate import SYSTEM
 
     for login in Login.objects.filter(pk__in=SecondFactor.objects.values("user")):
         reset_second_factor(login, by=SYSTEM, now=timezone.now())
 
 
 def _discard_work(work: Path) -> None:
-    from django.conf import settings  # noqa: PLC0415
-    from django.db import connections  # noqa: PLC0415
+    from django.conf import settings
+    from django.db import connections
 
     if settings.configured:
         connections.close_all()  # Windows deletes no open file

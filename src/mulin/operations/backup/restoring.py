@@ -212,7 +212,7 @@ def _insert_restored_personal_texts(backup: OpenedBackup, keys: KeysFile) -> Non
 
 
 def _get_django_no_color_style() -> Any:
-    from django.core.management.color import no_style  # noqa: PLC0415 - only here
+    from django.core.management.color import no_style  # only here
 
     return no_style()
 

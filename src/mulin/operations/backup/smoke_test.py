@@ -15,7 +15,7 @@ from typing import Any
 
 def _list_parameterless_urls(resolver: Any, prefix: str = "/") -> Iterator[tuple[str, str]]:
     """Yield (app, URL) for every URL pattern without parameters."""
-    from django.urls import URLResolver  # noqa: PLC0415 - settings first
+    from django.urls import URLResolver  # settings first
 
     for pattern in resolver.url_patterns:
         route = str(pattern.pattern)
@@ -30,10 +30,10 @@ def _list_parameterless_urls(resolver: Any, prefix: str = "/") -> Iterator[tuple
 
 def _sign_in_as_staff(client: Any) -> str:
     """Sign in a staff account with password and one-time code; return its uuid, or "" if none can sign in."""
-    from django.db.models import Count  # noqa: PLC0415 - settings first
-    from django_otp.oath import TOTP  # noqa: PLC0415
+    from django.db.models import Count  # settings first
+    from django_otp.oath import TOTP
 
-    from mulin.core.access.models import Login, SecondFactor  # noqa: PLC0415
+    from mulin.core.access.models import Login, SecondFactor
 
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True).annotate(roles=Count("role_grants"))
     login = staff.filter(roles__gt=0).order_by("-roles", "pk").first()
@@ -58,9 +58,9 @@ def _sign_in_as_staff(client: Any) -> str:
 
 def run_smoke_test() -> dict[str, Any]:
     """Sign in and open one page per app; return whether sign-in worked, the pages opened and the errors."""
-    from django.conf import settings  # noqa: PLC0415 - settings first
-    from django.test import Client  # noqa: PLC0415
-    from django.urls import get_resolver  # noqa: PLC0415
+    from django.conf import settings  # settings first
+    from django.test import Client
+    from django.urls import get_resolver
 
     host = next((name.lstrip(".") for name in settings.ALLOWED_HOSTS if name != "*"), "testserver")
     client = Client(raise_request_exception=False, SERVER_NAME=host)
@@ -71,7 +71,7 @@ def run_smoke_test() -> dict[str, Any]:
     problems: list[str] = []
     if client.get("/").status_code != 200:
         problems.append("首页无法打开。 The home page does not open.")
-    from mulin.core.access.models import Login  # noqa: PLC0415
+    from mulin.core.access.models import Login
 
     login_uuid = _sign_in_as_staff(client)
     if (
@@ -96,8 +96,8 @@ def run_smoke_test() -> dict[str, Any]:
 def main() -> int:
     """Run the smoke test and print its result as JSON."""
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "mulin.project.settings")
-    import django  # noqa: PLC0415
-    from django.conf import settings  # noqa: PLC0415
+    import django
+    from django.conf import settings
 
     settings.STORAGES = {
         **settings.STORAGES,

@@ -180,7 +180,7 @@ def locate_postgres_tool(name: str) -> str:
 
 def build_postgres_connection_args(entry: dict[str, Any]) -> list[str]:
     """Build the command-line options that make a PostgreSQL tool connect as Django does."""
-    from psycopg.conninfo import make_conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
+    from psycopg.conninfo import make_conninfo  # an installation on SQLite need not load it
 
     parameters = {"dbname": entry["NAME"], "host": entry["HOST"], "port": entry["PORT"], "user": entry["USER"]}
     parameters |= entry["OPTIONS"] | {"application_name": ""}  # a restore finds its own tool by PGAPPNAME

@@ -77,7 +77,7 @@ def read_backup_settings() -> BackupSettings:
     Unusable
         The rule cannot be read.
     """
-    from django.conf import settings  # noqa: PLC0415 - also read where Django is not set up yet
+    from django.conf import settings  # also read where Django is not set up yet
 
     production = settings.MULIN_MODE == "production"
     second_place = _read_folder_setting(COPY_VARIABLE) or choices.find_second_place(settings.HOME)
@@ -93,7 +93,7 @@ def read_backup_settings() -> BackupSettings:
 
 def find_place_apart_from_data() -> Path | None:
     """Return where backups lie outside the data folder, or None."""
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
     try:
         backup_settings = read_backup_settings()
@@ -107,7 +107,7 @@ def find_place_apart_from_data() -> Path | None:
 
 def is_recovery_key_kept() -> bool:
     """Return whether the administrator has put away the recovery key of the present secret key."""
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
     kept_key = choices.read_backup_choices(settings.HOME).kept_key
     return bool(kept_key) and kept_key == manifest.fingerprint_secret_key(settings.SECRET_KEY)

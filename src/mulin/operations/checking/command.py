@@ -23,14 +23,14 @@ def add_check_parser(commands: Any) -> None:
     parser.set_defaults(run=run_check_command)
 
 
-def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
+def run_check_command(args: argparse.Namespace) -> int:
     """Print every finding of `mulin check`; return the worst level as the exit status."""
     try:
         prepare()
     except NotReady as error:
         sys.stdout.write(f"✗ [settings] {error}\n")
         return UNSAFE
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
     findings = list(run_deployment_checks(timezone.now()))
     for finding in findings:
@@ -44,7 +44,7 @@ def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
 
 def run_deployment_checks(now: datetime) -> Iterator[Finding]:
     """Yield the findings of all environment, database and machine checks."""
-    from mulin.operations.checking import database, environment, machine  # noqa: PLC0415
+    from mulin.operations.checking import database, environment, machine
 
     yield from environment.check_environment()
     yield from database.check_database(now)

@@ -228,7 +228,7 @@ def _check_alert_recipients() -> Iterator[Finding]:
 
 
 def _check_software_versions() -> Iterator[Finding]:
-    import sqlite3  # noqa: PLC0415 - only its version is asked
+    import sqlite3  # only its version is asked
 
     if sys.version_info < OLDEST_PYTHON:
         yield Finding(

@@ -16,6 +16,6 @@ def add_start_parser(commands: Any) -> None:
 
 
 def _run_start_command(args: argparse.Namespace) -> int:
-    from mulin.operations.desktop import server, startup  # noqa: PLC0415 - other commands need not load them
+    from mulin.operations.desktop import server, startup  # other commands need not load them
 
     return server.run_server(args.server_of) if args.server_of else startup.run_launcher()

@@ -127,7 +127,7 @@ def show_progress(request: HttpRequest, site: Site) -> HttpResponse:
     return _render(request, "progress", task=site.task)
 
 
-def handle_not_found(request: HttpRequest, exception: Exception) -> HttpResponse:  # noqa: ARG001
+def handle_not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
     return redirect("choose")
 
 

@@ -26,9 +26,9 @@ def _run_command(name: str) -> int:
 
 
 def _upgrade_database() -> None:
-    from django.db import connections  # noqa: PLC0415
+    from django.db import connections
 
-    from mulin.operations.serving import preflight  # noqa: PLC0415
+    from mulin.operations.serving import preflight
 
     if preflight.check_unknown_migrations() or not preflight.count_pending_migrations():
         return
@@ -45,10 +45,10 @@ def _upgrade_database() -> None:
 
 def _choose_first_path() -> str:
     """Return the page to open: the first administrator's one-time link, or else the staff's sign-in."""
-    from django.urls import reverse  # noqa: PLC0415
-    from django.utils import timezone  # noqa: PLC0415
+    from django.urls import reverse
+    from django.utils import timezone
 
-    from mulin.core.access.actions.first_admin import create_first_admin_link  # noqa: PLC0415
+    from mulin.core.access.actions.first_admin import create_first_admin_link
 
     token = create_first_admin_link(now=timezone.now())
     return reverse("first-steward", query={"t": token}) if token else reverse("access:staff")
@@ -62,7 +62,7 @@ def run_server(launcher: int) -> int:
         os.environ["MULIN_SETTINGS"] = str(settings_path.resolve())
     bind = sharing.apply_sharing(os.environ.get("MULIN_BIND") or command.DEFAULT_BIND)
     prepare()
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
     if operating_system.is_file_locked(settings.HOME / empty_home.RUNNING_LOCK):
         raise NotReady(ALREADY_RUNNING)

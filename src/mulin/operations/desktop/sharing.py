@@ -21,7 +21,7 @@ def is_shared() -> bool:
 
 def set_sharing(*, shared: bool) -> None:
     """Write the setting and have the server start again under it."""
-    from mulin.operations.serving import one_process  # noqa: PLC0415 - Django is set up by now
+    from mulin.operations.serving import one_process  # Django is set up by now
 
     if shared != is_shared():
         settings_file.update_settings_file(settings_file.get_settings_path(), {VARIABLE: str(int(shared))})

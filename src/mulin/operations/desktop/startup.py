@@ -72,12 +72,12 @@ def _serve_first_page(launcher: Launcher, cleanup: ExitStack) -> str:
         del os.environ[name]
     os.environ.update(MULIN_HOME=scratch, DJANGO_SETTINGS_MODULE="mulin.project.first_page_settings")
 
-    from django.core.wsgi import get_wsgi_application  # noqa: PLC0415 - settings first
+    from django.core.wsgi import get_wsgi_application  # settings first
 
     application = get_wsgi_application()
-    from mulin.operations.desktop import first_page  # noqa: PLC0415
-    from mulin.operations.serving.one_process import create_server  # noqa: PLC0415
-    from mulin.operations.serving.ports import LOOPBACK  # noqa: PLC0415
+    from mulin.operations.desktop import first_page
+    from mulin.operations.serving.one_process import create_server
+    from mulin.operations.serving.ports import LOOPBACK
 
     site = first_page.Site(launcher)
     server = create_server(site.wrap(application), f"{LOOPBACK}:0", threads=2)

@@ -108,8 +108,8 @@ def run_list_import_command(args: argparse.Namespace) -> int:
 def _resolve_column_mapping(
     args: argparse.Namespace, fields: Any, head: tuple[str, ...], remembered: RememberedChoices
 ) -> dict[str, int]:
-    from mulin.core.spreadsheet.fields import find_ambiguous_fields  # noqa: PLC0415
-    from mulin.operations.import_commands.console import describe_remembered_columns  # noqa: PLC0415
+    from mulin.core.spreadsheet.fields import find_ambiguous_fields
+    from mulin.operations.import_commands.console import describe_remembered_columns
 
     mapping = remembered.choose_columns(fields, head)
     _print_lines(describe_remembered_columns(remembered, head))
@@ -139,8 +139,8 @@ def _resolve_column_mapping(
 
 def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
     """Return the coordinate system of a list's points, if an option or the sheet indicates one."""
-    from mulin.core.imports.coordinates import detect_coordinate_system  # noqa: PLC0415
-    from mulin.core.imports.rejected_rows import find_embedded_coordinate_system  # noqa: PLC0415
+    from mulin.core.imports.coordinates import detect_coordinate_system
+    from mulin.core.imports.rejected_rows import find_embedded_coordinate_system
 
     if not kind.points or "lat" not in draft.mapped:
         return ""
@@ -160,11 +160,11 @@ def _resolve_columns_and_answers(
     args: argparse.Namespace, kind: ImportType, sheet: Sheet, community: Place | None
 ) -> tuple[ImportDraft, RememberedChoices]:
     """Map the columns and answer the questions from the options; return the draft and the choices to remember."""
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.imports import remembered_choices  # noqa: PLC0415
-    from mulin.core.imports.lists import prepare_import_draft  # noqa: PLC0415
-    from mulin.core.imports.plan import list_unmapped_required_fields  # noqa: PLC0415
-    from mulin.operations.import_commands import console  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.core.imports import remembered_choices
+    from mulin.core.imports.lists import prepare_import_draft
+    from mulin.core.imports.plan import list_unmapped_required_fields
+    from mulin.operations.import_commands import console
 
     remembered = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
     if args.afresh:
@@ -192,18 +192,18 @@ def _resolve_columns_and_answers(
 
 
 def _import_list_file(args: argparse.Namespace) -> int:
-    from django.db import transaction  # noqa: PLC0415
-    from django.utils import timezone  # noqa: PLC0415
+    from django.db import transaction
+    from django.utils import timezone
 
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.imports import history, rejected_rows  # noqa: PLC0415
-    from mulin.core.imports.lists import import_list, with_coordinate_system  # noqa: PLC0415
-    from mulin.core.imports.quantities import list_quantity_columns  # noqa: PLC0415
-    from mulin.core.imports.registry import IMPORT_TYPES  # noqa: PLC0415
-    from mulin.core.imports.value_descriptions import build_parsed_preview  # noqa: PLC0415
-    from mulin.core.places.queries import list_communities  # noqa: PLC0415
-    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet  # noqa: PLC0415
-    from mulin.operations.import_commands import console  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.core.imports import history, rejected_rows
+    from mulin.core.imports.lists import import_list, with_coordinate_system
+    from mulin.core.imports.quantities import list_quantity_columns
+    from mulin.core.imports.registry import IMPORT_TYPES
+    from mulin.core.imports.value_descriptions import build_parsed_preview
+    from mulin.core.places.queries import list_communities
+    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet
+    from mulin.operations.import_commands import console
 
     if not args.file.is_file():
         raise BadTable(f"文件不存在：{args.file}")
@@ -298,7 +298,7 @@ def _write_errors_file(
     args: argparse.Namespace, plan: ImportPlan, build: Callable[[list[RowProblem]], RejectedRowsFile]
 ) -> None:
     """Write the rejected rows for correction if `--good-rows` was given; otherwise write every error by line."""
-    from mulin.core.exports.spreadsheets import build_csv  # noqa: PLC0415
+    from mulin.core.exports.spreadsheets import build_csv
 
     if args.good_rows:
         args.errors.write_bytes(build(plan.problems).data)
@@ -310,12 +310,12 @@ def _write_errors_file(
 def run_undo_import_command(args: argparse.Namespace) -> int:
     """Undo an import or list recent ones; return 0 if done, 1 if some rows remain, 2 if no such import exists."""
     prepare()
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.imports.models import Import  # noqa: PLC0415
-    from mulin.core.imports.undo import undoing  # noqa: PLC0415
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.core.imports.models import Import
+    from mulin.core.imports.undo import undoing
+    from mulin.core.refusals import Refusal
 
     if args.which is None:
         for recent_import in Import.objects.order_by("-at")[:20]:

@@ -22,11 +22,11 @@ def add_holidays_parser(commands: Any) -> None:
 def run_import_holidays_command(args: argparse.Namespace) -> int:
     """Import a year's holidays, keeping days set by staff; return 0, or 2 if the file is unreadable."""
     prepare()
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.records import calendar, holiday_file  # noqa: PLC0415
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.core.records import calendar, holiday_file
+    from mulin.core.refusals import Refusal
 
     try:
         content = sys.stdin.buffer.read() if args.file == "-" else Path(args.file).read_bytes()

@@ -42,12 +42,12 @@ def _add_messages_parser(imports: Any) -> None:
 def run_import_messages_command(args: argparse.Namespace) -> int:
     """Import a file of messages and print the result; return the exit status."""
     prepare()
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core import spreadsheet  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.queries import find_subdistrict, list_communities  # noqa: PLC0415
-    from mulin.operations.import_commands import message_import  # noqa: PLC0415
+    from mulin.core import spreadsheet
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.queries import find_subdistrict, list_communities
+    from mulin.operations.import_commands import message_import
 
     place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
     if place is None:

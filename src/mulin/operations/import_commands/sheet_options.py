@@ -38,7 +38,7 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     if not (args.sheet or args.all_sheets) or not args.file.is_file():
         return run(args)
     prepare()
-    from mulin.core.imports.workbooks import find_community_by_worksheet_name  # noqa: PLC0415
+    from mulin.core.imports.workbooks import find_community_by_worksheet_name
 
     if args.sheet:
         place = None if args.community else find_community_by_worksheet_name(args.sheet)

@@ -38,10 +38,10 @@ def _print_progress(text: str) -> None:
 def run_import_streets_command(args: argparse.Namespace) -> int:
     """Import an OpenStreetMap file; return 0, or 2 if it is unreadable, in which case nothing is stored."""
     prepare()
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.engines import reach  # noqa: PLC0415
+    from mulin.core.refusals import Refusal
+    from mulin.engines import reach
 
     try:
         network = reach.read_osm(args.file, progress=lambda ways: _print_progress(f"已读 {ways} 条路"))
@@ -60,8 +60,8 @@ def run_import_streets_command(args: argparse.Namespace) -> int:
 
 
 def _read_map_features(path: Path) -> Iterable[Any]:
-    from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
-    from mulin.engines import reach  # noqa: PLC0415
+    from mulin.apps.nearby.rules import osm_tags
+    from mulin.engines import reach
 
     for number, feature in enumerate(reach.read_features(path, (*osm_tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
@@ -72,11 +72,11 @@ def _read_map_features(path: Path) -> Iterable[Any]:
 
 def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datetime) -> tuple[int, int, int]:
     """Import a map in one transaction; return the counts of roads, new facilities and new buildings."""
-    from django.db import transaction  # noqa: PLC0415
+    from django.db import transaction
 
-    from mulin.apps.nearby.actions.path_network import save_walking_network  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
+    from mulin.apps.nearby.actions.path_network import save_walking_network
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.queries import find_subdistrict
 
     source = f"OpenStreetMap，{args.file.name}"
     with transaction.atomic():
@@ -89,10 +89,10 @@ def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now
 
 def _create_initial_street(args: argparse.Namespace, now: datetime) -> Any:
     """Create a sub-district with one community, both named after the map, to start an installation."""
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.actions import add_place  # noqa: PLC0415
-    from mulin.core.places.models import Kind  # noqa: PLC0415
-    from mulin.core.practices.actions import disable_optional_features, switch_feature  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.actions import add_place
+    from mulin.core.places.models import Kind
+    from mulin.core.practices.actions import disable_optional_features, switch_feature
 
     name = args.name or args.file.name.partition(".")[0]
     street = add_place(parent=None, kind=Kind.STREET, code=args.code, name=name, by=SYSTEM, now=now)
@@ -113,11 +113,11 @@ def _find_nearest_community(communities: list[Any], lon7: int, lat7: int) -> Any
 
 
 def _import_buildings(features: list[Any], now: datetime) -> int:
-    from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.bulk import bulk_create_places  # noqa: PLC0415
-    from mulin.core.places.models import Kind, Place  # noqa: PLC0415
-    from mulin.core.places.queries import list_communities  # noqa: PLC0415
+    from mulin.apps.nearby.rules import osm_tags
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.bulk import bulk_create_places
+    from mulin.core.places.models import Kind, Place
+    from mulin.core.places.queries import list_communities
 
     if Place.objects.filter(kind=Kind.BUILDING).exists():
         return 0
@@ -150,12 +150,12 @@ def _import_buildings(features: list[Any], now: datetime) -> int:
 
 
 def _import_facilities(features: list[Any], source: str, now: datetime) -> int:
-    from mulin.apps.nearby.actions.facilities import import_facilities  # noqa: PLC0415
-    from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
-    from mulin.core.dates import to_local_date  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.models import Facility, Need  # noqa: PLC0415
-    from mulin.core.places.queries import list_communities  # noqa: PLC0415
+    from mulin.apps.nearby.actions.facilities import import_facilities
+    from mulin.apps.nearby.rules import osm_tags
+    from mulin.core.dates import to_local_date
+    from mulin.core.gate import SYSTEM
+    from mulin.core.places.models import Facility, Need
+    from mulin.core.places.queries import list_communities
 
     communities = list(list_communities())
     need_names = dict(Need.objects.order_by("starts_on").values_list("code", "name"))

@@ -121,15 +121,15 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
 
 def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, str]:
     """Refuse a database that must not be touched; return the sub-district's name and code."""
-    from django.conf import settings  # noqa: PLC0415
-    from django.db import connection  # noqa: PLC0415
+    from django.conf import settings
+    from django.db import connection
 
-    from mulin.core.groups.committees import parse_community_name  # noqa: PLC0415
-    from mulin.core.places.actions import clean_place_code, clean_place_name  # noqa: PLC0415
-    from mulin.core.places.codes import suggest_place_code  # noqa: PLC0415
-    from mulin.core.places.models import Kind, Place  # noqa: PLC0415
-    from mulin.operations.backup import restore_marker  # noqa: PLC0415
-    from mulin.operations.serving import preflight  # noqa: PLC0415
+    from mulin.core.groups.committees import parse_community_name
+    from mulin.core.places.actions import clean_place_code, clean_place_name
+    from mulin.core.places.codes import suggest_place_code
+    from mulin.core.places.models import Kind, Place
+    from mulin.operations.backup import restore_marker
+    from mulin.operations.serving import preflight
 
     if restore_marker.has_unfinished_restore(settings.HOME):
         raise NotReady(preflight.RESTORING)
@@ -160,10 +160,10 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
 
 
 def _create_tables() -> None:
-    from django.db import connection  # noqa: PLC0415
+    from django.db import connection
 
-    from mulin.operations.installing.schema_dump import migrate_database  # noqa: PLC0415
-    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+    from mulin.operations.installing.schema_dump import migrate_database
+    from mulin.operations.serving.preflight import count_pending_migrations
 
     if not count_pending_migrations():
         return
@@ -176,11 +176,11 @@ def _create_tables() -> None:
 
 def _get_or_create_site(name: str, code: str) -> Place:
     """Return the sub-district; a new installation under the name of a community or village is that one's alone."""
-    from django.utils import timezone  # noqa: PLC0415
+    from django.utils import timezone
 
-    from mulin.core.groups.committees import parse_community_name  # noqa: PLC0415
-    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
-    from mulin.operations.installing.community_alone import create_community_alone  # noqa: PLC0415
+    from mulin.core.groups.committees import parse_community_name
+    from mulin.core.places.queries import find_subdistrict
+    from mulin.operations.installing.community_alone import create_community_alone
 
     community_name, kind = parse_community_name(name)
     if kind and find_subdistrict() is None:
@@ -189,12 +189,12 @@ def _get_or_create_site(name: str, code: str) -> Place:
 
 
 def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
-    from django.conf import settings  # noqa: PLC0415
-    from django.db import transaction  # noqa: PLC0415
-    from django.urls import reverse  # noqa: PLC0415
-    from django.utils import timezone  # noqa: PLC0415
+    from django.conf import settings
+    from django.db import transaction
+    from django.urls import reverse
+    from django.utils import timezone
 
-    from mulin.core.access.actions.first_admin import create_first_admin_link  # noqa: PLC0415
+    from mulin.core.access.actions.first_admin import create_first_admin_link
 
     with transaction.atomic():
         street = _get_or_create_site(name, code)

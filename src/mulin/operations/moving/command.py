@@ -49,7 +49,7 @@ def run_move_command(args: argparse.Namespace) -> int:
 
 
 def _run_file_move(*, into_store: bool) -> int:
-    from mulin.operations.moving.files import move_stored_files  # noqa: PLC0415 - Django is set up by now
+    from mulin.operations.moving.files import move_stored_files  # Django is set up by now
 
     try:
         count, source, target = move_stored_files(into_store=into_store, progress=_print_progress_bar)
@@ -81,7 +81,7 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
     NotMoved
         The source is written to or not up to date, the target is not empty, or something arrived otherwise than it was.
     """
-    from mulin.operations.moving import destinations  # noqa: PLC0415 - Django is set up by now
+    from mulin.operations.moving import destinations  # Django is set up by now
 
     destination = destinations.build_move_destination(url, schema)
     with destinations.freeze_source_database() as is_source_unchanged:

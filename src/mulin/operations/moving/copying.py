@@ -42,7 +42,7 @@ def list_models_to_copy() -> list[type[models.Model]]:
     all_models = [
         model
         for model in apps.get_models(include_auto_created=True)
-        if model._meta.managed and not model._meta.proxy and model._meta.db_table not in SKIPPED_TABLES  # noqa: SLF001
+        if model._meta.managed and not model._meta.proxy and model._meta.db_table not in SKIPPED_TABLES
     ]
     ordered_models: list[type[models.Model]] = []
     visited_models: set[type[models.Model]] = set()
@@ -51,7 +51,7 @@ def list_models_to_copy() -> list[type[models.Model]]:
         if model in visited_models:
             return
         visited_models.add(model)
-        for field in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
+        for field in model._meta.concrete_fields:
             target = field.related_model
             if isinstance(target, type) and issubclass(target, models.Model) and target in all_models:
                 add_after_dependencies(target)
@@ -78,8 +78,8 @@ def _normalize_for_hash(value: Any) -> Any:
 
 def read_table_rows(model: type[models.Model], using: str) -> Iterator[tuple[Any, ...]]:
     """Yield a model's rows in primary key order."""
-    names = [field.attname for field in model._meta.concrete_fields]  # noqa: SLF001 - Django's documented options
-    rows = model._base_manager.using(using).order_by("pk").values_list(*names)  # noqa: SLF001
+    names = [field.attname for field in model._meta.concrete_fields]
+    rows = model._base_manager.using(using).order_by("pk").values_list(*names)
     yield from rows.iterator(chunk_size=BATCH)
 
 
@@ -112,7 +112,7 @@ def insert_table_rows(
 ) -> CopiedTable:
     """Insert rows unchanged, primary keys included, and hash what is written."""
     connection = connections[using]
-    meta = model._meta  # noqa: SLF001 - Django's documented options
+    meta = model._meta
     fields = meta.concrete_fields
     quote = connection.ops.quote_name
     columns = ", ".join(quote(field.column) for field in fields)
@@ -145,18 +145,18 @@ def empty_target_tables(using: str) -> None:
     appendonly.remove_append_only_triggers(using)
     with connection.cursor() as cursor:
         for model in reversed(list_models_to_copy()):
-            cursor.execute(f"DELETE FROM {connection.ops.quote_name(model._meta.db_table)}")  # noqa: S608, SLF001
+            cursor.execute(f"DELETE FROM {connection.ops.quote_name(model._meta.db_table)}")  # noqa: S608
     appendonly.install_append_only_triggers(using)
 
 
 def copy_all_tables(source: str, target: str, progress: CopyProgress) -> list[CopiedTable]:
     """Copy every table within the caller's transactions; return each table's row count and hash."""
     all_models = list_models_to_copy()
-    total_rows = sum(model._base_manager.using(source).count() for model in all_models)  # noqa: SLF001
+    total_rows = sum(model._base_manager.using(source).count() for model in all_models)
     copied_rows = 0
     copied_tables = []
     for model in all_models:
-        name = model._meta.db_table  # noqa: SLF001
+        name = model._meta.db_table
 
         def report_progress(rows: int, name: str = name) -> None:
             nonlocal copied_rows
@@ -172,7 +172,7 @@ def compare_copied_tables(tables: Iterable[CopiedTable], target: str) -> Iterato
     """Yield a message for each table whose content in the target differs from what was read in the source."""
     tables_by_name = {table.name: table for table in tables}
     for model in list_models_to_copy():
-        table = tables_by_name[model._meta.db_table]  # noqa: SLF001
+        table = tables_by_name[model._meta.db_table]
         count, sha = hash_table_rows(read_table_rows(model, target))
         if count != table.rows:
             yield f"{table.name}：{table.rows} → {count} 行。 rows differ."

@@ -217,7 +217,7 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
 
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL lock_timeout = '5s'")
-        tables = ", ".join(f'"{model._meta.db_table}"' for model in copying.list_models_to_copy())  # noqa: SLF001
+        tables = ", ".join(f'"{model._meta.db_table}"' for model in copying.list_models_to_copy())
         try:
             cursor.execute(f"LOCK TABLE {tables} IN SHARE MODE")
         except OperationalError as error:

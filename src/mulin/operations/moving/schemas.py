@@ -83,7 +83,7 @@ def ensure_schema(connection: Any) -> None:
 
 def on_pre_migrate(using: str, **_: Any) -> None:
     """Create the database's schema, if it is missing, before migrations run."""
-    from django.db import connections  # noqa: PLC0415 - names are also checked before Django is set up
+    from django.db import connections  # names are also checked before Django is set up
 
     ensure_schema(connections[using])
 

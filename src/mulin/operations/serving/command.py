@@ -43,8 +43,8 @@ def _require_valid_port(bind: str) -> None:
 
 def _print_startup_warnings(bind: str) -> None:
     """Warn about unsafe settings and an occupied port, without preventing the start."""
-    from mulin.operations.checking import environment  # noqa: PLC0415
-    from mulin.operations.checking.finding import UNSAFE  # noqa: PLC0415
+    from mulin.operations.checking import environment
+    from mulin.operations.checking.finding import UNSAFE
 
     for finding in environment.check_environment():
         if finding.level == UNSAFE:
@@ -58,7 +58,7 @@ def _print_startup_warnings(bind: str) -> None:
 
 def announce_ready(bind: str) -> None:
     """Say that the server answers, and at which address."""
-    from django.conf import settings  # noqa: PLC0415
+    from django.conf import settings
 
     with suppress(OSError):  # the log may lie on a disk that is full
         sys.stdout.write(
@@ -74,7 +74,7 @@ def _wait_for_port(bind: str) -> None:
 
 
 def _run_gunicorn(bind: str, workers: int) -> None:
-    from mulin.operations.serving.gunicorn_server import GunicornLogger, GunicornServer  # noqa: PLC0415
+    from mulin.operations.serving.gunicorn_server import GunicornLogger, GunicornServer
 
     _wait_for_port(bind)
     GunicornServer(
@@ -89,8 +89,8 @@ def _run_gunicorn(bind: str, workers: int) -> None:
 
 def run_one_process(bind: str, on_ready: Callable[[], None]) -> None:
     """Serve a checked installation and run its jobs in this process, until told to stop."""
-    from mulin.operations.serving import one_process  # noqa: PLC0415
-    from mulin.operations.serving.peer_checks import WorkerPresence  # noqa: PLC0415
+    from mulin.operations.serving import one_process
+    from mulin.operations.serving.peer_checks import WorkerPresence
 
     _wait_for_port(bind)
     one_process.serve_in_one_process(bind, on_ready, WorkerPresence())
@@ -133,9 +133,9 @@ def run_work_command(args: argparse.Namespace) -> int:
     if args.of:
         operating_system.exit_with_parent(args.of)
     startup.wait_until_ready(static=False)
-    from mulin.core.db import shared_cache  # noqa: PLC0415
-    from mulin.operations.serving import worker  # noqa: PLC0415
-    from mulin.operations.serving.peer_checks import WorkerPresence  # noqa: PLC0415
+    from mulin.core.db import shared_cache
+    from mulin.operations.serving import worker
+    from mulin.operations.serving.peer_checks import WorkerPresence
 
     shared_cache.listen_for_cache_invalidations()
     presence = WorkerPresence()

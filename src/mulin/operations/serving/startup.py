@@ -41,9 +41,9 @@ def wait_until_ready(*, static: bool) -> None:
 def _attempt_startup(*, static: bool) -> str:
     try:
         prepare()
-        from django.db import connections  # noqa: PLC0415
+        from django.db import connections
 
-        from mulin.operations.serving.preflight import find_startup_obstacle  # noqa: PLC0415
+        from mulin.operations.serving.preflight import find_startup_obstacle
 
         obstacle = find_startup_obstacle() or _check_shared_storage(peers=static)
         connections.close_all()
@@ -58,10 +58,10 @@ def _attempt_startup(*, static: bool) -> str:
 
 def _check_shared_storage(*, peers: bool) -> str:
     """Check the storage and, with `peers`, other servers; the worker checks those itself while joining."""
-    from django.db import DatabaseError  # noqa: PLC0415
+    from django.db import DatabaseError
 
-    from mulin.core.storage import StorageUnavailable  # noqa: PLC0415
-    from mulin.operations.serving import peer_checks  # noqa: PLC0415
+    from mulin.core.storage import StorageUnavailable
+    from mulin.operations.serving import peer_checks
 
     try:
         return peer_checks.check_storage_matches_database() or (peer_checks.find_server_conflict() if peers else "")
@@ -73,8 +73,8 @@ def _check_shared_storage(*, peers: bool) -> str:
 
 def _collect_static() -> None:
     """Collect static files, from scratch after an interrupted run, as Django would keep a half-written file."""
-    from django.conf import settings  # noqa: PLC0415
-    from django.core.management import call_command  # noqa: PLC0415
+    from django.conf import settings
+    from django.core.management import call_command
 
     marker = settings.HOME / ".collecting"
     # The marker file outlives only a run that was interrupted.

@@ -95,7 +95,7 @@ def build_openapi_document() -> Schema:
 
 
 @declare_page_access(everybody=True, program=True)
-def serve_openapi_document(request: Request) -> HttpResponse:  # noqa: ARG001
+def serve_openapi_document(request: Request) -> HttpResponse:
     """Return the OpenAPI document as JSON, in English."""
     with translation.override("en"):  # as such documents are read
         document = build_openapi_document()

@@ -99,7 +99,7 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     schema=schemas.WHOLE_MATTER,
     parameters=(NUMBER,),
 )
-def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return a matter's public data, commitments and timeline; a merged one names its successor."""
     matters = Matter.objects.select_related("thread", "holder")
     matter = gate.get_visible_or_404(matters, ANONYMOUS, "export", thread__number=given["number"])

@@ -59,7 +59,7 @@ def _serialize_meeting(meeting: Meeting, communities: dict[str, Place]) -> dict[
         AFTER_NUMBER,
     ),
 )
-def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of meetings; the cursor is the register number of the last one returned."""
     limit = given["limit"]
     meetings = Meeting.objects.filter(place_path__startswith=given.get("place", ""))

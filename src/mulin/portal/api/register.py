@@ -32,7 +32,7 @@ BEFORE = Parameter(
     schema=schemas.build_paginated_list_schema(schemas.LINE),
     parameters=(LIMIT, BEFORE),
 )
-def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of register entries, newest first; their sequence numbers have no gaps."""
     entries = list_register_entries()
     limit = given["limit"]

@@ -124,7 +124,7 @@ def _lock_open_follow_up(follow_up: FollowUp, by: Viewer) -> FollowUp:
     return locked_follow_up
 
 
-def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:
     """Reassign an open follow-up to the acting worker."""
     with transaction.atomic():
         row = _lock_open_follow_up(row, by)

@@ -22,7 +22,7 @@ def delete_imported_rows(
     *,
     rows: Sequence[ImportedRow],
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     but: Collection[str] = (),
 ) -> dict[int, str]:
     """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each."""
@@ -33,11 +33,11 @@ def delete_imported_rows(
         kept_rows = find_referenced_rows(rows, but=but)
         unused_ids = [row.pk for row in rows if row.pk not in kept_rows]
         if unused_ids:
-            type(rows[0])._default_manager.filter(pk__in=unused_ids).delete()  # noqa: SLF001 - Django's documented name
+            type(rows[0])._default_manager.filter(pk__in=unused_ids).delete()
     return kept_rows
 
 
-def restore_imported_row(*, row: ImportedRow, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def restore_imported_row(*, row: ImportedRow, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
     """Restore a row's columns to the values they had before an import."""
     require_permission_at(by, CARE_PERMISSION, row.person.place_path)
     for column, value in values.items():

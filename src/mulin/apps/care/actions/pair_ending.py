@@ -55,7 +55,7 @@ def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
         close_pair(locked_pair, Pair.End.WITHDRAWN, now)
 
 
-def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
     is_own_pair = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)

@@ -109,5 +109,5 @@ class AdvanceBanForm(BanForm):
 
 def build_form_initial(row: Any, codes: tuple[str, ...]) -> dict[str, Any]:
     """Return a row's fields as initial form data, with the `codes` columns split into lists."""
-    values = {field.attname: getattr(row, field.attname) for field in row._meta.concrete_fields}  # noqa: SLF001
+    values = {field.attname: getattr(row, field.attname) for field in row._meta.concrete_fields}
     return {**values, **{name: split_codes(values[name]) for name in codes}}

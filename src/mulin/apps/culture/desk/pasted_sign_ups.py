@@ -58,7 +58,7 @@ class SignUpTarget:
             for sign_up in listed_sign_ups
         ]
 
-    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
+    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
         """Sign up the people on one pasted line; the preview has already asked about people of the same name."""
         if self.occasion:
             codes = sign_ups.sign_up_helpers(order=self.occasion.order, people=party, **self._build_action_arguments())

@@ -69,7 +69,7 @@ class RoomTransaction(FoldedTransaction[Room]):
     def get_row(self, model: type[Row], row_uuid: uuid.UUID | str) -> Row:
         """Return the row with a uuid, querying only if this transaction has not just written it."""
         row = self.rows.get(str(row_uuid))
-        return row if isinstance(row, model) else model._default_manager.get(uuid=row_uuid)  # noqa: SLF001 - public API despite its name
+        return row if isinstance(row, model) else model._default_manager.get(uuid=row_uuid)
 
 
 @contextmanager

@@ -331,7 +331,7 @@ def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: dat
             entry.things.filter(uuid=thing, done_at=None).update(done_at=now)
 
 
-def set_follow_up_date(*, uuid: UUID, on: date | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def set_follow_up_date(*, uuid: UUID, on: date | None, by: Viewer, now: datetime) -> None:
     """Set or clear the day on which to follow a diary entry up. Writes no register entry."""
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)

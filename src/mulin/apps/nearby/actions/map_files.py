@@ -164,7 +164,7 @@ def revert_to_previous_map(*, survey: int, place: Place, by: Viewer, now: dateti
         entry_writer.add_entry("ways_taken_back", source=newest_survey.source)
 
 
-def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:
     """Delete a map that is not in use. Writes no register entry."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with transaction.atomic():

@@ -16,7 +16,7 @@ from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.permission import require_permission_at
 
 
-def set_building_position(*, building: Place, point: Point | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def set_building_position(*, building: Place, point: Point | None, by: Viewer, now: datetime) -> None:
     """Set or clear a building's coordinates; this base data has no thread, so no entry is written."""
     require_permission_at(by, MAP_EDIT_PERMISSION, building.path)
     lon, lat = point or (None, None)

@@ -142,7 +142,7 @@ def _keep_article_words_hidden(article: Article, earlier_words: str) -> None:
     for name in ("title", "title_en", "deck", "byline", "blocks"):
         text = rewrite_value(getattr(article, name), keep_hidden)
         if text != getattr(article, name):
-            max_length = getattr(Article._meta.get_field(name), "max_length", None)  # noqa: SLF001 - documented
+            max_length = getattr(Article._meta.get_field(name), "max_length", None)
             setattr(article, name, text[:max_length])
 
 

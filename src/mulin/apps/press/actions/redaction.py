@@ -98,7 +98,7 @@ def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite:
     for name in fields:
         text = rewrite_value(getattr(row, name), rewrite)
         if text != getattr(row, name):
-            max_length = getattr(row._meta.get_field(name), "max_length", None)  # noqa: SLF001 - documented
+            max_length = getattr(row._meta.get_field(name), "max_length", None)
             setattr(row, name, text[:max_length])
             changed_fields.append(name)
 

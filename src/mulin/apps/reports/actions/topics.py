@@ -102,7 +102,7 @@ def _save_hot_topic(
     topic.voices.set(unerased_voices.select_for_update(of=("self",)))
 
 
-def _get_job_result_link(job: Job) -> tuple[str, Text]:  # noqa: ARG001
+def _get_job_result_link(job: Job) -> tuple[str, Text]:
     return reverse("reports:topics"), _("查看热点问题")
 
 

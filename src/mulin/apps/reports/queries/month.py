@@ -168,7 +168,7 @@ def list_records_counted_in_month(what: str, month: Month, key: str, *, now: dat
     records = _list_counted_records_in_place(kind, month, now)
     if key and kind.by:
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
-    records = records.model._default_manager.filter(pk__in=records.values("pk"))  # noqa: SLF001 - each once
+    records = records.model._default_manager.filter(pk__in=records.values("pk"))
     ordered_records: QuerySet[Any] = records.order_by(kind.order if what == "late" else f"-{kind.order}", "-pk")
     return ordered_records
 

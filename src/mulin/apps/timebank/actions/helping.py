@@ -264,7 +264,7 @@ def record_help_given(
     return row
 
 
-def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - every action takes `now`
+def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
     """Record that a session of help took place, confirmed by the recipient or a worker who asked or saw it."""
     actor_is_recipient = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():

@@ -150,7 +150,7 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
     return row
 
 
-def discard_settlement(*, row: Clearing, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action is called
+def discard_settlement(*, row: Clearing, by: Viewer, now: datetime) -> None:
     """Delete a settlement that has not been posted, as when its figures are wrong or out of date."""
     _require_time_bank_manager(by)
     with transaction.atomic():

@@ -101,7 +101,7 @@ def create_or_reword_category(
     return category
 
 
-def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> Learnt:  # noqa: ARG001
+def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> Learnt:
     """Activate a trained classifier version; an older one stays pinned until the newest is activated again."""
     if not by.can_somewhere(GO_BACK):
         raise Http404

@@ -13,7 +13,7 @@ from mulin.core.places.models import Place
 PERMISSION = "places.edit"
 
 
-def set_emergency_phones(*, place: Place, phones: dict[str, str], by: Viewer, now: datetime) -> None:  # noqa: ARG001 - nothing is dated
+def set_emergency_phones(*, place: Place, phones: dict[str, str], by: Viewer, now: datetime) -> None:
     """Set some of a place's `gas`, `duty` and `secretary` numbers; no entry is written, as two are people's mobiles."""
     if not by.can(PERMISSION, place.path):
         raise Http404

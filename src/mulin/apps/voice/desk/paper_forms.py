@@ -115,7 +115,7 @@ def download_blank_paper_forms(request: Request) -> HttpResponse:
     return render_paper_forms_pdf(request, sheets)
 
 
-def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:
     voice = save_intake_form(form, viewer, None, now)
     if voice is None:
         # No text: the form already shows the error. Raising rolls back, so the sheet can be typed in again.
@@ -123,7 +123,7 @@ def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: 
     return voice.thread.number
 
 
-def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:
     data = form.cleaned_data
     number = parse_register_number(data["number"])
     evaluations.record_evaluation(
@@ -142,7 +142,7 @@ def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, vie
     return number
 
 
-def _record_speaker_action_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+def _record_speaker_action_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:
     data = form.cleaned_data
     number = parse_register_number(data["number"])
     speaker_actions.run_action_on_own_voice(

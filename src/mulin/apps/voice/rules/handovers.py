@@ -57,7 +57,7 @@ def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState
     return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, owners=owners, handover="")
 
 
-def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:
     """Clear a proposed handover; the matter stays with its responsible unit."""
     require(state.handover, _("该事项没有待处理的转派申请。"))
     return replace(state, handover="")

@@ -158,7 +158,7 @@ def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
     )
 
 
-def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("该事项不是待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
@@ -188,7 +188,7 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     )
 
 
-def _apply_progress_reported(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_progress_reported(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING | {Phase.MEETING}, _("该事项不在办理中，不能反馈进展。"))
     return state
 
@@ -290,23 +290,23 @@ def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
     return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **NO_PAUSE)
 
 
-def _apply_responsible_unit_reminded(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_responsible_unit_reminded(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE, _("该事项不在办理中，无需催办或督办。"))
     require(state.paused_until is None, _("事项已挂起，不能催办。请先恢复计时。"))
     return state
 
 
-def _apply_supervision_started(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_supervision_started(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE, _("该事项不在办理中，无需催办或督办。"))
     return replace(state, watched=True)
 
 
-def _apply_supervision_ended(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_supervision_ended(state: MatterState, entry: EntryData) -> MatterState:
     require(state.watched, _("该事项未在督办中。"))
     return replace(state, watched=False)
 
 
-def _keep_state_unchanged(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _keep_state_unchanged(state: MatterState, entry: EntryData) -> MatterState:
     return state
 
 

@@ -94,7 +94,7 @@ def build_template_view(kind: ImportType) -> View:
     """Build the view that downloads the blank template of one type of list."""
 
     @declare_page_access(verb=kind.verb, or_verb=ADMIN_PERMISSION if kind.shown_to_admins else "")
-    def download_template(request: Request) -> HttpResponse:  # noqa: ARG001
+    def download_template(request: Request) -> HttpResponse:
         return _build_template_response(kind)
 
     return download_template
@@ -108,13 +108,13 @@ def _serve_shared_template(page: str, code: str) -> HttpResponse:
 
 
 @declare_page_access(verb="care.work")
-def download_care_template(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
+def download_care_template(request: Request, kind: str) -> HttpResponse:
     """Download the blank import template for helpers or for care needs."""
     return _serve_shared_template("imports:care_form", kind)
 
 
 @declare_page_access(verb="places.edit", or_verb="collective.keep")
-def download_import_template(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
+def download_import_template(request: Request, kind: str) -> HttpResponse:
     """Download the blank import template for places, units, accounts or a collective's lists."""
     return _serve_shared_template("imports:form", kind)
 

@@ -66,7 +66,7 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(rows=_list_import_changes_to_person(person))
 
 
-def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     return ErasureResult(_list_import_changes_to_person(person).delete()[0])
 
 
@@ -77,7 +77,7 @@ def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]
     return Import.objects.filter(Q(created_rows) | Q(changed_rows), at__lt=cutoff).order_by("pk")
 
 
-def _delete_undo_data(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001
+def _delete_undo_data(rows: Sequence[Import], now: datetime) -> int:
     for model in (Made, Changed):
         model.objects.filter(source__in=rows).delete()
     return len(rows)

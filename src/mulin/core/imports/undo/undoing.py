@@ -107,7 +107,7 @@ def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) 
     for label, group in groupby(changes, key=lambda change: change.model):
         model_changes = list(group)
         model = apps.get_model(label)
-        rows = model._base_manager.select_for_update().in_bulk([change.key for change in model_changes])  # noqa: SLF001
+        rows = model._base_manager.select_for_update().in_bulk([change.key for change in model_changes])
         for change in model_changes:
             row = rows.get(change.key)
             reason = _revert_changed_row(row, change, by, now) if row is not None else ""
@@ -129,7 +129,7 @@ def _revert_changed_row(row: Model, change: Changed, by: Viewer, now: datetime) 
             edited_columns |= linked_columns & new.keys()
 
     old_values: Values = {
-        name: row._meta.get_field(name).to_python(old[name])  # type: ignore[union-attr]  # noqa: SLF001
+        name: row._meta.get_field(name).to_python(old[name])  # type: ignore[union-attr]
         for name in old
         if name not in edited_columns
     }
@@ -150,7 +150,7 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
         int(pk): checksum_and_reason for pk, checksum_and_reason in json.loads(batch.rows).items()
     }
     model = apps.get_model(batch.model)
-    rows = model._base_manager.in_bulk(list(recorded_rows))  # noqa: SLF001
+    rows = model._base_manager.in_bulk(list(recorded_rows))
 
     reasons_by_pk = (
         {} if get_undo_handler(batch.model).checks_itself else _find_rows_edited_since_import(rows, recorded_rows)
@@ -230,6 +230,6 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
     for label, reasons_by_pk in reasons_by_model.items():
         pks = list(reasons_by_pk)[:remaining_count]
         remaining_count -= len(pks)
-        for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():  # noqa: SLF001
+        for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():
             subject = getattr(row, "person", None) or getattr(row, "login", row)
             yield UnrevertedRow(str(subject), reasons_by_pk[pk])

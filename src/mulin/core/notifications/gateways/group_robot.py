@@ -27,7 +27,7 @@ class GroupRobot:
     url: str
     secret: str
 
-    def send(self, *, to: str = "", text: str, key: str = "") -> None:  # noqa: ARG002 - as every gateway is called
+    def send(self, *, to: str = "", text: str, key: str = "") -> None:
         """Post a text to the group, or raise OSError."""
         content = f"{KEYWORD}{text}".encode()[:LONGEST_TEXT].decode(errors="ignore")
         body = json.dumps({"msgtype": "text", "text": {"content": content}}, ensure_ascii=False).encode()

@@ -42,7 +42,7 @@ def create_delegation(
     purposes: Iterable[str],
     starts_on: date,
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
     ends_on: date | None = None,
 ) -> Delegation:
     """Record that one person may act for another, for the given purposes and dates."""

@@ -89,7 +89,7 @@ def update_dwelling(
     return dwelling
 
 
-def restore_dwelling(*, dwelling: Dwelling, values: Mapping[str, Any] | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def restore_dwelling(*, dwelling: Dwelling, values: Mapping[str, Any] | None, by: Viewer, now: datetime) -> None:
     """Give a door the use and owner that it had before an import, or with no values remove them.
 
     A guest whom only this door made known is deleted.

@@ -142,7 +142,7 @@ def update_household(
         RecordReview.objects.filter(person__in=members, reason__in=reviews.HOUSEHOLD_REASONS).delete()
 
 
-def close_record_review(*, review: RecordReview, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def close_record_review(*, review: RecordReview, by: Viewer, now: datetime) -> None:
     """Close a review that needs no change to the record."""
     gate.require_permission(by, "close", review)
     RecordReview.objects.filter(pk=review.pk).delete()

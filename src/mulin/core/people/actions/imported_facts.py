@@ -65,7 +65,7 @@ def delete_imported_id_numbers_and_marks(
     *,
     rows: Sequence[IdentityNumber] | Sequence[Mark],
     by: Viewer,
-    now: datetime,  # noqa: ARG001
+    now: datetime,
 ) -> None:
     """Delete the identity numbers, or the marks, that an import created."""
     _require_sensitive_data_permission((row.person_id for row in rows), by)
@@ -73,7 +73,7 @@ def delete_imported_id_numbers_and_marks(
         type(rows[0]).objects.filter(pk__in=[row.pk for row in rows]).delete()
 
 
-def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
     """Restore the fields of a resident's mark to the values they had before an import changed them."""
     _require_sensitive_data_permission([mark.person_id], by)
     try:

@@ -178,7 +178,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
     return absorbed
 
 
-def remove_second_home(*, merge: Merge, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def remove_second_home(*, merge: Merge, by: Viewer, now: datetime) -> None:
     """Remove the second address that a merge gave a person."""
     current = merge.other.merged_into or merge.kept  # the record that was kept may have been merged since
     require_permission_at(by, "people.edit", current.place_path)

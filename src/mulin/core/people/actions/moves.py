@@ -125,7 +125,7 @@ def record_departure(
     return resident
 
 
-def close_vacancy_without_successor(*, vacancy: Vacancy, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+def close_vacancy_without_successor(*, vacancy: Vacancy, by: Viewer, now: datetime) -> None:
     """Close the task of finding a successor without naming one."""
     gate.require_permission(by, "close", vacancy)
     Vacancy.objects.filter(pk=vacancy.pk).delete()

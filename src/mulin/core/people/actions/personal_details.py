@@ -154,7 +154,7 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
     return set_columns
 
 
-def remove_identity_number(*, person: Person, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def remove_identity_number(*, person: Person, by: Viewer, now: datetime) -> None:
     """Delete a person's identity number, also from records merged into theirs; birth date and sex stay."""
     with transaction.atomic():
         resident = _lock_person(person, by, SENSITIVE)

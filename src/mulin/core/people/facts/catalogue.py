@@ -267,7 +267,7 @@ def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> lis
 def list_detail_facts() -> list[Fact]:
     """List the personal details, the facts with a `column`, in the order of the model's fields."""
     by_column = {fact.column: fact for fact in _facts.values() if fact.column}
-    columns = (field.name for field in Person._meta.concrete_fields)  # noqa: SLF001 - Django's documented options
+    columns = (field.name for field in Person._meta.concrete_fields)
     return [by_column[column] for column in columns if column in by_column]
 
 

@@ -21,7 +21,7 @@ def build_column_loader(column: str) -> Callable[[FactContext], dict[int, Value]
 
 def get_column_length(column: str) -> int:
     """Return the most characters that a text column of `Person` takes."""
-    field: Any = Person._meta.get_field(column)  # noqa: SLF001 - Django's documented options
+    field: Any = Person._meta.get_field(column)
     return int(field.max_length)
 
 
@@ -35,7 +35,7 @@ def build_detail_fact(
     **options: Any,
 ) -> Fact:
     """Build the fact of an optional date, choice or text column of `Person`; `options` are attributes of `Fact`."""
-    field = Person._meta.get_field(column)  # noqa: SLF001 - Django's documented options
+    field = Person._meta.get_field(column)
     criterion: Criterion | None
     if isinstance(field, DateField):
         fact_type = FactType.DAY

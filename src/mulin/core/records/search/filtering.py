@@ -21,7 +21,7 @@ from mulin.core.records.terms import OVERFLOW_TERM, encode_tag_as_term
 from mulin.engines.text.query_parsing import build_numbered_word_regex, parse_search_question
 from mulin.engines.text.tokens import Query, build_query_from_spellings, query
 
-ROWS = Findable._meta.db_table  # noqa: SLF001 - Django's documented options
+ROWS = Findable._meta.db_table
 FTS_TABLE = "records_found"  # SQLite's full-text table over it
 LONGEST = 200  # characters of a search text; the rest is ignored
 
@@ -40,7 +40,7 @@ class IndexMatch(Func):
         self.asked = asked
         self.marks = tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
 
-    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override] # noqa: ARG002
+    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
         """Compile the match for SQLite, so that the full-text table drives the join."""
         key, parameters = compiler.compile(self.source_expressions[0])
         marks = " OR ".join(f'"{term}"' for term in self.marks)
@@ -51,7 +51,7 @@ class IndexMatch(Func):
             (words, start, start + KEYS_PER_KIND - 1, *parameters, start),
         )
 
-    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
+    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match for PostgreSQL as a join with the index table."""
         key, parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
@@ -86,7 +86,7 @@ class RareWordMatch(IndexMatch):
     A word's frequency over all kinds tells PostgreSQL nothing about this kind, and it would scan every row.
     """
 
-    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
+    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match as membership in an array of the matching keys."""
         key, parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
@@ -103,18 +103,18 @@ class IndexOrder(Func):
 
     output_field = BigIntegerField()
 
-    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override] # noqa: ARG002
+    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
         """Order by the rowid of the full-text table."""
         return f"{FTS_TABLE}.rowid", ()
 
-    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
+    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Order by the key of the index table."""
         return f"{ROWS}.id", ()
 
 
 def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, columns: Sequence[str]) -> QuerySet[Row]:
     """Drop rows in which a searched number occurs only as the end of a longer one (7号楼 in 17号楼)."""
-    same_row = rows.model._default_manager.filter(pk=OuterRef("pk"))  # noqa: SLF001 - documented by Django
+    same_row = rows.model._default_manager.filter(pk=OuterRef("pk"))
     if not columns:
         return rows
 

@@ -96,7 +96,7 @@ def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
         stored = Findable.objects.filter(id__in=list(expected)).values_list("id", "terms", "text")
         return sorted(key for key, terms, text in stored if (terms, text) != (expected[key].terms, expected[key].text))
 
-    field = Findable._meta.get_field("terms")  # noqa: SLF001 - Django's documented options
+    field = Findable._meta.get_field("terms")
     terms = [field.get_db_prep_save(row.terms, connection) for row in expected.values()]
     with connection.cursor() as cursor:
         cursor.execute(STALE, [list(expected), terms, [row.text for row in expected.values()]])

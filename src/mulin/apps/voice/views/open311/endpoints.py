@@ -132,7 +132,7 @@ def _serialize_service(service: Open311Service) -> dict[str, Any]:
 
 
 @open311_view()
-def list_open311_services(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:  # noqa: ARG001
+def list_open311_services(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
     """List the categories in which a request can be submitted."""
     return build_open311_response(
         form,
@@ -142,7 +142,7 @@ def list_open311_services(request: Request, whole: Place, form: str, *, testing:
 
 
 @open311_view()
-def show_open311_service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:  # noqa: ARG001
+def show_open311_service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:
     """Return an Open311 service's definition, with its extra attributes."""
     service = parsing.get_requested_service(code)
     attributes = [
@@ -177,7 +177,7 @@ def list_or_create_open311_requests(request: Request, whole: Place, form: str, *
 
 
 @open311_view()
-def show_open311_request(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
+def show_open311_request(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
     """Return one service request by its number."""
     service_requests = queries.serialize_service_requests(
         queries.filter_service_requests(ServiceRequestFilters(numbers=(number,)))
@@ -188,7 +188,7 @@ def show_open311_request(request: Request, whole: Place, form: str, *, number: s
 
 
 @open311_view()
-def resolve_open311_token(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
+def resolve_open311_token(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
     """Return the request number for a token; numbers are issued at once, so each is its own token."""
     if not queries.filter_service_requests(ServiceRequestFilters(numbers=(number,))).exists():
         raise Wrong(404, _("token 不存在：%(given)s") % {"given": number[:80]})
