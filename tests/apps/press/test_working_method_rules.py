@@ -149,3 +149,11 @@ def list_working_method_ancestry(method_name: str, came_from: Mapping[str, str])
     while (parent := came_from[ancestry[0]]) in came_from:
         ancestry.insert(0, parent)
     return ancestry
+
+
+def test_original_method_without_a_copied_key_is_read() -> None:
+    content = build_altered_file(lambda document: document["cards"][1].pop("copied"))
+
+    methods = files.parse_working_method_file(content)
+
+    assert methods[1].copied is None

@@ -14,10 +14,10 @@ _HARMLESS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parame
 
 def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
     """Return (query, name) of the viewer's saved resident lists that filter only on resident data fields."""
-    views = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
     if not viewer.ref.startswith("login:"):
         return []
 
+    views = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
     saved_lists = []
     for view in views.order_by("name"):
         with catch_refusal():

@@ -128,11 +128,14 @@ def list_personal_details_links(person: Person, context: dict[str, Any]) -> list
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, _("基本信息和标签"))
 
     links = [build_action_link(_("编辑基本信息"), "particulars", "pencil-line")]
-    if context.get("number_state"):
+    if not context.get("sees_sensitive"):
+        return links
+
+    if context["number_state"]:
         links += [
             build_action_link(_("更正身份证号"), "number", "key-round"),
             build_action_link(_("删除身份证号"), "number", "trash-2", "?do=remove"),
         ]
-    elif context:
+    else:
         links.append(build_action_link(_("登记身份证号"), "number", "key-round"))
-    return [*links, build_action_link(_("添加标签"), "add_mark", "plus")] if context else links
+    return [*links, build_action_link(_("添加标签"), "add_mark", "plus")]

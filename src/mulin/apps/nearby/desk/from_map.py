@@ -135,7 +135,7 @@ def import_building_positions(request: Request) -> HttpResponse:
 
     def place_ticked_buildings(form: MapSelectionForm) -> None:
         ticked_matches = [pair for key, pair in own_matches.items() if key in form.cleaned_data["ticked"]]
-        require(ticked_matches, _("所选设施均已登记。"))
+        require(ticked_matches, _("所选楼栋均已标注位置。"))
         with transaction.atomic():
             for building, map_building in ticked_matches:
                 set_building_position(

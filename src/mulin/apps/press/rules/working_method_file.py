@@ -206,6 +206,6 @@ def _parse_exported_working_method(stored: Mapping[str, Any]) -> ExportedMethod:
         came_from=stored["came_from"],
         home=stored["home"],
         card=parse_working_method_card(stored["card"]),
-        copied=parse_working_method_card(stored["copied"]) if stored["copied"] else None,
+        copied=parse_working_method_card(stored["copied"]) if stored.get("copied") else None,
         figures=tuple(ExportedFigure(**figure) for figure in stored["figures"]),
     )
