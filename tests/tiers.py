@@ -71,6 +71,10 @@ ONCE_PATHS = (
     "tests/apps/collective/test_independent_rent_recount.py",
     "tests/apps/election/test_paper_tallies.py",
     "tests/apps/election/test_recounted_independently.py",
+    # long runs whose queries shorter tests send too
+    "tests/apps/voice/test_random_action_sequences.py::test_whatever_is_tried_",
+    "tests/bench/test_pages.py",
+    "tests/core/imports/test_ten_years_of_resident_lists.py::test_no_resident_is_lost_",
     # no database
     "tests/demo/test_layout.py",
     "tests/demo/test_people.py",

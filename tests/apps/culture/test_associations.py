@@ -163,7 +163,7 @@ def test_local_filing_requirements_apply_from_their_start_date(world: World, cho
 )
 def test_a_committee_or_a_shop_is_refused_with_the_rule(world: World, name: str, founders: str) -> None:
     profile = replace(CHOIR, name=name)
-    with pytest.raises(Refusal, match=r"不属于社团.*单位和组织"):
+    with pytest.raises(Refusal, match=r"不属于社团.*单位与组织"):
         actions.found_association(
             about=profile, founders=founders, place=world.street, leader=world.li, by=world.clerk, now=NOON
         )

@@ -129,7 +129,7 @@ def test_dissolved_units_are_ended_unless_they_have_members(world):
         1,
         1,
         0,
-        "白云药房仍有成员或任职人员，请在“单位和组织”中撤销。",
+        "白云药房仍有成员或任职人员，请在“单位与组织”中撤销。",
     )
     assert list(ended_names.all()) == ["青松超市", "红叶饭店"]
     assert import_rows("units", closed_list, answers)[:3] == (0, 0, 2)

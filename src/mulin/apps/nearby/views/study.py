@@ -23,5 +23,6 @@ def show_siting_study_report(request: Request, number: str) -> HttpResponse:
     if request.GET.get("check") == "1":
         context["checked"] = is_stored_siting_study_verified(study)
 
-    template = "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html"
-    return render_printout(request, template, context, discloses=NOBODY)
+    if study.thread.kind == ROOMS:
+        return render_printout(request, "nearby/centre_sheet.html", context, discloses=NOBODY)
+    return render_printout(request, "nearby/dossier.html", context, discloses=NOBODY)

@@ -169,43 +169,49 @@ class _ReplyData:
         self.links = {link.voice_id: link for link in links.select_related("matter__holder", "matter__thread")}
         matters = [link.matter for link in self.links.values()]
 
-        voice_threads = [voice.thread_id for voice in voices]
-        self.steps_by_thread = self.read_steps(voice_threads, [matter.thread_id for matter in matters])
+        # A matter shares the thread of its first voice, so the types tell their entries apart.
+        voice_threads = {voice.thread_id for voice in voices}
+        matter_threads = {matter.thread_id for matter in matters}
+        verbs = {*_VOICE_EVENT_TYPES, *_MATTER_EVENT_TYPES, *corrections.CORRECTION_EVENT_TYPES}
+        entries = Entry.objects.filter(thread__in=voice_threads | matter_threads, verb__in=verbs)
+        entry_rows = list(exclude_undone_verdicts(entries).order_by("seq"))
+        self.own = self.read_steps(entry_rows, voice_threads, _VOICE_EVENT_TYPES)
+        self.shared = self.read_steps(entry_rows, matter_threads, _MATTER_EVENT_TYPES)
 
-        own_steps = [step for thread in voice_threads for step in self.steps_by_thread.get(thread, [])]
+        own_steps = [step for steps in self.own.values() for step in steps]
         sealed_uuids = [step.facts["text"]["sealed"] for step in own_steps if isinstance(step.facts.get("text"), dict)]
         self.sealed = {
             str(uuid): text for uuid, text in Sealed.objects.filter(uuid__in=sealed_uuids).values_list("uuid", "text")
         }
         with translation.override("zh-hans"):
-            actors = {step.actor for steps in self.steps_by_thread.values() for step in steps}
-            self.names = get_public_actor_names(actors)
+            self.names = get_public_actor_names(
+                {step.actor for steps in (own_steps, *self.shared.values()) for step in steps}
+            )
 
         link_rows = VoiceLink.objects.filter(matter__in=matters, undone_at=None).values_list(
             "matter", "voice", "same_as"
         )
         speaker_of = {(matter, voice): same_as or voice for matter, voice, same_as in link_rows}
-        self.evaluations_by_matter: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
+        self.given: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
         for evaluation in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
-            self.evaluations_by_matter[evaluation.matter_id].append(
+            self.given[evaluation.matter_id].append(
                 (evaluation, speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0))
             )
 
     @staticmethod
-    def read_steps(voice_threads: Sequence[int], matter_threads: Sequence[int]) -> dict[int, list[_ReplyStep]]:
-        """Return the steps that a reply may report from each thread, as they stand after its corrections."""
-        of_voices = Q(thread__in=voice_threads, verb__in={*_VOICE_EVENT_TYPES, *corrections.CORRECTION_EVENT_TYPES})
-        of_matters = Q(thread__in=matter_threads, verb__in={*_MATTER_EVENT_TYPES, *corrections.CORRECTION_EVENT_TYPES})
-
+    def read_steps(entry_rows: Sequence[Entry], threads: set[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
+        """Return each thread's steps of these types, as they stand after its corrections."""
+        wanted = {*verbs, *corrections.CORRECTION_EVENT_TYPES}
         rows_by_thread: dict[int, list[Entry]] = defaultdict(list)
-        for row in exclude_undone_verdicts(Entry.objects.filter(of_voices | of_matters)).order_by("seq"):
-            rows_by_thread[row.thread_id].append(row)
+        for row in entry_rows:
+            if row.thread_id in threads and row.verb in wanted:
+                rows_by_thread[row.thread_id].append(row)
 
         return {
             thread: [
                 _ReplyStep(rows[position].seq, entry.verb, entry.actor, to_local_date(entry.at), entry.payload)
                 for position, entry in corrections.iter_standing_entries(parse_entry_rows(rows))
-                if entry.verb in _VOICE_EVENT_TYPES or entry.verb in _MATTER_EVENT_TYPES
+                if entry.verb in verbs
             ]
             for thread, rows in rows_by_thread.items()
         }
@@ -214,13 +220,13 @@ class _ReplyData:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
         matter = link.matter if link else None
 
-        own_steps = self.steps_by_thread.get(voice.thread_id, [])
+        own_steps = self.own.get(voice.thread_id, [])
         if matter:
-            all_steps = self.steps_by_thread.get(matter.thread_id, [])
+            all_steps = self.shared.get(matter.thread_id, [])
         else:
             all_steps = [step for step in own_steps if step.verb != TICKET_REPLY_SAVED]
         steps = _pick_steps_for_hotline_reply(all_steps, matter)
-        evaluation = _find_caller_evaluation(link, self.evaluations_by_matter.get(link.matter_id, ())) if link else None
+        evaluation = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
 
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)
