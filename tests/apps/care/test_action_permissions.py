@@ -27,11 +27,10 @@ from mulin.apps.care.actions import (
 )
 from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Run, Visit
-from mulin.apps.care.views import pair_buttons
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.jobs.running import run_next_job
-from tests.actions.permission_lines import Open, Step
+from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.care.town import YES, add_neighbour, enlist_as_helper, pair_everybody, record_need
 from tests.world import NOON, build_jpeg
@@ -42,7 +41,6 @@ OUTSIDER = "care.work but not helper or household"
 UNCHECKED = {
     portraits.set_portrait: Step(contacts.appoint_contact),
     portraits.delete_portrait: Step(contacts.delete_contact_photo),
-    pair_buttons.dispatch_pair_button: Open("it only picks the action of the pressed button, which checks"),
     pairing.store_pairing_run: Step(pairing.create_pairing_run),
     notices.record_pair_notified_in_person: Step(follow_ups.record_follow_up_result),
     notices.notify_visits_planned: Step(visits.plan_visit),

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from django.contrib import messages
+from functools import partial
+
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -17,9 +19,10 @@ from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
-from mulin.core.meetings.views.page_context import PAGE_SIZE, submit_form_action
+from mulin.core.meetings.views.page_context import PAGE_SIZE
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
+from mulin.core.workbench import Action, InlineForms
 
 
 @declare_page_access(everybody=True)
@@ -39,17 +42,20 @@ def show_mediation_case(request: Request, number: str) -> HttpResponse:
     file = queries.load_case_file(number, by, now)
     if file.working:
         return serve_staff_case_page(request, file)
-    if request.method == "POST" and request.POST.get("do") != "party_answered":
-        raise Http404
 
     own_parties = [
         (party.order, party.name) for party in file.parties if party.person and str(party.person.uuid) == by.person
     ]
-    form = forms.PartyConsentForm(request.POST or None, parties=own_parties)
-    if submit_form_action(form, lambda data: actions.record_party_consent(number=number, by=by, now=now, **data)):
-        messages.success(request, _("已保存。"))
-        return redirect("mediation:case", number)
+    consent_action = Action(
+        _("登记答复"),
+        lambda form: actions.record_party_consent(number=number, by=by, now=now, **form.cleaned_data),
+        partial(forms.PartyConsentForm, parties=own_parties),
+    )
+    page_forms = InlineForms(request, {"party_answered": consent_action})
+    if redirection := page_forms.submit(reverse("mediation:case", args=[number])):
+        return redirection
 
+    form = page_forms.get_form("party_answered")
     context = {
         "file": file,
         "form": form if form.is_bound or file.state.phase in rules.UNSIGNED else None,

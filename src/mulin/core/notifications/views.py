@@ -24,6 +24,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import get_posted_action
 
 PAGE_SIZE = 20
 
@@ -87,7 +88,7 @@ def show_my_notifications(request: Request) -> HttpResponse:
     """Show the signed-in resident's notifications, and handle the preference form."""
     viewer = request.viewer
     person = get_signed_in_resident(request.viewer)
-    if request.POST.get("do") == "read":
+    if get_posted_action(request) == "read":
         return _confirm_messages_read(request, person, viewer)
 
     initial, context = build_preference_form_context(request, person)

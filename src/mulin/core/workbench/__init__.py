@@ -5,11 +5,13 @@ from mulin.core.workbench.action_pages import (
     ActionSubject,
     Link,
     choose_base_template,
+    get_posted_action,
     render_action,
     serve_action,
 )
 from mulin.core.workbench.columns import Cell, CellEditor, Column, build_due_cell, build_hours_late_cell
 from mulin.core.workbench.filters import ChoiceFilter, DateFilter, SearchFilter, build_any_choice_filter
+from mulin.core.workbench.inline_actions import InlineForms, serve_button
 from mulin.core.workbench.list_pages import serve_list
 from mulin.core.workbench.list_request import redirect_for_empty_selection
 from mulin.core.workbench.listing import BulkAction, Export, Listing, ListTab
@@ -25,6 +27,7 @@ __all__ = [
     "Column",
     "DateFilter",
     "Export",
+    "InlineForms",
     "Link",
     "ListTab",
     "Listing",
@@ -35,10 +38,12 @@ __all__ = [
     "build_due_cell",
     "build_hours_late_cell",
     "choose_base_template",
+    "get_posted_action",
     "redirect_for_empty_selection",
     "render_action",
     "render_record",
     "serve_action",
+    "serve_button",
     "serve_list",
     "serve_record",
 ]

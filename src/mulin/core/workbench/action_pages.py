@@ -42,7 +42,7 @@ class Link:
 
 @dataclass(frozen=True)
 class Action:
-    """One change that staff can make: its label, its form, and the function that performs it.
+    """One change that a user can make: its label, its form, and the function that performs it.
 
     `form` is called like a form class: with nothing to show it, with data and files when it was sent. `run` gets the
     valid form and may raise `Refusal`. It may return the address or the response that comes next; anything else leads
@@ -92,31 +92,53 @@ def choose_base_template(viewer: Viewer) -> str:
 
 def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, name: str = "") -> HttpResponse:
     """Show an action's form, or run the action on POST; a refused form is redisplayed with its input."""
-    if request.method != "POST":
-        form = action.form()
-    elif action.edits:
-        form = bind_edit_form(action.form, request)
-    else:
-        form = action.form(request.POST, request.FILES)
-
-    if form.is_valid():
-        upload_field = next((key for key, field in form.fields.items() if field.widget.needs_multipart_form), "")
-        with refusal_as_form_error(form, files=upload_field) as attempt:
-            result = action.run(form)
-            if action.success:
-                tags = f"draft-{action.draft}" if action.draft else ""
-                messages.success(request, str(action.success), extra_tags=tags)
-            if isinstance(result, HttpResponse):
-                return result
-            return redirect(result if isinstance(result, str) and result.startswith("/") else subject.url)
-
-        # Saving over a newer version is a choice only once the user has been told of it.
-        if isinstance(attempt.refusal, Changed) and VERSION in form.initial:
-            update_form_version(form, form.initial[VERSION])
+    form = build_action_form(request, action)
+    if redirection := submit_action_form(request, action, form, subject.url):
+        return redirection
 
     response = render_action(request, subject, action, name, form)
     response.status_code = get_form_status_code(request)
     return response
+
+
+def build_action_form(request: HttpRequest, action: Action) -> forms.BaseForm:
+    """Return an action's form, bound to the request's data if it is a POST."""
+    if request.method != "POST":
+        return action.form()
+    if action.edits:
+        return bind_edit_form(action.form, request)
+    return action.form(request.POST, request.FILES)
+
+
+def submit_action_form(
+    request: HttpRequest, action: Action, form: forms.BaseForm, back_url: str
+) -> HttpResponse | None:
+    """Run an action and return the next response; return None if its form is unbound, invalid or refused."""
+    if not form.is_valid():
+        return None
+
+    upload_field = next((key for key, field in form.fields.items() if field.widget.needs_multipart_form), "")
+    with refusal_as_form_error(form, files=upload_field) as attempt:
+        return run_action(request, action, form, back_url)
+
+    # Saving over a newer version is a choice only once the user has been told of it.
+    if isinstance(attempt.refusal, Changed) and VERSION in form.initial:
+        update_form_version(form, form.initial[VERSION])
+    return None
+
+
+def run_action(request: HttpRequest, action: Action, form: forms.BaseForm, back_url: str) -> HttpResponse:
+    """Run an action, add its success message and return the next response; the caller handles a refusal."""
+    result = action.run(form)
+    if action.success:
+        tags = f"draft-{action.draft}" if action.draft else ""
+        messages.success(request, str(action.success), extra_tags=tags)
+
+    if isinstance(result, HttpResponse):
+        return result
+    if isinstance(result, str) and result.startswith("/"):
+        return redirect(result)
+    return redirect(back_url)
 
 
 def render_action(
@@ -129,7 +151,12 @@ def render_action(
     return render(request, "workbench/action.html", context)
 
 
+def get_posted_action(request: HttpRequest) -> str:
+    """Return the name of the action that was posted, or an empty string."""
+    return request.POST.get(PARAMETER, "")
+
+
 def get_requested_action(request: HttpRequest, default_post: str = "") -> str:
     """Return the name of the action that was posted, or whose page was asked for."""
-    name = request.POST.get(PARAMETER) or request.GET.get(PARAMETER, "")
+    name = get_posted_action(request) or request.GET.get(PARAMETER, "")
     return name or (default_post if request.method == "POST" else "")

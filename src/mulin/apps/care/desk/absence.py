@@ -22,13 +22,13 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, serve_action
+from mulin.core.workbench import Action, get_posted_action, serve_action
 
 ROWS = 12
 
 
 def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]:
-    """Build the staff actions that record and cancel a helper's absence."""
+    """Build the actions that record and cancel a helper's absence."""
     by = request.viewer
     now = timezone.now()
     initial_days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
@@ -58,7 +58,7 @@ def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
     helper = gate.get_visible_or_404(Helper.objects.select_related("person"), request.viewer, "read", person__uuid=uuid)
     gate.require_permission(request.viewer, CARE_PERMISSION, helper)
 
-    action_name = "back" if request.POST.get("do") == "back" else "away"
+    action_name = "back" if get_posted_action(request) == "back" else "away"
     subject = build_person_action_page_header(helper.person)
     action = build_absence_actions(request, helper)[action_name]
     return serve_action(request, subject, action, action_name)

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.contrib import messages
 from django.db.models import F
 from django.http import HttpResponse
-from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -28,12 +27,16 @@ from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import filter_pairs_responsible_for_visit
 from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
-from mulin.apps.care.views.pair_buttons import dispatch_pair_button, flash_visit_planned
+from mulin.apps.care.views.pair_buttons import (
+    build_pair_buttons,
+    build_visit_buttons,
+    flash_visit_planned,
+    serve_pair_button,
+)
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.records import undo_window
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record
 
 VISITS = 12
@@ -93,7 +96,7 @@ def _list_pair_history(pair: Pair, past_visits: Iterable[Visit], follow_ups: Ite
 def _build_pair_actions(
     request: Request, pair: Pair, assessment: Assessment | None, now: datetime
 ) -> dict[str, Action]:
-    """Build a pair's staff actions; all but planning use the same handlers as the residents' buttons."""
+    """Build a pair's staff actions; all but planning are the residents' buttons, with a form and a note."""
     by = request.viewer
     is_proposed = pair.state == Pair.State.PROPOSED
     is_active = pair.state == Pair.State.ACTIVE
@@ -103,23 +106,12 @@ def _build_pair_actions(
         for side, agreed_at in ((HOME, pair.home_yes_at), (HELPER, pair.helper_yes_at))
         if not agreed_at
     }
-    visit_initial = {"visit": request.GET.get("visit", "")}
 
     def save_planned_visit(form: PlanVisitForm) -> None:
         visits.plan_visit(pair=pair, by=by, now=now, **form.cleaned_data)
         flash_visit_planned(request, form.cleaned_data["starts_at"])
 
-    def run_button_handler(name: str, _form: object) -> None:
-        post_data = request.POST.copy()
-        post_data["do"] = name
-        messages.success(request, dispatch_pair_button(pair=pair, data=post_data, by=by, now=now))
-
-    def build_button_action(name: str, label: str, **options: Any) -> tuple[str, Action]:
-        return name, Action(label, partial(run_button_handler, name), success="", **options)
-
-    build_visit_action = partial(
-        build_button_action, form=partial(VisitForm, initial=visit_initial), in_menu=False, intro="care/visit.html"
-    )
+    buttons = build_pair_buttons(request, pair, now)
     side_form = partial(PairSideForm, sides=sides)
     undo_deadline = undo_window.find_undo_deadline(pair_resuming.find_voluntary_pair_end_time(pair), now)
     plan_action = Action(
@@ -132,49 +124,48 @@ def _build_pair_actions(
         icon="calendar-days",
         frequent=True,
     )
-    return {"plan": plan_action} | dict(
-        [
-            build_button_action(
-                "yes",
-                _("登记同意"),
-                form=partial(PairSideForm, sides=unanswered_sides),
-                offered=is_proposed and bool(unanswered_sides),
-                note=_("双方均同意后，当天开始结对。"),
-                icon="check",
-            ),
-            build_button_action(
-                "no", _("登记不同意"), form=side_form, offered=is_proposed, note=_("该户需另行安排帮扶人。")
-            ),
-            build_button_action(
-                "withdraw", _("撤回结对提议"), offered=is_proposed, note=_("将停止征求意见，两人今后仍可配对。")
-            ),
-            build_button_action(
-                "stop",
-                _("结束结对"),
-                form=side_form,
-                offered=is_active,
-                note=_("请选择提出方。已安排的走访将取消并通知双方，两人今后不再配对。该户需另行安排帮扶人。"),
-            ),
-            build_button_action(
-                "back",
-                _("恢复结对"),
-                offered=bool(undo_deadline),
-                note=_("已安排的走访将恢复。已收到结束通知的一方会收到更正通知。"),
-            ),
-            build_button_action(
-                "allow", _("允许再次配对"), offered=pair.parted and not undo_deadline, note=_("须经双方同意。")
-            ),
-            build_visit_action("begin", _("登记到达"), note=_("帮扶人来电告知已到达时，由您代为登记。")),
-            build_visit_action(
-                "end",
-                _("登记走访结果"),
-                form=partial(VisitOutcomeForm, initial=visit_initial),
-                note=_("登记后须由其他同事核实。"),
-            ),
-            build_visit_action("cancel", _("取消走访"), note=_("双方都会收到通知，走访时限不变。")),
-            build_visit_action("not-so", _("登记走访不属实"), note=_("居民表示无人上门。本次不计时长，并转同事跟进。")),
-        ]
-    )
+    return {
+        "plan": plan_action,
+        "yes": replace(
+            buttons["yes"],
+            form=partial(PairSideForm, sides=unanswered_sides),
+            offered=is_proposed and bool(unanswered_sides),
+            note=_("双方均同意后，当天开始结对。"),
+            icon="check",
+        ),
+        "no": replace(buttons["no"], form=side_form, offered=is_proposed, note=_("该户需另行安排帮扶人。")),
+        "withdraw": replace(buttons["withdraw"], offered=is_proposed, note=_("将停止征求意见，两人今后仍可配对。")),
+        "stop": replace(
+            buttons["stop"],
+            form=side_form,
+            offered=is_active,
+            note=_("请选择提出方。已安排的走访将取消并通知双方，两人今后不再配对。该户需另行安排帮扶人。"),
+        ),
+        "back": replace(
+            buttons["back"],
+            offered=bool(undo_deadline),
+            note=_("已安排的走访将恢复。已收到结束通知的一方会收到更正通知。"),
+        ),
+        "allow": replace(buttons["allow"], offered=pair.parted and not undo_deadline, note=_("须经双方同意。")),
+        **_build_visit_actions(request, pair, now),
+    }
+
+
+def _build_visit_actions(request: Request, pair: Pair, now: datetime) -> dict[str, Action]:
+    """Build the staff actions on one visit of a pair; the visit's row links to them."""
+    buttons = build_visit_buttons(request, pair, now)
+    initial = {"visit": request.GET.get("visit", "")}
+
+    def build_action(name: str, form_class: type[VisitForm], note: str) -> Action:
+        form = partial(form_class, initial=initial)
+        return replace(buttons[name], form=form, note=note, in_menu=False, intro="care/visit.html")
+
+    return {
+        "begin": build_action("begin", VisitForm, _("帮扶人来电告知已到达时，由您代为登记。")),
+        "end": build_action("end", VisitOutcomeForm, _("登记后须由其他同事核实。")),
+        "cancel": build_action("cancel", VisitForm, _("双方都会收到通知，走访时限不变。")),
+        "not-so": build_action("not-so", VisitForm, _("居民表示无人上门。本次不计时长，并转同事跟进。")),
+    }
 
 
 def _list_pair_links(pair: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
@@ -256,11 +247,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION, get=False, post=True)
 def submit_pair_action(request: Request, uuid: UUID) -> HttpResponse:
     """Perform a pair action that has no form fields, on behalf of one side."""
-    pair = _get_pair_or_404(request, uuid)
-    with refusal_as_message(request, messages.WARNING):
-        message = dispatch_pair_button(pair=pair, data=request.POST, by=request.viewer, now=timezone.now())
-        messages.success(request, message)
-    return redirect("care:pair", uuid)
+    return serve_pair_button(request, _get_pair_or_404(request, uuid), reverse("care:pair", args=[uuid]))
 
 
 @declare_page_access(verb=CARE_PERMISSION)

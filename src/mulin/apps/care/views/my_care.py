@@ -7,6 +7,7 @@ from uuid import UUID
 from django.contrib import messages
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -17,7 +18,7 @@ from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.queries import my_care as queries
 from mulin.apps.care.queries.contacts import list_contacts_with_deadlines
 from mulin.apps.care.rules.codes import OUTCOMES
-from mulin.apps.care.views.pair_buttons import describe_danger_advice, dispatch_pair_button, flash_visit_planned
+from mulin.apps.care.views.pair_buttons import describe_danger_advice, flash_visit_planned, serve_pair_button
 from mulin.core import gate, storage
 from mulin.core.access.actions.access_log import log_access
 from mulin.core.dates import to_local_date
@@ -68,12 +69,7 @@ def _get_own_pair_or_404(request: Request, uuid: UUID) -> Pair:
 @declare_page_access(signed_in=True, get=False, post=True)
 def submit_own_pair_action(request: Request, uuid: UUID) -> HttpResponse:
     """Handle a resident's or helper's button on their own pair."""
-    with refusal_as_message(request, messages.WARNING):
-        message = dispatch_pair_button(
-            pair=_get_own_pair_or_404(request, uuid), data=request.POST, by=request.viewer, now=timezone.now()
-        )
-        messages.success(request, message)
-    return redirect("care:mine")
+    return serve_pair_button(request, _get_own_pair_or_404(request, uuid), reverse("care:mine"))
 
 
 @declare_page_access(signed_in=True, post=True)

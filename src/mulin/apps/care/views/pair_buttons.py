@@ -1,12 +1,14 @@
-"""Handlers for the buttons on pairs and visits, shared by the pages of residents and of workers."""
+"""The buttons on pairs and visits, shared by the pages of residents and of workers."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from datetime import datetime
+from functools import partial
+from typing import Any
 
 from django.contrib import messages
-from django.http import Http404, QueryDict
+from django.http import Http404, HttpResponse, QueryDict
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import pair_ending, pair_resuming, pairing, visits
@@ -16,6 +18,7 @@ from mulin.apps.care.rules.codes import DANGER, NOT_MET
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.web.pages import Request
+from mulin.core.workbench import Action, serve_button
 
 
 def get_acting_side_of_pair(pair: Pair, data: QueryDict, by: Viewer) -> str:
@@ -36,39 +39,97 @@ def _get_visit_or_404(pair: Pair, data: QueryDict) -> Visit:
     return visit
 
 
-def _handle_pair_answer(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    is_yes = data["do"] == "yes"
-    answered_pair = pairing.answer_proposed_pair(
-        pair=pair, side=get_acting_side_of_pair(pair, data, by), yes=is_yes, by=by, now=now
-    )
+def _answer_proposed_pair(request: Request, pair: Pair, now: datetime, *, agrees: bool) -> None:
+    side = get_acting_side_of_pair(pair, request.POST, request.viewer)
+    answered_pair = pairing.answer_proposed_pair(pair=pair, side=side, yes=agrees, by=request.viewer, now=now)
+
     if answered_pair.state == Pair.State.ACTIVE:
-        return _("双方已同意，从今天起结对。")
-    if is_yes and answered_pair.helper_yes_at and answered_pair.home_yes_at:
-        return _("双方已同意。帮扶人目前户数已满，待其中一户有人接替后开始结对。")
-    return _("已提交，等待另一方答复。") if is_yes else _("已提交，社区将另行安排。")
+        message = _("双方已同意，从今天起结对。")
+    elif not agrees:
+        message = _("已提交，社区将另行安排。")
+    elif answered_pair.helper_yes_at and answered_pair.home_yes_at:
+        message = _("双方已同意。帮扶人目前户数已满，待其中一户有人接替后开始结对。")
+    else:
+        message = _("已提交，等待另一方答复。")
+    messages.success(request, message)
 
 
-def _handle_end_pair(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    pair_ending.end_pair(pair=pair, side=get_acting_side_of_pair(pair, data, by), by=by, now=now)
-    return _("结对已结束。")
+def build_pair_buttons(request: Request, pair: Pair, now: datetime) -> dict[str, Action]:
+    """Build the actions that answer a proposed pair, end a pair and take that back."""
+    arguments: dict[str, Any] = {"pair": pair, "by": request.viewer, "now": now}
+
+    def end_pair(_form: object) -> None:
+        pair_ending.end_pair(side=get_acting_side_of_pair(pair, request.POST, request.viewer), **arguments)
+
+    def undo_pair_end(_form: object) -> None:
+        if pair_resuming.undo_pair_end(**arguments):
+            messages.success(request, _("已恢复结对，将通知已收到结束消息的一方。"))
+        else:
+            messages.success(request, _("已恢复结对，双方均未收到结束通知。"))
+
+    return {
+        "yes": Action(_("登记同意"), lambda _form: _answer_proposed_pair(request, pair, now, agrees=True), success=""),
+        "no": Action(
+            _("登记不同意"), lambda _form: _answer_proposed_pair(request, pair, now, agrees=False), success=""
+        ),
+        "withdraw": Action(
+            _("撤回结对提议"),
+            lambda _form: pair_ending.withdraw_proposed_pair(**arguments),
+            success=_("已提交，社区将另行安排。"),
+        ),
+        "stop": Action(_("结束结对"), end_pair, success=_("结对已结束。")),
+        "back": Action(_("恢复结对"), undo_pair_end, success=""),
+        "allow": Action(
+            _("允许再次配对"),
+            lambda _form: pair_ending.allow_pairing_again(**arguments),
+            success=_("已保存。下一步：生成结对方案。"),
+        ),
+    }
 
 
-def _handle_undo_pair_end(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
-    if pair_resuming.undo_pair_end(pair=pair, by=by, now=now):
-        return _("已恢复结对，将通知已收到结束消息的一方。")
-    return _("已恢复结对，双方均未收到结束通知。")
+def build_visit_buttons(request: Request, pair: Pair, now: datetime) -> dict[str, Action]:
+    """Build the actions on the visit of a pair that the posted `visit` field names."""
+    arguments: dict[str, Any] = {"by": request.viewer, "now": now}
+    get_visit = partial(_get_visit_or_404, pair, request.POST)
+
+    def begin_visit(_form: object) -> None:
+        if not request.viewer.can(CARE_PERMISSION, pair.person.place_path):
+            raise Http404  # a helper's own word is no proof of arrival; the code at the door is
+        visits.begin_visit(visit=get_visit(), how=Visit.How.PHONE, **arguments)
+
+    def end_visit(_form: object) -> None:
+        visit = visits.end_visit(visit=get_visit(), outcome=request.POST.get("outcome", ""), **arguments)
+        messages.success(request, describe_danger_advice(visit) or _("已签退，待他人核实。"))
+
+    return {
+        "begin": Action(_("登记到达"), begin_visit, success=_("已登记到达。")),
+        "end": Action(_("登记走访结果"), end_visit, success=""),
+        "cancel": Action(
+            _("取消走访"), lambda _form: visits.cancel_visit(visit=get_visit(), **arguments), success=_("已取消。")
+        ),
+        "so": Action(
+            _("来过"),
+            lambda _form: visits.confirm_or_deny_visit(visit=get_visit(), happened=True, **arguments),
+            success=_("已收到，谢谢。"),
+        ),
+        "not-so": Action(
+            _("登记走访不属实"),
+            lambda _form: visits.confirm_or_deny_visit(visit=get_visit(), happened=False, **arguments),
+            success=_("已收到，社工今天会了解情况。"),
+        ),
+        "asked": Action(
+            _("已跟进"),
+            lambda _form: visits.mark_visit_followed_up(visit=get_visit(), **arguments),
+            success=_("已登记跟进。"),
+        ),
+    }
 
 
-def _handle_begin_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    if not by.can(CARE_PERMISSION, pair.person.place_path):
-        raise Http404  # a helper's own word is no proof of arrival; the code at the door is
-    visits.begin_visit(visit=_get_visit_or_404(pair, data), how=Visit.How.PHONE, by=by, now=now)
-    return _("已登记到达。")
-
-
-def _handle_end_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    visit = visits.end_visit(visit=_get_visit_or_404(pair, data), outcome=data.get("outcome", ""), by=by, now=now)
-    return describe_danger_advice(visit) or _("已签退，待他人核实。")
+def serve_pair_button(request: Request, pair: Pair, back_url: str) -> HttpResponse:
+    """Run the pressed button of a pair or of one of its visits."""
+    now = timezone.now()
+    buttons = build_pair_buttons(request, pair, now) | build_visit_buttons(request, pair, now)
+    return serve_button(request, buttons, back_url, refusal_level=messages.WARNING)
 
 
 def describe_danger_advice(visit: Visit) -> str:
@@ -76,55 +137,6 @@ def describe_danger_advice(visit: Visit) -> str:
     if visit.outcome not in {DANGER, NOT_MET}:
         return ""
     return _("已收到，社工今天会去了解。如情况紧急，请立即拨打 120、119 或 110，再致电社区。")
-
-
-def _handle_withdraw_pair(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
-    pair_ending.withdraw_proposed_pair(pair=pair, by=by, now=now)
-    return _("已提交，社区将另行安排。")
-
-
-def _handle_allow_pairing(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
-    pair_ending.allow_pairing_again(pair=pair, by=by, now=now)
-    return _("已保存。下一步：生成结对方案。")
-
-
-def _handle_cancel_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    visits.cancel_visit(visit=_get_visit_or_404(pair, data), by=by, now=now)
-    return _("已取消。")
-
-
-def _handle_confirm_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    visits.confirm_or_deny_visit(visit=_get_visit_or_404(pair, data), happened=data["do"] == "so", by=by, now=now)
-    return _("已收到，谢谢。") if data["do"] == "so" else _("已收到，社工今天会了解情况。")
-
-
-def _handle_visit_followed_up(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    visits.mark_visit_followed_up(visit=_get_visit_or_404(pair, data), by=by, now=now)
-    return _("已登记跟进。")
-
-
-BUTTONS: dict[str, Callable[[Pair, QueryDict, Viewer, datetime], str]] = {
-    "yes": _handle_pair_answer,
-    "no": _handle_pair_answer,
-    "stop": _handle_end_pair,
-    "back": _handle_undo_pair_end,
-    "withdraw": _handle_withdraw_pair,
-    "allow": _handle_allow_pairing,
-    "begin": _handle_begin_visit,
-    "end": _handle_end_visit,
-    "cancel": _handle_cancel_visit,
-    "so": _handle_confirm_visit,
-    "not-so": _handle_confirm_visit,
-    "asked": _handle_visit_followed_up,
-}
-
-
-def dispatch_pair_button(*, pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    """Run the handler of the submitted button and return the message to show."""
-    handler = BUTTONS.get(data.get("do", ""))
-    if handler is None:
-        raise Http404
-    return handler(pair, data, by, now)
 
 
 def flash_visit_planned(request: Request, at: datetime) -> None:

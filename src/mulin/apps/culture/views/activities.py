@@ -8,21 +8,15 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import render
 from django.template.loader import render_to_string
-from django.urls import reverse
 from django.utils import timezone
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from mulin.apps.culture import policies
-from mulin.apps.culture.actions import attendance, sign_ups
 from mulin.apps.culture.arrangements import has_closed_room
-from mulin.apps.culture.forms.sign_ups import ShiftSignUpForm, SignUpForm
 from mulin.apps.culture.models import Activity, Presence
 from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_programme_by_day
@@ -30,29 +24,25 @@ from mulin.apps.culture.rules import formatting, kinds
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.apps.culture.views import cardless
-from mulin.apps.culture.views.page_forms import ActivityPageForms, FormSpec
+from mulin.apps.culture.views.page_actions import build_activity_buttons, build_sign_up_actions
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
-from mulin.core.people.models import Person
 from mulin.core.places.queries import choose_duty_phone, list_communities
 from mulin.core.records import money
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.queries import pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import get_form_status_code, refusal_as_message
+from mulin.core.web.submit import get_form_status_code
+from mulin.core.workbench import InlineForms, get_posted_action, serve_button
 from mulin.engines import sample
 from mulin.engines.sample.lottery import SCRIPT
 
 ROWS = 20
 MOST_DATES = 60
 MOST_CODES = 300
-SIGN_UP_FORMS: dict[str, FormSpec] = {
-    "come": (gettext_lazy("报名参加"), SignUpForm, sign_ups.sign_up_party),
-    "help": (gettext_lazy("志愿者报名"), ShiftSignUpForm, sign_ups.sign_up_helpers),
-}
 
 
 def _build_list_context(request: Request) -> dict[str, Any]:
@@ -91,28 +81,6 @@ def list_activities(request: Request) -> HttpResponse:
         )
 
     return render(request, "culture/activities.html", context)
-
-
-def _handle_activity_page_button(request: Request, details: ActivityDetails) -> HttpResponse:
-    """Handle a button that accepts an offered seat, cancels a sign-up or requests a certificate."""
-    viewer = request.viewer
-    button = request.POST["do"]
-    code = parse_sign_up_code(request.POST.get("code", ""))
-    arguments: dict[str, Any] = {"number": details.row.number, "by": viewer, "now": details.now}
-    with refusal_as_message(request):
-        if button == "accept":
-            sign_ups.accept_offered_seat(code=code, **arguments)
-            messages.success(request, _("名额已确认。"))
-        elif button == "give_back":
-            sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **arguments)
-            messages.success(request, _("报名已取消，感谢您的告知。"))
-        elif viewer.person:
-            attendance.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **arguments)
-            return redirect("culture:paper", details.row.number, "certificate")
-        else:
-            raise Http404
-
-    return redirect(f"{request.path}?code={code}" if code else request.path)
 
 
 def _build_lottery_context(activity: Activity) -> dict[str, Any]:
@@ -164,27 +132,24 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     details = activities.get_activity_or_404(number, viewer, now)
-    if request.POST.get("do") in ("accept", "give_back", "certify"):
-        return _handle_activity_page_button(request, details)
+    buttons = build_activity_buttons(request, details)
+    if get_posted_action(request) in buttons:
+        code = parse_sign_up_code(request.POST.get("code", ""))
+        return serve_button(request, buttons, f"{request.path}?code={code}" if code else request.path)
 
     activity = details.row
     is_organiser = policies.may_run_activity(viewer, details.row, to_local_date(now))
-    page_forms = ActivityPageForms(request, details, SIGN_UP_FORMS, runs=is_organiser)
     may_sign_up_others = is_organiser or viewer.can_somewhere(policies.RUN_PERMISSION)
-    if request.method == "POST" and not (may_sign_up_others or viewer.person):
+    may_sign_up = may_sign_up_others or viewer.person
+    if request.method == "POST" and not may_sign_up:
         raise Http404
 
-    if page_forms.handle_submission() and page_forms.bound:
-        messages.success(request, _("报名成功。"))
-        if page_forms.bound.do == "come":
-            return redirect(f"{request.path}?code={page_forms.result}")
-        shift = page_forms.bound.form.cleaned_data["shift"]
-        shift_activity_number = next(slot.activity.number for slot in details.slots if str(slot.row.uuid) == shift)
-        return redirect(f"{reverse('culture:activity', args=[shift_activity_number])}?code={page_forms.result[0]}")
+    page_forms = InlineForms(request, build_sign_up_actions(request, details, is_organiser=is_organiser))
+    if redirection := page_forms.submit(request.path):
+        return redirection
 
-    may_sign_up = may_sign_up_others or viewer.person
     # After a refused form, the previous sign-up's receipt must not be shown above the error.
-    typed_code = "" if page_forms.bound else request.GET.get("code", "").strip()
+    typed_code = "" if page_forms.posted_name else request.GET.get("code", "").strip()
     code = parse_sign_up_code(typed_code)
     parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code)
     is_signed_up = any(
@@ -212,7 +177,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "parties": parties,
         "asked": typed_code[:40],
         "unknown": typed_code and not any(party.head.code == code for party in parties),
-        "steps": page_forms.build_displayed_forms(come=may_join, help=may_help),
+        "forms": page_forms.get_shown_forms(come=may_join, help=may_help),
         "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up and details.open else None,
         "draw": _build_lottery_context(activity),
         "rule": formatting.describe_lottery_rules(),

@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from datetime import timedelta
 from typing import Any
 
-from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
@@ -26,7 +25,8 @@ from mulin.core.access import rate_limits
 from mulin.core.places.queries import choose_duty_phone
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import Action, get_posted_action, serve_button
 
 COOKIE = "sign_up_receipts"
 COOKIE_LIFETIME = timedelta(days=180)
@@ -144,24 +144,30 @@ def _authenticate_receipt(request: Request, details: ActivityDetails, typed: dic
     return receipt
 
 
-def _handle_receipt_button(
+def _build_receipt_buttons(
     request: Request, details: ActivityDetails, kept_receipts: list[SignUpReceipt]
-) -> HttpResponse:
-    button = request.POST["do"]
+) -> dict[str, Action]:
     number = details.row.number
-    if button == "forget":
-        return _redirect_setting_receipt_cookie(request, number, [])
+    buttons = {
+        "forget": Action(
+            _("清除本机保存的回执"), lambda _form: _redirect_setting_receipt_cookie(request, number, []), success=""
+        )
+    }
 
     chosen_receipt = next((receipt for receipt in kept_receipts if receipt.code == request.POST.get("code")), None)
-    if chosen_receipt is None or button not in ("accept", "give_back"):
-        raise Http404
+    if chosen_receipt is None:
+        return buttons
 
-    with refusal_as_message(request):
-        action = cardless.accept_offer_by_receipt if button == "accept" else cardless.cancel_sign_up_by_receipt
-        action(number=number, receipt=chosen_receipt, by=request.viewer, now=details.now)
-        messages.success(request, _("名额已确认。") if button == "accept" else _("报名已取消，感谢您的告知。"))
-
-    return redirect("culture:receipt", number)
+    arguments: dict[str, Any] = {"number": number, "receipt": chosen_receipt, "by": request.viewer, "now": details.now}
+    buttons["accept"] = Action(
+        _("确认参加"), lambda _form: cardless.accept_offer_by_receipt(**arguments), success=_("名额已确认。")
+    )
+    buttons["give_back"] = Action(
+        _("取消报名"),
+        lambda _form: cardless.cancel_sign_up_by_receipt(**arguments),
+        success=_("报名已取消，感谢您的告知。"),
+    )
+    return buttons
 
 
 @declare_page_access(everybody=True, post=True)
@@ -169,8 +175,9 @@ def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     """Show the receipts that this browser keeps, and open another by its code and secret."""
     details = activities.get_activity_or_404(number, request.viewer, timezone.now())
     kept_receipts = read_receipt_cookie(request, number)
-    if request.POST.get("do"):
-        return _handle_receipt_button(request, details, kept_receipts)
+    if get_posted_action(request):
+        buttons = _build_receipt_buttons(request, details, kept_receipts)
+        return serve_button(request, buttons, reverse("culture:receipt", args=[number]))
 
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():

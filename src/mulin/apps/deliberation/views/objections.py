@@ -19,10 +19,9 @@ from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.access import person_lookup, rate_limits
 from mulin.core.i18n.language import format_short_date
-from mulin.core.meetings.views.page_context import submit_form_action
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import INVALID_FORM_STATUS
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
 MAX_OBJECTIONS_PER_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
@@ -77,8 +76,10 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
         return serve_action(request, subject, Action(_("登记异议"), save_objection, form_class, note=note, success=""))
 
     form = form_class(request.POST or None)
-    if submit_form_action(form, lambda _data: save_objection(form)):
-        return redirect("deliberation:resolution", number)
+    if form.is_valid():
+        with refusal_as_form_error(form):
+            save_objection(form)
+            return redirect("deliberation:resolution", number)
 
     context = {"resolution": resolution, "form": form}
     return render(request, "deliberation/object.html", context, status=INVALID_FORM_STATUS if form.is_bound else 200)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import secrets
 from datetime import timedelta
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -13,6 +14,7 @@ from django.http import Http404, HttpResponse, JsonResponse
 from django.middleware.csrf import get_token
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.cache import add_never_cache_headers
 from django.utils.safestring import SafeString
@@ -34,7 +36,8 @@ from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.refusals import Refusal, require
 from mulin.core.web import offline
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import Action, get_posted_action, serve_button
 
 SEATS = "election.seats"  # in the session: open seats
 TYPED = "election.typed"  # in the session: the typist's seat at each table
@@ -157,29 +160,33 @@ def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: V
     }
 
 
-def _handle_scrutineer_button(request: Request, seat: Seat, action: str) -> None:
-    """Run the scrutineer's action: pick a reading, delete a ballot, close or reopen the table, free a device."""
-    now = timezone.now()
+def _build_scrutineer_buttons(request: Request, seat: Seat) -> dict[str, Action]:
+    """Build the scrutineer's actions: pick a reading, delete a ballot, close or reopen the table, free a device."""
+    if seat.role != Seat.Role.SCRUTINEER:
+        return {}
+
     form = BallotNumberForm(request.POST)
     number = form.cleaned_data["number"] if form.is_valid() else 0
-    if seat.role != Seat.Role.SCRUTINEER:
-        raise Http404
+    arguments: dict[str, Any] = {"seat": seat, "now": timezone.now()}
 
-    with refusal_as_message(request):
-        if action in counting.TYPISTS and (
-            sheet := count.list_disputed_ballots(table=seat.table, number=number).first()
-        ):
-            reading = ballot_marks.parse_ballot_reading(getattr(sheet, action))
-            counting.rule_on_ballot(seat=seat, number=number, reading=reading, now=now)
-        elif action == "strike":
-            counting.delete_last_typed_ballot(seat=seat, number=number, now=now)
-        elif action == "close":
-            counting.close_counting_table(seat=seat, now=now)
-        elif action == "reopen":
-            counting.reopen_counting_table(seat=seat, now=now)
-        elif action == "free":
-            counting.release_typist_device(seat=seat, role=request.POST.get("role", "").replace("\x00", ""), now=now)
-            messages.success(request, _("请该计票人在新设备上重新输入口令。"))
+    def accept_reading(typist: str, _form: object) -> None:
+        if disputed_ballot := count.list_disputed_ballots(table=seat.table, number=number).first():
+            reading = ballot_marks.parse_ballot_reading(getattr(disputed_ballot, typist))
+            counting.rule_on_ballot(number=number, reading=reading, **arguments)
+
+    def release_device(_form: object) -> None:
+        counting.release_typist_device(role=request.POST.get("role", "").replace("\x00", ""), **arguments)
+
+    return {
+        "first": Action(_("以甲为准"), partial(accept_reading, "first"), success=""),
+        "second": Action(_("以乙为准"), partial(accept_reading, "second"), success=""),
+        "strike": Action(
+            _("删除"), lambda _form: counting.delete_last_typed_ballot(number=number, **arguments), success=""
+        ),
+        "close": Action(_("完成本桌计票"), lambda _form: counting.close_counting_table(**arguments), success=""),
+        "reopen": Action(_("重新开启本桌"), lambda _form: counting.reopen_counting_table(**arguments), success=""),
+        "free": Action(_("允许更换设备"), release_device, success=_("请该计票人在新设备上重新输入口令。")),
+    }
 
 
 def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
@@ -201,7 +208,7 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
 def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
     """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
     seat = _find_counting_seat_on_device(request, uuid)
-    action = request.POST.get("do", "")
+    button = get_posted_action(request)
     if seat is None:
         if request.method == "POST" or "live" in request.GET:
             raise Http404
@@ -209,7 +216,7 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
 
     file = load_election_with_state(seat.table.election)
     vote = _find_vote_of_counting_seat(seat, file)
-    if action == "leave":
+    if button == "leave":
         counting.unbind_counting_seat_from_device(seat=seat)
         request.session[SEATS] = [seat_uuid for seat_uuid in request.session[SEATS] if seat_uuid != str(uuid)]
         return redirect("election:door")
@@ -222,9 +229,8 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
         messages.info(request, _("本次计票已结束，感谢您的参与。"))
         return redirect("election:election", file.number)
 
-    if action:
-        _handle_scrutineer_button(request, seat, action)
-        return redirect("election:seat", uuid)
+    if button:
+        return serve_button(request, _build_scrutineer_buttons(request, seat), reverse("election:seat", args=[uuid]))
     if "live" in request.GET:
         return render(request, "election/seat_live.html", _build_counting_page_refresh_context(seat, file, vote))
 

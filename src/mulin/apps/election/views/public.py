@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import asdict
+from functools import partial
+from typing import Any
 
-from django.contrib import messages
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
@@ -22,6 +23,7 @@ from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import count, schedule, voter_register
 from mulin.apps.election.queries.election_file import (
     ELECTION_RELATIONS,
+    ElectionFile,
     get_election_file_or_404,
     list_visible_elections,
     load_election_with_state,
@@ -37,7 +39,8 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Attachment
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.submit import get_form_status_code
+from mulin.core.workbench import Action, InlineForms
 
 NAMES_PER_PAGE = 100
 
@@ -157,6 +160,26 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
     return render(request, "election/wall_live.html" if "live" in request.GET else "election/wall.html", context)
 
 
+def _build_objection_actions(request: Request, file: ElectionFile, person: Person | None) -> dict[str, Action]:
+    """Build the actions by which a resident objects to the voter list and to the result."""
+    by = request.viewer
+    arguments: dict[str, Any] = {"number": file.number, "person": person, "by": by, "now": timezone.now()}
+    return {
+        "objection": Action(
+            _("对名单提出申诉"),
+            lambda form: voters.object_to_voter_list(**arguments, **form.cleaned_data),
+            partial(OwnObjectionForm, file=file, viewer=by),
+            success=_("已提交。"),
+        ),
+        "contest": Action(
+            _("对结果提出异议"),
+            lambda form: result_objections.object_to_result(**arguments, **form.cleaned_data),
+            partial(OwnResultObjectionForm, file=file, viewer=by, auto_id="contest-%s"),
+            success=_("已提交。"),
+        ),
+    }
+
+
 @declare_page_access(signed_in=True, post=True)
 def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
@@ -169,19 +192,9 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     if request.method == "POST" and person is None:
         raise Http404
 
-    is_result_objection = request.POST.get("do") == "contest"
-    list_form_data = request.POST if request.method == "POST" and not is_result_objection else None
-    list_form = OwnObjectionForm(list_form_data, file=file, viewer=by)
-    result_form_data = request.POST if is_result_objection else None
-    result_form = OwnResultObjectionForm(result_form_data, file=file, viewer=by, auto_id="contest-%s")
-
-    submitted_form = result_form if is_result_objection else list_form
-    submit_objection = result_objections.object_to_result if is_result_objection else voters.object_to_voter_list
-    if submitted_form.is_valid():
-        with refusal_as_form_error(submitted_form):
-            submit_objection(number=number, person=person, by=by, now=timezone.now(), **submitted_form.cleaned_data)
-            messages.success(request, _("已提交。"))
-            return redirect(request.get_full_path())
+    page_forms = InlineForms(request, _build_objection_actions(request, file, person), default_post="objection")
+    if redirection := page_forms.submit(request.get_full_path()):
+        return redirection
 
     voter = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
     paginator = None
@@ -194,6 +207,7 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
         person and state.counted and not state.cancelled and result_objections.may_object_to_result(file.row, person)
     )
 
+    shown_forms = page_forms.get_shown_forms(objection=may_object, contest=may_contest)
     box = voter_register.StationAssigner(file).find_voter_box(voter) if voter and not voter.holder else None
     own_objections = (
         file.row.objections.filter(person=person).select_related("text", "ruling")
@@ -202,8 +216,8 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     )
     context = {
         "file": file,
-        "contest": result_form if may_contest or is_result_objection else None,
-        "form": list_form if may_object or list_form.is_bound else None,
+        "contest": shown_forms.get("contest"),
+        "form": shown_forms.get("objection"),
         "person": person,
         "line": voter,
         "box": box,

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 
-from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
@@ -33,7 +33,7 @@ from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
-from mulin.core.workbench import Action, serve_action
+from mulin.core.workbench import Action, InlineForms, serve_action
 
 
 def _get_demand_or_404(request: Request, number: str) -> Demand:
@@ -81,7 +81,6 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     """Show how many have signed a demand and how many more are needed, and let a resident sign or withdraw."""
     demand = _get_demand_or_404(request, number)
     by = request.viewer
-    action_name = request.POST.get("do", "")
     signatures = gate.filter_visible(demand.signatures.all(), by, "list").select_related("person__place").order_by("pk")
     people = list(dict.fromkeys(signature.person for signature in signatures if signature.person))
     procedure = get_procedure_in_force(demand.procedure, to_local_date(demand.thread.changed_at), demand.place.path)
@@ -100,20 +99,14 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     own_actions = build_own_signature_actions(demand, by, signed=has_signed)
     if wants_staff_page(request, demand.place):
         return serve_demand_staff_page(request, demand, own_actions, context | {"people": people})
-    if request.method == "POST" and action_name not in own_actions:
-        raise Http404
 
-    forms = {
-        name: action.form(request.POST) if name == action_name else action.form()
-        for name, action in own_actions.items()
-    }
-    if action_name and forms[action_name].is_valid():
-        with refusal_as_form_error(forms[action_name]):
-            own_actions[action_name].run(forms[action_name])
-            messages.success(request, _("已提交。"))
-            return redirect("governance:demand", number)
+    resident_actions = {name: replace(action, success=_("已提交。")) for name, action in own_actions.items()}
+    page_forms = InlineForms(request, resident_actions)
+    if redirection := page_forms.submit(reverse("governance:demand", args=[number])):
+        return redirection
 
-    context |= {"forms": forms, "refused": forms.get(action_name)}
+    context["forms"] = {name: page_forms.get_form(name) for name in resident_actions}
+    context["refused"] = page_forms.posted_form
     return render(request, "governance/demand.html", context, status=get_form_status_code(request))
 
 

@@ -34,7 +34,7 @@ from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.public_links import has_public_address, to_public_url
 from mulin.core.web.submit import refusal_as_message
-from mulin.core.workbench import Action
+from mulin.core.workbench import Action, get_posted_action
 
 
 def is_round_of_places(round_: Round) -> bool:
@@ -138,7 +138,7 @@ def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
     round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            actions.set_round_link(round_=round_, enabled=request.POST.get("do") != "end", by=request.viewer)
+            actions.set_round_link(round_=round_, enabled=get_posted_action(request) != "end", by=request.viewer)
         return redirect("rounds:link", uuid)
 
     context: dict[str, object] = {"round": round_}

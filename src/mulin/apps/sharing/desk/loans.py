@@ -27,10 +27,18 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import get_community_title
-from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import refusal_as_message
-from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, choose_base_template, serve_record
+from mulin.core.workbench import (
+    Action,
+    Link,
+    Record,
+    TimelineItem,
+    build_due_cell,
+    choose_base_template,
+    get_posted_action,
+    serve_button,
+    serve_record,
+)
 
 State = Loan.State
 # The key of the action that comes next in each state; the keys are posted as `do`.
@@ -53,27 +61,33 @@ def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> No
         messages.warning(request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(approval.behind))
 
 
-def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None:
-    """Carry out a button pressed on the borrower's own page: renew, collect, cancel or confirm."""
-    action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
-    with refusal_as_message(request):
-        match request.POST.get("do"):
-            case "renew" | "renew_anyway" as button:
-                due_on = lending.renew_loan(override=button == "renew_anyway", **action_kwargs).due_on
-                message = _("已续借至%(day)s。") % {"day": format_short_date(due_on)}
-            case "fetch":
-                waiting_list.request_book_pickup_from_home(**action_kwargs)
-                message = _("已收到，社区将请邻居上门取书。")
-            case "give_up" | "give_up_all" as button:
-                waiting_list.cancel_loan_request(whole_series=button == "give_up_all", **action_kwargs)
-                message = _("已取消。")
-            case "confirm":
-                confirm_by = reservations.confirm_weekly_reservation(**action_kwargs)
-                message = _("已确认。请在%(day)s前再次确认。") % {"day": format_short_date(confirm_by)}
-            case _:
-                raise Refusal(_("请选择操作。"))
+def _build_borrower_buttons(request: Request, loan: Loan, now: datetime) -> dict[str, Action]:
+    """Build the actions of the borrower's own page: renew, collect, cancel and confirm."""
+    arguments: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
 
-        messages.success(request, message)
+    def renew_loan(_form: object, *, override: bool) -> None:
+        due_on = lending.renew_loan(override=override, **arguments).due_on
+        messages.success(request, _("已续借至%(day)s。") % {"day": format_short_date(due_on)})
+
+    def cancel_request(_form: object, *, whole_series: bool) -> None:
+        waiting_list.cancel_loan_request(whole_series=whole_series, **arguments)
+
+    def confirm_reservation(_form: object) -> None:
+        confirm_by = reservations.confirm_weekly_reservation(**arguments)
+        messages.success(request, _("已确认。请在%(day)s前再次确认。") % {"day": format_short_date(confirm_by)})
+
+    return {
+        "renew": Action(_("续借"), partial(renew_loan, override=False), success=""),
+        "renew_anyway": Action(_("续借"), partial(renew_loan, override=True), success=""),
+        "fetch": Action(
+            _("请邻居上门取书"),
+            lambda _form: waiting_list.request_book_pickup_from_home(**arguments),
+            success=_("已收到，社区将请邻居上门取书。"),
+        ),
+        "give_up": Action(_("取消本次"), partial(cancel_request, whole_series=False), success=_("已取消。")),
+        "give_up_all": Action(_("全部取消"), partial(cancel_request, whole_series=True), success=_("已取消。")),
+        "confirm": Action(_("确认继续"), confirm_reservation, success=""),
+    }
 
 
 def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
@@ -267,8 +281,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
         Loan.objects.select_related(*loans.JOINS), viewer, "own" if from_borrower else "desk", uuid=uuid
     )
     if from_borrower:
-        _handle_borrower_button(request, loan, now)
-        return redirect("sharing:mine")
+        return serve_button(request, _build_borrower_buttons(request, loan, now), reverse("sharing:mine"))
 
     series: list[Loan] = []
     if not loan.item.is_book:
@@ -278,8 +291,8 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     actions |= _build_loan_actions(request, loan, now)
     actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
 
-    posted_key = request.POST.get("do", "")
-    if posted_key in {"hand", "decline", "look"} and not actions[posted_key].offered:  # submitted twice
+    posted_name = get_posted_action(request)
+    if posted_name in {"hand", "decline", "look"} and not actions[posted_name].offered:  # submitted twice
         return redirect(request.path)
 
     record = Record(

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from functools import partial
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -10,6 +12,7 @@ from django.core.paginator import Paginator
 from django.db.models import F, Q
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
@@ -26,9 +29,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
-from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.workbench import Action, InlineForms
 
 ROWS = 10
 APPLICATIONS_SHOWN = 3
@@ -115,18 +118,25 @@ def download_own_statement(request: Request) -> HttpResponse:
     return paper.render_card_statement(holder, now=timezone.now())
 
 
-def _confirm_cancel_or_record_help(button: str, help_session: Help, form: HelpTimesForm, by: Viewer) -> None:
-    """Confirm or cancel a session of help, or record its times, according to the pressed button."""
-    now = timezone.now()
-    if button == "confirm":
-        helping.confirm_help(row=help_session, by=by, now=now)
-    elif button == "drop":
-        helping.cancel_help(row=help_session, by=by, now=now)
-    elif form.is_valid():
+def _build_own_help_actions(help_session: Help, by: Viewer) -> dict[str, Action]:
+    """Build the actions that record a session's times, confirm it, cancel it and object to it."""
+    arguments: dict[str, Any] = {"row": help_session, "by": by, "now": timezone.now()}
+    thanks = _("已收到，谢谢您。")
+
+    def record_times(form: HelpTimesForm) -> None:
         began, ended = form.get_start_and_end()
-        helping.record_help_given(row=help_session, began=began, ended=ended, by=by, now=now)
-    else:
-        raise Refusal(_("请填写日期和起止时间。"))
+        helping.record_help_given(began=began, ended=ended, **arguments)
+
+    def send_objection(form: ObjectionForm) -> str:
+        objections.object_to_help(**arguments, **form.cleaned_data)
+        return reverse("timebank:own_help", args=[help_session.uuid])
+
+    return {
+        "given": Action(_("确认时间"), record_times, partial(HelpTimesForm.for_help, help_session), success=thanks),
+        "confirm": Action(_("服务属实"), lambda _form: helping.confirm_help(**arguments), success=thanks),
+        "drop": Action(_("取消申请"), lambda _form: helping.cancel_help(**arguments), success=thanks),
+        "object": Action(_("提交给社区"), send_objection, ObjectionForm, success=_("已收到，社工今天会了解情况。")),
+    }
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -138,27 +148,23 @@ def show_own_help_record(request: Request, uuid: UUID) -> HttpResponse:
     help_session = gate.get_visible_or_404(
         helps.select_help_given_or_received(viewer.person), viewer, "read", uuid=uuid
     )
-    form = HelpTimesForm.for_help(help_session, request.POST if "day" in request.POST else None)
-    objection_form = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
+    page_forms = InlineForms(request, _build_own_help_actions(help_session, viewer), default_post="given")
+    if redirection := page_forms.submit(reverse("timebank:mine")):
+        return redirection
 
-    with catch_refusal() as attempt:
-        if request.method == "POST" and not objection_form.errors:
-            if objection_form.is_bound:
-                objections.object_to_help(
-                    row=help_session, by=viewer, now=timezone.now(), **objection_form.cleaned_data
-                )
-                messages.success(request, _("已收到，社工今天会了解情况。"))
-                return redirect("timebank:own_help", uuid)
-
-            _confirm_cancel_or_record_help(request.POST.get("do", ""), help_session, form, viewer)
-            messages.success(request, _("已收到，谢谢您。"))
-            return redirect("timebank:mine")
-
-    context = {
+    side = _get_helper_or_recipient_role(help_session, person)
+    shown_forms = page_forms.get_shown_forms(
+        given=side == "helper" and help_session.state == State.PLANNED,
+        object=side == "served" and objections.can_object_to_help(help_session, timezone.now()),
+    )
+    context: dict[str, Any] = {
         "row": help_session,
-        "side": _get_helper_or_recipient_role(help_session, person),
-        "form": form,
-        "wrong": "" if form.errors else attempt.why,
-        "objection": objection_form if objections.can_object_to_help(help_session, timezone.now()) else None,
+        "side": side,
+        "form": shown_forms.get("given"),
+        "objection": shown_forms.get("object"),
     }
+
+    # A button has no form on the page in which to show its refusal.
+    if page_forms.posted_form and page_forms.posted_name not in shown_forms:
+        context["wrong"] = " ".join(map(str, page_forms.posted_form.non_field_errors()))
     return render(request, "timebank/own_help.html", context, status=get_form_status_code(request))

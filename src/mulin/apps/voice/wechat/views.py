@@ -23,6 +23,7 @@ from mulin.core.access.models import Card
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.notifications.official_account import get_sign_in_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_button
 
 ASKED = "wechat.asked"  # session key: the authorisation under way
 SENDER = "wechat.sender"  # session key: the WeChat user whom it identified
@@ -113,6 +114,19 @@ def _list_removable_wechat_links(request: Request, sender: links.Sender) -> Quer
     return WeChatLink.objects.filter(removable)
 
 
+def _link_to_wechat_user(
+    request: Request, sender: links.Sender, card: Card | None, receipts: list[Voice], now: datetime
+) -> None:
+    for voice in receipts:
+        links.link_receipt_to_wechat(sender, voice, now)
+
+    if card:
+        links.link_card_to_wechat(sender, card, now)
+        # Replacing a link ended the card holder's sessions, but this one must stay.
+        card.person.login.refresh_from_db()
+        auth.update_session_auth_hash(request, card.person.login)
+
+
 @declare_page_access(everybody=True, post=True)
 @never_cache
 def manage_wechat_links(request: Request) -> HttpResponse:
@@ -128,21 +142,21 @@ def manage_wechat_links(request: Request) -> HttpResponse:
     new_receipts = [voice for voice in _list_session_receipts(request) if voice not in receipts]
     removable_links = _list_removable_wechat_links(request, sender)
 
-    if request.POST.get("do") == "unlink":
+    def remove_links(_form: object) -> None:
         links.delete_wechat_links(removable_links)
         auth.logout(request)
-        messages.success(request, _("已解除绑定并退出。"))
-    elif request.POST.get("do") == "link" and sender and (new_card or new_receipts):
-        for voice in new_receipts:
-            links.link_receipt_to_wechat(sender, voice, now)
-        if new_card:
-            links.link_card_to_wechat(sender, new_card, now)
-            # Replacing a link ended the card holder's sessions, but this one must stay.
-            new_card.person.login.refresh_from_db()
-            auth.update_session_auth_hash(request, new_card.person.login)
-        messages.success(request, _("绑定成功，以后可在微信中一键登录。"))
+
+    def add_links(_form: object) -> None:
+        if sender and (new_card or new_receipts):
+            _link_to_wechat_user(request, sender, new_card, new_receipts, now)
+            messages.success(request, _("绑定成功，以后可在微信中一键登录。"))
+
     if request.method == "POST":
-        return redirect("voice:wechat")
+        buttons = {
+            "link": Action(_("绑定当前微信"), add_links, success=""),
+            "unlink": Action(_("解除绑定并退出"), remove_links, success=_("已解除绑定并退出。")),
+        }
+        return serve_button(request, buttons, reverse("voice:wechat"))
 
     context = {
         "recognised": bool(sender),

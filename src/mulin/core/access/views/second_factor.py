@@ -23,6 +23,7 @@ from mulin.core.access.views.sign_in import complete_sign_in
 from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import get_posted_action
 
 NEW_SHEET = "access.new_sheet"  # session key: the sheet that this session may show
 
@@ -74,7 +75,7 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
     if login is None or factor is None or login.first_until is not None:
         return redirect("access:door")
 
-    if request.POST.get("do") == "print" and not factor.confirmed:
+    if get_posted_action(request) == "print" and not factor.confirmed:
         _start_new_sheet(request, login, now)
         return redirect(reverse("access:second", query={"paper": 1}))
 
@@ -112,7 +113,7 @@ def manage_second_factor(request: Request) -> HttpResponse:
     login = _get_staff_login_or_404(request)
     now = timezone.now()
 
-    if request.POST.get("do") == "forget":
+    if get_posted_action(request) == "forget":
         end_sessions(login)
         auth.update_session_auth_hash(request, login)
         messages.success(request, _("已清除记住的电脑，其他设备已退出登录。"))

@@ -40,6 +40,7 @@ from mulin.core.spreadsheet import Sheet, WhichSheet, read_spreadsheet
 from mulin.core.spreadsheet.fields import Mapped, find_ambiguous_fields
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
+from mulin.core.workbench import get_posted_action
 
 MOST_COLUMN_OFFERS = 20
 PAGE_SIZE = 100
@@ -221,7 +222,7 @@ def _apply_posted_answers(
 
 def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
     """Return whether to show the preview again, so that only what the user has seen and confirmed is stored."""
-    button = request.POST.get("do", "")
+    button = get_posted_action(request)
     if button != "store":
         return button == "check"
 

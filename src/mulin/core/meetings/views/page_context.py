@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
-
-from django import forms
 from django.db.models import Q, QuerySet
 
 from mulin.core import gate
@@ -15,7 +11,6 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.web.pages import Request
-from mulin.core.web.submit import refusal_as_form_error
 
 PAGE_SIZE = 25
 
@@ -33,16 +28,6 @@ def list_groups_in_meeting_area(meeting: Meeting) -> QuerySet[Group]:
     root_path = meeting.place_path.partition("/")[0] + "/"
     is_in_area = Q(place_path__startswith=meeting.place_path) | Q(place_path=root_path)
     return Group.objects.filter(is_in_area, ended_on=None).order_by("place_path", "pk")
-
-
-def submit_form_action(form: forms.Form, act: Callable[[dict[str, Any]], object]) -> bool:
-    """Run an action with a valid form's data and return whether it succeeded; a refusal becomes a form error."""
-    if not form.is_valid():
-        return False
-    with refusal_as_form_error(form):
-        act(form.cleaned_data)
-        return True
-    return False
 
 
 def find_viewer_community(viewer: Viewer) -> Place | None:
