@@ -119,8 +119,8 @@ def _wait_for_status(address: str) -> int:
 
 @pytest.mark.django_db
 def test_database_with_other_data_is_left_alone() -> None:
-    assert command._describe_database_problem(None, fresh=False, sqlite=True) == ""
+    assert command._describe_database_problem(None, rebuild=False, sqlite=True) == ""
 
     Place.objects.create(kind="street", code="XX", path="XX/", name="真的街道", name_key="真的街道")
-    assert "holds something else" in command._describe_database_problem(None, fresh=False, sqlite=True)
-    assert "holds something else" in command._describe_database_problem(None, fresh=True, sqlite=True)
+    assert "holds something else" in command._describe_database_problem(None, rebuild=False, sqlite=True)
+    assert "holds something else" in command._describe_database_problem(None, rebuild=True, sqlite=True)

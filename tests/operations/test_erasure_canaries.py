@@ -75,7 +75,7 @@ def _record_voice(town: world.World, words: str, **more: object) -> Voice:
     return slip.voice
 
 
-def _use_every_feature(town: world.World, resident: Person, caplog: pytest.LogCaptureFixture) -> None:
+def _use_every_feature(town: world.World, resident: Person) -> None:
     """Everything one person can do or have done for her."""
     now = timezone.now()
     resident_viewer = Viewer(ref="", person=str(resident.uuid))
@@ -301,7 +301,7 @@ def test_one_person_is_forgotten_everywhere(
     now = timezone.now()
     resident = people.add_person(name=NAME, place=town.door, phone=PHONE, birth_year=1950, by=SYSTEM, now=now)
     neighbours_voice = _record_voice(town, "别人说的一件", speaker=Speaker(person=town.li))
-    _use_every_feature(town, resident, caplog)
+    _use_every_feature(town, resident)
 
     resident_login = Login.objects.get(person=resident)
     neighbours_data = _collect_data(town.li)

@@ -115,7 +115,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     assert read_assignee() == Assignee(clerk_name, taken=True)
 
     worker.post("/desk/tasks/", {"take": task})
-    assert read_assignee() == Assignee(world.worker.name, taken=True, mine=True)
+    assert read_assignee() == Assignee(world.worker.name, taken=True, is_viewer=True)
 
     worker.post("/desk/tasks/", {"leave": task})
     assert not read_assignee().taken

@@ -29,93 +29,125 @@ PACKAGE = Path(mulin.__file__).parent
 PROSE = {"description", "summary", "title", "example", "examples", "tags"}
 
 
-def paths(resolver: URLResolver | None = None, prefix: str = "/") -> Iterator[str]:
-    for one in (resolver or get_resolver()).url_patterns:
-        path = prefix + re.sub(r"<(\w+):\w+>", r"<\1>", str(one.pattern))
-        yield from paths(one, path) if isinstance(one, URLResolver) else [path]
+def list_url_paths(resolver: URLResolver | None = None, prefix: str = "/") -> Iterator[str]:
+    for pattern in (resolver or get_resolver()).url_patterns:
+        path = prefix + re.sub(r"<(\w+):\w+>", r"<\1>", str(pattern.pattern))
+        if isinstance(pattern, URLResolver):
+            yield from list_url_paths(pattern, path)
+        else:
+            yield path
 
 
-def _leaves(node: Any, at: str) -> Iterator[str]:
+def _flatten_json(node: Any, path: str) -> Iterator[str]:
+    """Yield a line for each value in a part of the OpenAPI document, without its prose."""
     if isinstance(node, dict):
         for key, value in node.items():
-            if key not in PROSE or at.endswith("properties"):
-                yield from _leaves(value, f"{at}.{key}")
-    elif isinstance(node, list) and "requestBody" in at and at.endswith(".required"):
-        yield f"{at} = {sorted(node)}"  # as one line, because to ask for more breaks a client
+            if key not in PROSE or path.endswith("properties"):
+                yield from _flatten_json(value, f"{path}.{key}")
+    elif isinstance(node, list) and "requestBody" in path and path.endswith(".required"):
+        yield f"{path} = {sorted(node)}"  # as one line, because to ask for more breaks a client
     elif isinstance(node, list):
         for value in node:
-            yield from _leaves(value, f"{at}[{value.get('name', '') if isinstance(value, dict) else ''}]")
+            name = value.get("name", "") if isinstance(value, dict) else ""
+            yield from _flatten_json(value, f"{path}[{name}]")
     else:
-        yield f"{at.replace('.properties.', '/')} = {json.dumps(node, ensure_ascii=False)}"
+        yield f"{path.replace('.properties.', '/')} = {json.dumps(node, ensure_ascii=False)}"
 
 
-def openapi() -> Iterator[str]:
+def list_api_lines() -> Iterator[str]:
     for path, operations in Client().get("/api/openapi.json").json()["paths"].items():
         for method, operation in operations.items():
-            needed = sorted(one["name"] for one in operation.get("parameters", []) if one.get("required"))
-            yield f"{path} {method} needs {needed}"
-            for line in _leaves(operation, f"{path} {method}"):
+            parameters = operation.get("parameters", [])
+            required_names = sorted(parameter["name"] for parameter in parameters if parameter.get("required"))
+            yield f"{path} {method} needs {required_names}"
+
+            for line in _flatten_json(operation, f"{path} {method}"):
                 yield line.replace(".content.application/json.schema", ".json")
 
 
-def commands(command: argparse.ArgumentParser | None = None) -> Iterator[str]:
+def list_command_options(command: argparse.ArgumentParser | None = None) -> Iterator[str]:
     command = command or parser()
-    actions = [one for one in command._actions if one.help != argparse.SUPPRESS]  # argparse has no public list
-    yield f"{command.prog} needs {[one.dest for one in actions if one.required]}"
+    # argparse has no public list of a parser's arguments.
+    actions = [action for action in command._actions if action.help != argparse.SUPPRESS]
+    yield f"{command.prog} needs {[action.dest for action in actions if action.required]}"
+
     for action in actions:
         if isinstance(action.choices, dict):
-            for inner in action.choices.values():
-                yield from commands(inner)
+            for subcommand in action.choices.values():
+                yield from list_command_options(subcommand)
             continue
+
+        placeholder = "" if action.nargs == 0 else "VALUE"
         for name in action.option_strings or [action.dest]:
-            for value in action.choices or ["" if action.nargs == 0 else "VALUE"]:
+            for value in action.choices or [placeholder]:
                 yield f"{command.prog} {name} {value}".strip()
 
 
-def variables() -> Iterator[str]:
-    """Those that the code names, apart from the list that `mulin check` keeps of them."""
+def list_environment_variables() -> Iterator[str]:
+    """Yield the variables that the code names, apart from the list that `mulin check` keeps of them."""
     for path in PACKAGE.rglob("*.py"):
         if path.parent.name != "checking":
             yield from re.findall(r'"(MULIN_[A-Z_]+|DATABASE_URL)"', path.read_text(encoding="utf-8"))
 
 
-def engines() -> Iterator[str]:
-    for found in pkgutil.iter_modules(mulin.engines.__path__):
-        engine = import_module(f"mulin.engines.{found.name}")
+def _describe_signature(label: str, exported: Any) -> Iterator[str]:
+    parameters = inspect.signature(exported).parameters.values()
+    required_names = [parameter.name for parameter in parameters if parameter.default is parameter.empty]
+    yield f"{label} needs {required_names}"
+
+    for position, parameter in enumerate(parameters):
+        if parameter.default is parameter.empty:
+            continue
+        if parameter.kind == parameter.KEYWORD_ONLY:
+            yield f"{label} takes {parameter.name}"
+        else:
+            yield f"{label} takes {parameter.name} at {position}"
+
+
+def list_engine_signatures() -> Iterator[str]:
+    for module in pkgutil.iter_modules(mulin.engines.__path__):
+        engine = import_module(f"mulin.engines.{module.name}")
         for name in getattr(engine, "__all__", ()):
-            thing, label = getattr(engine, name), f"{found.name}.{name}"
-            if not (inspect.isfunction(inspect.unwrap(thing)) or hasattr(thing, "__match_args__")):
+            exported = getattr(engine, name)
+            label = f"{module.name}.{name}"
+            is_record_class = hasattr(exported, "__match_args__")
+            if inspect.isfunction(inspect.unwrap(exported)) or is_record_class:
+                yield from _describe_signature(label, exported)
+            else:
                 yield label
-                continue
-            parameters = inspect.signature(thing).parameters.values()
-            yield f"{label} needs {[one.name for one in parameters if one.default is one.empty]}"
-            for place, one in enumerate(parameters):
-                if one.default is not one.empty:
-                    yield f"{label} takes {one.name}" + ("" if one.kind == one.KEYWORD_ONLY else f" at {place}")
 
 
-def migrations() -> Iterator[str]:
+def list_migration_hashes() -> Iterator[str]:
     for path in PACKAGE.rglob("migrations/0*.py"):
-        yield f"{path.parts[-3]}/{path.name} {hashlib.sha256(path.read_text('utf-8').encode()).hexdigest()[:16]}"
+        digest = hashlib.sha256(path.read_text("utf-8").encode()).hexdigest()
+        yield f"{path.parts[-3]}/{path.name} {digest[:16]}"
 
 
-def imports_of(path: Path) -> Iterator[str]:
+def list_imported_modules(path: Path) -> Iterator[str]:
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
-            yield from (one.name for one in node.names)
+            yield from (alias.name for alias in node.names)
         elif isinstance(node, ast.ImportFrom):
             yield "." * node.level + (node.module or "")
 
 
-SURFACES = {one.__name__: one for one in (paths, openapi, commands, variables, engines, migrations)}
+# The name of a file in `released/`, and the function that lists today's lines.
+SURFACES = {
+    "paths": list_url_paths,
+    "openapi": list_api_lines,
+    "commands": list_command_options,
+    "variables": list_environment_variables,
+    "engines": list_engine_signatures,
+    "migrations": list_migration_hashes,
+}
 
 
-def released(name: str) -> set[str]:
+def read_released_lines(name: str) -> set[str]:
     return set((RELEASED / f"{name}.txt").read_text(encoding="utf-8").splitlines())
 
 
 if __name__ == "__main__":
     prepare()
-    for title, lines in SURFACES.items():
-        every = sorted(released(title) | set(lines()))
-        (RELEASED / f"{title}.txt").write_text("\n".join(every) + "\n", encoding="utf-8")
+    for name, list_lines in SURFACES.items():
+        all_lines = sorted(read_released_lines(name) | set(list_lines()))
+        (RELEASED / f"{name}.txt").write_text("\n".join(all_lines) + "\n", encoding="utf-8")

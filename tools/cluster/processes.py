@@ -115,7 +115,7 @@ class Processes:
 
             self.kill(name)
 
-    def wait_for(self, what: str, ready: Callable[[], object], seconds: float = 240) -> None:
+    def wait_for(self, description: str, ready: Callable[[], object], seconds: float = 240) -> None:
         deadline = time.monotonic() + seconds
         while not ready():
             for name, process in self.running.items():
@@ -123,5 +123,5 @@ class Processes:
                     log_tail = (self.logs / f"{name}.log").read_text(encoding="utf-8", errors="replace")[-1500:]
                     raise ClusterError(f"{name} ended with status {process.returncode}:\n{log_tail}")
             if time.monotonic() > deadline:
-                raise ClusterError(f"Waited {seconds:.0f} s in vain for {what}.")
+                raise ClusterError(f"Waited {seconds:.0f} s in vain for {description}.")
             time.sleep(0.3)

@@ -215,10 +215,10 @@ def build_environment(machine: Machine, street: Street) -> dict[str, str]:
     return {"PATH": os.environ.get("PATH", ""), **unit_variables, **settings}
 
 
-def run_mulin(machine: Machine, street: Street, *words: str, given: str = "") -> str:
+def run_mulin(machine: Machine, street: Street, *words: str, stdin_text: str = "") -> str:
     if machine.root:
-        return run([sys.executable, "-m", "mulin", *words], build_environment(machine, street), given=given)
-    return run([str(REPOSITORY / "deploy" / "run"), f"@{street.key}", *words], given=given)
+        return run([sys.executable, "-m", "mulin", *words], build_environment(machine, street), given=stdin_text)
+    return run([str(REPOSITORY / "deploy" / "run"), f"@{street.key}", *words], given=stdin_text)
 
 
 def _create_user(name: str) -> None:
@@ -284,7 +284,7 @@ def connect_district(cluster: Cluster, machine: Machine) -> Iterator[str]:
 
             try:
                 key = run_mulin(machine, street, "district", "token")
-                output = run_mulin(machine, district, "district", "add", street.site, "--wait=60", given=key)
+                output = run_mulin(machine, district, "district", "add", street.site, "--wait=60", stdin_text=key)
             except ClusterError as error:
                 failures.append(f"The district cannot read {street.key} yet; run this command again later.\n{error}")
             else:

@@ -100,12 +100,12 @@ class TemporaryPostgres:
 
 
 @contextmanager
-def provide_database_url(options: Options, given: str = "") -> Iterator[str]:
+def provide_database_url(options: Options, configured_url: str = "") -> Iterator[str]:
     """Yield the DATABASE_URL to benchmark: empty for SQLite, else the given one or a temporary server's."""
     if options.database != "postgresql":
         yield ""
-    elif given:
-        yield given
+    elif configured_url:
+        yield configured_url
     else:
         with TemporaryPostgres.run_temporarily() as server:
             yield server.url

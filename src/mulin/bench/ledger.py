@@ -418,9 +418,9 @@ def _get_writer_cpu_seconds(mode: str) -> float:
     return time.process_time() + ticks / os.sysconf("SC_CLK_TCK")
 
 
-def main(mode: str, where: str, name: str, seconds: float, notes: str) -> None:
+def main(mode: str, database_location: str, name: str, seconds: float, notes: str) -> None:
     """Run one writer process: post until time is up, then print count, duration, errors, longest wait and CPU."""
-    post = _make_transfer_function_for_mode(mode, where)
+    post = _make_transfer_function_for_mode(mode, database_location)
     post(f"{name}-first")
     log = Path(notes or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
     print("ready", flush=True)

@@ -256,8 +256,7 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
 
     nx = importlib.import_module("networkx")
     net = cost.net
-    graph = nx.Graph()
-    graph.add_nodes_from(range(net.size))
+
     # The lengths are computed again as floats, segment by segment, on the uncontracted ways.
     starts = net.seg_a
     ends = net.seg_b

@@ -198,10 +198,10 @@ def _parse_typed_lines(page: TypedListPage, lines: list[str]) -> tuple[list[tupl
     return rows, errors
 
 
-def _describe_line_error(lines: list[str], number: int, why: str) -> str:
+def _describe_line_error(lines: list[str], number: int, reason: str) -> str:
     if not number:
-        return why
-    return _("第 %(n)s 行“%(text)s”：%(why)s") % {"n": number, "text": lines[number - 1].strip()[:20], "why": why}
+        return reason
+    return _("第 %(n)s 行“%(text)s”：%(why)s") % {"n": number, "text": lines[number - 1].strip()[:20], "why": reason}
 
 
 def _build_table_from_typed_rows(page: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:

@@ -8,6 +8,7 @@ import sys
 import time
 from typing import TYPE_CHECKING
 
+from mulin.operations.backup.console import print_line
 from mulin.operations.django_setup import prepare
 
 if TYPE_CHECKING:
@@ -22,10 +23,10 @@ class ProgressLines:
     def __init__(self) -> None:
         self.stage = ""
 
-    def __call__(self, what: str, hundredths: int) -> None:
-        if what != self.stage:
-            self.stage = what
-            sys.stderr.write(f"{hundredths:3}%  {what}\n")
+    def __call__(self, stage: str, hundredths: int) -> None:
+        if stage != self.stage:
+            self.stage = stage
+            sys.stderr.write(f"{hundredths:3}%  {stage}\n")
             sys.stderr.flush()
 
 
@@ -41,13 +42,13 @@ def run_demo_command(args: argparse.Namespace) -> int:
     from mulin.demo import build, newspaper_issues
 
     demo_info = build.find_installed_demo()
-    problem = _describe_database_problem(demo_info, fresh=args.fresh, sqlite=connection.vendor == "sqlite")
+    problem = _describe_database_problem(demo_info, rebuild=args.fresh, sqlite=connection.vendor == "sqlite")
     if problem:
         return _print_error(problem)
 
     if demo_info is not None and not args.fresh:
         _migrate_old_demo()
-        _print_line(_describe_existing_demo(demo_info, args))
+        print_line(_describe_existing_demo(demo_info, args))
     else:
         try:
             _build_demo_and_print_summary(args)
@@ -55,7 +56,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
             return _print_error(f"演示数据未通过核对。 The demo does not verify.\n{error}")
 
     if args.newspapers:
-        _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
+        print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
 
     if not args.no_serve:
         from mulin.operations.serving import one_process, ports
@@ -63,13 +64,13 @@ def run_demo_command(args: argparse.Namespace) -> int:
         port = ports.find_free_port(args.port)
         newspaper_issues.enqueue_latest_issue(port)
         connections.close_all()
-        one_process.serve_in_one_process(f"{ports.LOOPBACK}:{port}", lambda: _print_line(format_welcome_message(port)))
+        one_process.serve_in_one_process(f"{ports.LOOPBACK}:{port}", lambda: print_line(format_welcome_message(port)))
 
     connections.close_all()
     return 0
 
 
-def _describe_database_problem(demo_info: DemoInfo | None, *, fresh: bool, sqlite: bool) -> str:
+def _describe_database_problem(demo_info: DemoInfo | None, *, rebuild: bool, sqlite: bool) -> str:
     """Return why the demo cannot use this database, or an empty string if it can."""
     from mulin.demo import build
     from mulin.operations.serving.preflight import check_unknown_migrations
@@ -78,14 +79,9 @@ def _describe_database_problem(demo_info: DemoInfo | None, *, fresh: bool, sqlit
         if build.is_database_empty():
             return ""
         return "数据库中已有其他数据，未作改动。 The database holds something else; the demo leaves it alone."
-    if fresh:
+    if rebuild:
         return "" if sqlite else "请先清空这个数据库，再用 --fresh。 Empty the database first."
     return check_unknown_migrations()
-
-
-def _print_line(text: str) -> None:
-    sys.stdout.write(f"{text}\n")
-    sys.stdout.flush()
 
 
 def _print_error(message: str) -> int:
@@ -99,7 +95,7 @@ def _migrate_old_demo() -> None:
     from mulin.operations.serving.preflight import count_pending_migrations
 
     if count_pending_migrations():
-        _print_line("正在升级旧版本生成的演示数据。 Upgrading the demo of an earlier version.")
+        print_line("正在升级旧版本生成的演示数据。 Upgrading the demo of an earlier version.")
         call_command("migrate", verbosity=0, interactive=False)
 
 
@@ -120,7 +116,7 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
         showcase=args.residents >= build.RESIDENTS,  # whoever asks for fewer wants a quick build
     )
 
-    _print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
+    print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
     pictures.prerender_photos(build.list_needed_demo_photos(options))
     info = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else ProgressLines())
     if sys.stderr.isatty():
@@ -128,15 +124,15 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
 
     seconds = time.monotonic() - started
     chinese_verdict, english_verb = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
-    _print_line(
+    print_line(
         f"演示数据已生成：{info.residents} 位居民，{info.actions} 次操作，{chinese_verdict}用时 {seconds:.0f} 秒。\n"
         f"{english_verb}: {info.residents} residents, {info.actions} actions, {seconds:.0f} s."
     )
 
 
-def _draw_progress_bar(what: str, hundredths: int) -> None:
+def _draw_progress_bar(stage: str, hundredths: int) -> None:
     filled_width = WIDTH * hundredths // 100
-    sys.stderr.write(f"\r[{'█' * filled_width}{' ' * (WIDTH - filled_width)}] {hundredths:3}%  {what:<38}")
+    sys.stderr.write(f"\r[{'█' * filled_width}{' ' * (WIDTH - filled_width)}] {hundredths:3}%  {stage:<38}")
     sys.stderr.flush()
 
 

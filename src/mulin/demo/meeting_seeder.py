@@ -58,7 +58,7 @@ class MeetingSeeder:
     community: str
     begins: datetime
     number: str = ""
-    asked: list[tuple[Invitation, bool]] = field(default_factory=list)
+    invitations: list[tuple[Invitation, bool]] = field(default_factory=list)
     seats: list[UUID] = field(default_factory=list)  # of the latest sign-in sheet
 
     @property
@@ -110,14 +110,14 @@ class MeetingSeeder:
             invitation = meetings.invite_to_meeting(
                 number=self.number, unit=self.stage.cast.groups[group_key], by=self.by, now=now
             )
-            self.asked.append((invitation, comes))
+            self.invitations.append((invitation, comes))
             self._count_actions()
 
     def announce_meeting(
-        self, where: str, words: str, now: datetime, shown: str = "", since: datetime | None = None
+        self, room: str, words: str, now: datetime, shown: str = "", since: datetime | None = None
     ) -> None:
         """Set the time and room and post the notice, with a photo of it if `shown` gives a caption."""
-        meetings.call_meeting(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
+        meetings.call_meeting(number=self.number, starts_at=self.begins, room=room, notice=words, by=self.by, now=now)
         photo = get_demo_photo(shown, self.number) if shown else None
         meetings.record_notice_posted(
             number=self.number, posted_at=since or now, where=NOTICE_LOCATION, photo=photo, by=self.by, now=now
@@ -127,12 +127,12 @@ class MeetingSeeder:
     def answer_invitations(self, now: datetime) -> None:
         """Record whether each invited unit sends a representative or declines."""
         with self.batch_writes(now):
-            for invitation, comes in self.asked:
+            for invitation, comes in self.invitations:
                 answer = "sends" if comes else "declines"
                 meetings.answer_invitation(
                     number=self.number, invited=invitation.uuid, answer=answer, by=self.by, now=now
                 )
-        self._count_actions(len(self.asked))
+        self._count_actions(len(self.invitations))
 
     def enter_sign_in_sheet(self, lines: Sequence[SignInLine], now: datetime) -> list[UUID]:
         """Record a meeting's paper sign-in list, and return the attendance (seat) UUID of each line."""
@@ -147,7 +147,7 @@ class MeetingSeeder:
 
     def sign_in_attendees(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
         """Sign in the people, unit representatives and committee officers; return the people's seats."""
-        units = [invitation.unit for invitation, comes in self.asked if comes and invitation.unit]
+        units = [invitation.unit for invitation, comes in self.invitations if comes and invitation.unit]
         offices = list(list_office_holders(self.stage.cast.groups[f"{self.community}:committee"], to_local_date(now)))
         lines = [
             *(SignInLine(person=person, at=at) for person in people),

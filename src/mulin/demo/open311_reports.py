@@ -84,7 +84,9 @@ def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[s
             answers=report.answers,
             print=compute_request_fingerprint({"description": [report.words]}),
         )
-        receipt, _is_new = open311_intake.record_open311_request(sent=open311_request, key=hotline.row, now=sent_at)
+        receipt, _is_new = open311_intake.record_open311_request(
+            service_request=open311_request, key=hotline.row, now=sent_at
+        )
         stage.done += 1
         if report.answer:
             yield sent_at + timedelta(minutes=50)

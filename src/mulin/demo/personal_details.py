@@ -126,7 +126,7 @@ def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKin
 
 
 def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
-    """Give demo residents personal details, status tags (marks), and identity numbers where forms need them."""
+    """Give demo residents personal details, status tags, and identity numbers where forms need them."""
     today = stage.today
     rng = random.Random(f"{seed} particulars")
     plans = {plan.code: plan for plan in COMMUNITIES}

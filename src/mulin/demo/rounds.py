@@ -76,9 +76,9 @@ class VisitScheduler:
         # The counter breaks ties, so the heap never compares two callables.
         heapq.heappush(self.agenda, (at, self.count, act))
 
-    def arrange_visit_round(self, which: Q, now: datetime, *, last: bool = False) -> None:
+    def arrange_visit_round(self, condition: Q, now: datetime, *, last: bool = False) -> None:
         """Plan visits for the matching active care pairs; the demo's final round leaves some overdue today."""
-        active_pairs = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
+        active_pairs = Pair.objects.filter(condition, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(active_pairs.select_related("person", "helper__person").order_by("next_due", "pk"))
         if last and len(pairs) > 2 * OVERDUE_PAIRS:
             del pairs[:OVERDUE_PAIRS]

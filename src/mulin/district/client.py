@@ -80,15 +80,15 @@ def _send_request(connection: HTTPConnection, path: str, token: str, body: bytes
     return content
 
 
-def request_street_api(address: str, token: str, path: str, sent: object = None) -> Any:
-    """Call a path of a sub-district's API and return the parsed JSON; the request is a POST if `sent` is given.
+def request_street_api(address: str, token: str, path: str, payload: object = None) -> Any:
+    """Call a path of a sub-district's API and return the parsed JSON; the request is a POST if `payload` is given.
 
     `address` must have been normalised by `parse_street_url`.
     """
     try:
         with closing(_build_http_connection(address)) as connection:
             connection.connect()
-            body = None if sent is None else json.dumps(sent).encode()
+            body = None if payload is None else json.dumps(payload).encode()
             content = _send_request(connection, path, token, body)
     except ssl.SSLCertVerificationError as error:
         raise NoAnswerError(Problem.CERTIFICATE) from error

@@ -18,10 +18,12 @@ class CodeComparison:
 
     rows: dict[date, str] = field(default_factory=dict)
     changed: list[date] = field(default_factory=list)
-    gone: list[date] = field(default_factory=list)
+    missing: list[date] = field(default_factory=list)
 
 
-def compare_daily_check_codes(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]) -> CodeComparison:
+def compare_daily_check_codes(
+    witnessed: Iterable[tuple[date, str]], reported_codes: Mapping[date, str]
+) -> CodeComparison:
     """Compare a sub-district's daily check codes with the recorded rows, given in the order they were seen.
 
     Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
@@ -35,13 +37,13 @@ def compare_daily_check_codes(witnessed: Iterable[tuple[date, str]], sent: Mappi
 
     comparison = CodeComparison()
     latest_day = max(last_answers, default=date.min)
-    for day in sorted(last_answers.keys() | sent.keys()):
-        code = sent.get(day, "")
+    for day in sorted(last_answers.keys() | reported_codes.keys()):
+        code = reported_codes.get(day, "")
         if code == last_answers.get(day):
             continue
         comparison.rows[day] = code
         if not code:
-            comparison.gone.append(day)
+            comparison.missing.append(day)
         elif day <= latest_day and code != last_codes.get(day):
             comparison.changed.append(day)
 
@@ -70,14 +72,14 @@ def record_and_compare_check_codes(
     )
 
     head = history["head"]
-    differing_days = sorted([*comparison.changed, *comparison.gone])
+    differing_days = sorted([*comparison.changed, *comparison.missing])
     is_shorter = head["seq"] < street.head_seq
     head_is_consistent = head["seq"] != street.head_seq or head["hash"] == street.head_hash
     is_rewritten = street.head_seq and not (head_is_consistent and history["entry_hash"] == street.head_hash)
     if replaced or is_shorter or is_rewritten or differing_days:
         if replaced:
             kind = Alarm.Kind.REPLACED
-        elif is_shorter or comparison.gone:
+        elif is_shorter or comparison.missing:
             kind = Alarm.Kind.SHORTENED
         else:
             kind = Alarm.Kind.CHANGED

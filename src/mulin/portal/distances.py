@@ -89,11 +89,11 @@ def _load_stored_indicators_or_404(
 
 def _find_indicator_action_link(request: Request, text: IndicatorText, place: Place) -> tuple[str, str] | None:
     """Return a link for acting on an indicator; residents get the list of buildings that fail it, if any."""
-    for door in text.one.doors:
+    for door in text.definition.doors:
         if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
-        if not door.verb and text.one.rows == "buildings" and text.cell and text.cell.good < text.cell.n:
-            return f"{reverse('distance-rows', args=[text.one.key])}?place={place.path}", _("查看未覆盖的楼栋")
+        if not door.verb and text.definition.rows == "buildings" and text.cell and text.cell.good < text.cell.n:
+            return f"{reverse('distance-rows', args=[text.definition.key])}?place={place.path}", _("查看未覆盖的楼栋")
         if not door.verb or request.viewer.can(door.verb, place.path):
             query = door.query.format(path=quote(place.path, safe=""), code=place.code if place.parent_id else "")
             return f"{reverse(door.name)}?{query}".rstrip("?"), str(door.title)
@@ -126,8 +126,10 @@ def show_indicator_overview(request: Request) -> HttpResponse:
     return render(request, "portal/distances.html", context)
 
 
-def _format_indicator_value_cells(indicator: IndicatorDefinition, cell: IndicatorCell, *, told: bool) -> list[str]:
-    if not told:
+def _format_indicator_value_cells(
+    indicator: IndicatorDefinition, cell: IndicatorCell, *, is_published: bool
+) -> list[str]:
+    if not is_published:
         return [WITHHELD_MARK, ""]
     if not cell.n:
         return [str(indicator.nobody), ""]
@@ -150,7 +152,7 @@ def _list_monthly_indicator_rows(
             version = count.version
             yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
 
-        cells = _format_indicator_value_cells(indicator, count[place], told=is_disclosed)
+        cells = _format_indicator_value_cells(indicator, count[place], is_published=is_disclosed)
         recount = count.again
         if is_disclosed and recount and recount[place].n and recount[place].figure != count[place].figure:
             recount_note = _("（重新统计为 %(n)s）") % {"n": format_indicator_value(indicator, recount[place])}
@@ -161,7 +163,7 @@ def _list_monthly_indicator_rows(
 
 
 def _format_place_comparison_cells(text: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
-    indicator = text.one
+    indicator = text.definition
     cell = count[place]
     is_disclosed = place not in text.hidden
     verdicts = (_("无明显差异"), _("明显较高"), _("明显较低"))
@@ -169,7 +171,7 @@ def _format_place_comparison_cells(text: IndicatorText, count: IndicatorCount, p
     if is_disclosed and cell.n:
         verdict = verdicts[cell.compare_significantly(count[text.book.top.path])]
 
-    cells = _format_indicator_value_cells(indicator, cell, told=is_disclosed)
+    cells = _format_indicator_value_cells(indicator, cell, is_published=is_disclosed)
     return [*cells, verdict] if indicator.chance else cells
 
 

@@ -49,23 +49,23 @@ class IndicatorText:
     """The display texts of one indicator for one place."""
 
     book: IndicatorHistory
-    one: IndicatorDefinition
+    definition: IndicatorDefinition
     place: str
 
     @cached_property
     def _latest_count(self) -> IndicatorCount | None:
-        return self.book.find_current_count(self.one)
+        return self.book.find_current_count(self.definition)
 
     @property
     def count(self) -> IndicatorCount | None:
         """Return the stored figures for all places; None if there are none under this version of the definition."""
         latest = self._latest_count
-        return latest if latest and latest.version == self.one.version else None
+        return latest if latest and latest.version == self.definition.version else None
 
     @cached_property
     def hidden(self) -> set[str]:
         """Return the places for which the indicator is withheld."""
-        return self.book.compute_suppressed_places(self.one, self.count) if self.count else set()
+        return self.book.compute_suppressed_places(self.definition, self.count) if self.count else set()
 
     @cached_property
     def cell(self) -> IndicatorCell | None:
@@ -83,34 +83,34 @@ class IndicatorText:
     def sentence(self) -> str:
         """Return the indicator's value as a sentence, or the reason why there is none."""
         if self.cell:
-            return str(self.one.sentence) % {"n": self.cell.figure}
-        return _("%(title)s：%(words)s") % {"title": self.one.title, "words": self._explain_missing_figure()}
+            return str(self.definition.sentence) % {"n": self.cell.figure}
+        return _("%(title)s：%(words)s") % {"title": self.definition.title, "words": self._explain_missing_figure()}
 
     def _explain_missing_figure(self) -> Text:
         if self.count:
-            return explain_why_figure_is_withheld() if self.withheld else self.one.nobody
+            return explain_why_figure_is_withheld() if self.withheld else self.definition.nobody
         if self._latest_count:
             return _("统计方法已调整，暂无新数据。")
-        return _("近一年未调查。") if self.one.shape is Aggregation.ASKED else _("尚未统计。")
+        return _("近一年未调查。") if self.definition.shape is Aggregation.ASKED else _("尚未统计。")
 
     @property
     def marked(self) -> SafeString:
         """Return the indicator's sentence as HTML, with the figure in bold."""
         if not self.cell:
             return conditional_escape(self.sentence)
-        before, after = (str(self.one.sentence) % {"n": "\n"}).split("\n")
+        before, after = (str(self.definition.sentence) % {"n": "\n"}).split("\n")
         return format_html("{}<b>{}</b>{}", before, self.cell.figure, after)
 
     @property
     def of(self) -> str:
         """Return the figure's numerator and denominator in words."""
-        return str(self.one.of) % self.cell._asdict() if self.cell else ""
+        return str(self.definition.of) % self.cell._asdict() if self.cell else ""
 
     @property
     def silent(self) -> str:
         """Return a sentence on how many people gave no answer, or ""."""
         silent_count = self.count[self.place].silent if self.count and not self.withheld else 0
-        return str(self.one.silent) % {"n": silent_count} if silent_count else ""
+        return str(self.definition.silent) % {"n": silent_count} if silent_count else ""
 
     @property
     def brief(self) -> str:
@@ -122,7 +122,7 @@ class IndicatorText:
         """List the other indicators that must be read beside this one and have something to report."""
         caveat_texts = (
             IndicatorText(self.book, indicator, self.place)
-            for indicator in indicator_definitions.list_caveat_indicators(self.one, self.book.month)
+            for indicator in indicator_definitions.list_caveat_indicators(self.definition, self.book.month)
         )
         return [text for text in caveat_texts if text.cell or text.silent]
 
@@ -132,7 +132,7 @@ class IndicatorText:
         if self.count is None:
             return ""
 
-        format_day = _format_full_date if self.one.shape is Aggregation.ASKED else format_year_month
+        format_day = _format_full_date if self.definition.shape is Aggregation.ASKED else format_year_month
         first = format_day(self.count.first)
         last = format_day(self.count.last)
         if first == last:
@@ -143,7 +143,7 @@ class IndicatorText:
     @property
     def doubt(self) -> str:
         """Return a sentence on the figure's sampling error, or ""."""
-        if not (self.cell and self.one.chance):
+        if not (self.cell and self.definition.chance):
             return ""
         interval = self.cell.interval
         if not interval:
@@ -165,24 +165,24 @@ class IndicatorText:
     def before(self) -> str:
         """Describe last year's figure and whether the difference is significant."""
         current = self.count
-        previous = self.book.find_previous_count(self.one, self.count)
+        previous = self.book.find_previous_count(self.definition, self.count)
         if (
             previous is None
             or not previous[self.place].n
-            or self.place in self.book.compute_suppressed_places(self.one, previous)
+            or self.place in self.book.compute_suppressed_places(self.definition, previous)
         ):
             return ""
-        if previous.version != self.one.version:
+        if previous.version != self.definition.version:
             return _("统计方法已调整，不与往期比较。")
 
         placeholders = {
             "when": format_year_month(previous.month),
-            "n": format_indicator_value(self.one, previous[self.place]),
+            "n": format_indicator_value(self.definition, previous[self.place]),
         }
         sentences = [_("%(when)s为 %(n)s。") % placeholders]
         if current and self.cell and self.book.has_boundary_changed(self.place, current, previous):
             sentences.append(_("此后辖区范围或人口变化较大，两期数据不可比。"))
-        elif self.cell and self.one.chance:
+        elif self.cell and self.definition.chance:
             verdicts = (_("差异不明显。"), _("本期明显上升。"), _("本期明显下降。"))
             sentences.append(verdicts[self.cell.compare_significantly(previous[self.place])])
 
@@ -222,13 +222,13 @@ class IndicatorText:
 
         recounted_cell = recount[self.place]
         is_unchanged = recounted_cell.good == cell.good and recounted_cell.n == cell.n
-        if is_unchanged or self.place in self.book.compute_suppressed_places(self.one, recount):
+        if is_unchanged or self.place in self.book.compute_suppressed_places(self.definition, recount):
             return
 
         # The counts are left out: their difference would point to the one person whose record changed.
         placeholders = {
             "day": format_short_date(to_local_date(recount.at)),
-            "n": format_indicator_value(self.one, recounted_cell),
+            "n": format_indicator_value(self.definition, recounted_cell),
         }
         if recounted_cell.n:
             yield _("记录此后有变动，%(day)s重新统计为 %(n)s。") % placeholders

@@ -41,7 +41,7 @@ def import_stakes(village, text, **answers):
     draft_arguments = {"by": acting_arguments["by"], "community": village.place}
     questions = prepare_import_draft(
         kind, sheet, guess_column_mapping(kind.fields, sheet.head), **draft_arguments
-    ).asked
+    ).asked_questions
     given_answers = {
         key: answer
         for key, asked in questions.items()
@@ -52,7 +52,7 @@ def import_stakes(village, text, **answers):
         kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given_answers, **draft_arguments
     )
 
-    assert [key for key, asked in draft.asked.items() if not asked.answer] == []
+    assert [key for key, asked in draft.asked_questions.items() if not asked.answer] == []
 
     source = history.create_import_record(kind="stakes", name="表", data=text.encode(), **acting_arguments)
     plan = import_list(

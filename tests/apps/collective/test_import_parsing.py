@@ -234,7 +234,7 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
     assert ("5万元以上资产" in page.text, 'value="store"' in page.text) == (True, False)
 
     columns = {name: value or "" for name, value in page.context["form"].data.items()}
-    unit = page.context["draft"].asked["unit:原值"].question.field_name
+    unit = page.context["draft"].asked_questions["unit:原值"].question.field_name
     checked_page = keeper.post(staged, {**columns, unit: "万元", "do": "check"}, follow=True)
     text_above_button = checked_page.text.partition('value="store"')[0]
     for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>· 第 5 行"):

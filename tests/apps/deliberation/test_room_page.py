@@ -144,7 +144,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
 def test_a_sheet_is_read_as_people_write():
     lines = list(parse_sign_in_sheet("1、阿依古丽 买买提 3幢201 7：05\n王桂芳\t19:10 20:30\n , \n"))
     assert [(line.who, line.door) for line in lines] == [("阿依古丽 买买提", "3幢201"), ("王桂芳", "")]
-    assert [f"{line.came:%H:%M}" for line in lines] == ["07:05", "19:10"]
+    assert [f"{line.arrived:%H:%M}" for line in lines] == ["07:05", "19:10"]
     assert f"{lines[1].went:%H:%M}" == "20:30"
 
 
@@ -167,7 +167,7 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
     assert (parsed_line.who, parsed_line.door) == ("王桂芳", "3-201")
     resolved_times = [
         clock_time and resolve_clock_time_near_meeting(starts_at, clock_time).time()
-        for clock_time in (parsed_line.came, parsed_line.went)
+        for clock_time in (parsed_line.arrived, parsed_line.went)
     ]
     assert resolved_times == [came, went]
     assert not went or resolve_clock_time_near_meeting(starts_at, parsed_line.went) > starts_at

@@ -31,7 +31,7 @@ def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: s
     assert (line.who, line.door) == ("李志强", "5-702")
     resolved_times = [
         f"{resolve_clock_time_near_meeting(BEGINS, clock_time):%H:%M}" if clock_time else ""
-        for clock_time in (line.came, line.went)
+        for clock_time in (line.arrived, line.went)
     ]
     assert resolved_times == [came, went]
 
@@ -41,7 +41,7 @@ def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: s
 )
 def test_a_door_or_a_name_is_not_taken_for_a_time(written: str, who: str, door: str) -> None:
     [line] = parse_sign_in_sheet(written)
-    assert (line.who, line.door, line.came) == (who, door, None)
+    assert (line.who, line.door, line.arrived) == (who, door, None)
 
 
 @pytest.mark.parametrize("written", ["19:65", "19:05 19:30 20:15", "7点70", "1944", "19h20", "5-703", "很晚" * 200])

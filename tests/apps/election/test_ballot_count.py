@@ -36,7 +36,7 @@ def list_next_ballot_names(poll):
 
 
 def get_verdicts_by_name(poll):
-    return {row.name: row.said for post in count.list_vote_reports(poll.file)[-1].posts for row in post.rows}
+    return {row.name: row.outcome_text for post in count.list_vote_reports(poll.file)[-1].posts for row in post.rows}
 
 
 def create_local_rules(world, code="representatives", **figures):

@@ -211,7 +211,7 @@ def test_methods_identity_and_signs(s: Scene) -> None:
     do(working_methods.withdraw_working_method, number=number)
 
     method_file = working_method_file.dump_working_method_file(
-        [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], made=s.today
+        [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], exported_on=s.today
     )
     imported_method = do(working_methods.import_working_method_file, data=method_file, place=place)
     do(working_methods.copy_working_method, number=imported_method.thread.number, place=place)

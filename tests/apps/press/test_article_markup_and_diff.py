@@ -52,7 +52,7 @@ def test_a_page_of_notes_becomes_blocks() -> None:
 
 @pytest.mark.parametrize(("title", "code"), [("听到的民声", "heard"), ("借出书和东西的次数", "loans")])
 def test_former_title_of_a_figure_is_still_read(title: str, code: str) -> None:
-    vocabulary = MarkupVocabulary(figures={}, places={}, here="BG/")
+    vocabulary = MarkupVocabulary(figures={}, places={}, default_place="BG/")
 
     blocks = parse_article_markup(f"【数字】{title}，2026-11-01 到 2026-11-30", vocabulary)
 

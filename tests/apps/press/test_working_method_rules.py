@@ -89,14 +89,14 @@ def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
 
 def test_a_file_brings_back_what_was_sent() -> None:
     assert (
-        files.parse_working_method_file(files.dump_working_method_file(build_exported_methods(), made=DAY))
+        files.parse_working_method_file(files.dump_working_method_file(build_exported_methods(), exported_on=DAY))
         == build_exported_methods()
     )
 
 
 def build_altered_file(change: Any) -> bytes:
     """A file that was changed and sealed again, as another program would make it."""
-    document = json.loads(files.dump_working_method_file(build_exported_methods(), made=DAY))
+    document = json.loads(files.dump_working_method_file(build_exported_methods(), exported_on=DAY))
     del document["code"]
     change(document)
     return json.dumps(document | {"code": canon.compute_check_code(canon.to_canonical_json(document))}).encode()
@@ -115,7 +115,7 @@ def change_first_card(**changes: Any) -> Any:
         (b"[]", "不是工作法文件"),
         (b" " * (files.MAX_FILE_BYTES + 1), "过大"),
         (
-            files.dump_working_method_file(build_exported_methods(), made=DAY).replace(
+            files.dump_working_method_file(build_exported_methods(), exported_on=DAY).replace(
                 "十天".encode(), "一天".encode()
             ),
             "被修改",

@@ -116,7 +116,7 @@ class Town:
 
     def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
         """Reserve, and have the keeper agree."""
-        return reservations.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).given
+        return reservations.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).approved
 
     def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
         """Write past loans directly, for tests of sums."""

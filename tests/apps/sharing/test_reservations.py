@@ -176,9 +176,9 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
     last_in_turn, first_in_turn, second_in_turn = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
 
     assert reservations.approve_reservation(loan=last_in_turn, **town.how).behind == [last_in_turn]
-    assert reservations.approve_reservation(loan=second_in_turn, **town.how).given == [second_in_turn]
+    assert reservations.approve_reservation(loan=second_in_turn, **town.how).approved == [second_in_turn]
     assert reload_loan(last_in_turn).state == "asked"
-    assert reservations.approve_reservation(loan=first_in_turn, **town.how).given == [first_in_turn]
+    assert reservations.approve_reservation(loan=first_in_turn, **town.how).approved == [first_in_turn]
     assert (reload_loan(last_in_turn).state, reload_loan(last_in_turn).why) == ("missed", "turn")
 
 

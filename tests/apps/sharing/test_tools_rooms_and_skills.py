@@ -62,9 +62,9 @@ def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> Non
 
     call_meeting_in_hall(town, 17, 13)
     approval = approve_reservation(town, choir_loans)
-    assert (len(approval.given), len(approval.taken)) == (2, 1)
+    assert (len(approval.approved), len(approval.taken)) == (2, 1)
     assert [loan.state for loan in request_reservation(town, room, town.world.li, 3)] == ["missed"]
-    assert approve_reservation(town, request_reservation(town, room, town.world.li, 3, 16, 21)).given
+    assert approve_reservation(town, request_reservation(town, room, town.world.li, 3, 16, 21)).approved
 
     with pytest.raises(Refusal, match="居民借用"):
         call_meeting_in_hall(town, 3, 19)
@@ -86,7 +86,7 @@ def test_less_frequent_borrower_gets_the_tool_and_the_page_says_so(town: Town) -
 
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
     assert approve_reservation(town, wang_loans).behind == wang_loans
-    assert approve_reservation(town, li_loans).given == li_loans
+    assert approve_reservation(town, li_loans).approved == li_loans
     assert "今年借用较少者优先" in sign_in_with_card(wang).get("/borrow/mine/").content.decode()
     assert "今年借用较少者优先" in Notification.objects.get(person=wang).text
 
@@ -95,7 +95,7 @@ def test_two_ladders_serve_two_people_and_a_reservation_shortens_a_desk_loan(tow
     ladder = town.add("梯子", kind="tool", count=2)
     reservations_of_both = [request_reservation(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
 
-    assert all(approve_reservation(town, loans).given for loans in reversed(reservations_of_both))
+    assert all(approve_reservation(town, loans).approved for loans in reversed(reservations_of_both))
     assert town.lend(ladder, town.keeper).loan.due_on == to_local_date(town.now) + 2 * DAY
 
 
@@ -136,7 +136,7 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
 def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town) -> None:
     drill = town.add("电钻", town.village, kind="tool")
     requested_loans = request_reservation(town, drill, town.world.wang, 1)
-    (loan,) = approve_reservation(town, requested_loans).given
+    (loan,) = approve_reservation(town, requested_loans).approved
     lending.hand_over_reservation(loan=loan, copy=drill, condition_note="少一个钻头", **town.how)
     lending.record_return_condition(
         loan=loan, condition_note="线断了", photo=build_jpeg(), broken=True, **town.after(days=1).how

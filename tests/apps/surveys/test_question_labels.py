@@ -32,7 +32,7 @@ def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
 
     assert field.index("1 太贵了") < field.index("5 很合适")
     assert "很不好" not in field
-    assert "太贵了" in str(TypoCorrectionForm(asked=question))
+    assert "太贵了" in str(TypoCorrectionForm(question=question))
 
 
 def test_a_scale_has_both_ends_or_the_usual_ones() -> None:

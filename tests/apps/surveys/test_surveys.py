@@ -59,7 +59,7 @@ def test_web_paper_and_phone_answers_are_counted_together(world: World, survey: 
     counts = survey_queries.count_survey_responses(survey)
 
     assert counts.by_door == {"web": 1, "paper": 1, "phone": 1}
-    assert (counts.asked, counts.answered, counts.waiting) == (24, 3, 21)
+    assert (counts.invited, counts.answered, counts.waiting) == (24, 3, 21)
     assert SurveyAnswer.objects.get(door=Door.PHONE).by == world.worker.ref
 
 

@@ -124,4 +124,4 @@ def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
     worker = signed_in("yx-worker", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
 
-    assert [client.get(desk_url).context["turn"].mine for client in (worker, office)] == [True, False]
+    assert [client.get(desk_url).context["turn"].is_viewers_turn for client in (worker, office)] == [True, False]

@@ -34,7 +34,7 @@ def sign_in(client: Client, login: Login, *, how: str = sessions.PASSWORD) -> Cl
     request = HttpRequest()
     request.session = client.session
     request.user = AnonymousUser()
-    sessions.start_session(request, login, how=how, factor=factor)
+    sessions.start_session(request, login, method=how, factor=factor)
     request.session.save()
     client.cookies[sessions.settings.SESSION_COOKIE_NAME] = request.session.session_key
     return client

@@ -145,7 +145,7 @@ def open_session(client, login: Login | None, how: str = sessions.PASSWORD, fact
     request.session = client.session
     request.user = AnonymousUser()
     if login:
-        sessions.start_session(request, Login.objects.get(pk=login.pk), how=how, factor=factor)
+        sessions.start_session(request, Login.objects.get(pk=login.pk), method=how, factor=factor)
     request.session[RECEIPTS_SESSION_KEY] = ["slip"]
     return request
 

@@ -19,7 +19,7 @@ def read_columns(kind, text, answers=None, **columns):
     draft = prepare_draft(kind, text, answers, columns=columns)
     answer_origins = {
         key.removeprefix("column:"): str(question.origin)
-        for key, question in draft.asked.items()
+        for key, question in draft.asked_questions.items()
         if key.startswith("column:")
     }
     headings_by_field = {code: draft.sheet.head[column] for code, column in draft.mapped.items()}

@@ -90,7 +90,7 @@ def build_formatted_xlsx(*number_formats, head="原值"):
     ids=range(35),
 )
 def test_a_unit_is_preselected_only_from_clear_evidence(data, answer, evidence):
-    (unit_question,) = build_draft(data).asked.values()
+    (unit_question,) = build_draft(data).asked_questions.values()
     assert (unit_question.answer, unit_question.origin) == answer
     assert evidence in unit_question.question.evidence
 
@@ -102,7 +102,7 @@ def test_a_rent_for_each_mu_in_the_title_is_no_clear_unit():
 
 def test_cells_with_their_own_unit_need_no_question():
     draft = build_draft(build_assets_csv("5万元以下资产", cells=("1.2万", "800元")))
-    assert (draft.asked, draft.sheet.told[-1]) == ({}, "“原值”列各单元格均已注明单位，按所注单位读取。")
+    assert (draft.asked_questions, draft.sheet.told[-1]) == ({}, "“原值”列各单元格均已注明单位，按所注单位读取。")
 
 
 @pytest.mark.parametrize(

@@ -56,7 +56,7 @@ def test_an_unread_column_that_may_hold_the_address_stops_the_import_until_it_is
 
 
 def test_a_list_without_doors_is_asked_about():
-    assert prepare_draft("people", "姓名,电话\n甄大海,13900001235\n").asked["door:none"].origin == "default"
+    assert prepare_draft("people", "姓名,电话\n甄大海,13900001235\n").asked_questions["door:none"].origin == "default"
 
 
 @pytest.mark.parametrize("door", ["701", "2-701", ""])
@@ -85,19 +85,22 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
 def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
     text = "姓名,住址\n甄大海,5栋2单元701\n禹春兰,5栋702\n甄小河,5栋2单元\n郦水根,6栋101\n"
 
-    assert prepare_draft("people", text).asked[key].question.text.startswith(question)
+    assert prepare_draft("people", text).asked_questions[key].question.text.startswith(question)
     assert list(prepare_draft("people", text, {key: "back"}).sheet.faults) == [row]
 
 
 def test_rows_with_a_value_that_would_be_dropped_can_be_sent_back():
     text = "姓名,门牌,民族\n甄大海,5-701,汉\n禹春兰,5-701,看不清\n"
 
-    assert "无法导入：看不清" in prepare_draft("people", text).asked["dropped:民族"].question.text
+    assert "无法导入：看不清" in prepare_draft("people", text).asked_questions["dropped:民族"].question.text
     assert list(prepare_draft("people", text, {"dropped:民族": "back"}).sheet.faults) == [3]
 
 
 def test_a_short_ticket_number_is_not_dropped_unasked():
-    assert "RX0001" in prepare_draft("voices", "工单编号,内容\nRX0001,停水了\n").asked["dropped:工单编号"].question.text
+    assert (
+        "RX0001"
+        in prepare_draft("voices", "工单编号,内容\nRX0001,停水了\n").asked_questions["dropped:工单编号"].question.text
+    )
 
 
 @pytest.mark.parametrize(("answer", "rent"), [("price", "10000"), ("total", "800")])
@@ -121,4 +124,4 @@ def test_volumes_stay_apart_and_a_lent_book_is_asked_about():
     draft = prepare_draft("books", "书名,卷次,状态\n红楼梦,上,在架\n红楼梦,下,借出\n")
 
     assert read_texts(draft, "title") == ["红楼梦（上）", "红楼梦（下）"]
-    assert draft.asked["lent"].question.text.startswith("第 3 行的图书已借出")
+    assert draft.asked_questions["lent"].question.text.startswith("第 3 行的图书已借出")

@@ -95,7 +95,7 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
     assert "“标记”中有 1 种内容没有对应选项，不导入：党员。" in draft.sheet.told
-    assert list(draft.asked) == ["dropped:标记"]
+    assert list(draft.asked_questions) == ["dropped:标记"]
 
 
 def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(import_people):
@@ -235,7 +235,7 @@ def test_a_number_in_another_column_is_not_stored_in_clear(import_people):
 def test_a_word_that_is_not_understood_is_asked_about(import_people, town):
     text = "姓名,门牌,与户主关系,低保\n沈桂英,3-101,侄女,A类\n陆阿根,3-102,户主,申请中\n"
 
-    assert set(prepare_draft("people", text, community=town.gh).asked) == {
+    assert set(prepare_draft("people", text, community=town.gh).asked_questions) == {
         "word:与户主关系:侄女",
         "word:低保:A类",
         "word:低保:申请中",

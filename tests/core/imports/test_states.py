@@ -18,7 +18,7 @@ def prepare_draft_with_column(kind, head, *cells, answers=None):
 
 
 def list_status_questions(draft):
-    return [key for key in draft.asked if key.startswith("state:")]
+    return [key for key in draft.asked_questions if key.startswith("state:")]
 
 
 def test_every_import_type_has_ending_words():
@@ -79,7 +79,7 @@ def test_every_import_type_has_ending_words():
     ],
 )
 def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offered):
-    question = prepare_draft_with_column(kind, head, "", cell).asked[f"state:{head}:{word}"].question
+    question = prepare_draft_with_column(kind, head, "", cell).asked_questions[f"state:{head}:{word}"].question
     assert " ".join(dict(question.choices)) == offered
     assert f"“{head}”的内容为“{cell}”（第 3 行）" in question.text
 
@@ -141,7 +141,7 @@ def test_rare_remarks_that_share_a_question_cannot_all_be_called_deaths():
 
     keys = list_status_questions(draft)
     assert len(keys) == 31
-    assert list(dict(draft.asked[keys[-1]].question.choices)) == ["skip", "keep", "back"]
+    assert list(dict(draft.asked_questions[keys[-1]].question.choices)) == ["skip", "keep", "back"]
 
 
 def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_not_inherit():
@@ -150,8 +150,8 @@ def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_n
     keys = list_status_questions(draft)
 
     assert (len(keys), keys[0]) == (9, "state:状态:代码1999")
-    assert "等 1992 行" in draft.asked[keys[-1]].question.text
-    assert keys[-1] not in prepare_draft_with_column("people", "状态", *words[1:]).asked
+    assert "等 1992 行" in draft.asked_questions[keys[-1]].question.text
+    assert keys[-1] not in prepare_draft_with_column("people", "状态", *words[1:]).asked_questions
 
 
 def test_a_row_is_asked_about_once():

@@ -191,7 +191,7 @@ class Town:
         match_row = ResidentIndex.match_row
 
         def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, gone: bool) -> MatchResult:
-            matches.append(match_row(residents, person_in_row, gone=gone))
+            matches.append(match_row(residents, person_in_row, has_left=gone))
             return matches[-1]
 
         last_pk = max(Person.records.values_list("pk", flat=True), default=0)

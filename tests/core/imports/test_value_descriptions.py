@@ -115,7 +115,7 @@ def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     while True:
         draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
         unanswered = (
-            [asked_question.question for key, asked_question in draft.asked.items() if key not in answers]
+            [asked_question.question for key, asked_question in draft.asked_questions.items() if key not in answers]
             if choose
             else []
         )
@@ -253,7 +253,7 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
     )
 
     _sheet, unanswered_draft, refused_plan = read_list("people", file.data, village.place)
-    assert unanswered_draft.asked["buildings:HT"][1:] == ("back", "preselected")
+    assert unanswered_draft.asked_questions["buildings:HT"][1:] == ("back", "preselected")
     assert read_parsed_values("people", unanswered_draft, refused_plan)["赵五"][1] == ["door"]
 
     _sheet, answered_draft, accepted_plan = read_list("people", file.data, village.place, given=create_answer)

@@ -60,7 +60,7 @@ def test_guest_is_on_no_residents_list_and_has_no_resident_pages(world):
     desk = signed_in("gh-worker", "worker", world.gh)
 
     assert guest not in [*Person.objects.all(), *queries.list_current_residents(), *world.gh.people.all()]
-    assert not queries.search_people("马兰", viewer=world.worker, gone=True)
+    assert not queries.search_people("马兰", viewer=world.worker, include_departed=True)
 
     for url in ("/desk/people/", "/desk/people/?q=马", "/search/?q=马"):
         assert "马兰" not in desk.get(url).text

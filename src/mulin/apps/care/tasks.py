@@ -50,7 +50,7 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
     return lambda _key: reverse(f"care:{name}")
 
 
-def _select_follow_ups(which: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
+def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
     """Return the open follow-ups that the viewer may decide, which excludes those that involve the viewer."""
     actor_uuids = {get_actor_uuid(viewer), viewer.ref.partition(":")[2]} - {""}
     involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actor_uuids) | Q(visit__recorder__in=actor_uuids))
@@ -59,7 +59,7 @@ def _select_follow_ups(which: Q, viewer: Viewer, _now: datetime) -> QuerySet[Fol
         involved |= Q(contact__person__uuid=viewer.person)
 
     # A worker's finding needs nothing more once the resident has left; a pair's helper still has to be told.
-    open_follow_ups = FollowUp.objects.filter(which, done_at=None, contact__person__left_on=None).exclude(involved)
+    open_follow_ups = FollowUp.objects.filter(condition, done_at=None, contact__person__left_on=None).exclude(involved)
     resident_uuid = Coalesce("pair__person__uuid", "contact__person__uuid")
     return gate.filter_visible(open_follow_ups, viewer, "list").annotate(resident_uuid=resident_uuid)
 

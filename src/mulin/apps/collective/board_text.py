@@ -276,9 +276,9 @@ def describe_payout_plan(payout: Payout) -> Pairs:
     return lines
 
 
-def _format_unrounded_payout_amount(fen: int, part: int, whole: int) -> str:
+def _format_unrounded_payout_amount(fen: int, part: int, total: int) -> str:
     """Format a proportional amount in yuan to six places, truncated as a pocket calculator would."""
-    millionths, rest = divmod(fen * part * 10_000, whole)
+    millionths, rest = divmod(fen * part * 10_000, total)
     return _("%(n)s 元") % {"n": f"{millionths // 10**6:,}.{millionths % 10**6:06d}{'…' if rest else ''}"}
 
 

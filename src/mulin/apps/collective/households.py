@@ -144,10 +144,10 @@ def _build_member_filter(member: ServingMember) -> Q:
     return Q(person=member.person) if member.person else Q(person=None, name=member.name)
 
 
-def are_in_same_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
+def are_in_same_household(group: str, day: date, member: ServingMember, other: ServingMember) -> bool:
     """Return whether a collective's member list puts two members in one household on a day."""
     stakes = queries.filter_stakes_held_on_day(Stake.objects.filter(books__group__uuid=group), day).exclude(
         household=""
     )
     other_households = stakes.filter(_build_member_filter(other)).values("household")
-    return stakes.filter(_build_member_filter(one), household__in=other_households).exists()
+    return stakes.filter(_build_member_filter(member), household__in=other_households).exists()

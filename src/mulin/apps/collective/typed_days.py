@@ -67,12 +67,12 @@ def _list_correctable_stake_dates(stake: Stake) -> list[CorrectableDate]:
     return dates
 
 
-def _on_stake_dates_corrected(stake: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _on_stake_dates_corrected(stake: Stake, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
     require(stake.starts_on <= (stake.ends_on or stake.starts_on), _("终止日期不能早于份额起始日期，也不能晚于今天。"))
-    if "starts_on" in was:
-        validate_stake_start(stake, was["starts_on"], writer.by)
+    if "starts_on" in old_dates:
+        validate_stake_start(stake, old_dates["starts_on"], writer.by)
 
-    if "ends_on" in was:
+    if "ends_on" in old_dates:
         later_stakes = stake.books.stakes.filter(person=stake.person_id, name=stake.name, starts_on__gt=stake.starts_on)
         overlapping_stakes = later_stakes.exclude(pk=stake.pk).filter(starts_on__lte=stake.ends_on)
         require(not overlapping_stakes.exists(), _("该成员在此日期之前已重新登记份额。"))

@@ -25,7 +25,7 @@ class RegisteredOccasion(NamedTuple):
 
     serialized: list[Any]
     cancelled: bool
-    came: int
+    attendee_count: int
 
 
 @dataclass
@@ -47,12 +47,12 @@ def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
         new_occasions = [payload["occasion"]] if "occasion" in payload else payload.get("occasions", ())
         for serialized in new_occasions:
             order = serialized[0]
-            registered.occasions[order] = RegisteredOccasion(serialized, cancelled=False, came=0)
+            registered.occasions[order] = RegisteredOccasion(serialized, cancelled=False, attendee_count=0)
 
         if entry.verb in ("occasion_cancelled", "roll_taken"):
             order = payload["order"]
             registered.occasions[order] = registered.occasions[order]._replace(
-                cancelled="came" not in payload, came=payload.get("came", 0)
+                cancelled="came" not in payload, attendee_count=payload.get("came", 0)
             )
         if "kept" in payload:
             registered.places = (payload["places"], payload["kept"])

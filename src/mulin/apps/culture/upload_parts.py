@@ -28,9 +28,9 @@ def get_working_folder() -> Path:
     return Path(settings.HOME) / "tmp" / recording_storage.FOLDER
 
 
-def get_upload_temp_file_path(upload: UUID, what: str = SOURCE) -> Path:
+def get_upload_temp_file_path(upload: UUID, step: str = SOURCE) -> Path:
     """Return the local path of an upload's temporary file, which exists once made or fetched."""
-    return get_working_folder() / f"{upload.hex}-{what}.part"
+    return get_working_folder() / f"{upload.hex}-{step}.part"
 
 
 def _get_temp_file_storage_name(upload: UUID, part: str) -> str:
@@ -88,11 +88,11 @@ def store_conversion_step_output(upload: UUID, part: str) -> None:
         storage.save_file(_get_temp_file_storage_name(upload, part), file)
 
 
-def fetch_conversion_step_output(upload: UUID, what: str) -> Path:
+def fetch_conversion_step_output(upload: UUID, step: str) -> Path:
     """Return the local path of an earlier conversion step's output, downloading it if needed."""
     if not storage.is_storage_local():
-        storage.copy_to_local_path(_get_temp_file_storage_name(upload, what), get_upload_temp_file_path(upload, what))
-    return get_upload_temp_file_path(upload, what)
+        storage.copy_to_local_path(_get_temp_file_storage_name(upload, step), get_upload_temp_file_path(upload, step))
+    return get_upload_temp_file_path(upload, step)
 
 
 def discard_upload_files(upload: UUID) -> None:

@@ -98,13 +98,15 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         self.case.notes.create(kind=kind, text=sealed_text, on=day)
         self.apply_entry(verb, {"text": sealed_payload, "on": day.isoformat(), **extra_payload})
 
-    def create_party(self, who: Who) -> None:
-        if isinstance(who, GuestDetails):
+    def create_party(self, party_identity: Who) -> None:
+        if isinstance(party_identity, GuestDetails):
             path = self.case.place.path
-            who = get_or_create_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
+            party_identity = get_or_create_guest(
+                name=party_identity.name, phone=party_identity.phone, place_path=path, now=self.writer.now
+            )
 
-        person = who if isinstance(who, Person) else None
-        name = who.name if isinstance(who, Person) else clean_place_name(who, 120)
+        person = party_identity if isinstance(party_identity, Person) else None
+        name = party_identity.name if isinstance(party_identity, Person) else clean_place_name(party_identity, 120)
 
         parties = self.case.parties
         require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})

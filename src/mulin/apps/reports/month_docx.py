@@ -51,10 +51,10 @@ def _add_numbered_heading(document: Document, title: str, index: int) -> None:
     document.add_heading(heading, level=1)
 
 
-def _add_summary_section(document: Document, report: MonthReport, where: str) -> None:
+def _add_summary_section(document: Document, report: MonthReport, place_name: str) -> None:
     """Add the ten-line summary and the charts; the charts are skipped if no Chinese font is installed."""
     _add_numbered_heading(document, _("本月概要"), 0)
-    for number, line in enumerate(summary.build_summary_sentences(report, where), 1):
+    for number, line in enumerate(summary.build_summary_sentences(report, place_name), 1):
         add_body_paragraph(document, f"{number}. {line}")
 
     for number, chart in enumerate(summary.build_summary_charts(report), 1):
@@ -77,18 +77,23 @@ def _add_summary_section(document: Document, report: MonthReport, where: str) ->
         caption.paragraph_format.space_after = Pt(12)
 
 
-def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> bytes:
-    """Render the monthly report as a .docx file; `where` names the place and `site` prefixes the links."""
-    document = create_official_document(_format_report_title(report, where), author=where, made_at=report.made_at)
-    add_month_report(document, report, where=where, site=site)
+def render_month_report_docx(report: MonthReport, *, place_name: str, site: str) -> bytes:
+    """Render the monthly report as a .docx file; `place_name` names the place and `site` prefixes the links."""
+    document = create_official_document(
+        _format_report_title(report, place_name), author=place_name, made_at=report.made_at
+    )
+    add_month_report(document, report, place_name=place_name, site=site)
     return save_document(document)
 
 
-def _format_report_title(report: MonthReport, where: str) -> str:
-    return _("%(where)s %(month)s 月报") % {"where": where, "month": dateformat.format(report.month.first, _("Y年n月"))}
+def _format_report_title(report: MonthReport, place_name: str) -> str:
+    return _("%(where)s %(month)s 月报") % {
+        "where": place_name,
+        "month": dateformat.format(report.month.first, _("Y年n月")),
+    }
 
 
-def add_month_report(document: Document, report: MonthReport, *, where: str, site: str) -> None:
+def add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
     """Add the monthly report, from its title on, to a document."""
     month = report.month
 
@@ -103,13 +108,13 @@ def add_month_report(document: Document, report: MonthReport, *, where: str, sit
         current, *earlier = build_comparison_cells(line)
         return DocxCell(current.text, current.link, "/".join(cell.text for cell in earlier))
 
-    document.add_heading(_format_report_title(report, where), level=0)
+    document.add_heading(_format_report_title(report, place_name), level=0)
     placeholders = {"day": _format_full_date(report.made_at)}
     source = document.add_paragraph(_("数据来源：公开台账（%(day)s统计）") % placeholders, style=IN_TABLES)
     source.alignment = CENTER
     source.paragraph_format.space_after = Pt(16)
 
-    _add_summary_section(document, report, where)
+    _add_summary_section(document, report, place_name)
 
     for index, section in enumerate(report.sections, 1):
         _add_numbered_heading(document, section.title, index)

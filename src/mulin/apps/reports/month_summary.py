@@ -118,7 +118,7 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
     return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
 
 
-def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
+def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
     month = report.month
     today = to_local_date(report.made_at)
@@ -132,13 +132,13 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
         **dict.fromkeys(("opened", "late"), pgettext("earlier matters", "%(n)s件")),
     }
 
-    def build_placeholders(what: str) -> dict[str, object]:
-        return _build_summary_sentence_values(report.get_total_line(what), measure_words[what])
+    def build_placeholders(figure_name: str) -> dict[str, object]:
+        return _build_summary_sentence_values(report.get_total_line(figure_name), measure_words[figure_name])
 
     def get_totals(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
 
-    heard_values = build_placeholders("heard") | {"when": month_name, "where": where}
+    heard_values = build_placeholders("heard") | {"when": month_name, "where": place_name}
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % heard_values
     if report.over and not any(line.n for _section, line in report.iter_lines()):
         heard += _("本月无任何记录，0 仅表示未登记。")

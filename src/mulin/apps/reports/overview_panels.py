@@ -75,12 +75,12 @@ def format_rate(rate: Rate) -> str:
 class OverviewPanels:
     """A builder of the overview template's panels."""
 
-    def __init__(self, found: Overview, place: str, now: datetime) -> None:
-        self.found = found
+    def __init__(self, overview: Overview, place: str, now: datetime) -> None:
+        self.overview = overview
         self.place = place
         self.now = now
         self.links = OverviewLinks(place)
-        self.month = Period(found.year.months[-1:])
+        self.month = Period(overview.year.months[-1:])
         self.heads = [
             _("本月受理"),
             str(STATE_NAMES["running"]),
@@ -97,15 +97,15 @@ class OverviewPanels:
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
 
     def _build_matter_count_for_state(self, state: str, group: str = TOTAL, label: str = "") -> LinkedFigure:
-        count = self.found.counts[state, group]
+        count = self.overview.counts[state, group]
         style = "late" if count and state == "late" else ""
         return LinkedFigure(label or STATE_NAMES[state], count, self.links.build_state_url(state, group), style=style)
 
     def _build_completion_and_solved_rates(self, group: str) -> list[LinkedFigure]:
-        completion = self.found.get_completion_rate(group)
-        solved = self.found.get_solved_rate(group)
+        completion = self.overview.get_completion_rate(group)
+        solved = self.overview.get_solved_rate(group)
         due_url, judged_url = (
-            self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged")
+            self.links.build_figure_url(name, self.overview.period, group) for name in ("due", "judged")
         )
         return [
             LinkedFigure(
@@ -123,7 +123,7 @@ class OverviewPanels:
 
     def build_headline_figures(self) -> list[LinkedFigure]:
         """Return the five headline figures at the top of the overview."""
-        overview = self.found
+        overview = self.overview
         month_note = (
             _("本月 %(n)s") % {"n": overview.list_monthly_counts("opened")[-1]} if overview.period != self.month else ""
         )
@@ -142,8 +142,8 @@ class OverviewPanels:
 
     def build_trend_chart(self) -> dict[str, Any]:
         """Return the twelve-month trend chart with its data as table headings and rows."""
-        months = self.found.year.months
-        series = [self.found.list_monthly_counts(name) for name in TREND]
+        months = self.overview.year.months
+        series = [self.overview.list_monthly_counts(name) for name in TREND]
         labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
         headings = [pgettext("overview", "受理"), _("单位办结"), _("居民确认解决")]
         rows = []
@@ -157,7 +157,7 @@ class OverviewPanels:
 
     def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
         """Return the table row of one community or category, or of the total."""
-        opened = self.found.list_monthly_counts("opened", group)
+        opened = self.overview.list_monthly_counts("opened", group)
         numbers = [
             LinkedFigure(self.heads[0], opened[-1], self.links.build_figure_url("opened", self.month, group)),
             self._build_matter_count_for_state("running", group, self.heads[1]),
@@ -169,7 +169,7 @@ class OverviewPanels:
 
     def build_overdue_unit_rows(self) -> list[LinkedFigure]:
         """Return the responsible organisations with the most overdue matters; the rest share the last line."""
-        units = self.found.late_units
+        units = self.overview.late_units
         named_units = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
         unit_groups = [(choose_localized_name(unit.name, unit.name_en), [unit]) for unit in named_units]
         if other_units := units[len(named_units) :]:
@@ -192,7 +192,7 @@ class OverviewPanels:
     def build_pending_counts(self) -> list[LinkedFigure]:
         """Return the counts of residents' reports (voices) and of matters that await a decision."""
         pile_url = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
-        has_meetings = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within(
+        has_meetings = self.overview.counts["meeting", TOTAL] or get_feature_switches().is_on_within(
             "meetings", self.place
         )
         states = [state for state in PENDING if has_meetings or state != "meeting"]
@@ -200,7 +200,7 @@ class OverviewPanels:
             states.remove("watched")
 
         return [
-            LinkedFigure(WAITING, self.found.counts["waiting", TOTAL], pile_url),
+            LinkedFigure(WAITING, self.overview.counts["waiting", TOTAL], pile_url),
             *map(self._build_matter_count_for_state, states),
         ]
 
@@ -208,7 +208,7 @@ class OverviewPanels:
         """Return this month's number of residents' reports (voices) for each intake channel."""
         rows_url = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
         names = dict(Channel.choices)
-        channel_counts = self.found.count_channels()
+        channel_counts = self.overview.count_channels()
         return [
             LinkedFigure(
                 names.get(code, code),

@@ -73,8 +73,8 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     evidence = brief_queries.compute_brief_evidence(brief, now=now)
     is_published = brief.state != Brief.State.DRAFT
 
-    def build_drill_down_url(what: str, **filters: str | int) -> str:
-        url = reverse("reports:brief_rows", args=[brief.thread.number, what])
+    def build_drill_down_url(figure_name: str, **filters: str | int) -> str:
+        url = reverse("reports:brief_rows", args=[brief.thread.number, figure_name])
         return f"{url}?{urlencode(filters)}" if is_published else ""
 
     cited_sequences = {number: seq for number, seq, _hash in brief.counted.get("cited", [])}

@@ -28,7 +28,7 @@ def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
     return list_column_dates(loan, out_at=_("借出时间"), **return_label)
 
 
-def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
     lent_at = loan.out_at or writer.now
     returned_at = loan.closed_at or writer.now
     require(lent_at <= returned_at, _("归还时间不能早于借出时间。"))
@@ -37,9 +37,9 @@ def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterW
     overlapping_loans = other_loans.filter(Q(closed_at=None) | Q(closed_at__gt=lent_at), out_at__lt=returned_at)
     require(not overlapping_loans.exists(), _("该时段内此件已记为借给他人，请先更正那条记录。"))
 
-    if "out_at" in was:
-        loan.asked_at = lent_at if loan.asked_at == was["out_at"] else min(loan.asked_at, lent_at)
-        if loan.starts_at == was["out_at"]:
+    if "out_at" in old_dates:
+        loan.asked_at = lent_at if loan.asked_at == old_dates["out_at"] else min(loan.asked_at, lent_at)
+        if loan.starts_at == old_dates["out_at"]:
             loan.starts_at = lent_at
 
         # The days of other things were agreed with the borrower, and a renewal has started a new period.

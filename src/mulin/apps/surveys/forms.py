@@ -207,10 +207,10 @@ class QuestionForm(forms.Form):
 class TypoCorrectionForm(forms.Form):
     """The form for correcting typos in one question and its options."""
 
-    def __init__(self, data: Any = None, *, asked: Question) -> None:
-        super().__init__(data, auto_id=f"{asked.key}_%s")
-        self.asked = asked
-        for number, text in enumerate(asked.texts):
+    def __init__(self, data: Any = None, *, question: Question) -> None:
+        super().__init__(data, auto_id=f"{question.key}_%s")
+        self.question = question
+        for number, text in enumerate(question.texts):
             label = gettext("第 %(n)s 项") % {"n": number} if number else gettext("题目")
             field = forms.CharField(label=label, initial=text, max_length=LONGEST_LABEL)
             self.fields[f"text{number}"] = field
@@ -220,20 +220,25 @@ class TypoCorrectionForm(forms.Form):
         return [self.cleaned_data[name] for name in self.fields]
 
 
-def describe_question_conditions(asked: Question, before: Sequence[Question]) -> list[str]:
+def describe_question_conditions(described_question: Question, before: Sequence[Question]) -> list[str]:
     """Return phrases on when a question is asked, how many options may be chosen, and any budget."""
     parts = []
-    condition_number = next((number for number, question in enumerate(before, 1) if question.key == asked.when), 0)
+    condition_number = next(
+        (number for number, question in enumerate(before, 1) if question.key == described_question.when), 0
+    )
     if condition_number:
         parts.append(
             gettext("第 %(n)s 题选%(among)s的请作答")
-            % {"n": condition_number, "among": format_condition_options(before[condition_number - 1], asked.among)}
+            % {
+                "n": condition_number,
+                "among": format_condition_options(before[condition_number - 1], described_question.among),
+            }
         )
 
-    if asked.kind in MULTI_SELECT_KINDS and asked.most:
-        parts.append(gettext("最多选 %(n)s 个") % {"n": asked.most})
-    if asked.kind == BUDGET:
-        parts.append(budget_results.describe_budget_rule(asked))
+    if described_question.kind in MULTI_SELECT_KINDS and described_question.most:
+        parts.append(gettext("最多选 %(n)s 个") % {"n": described_question.most})
+    if described_question.kind == BUDGET:
+        parts.append(budget_results.describe_budget_rule(described_question))
 
     return parts
 

@@ -231,11 +231,11 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
 
 
 def render_work_order_pdf(
-    matter: Matter, told: SpeakerInput, owed: Sequence[Commitment], *, today: date
+    matter: Matter, speaker_input: SpeakerInput, owed: Sequence[Commitment], *, today: date
 ) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
     place = list_communities().filter(path=get_community_path(matter.place_path)).first()
-    where = [part for spot in told.spots for part in (spot.words, spot.place, spot.beside, spot.point) if part]
+    where = [part for spot in speaker_input.spots for part in (spot.words, spot.place, spot.beside, spot.point) if part]
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         typeset.Heading(_("事发地点")),
         *(typeset.Paragraph(line) for line in dict.fromkeys([matter.where, *where]) if line),
@@ -246,7 +246,9 @@ def render_work_order_pdf(
     if owed:
         blocks.append(typeset.Heading(_("办理承诺")))
         blocks += [typeset.Paragraph(f"{commitment.what} · {commitment.days}") for commitment in owed]
-    supplement_lines = [f"{supplement.what}{_('：')}{supplement.text}" for supplement in told.added if supplement.text]
+    supplement_lines = [
+        f"{supplement.what}{_('：')}{supplement.text}" for supplement in speaker_input.added if supplement.text
+    ]
     if supplement_lines:
         blocks += [typeset.Heading(_("反映人补充")), *(typeset.Paragraph(line) for line in supplement_lines)]
 
@@ -260,7 +262,12 @@ def render_work_order_pdf(
         english=is_english_active(),
     )
 
-    quoted = Q(thread__number__in=[*told.located, *(supplement.number for supplement in told.added if supplement.text)])
+    quoted = Q(
+        thread__number__in=[
+            *speaker_input.located,
+            *(supplement.number for supplement in speaker_input.added if supplement.text),
+        ]
+    )
     discloses = build_speaker_disclosure(
         Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words"
     )

@@ -32,8 +32,8 @@ def _list_matters_of_reports(reports: QuerySet[Voice]) -> list[Matter]:
     return list({link.voice_id: link.matter for link in links}.values())
 
 
-def _format_percent(part: int, whole: int) -> str:
-    return f"{round(100 * part / whole, 1):g}%"
+def _format_percent(part: int, total: int) -> str:
+    return f"{round(100 * part / total, 1):g}%"
 
 
 def _describe_change(scope: SummaryScope, total: int) -> str:

@@ -47,10 +47,10 @@ def _list_correctable_petition_dates(petition_record: Petition) -> list[Correcta
     return [*_list_correctable_received_date(petition_record.voice), *served]
 
 
-def _sync_petition_dates(petition_record: Petition, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _sync_petition_dates(petition_record: Petition, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Recompute a petition's dates after a correction; its deadlines count from the day it was received."""
     voice = petition_record.voice
-    _sync_voice_received_date(voice, was, writer)
+    _sync_voice_received_date(voice, old_dates, writer)
     for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
         if day.value != to_local_date(voice.heard_at):
             write_date_correction_entry(writer, voice.thread, day, to_local_date(voice.heard_at))

@@ -155,7 +155,7 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
     librarian, *readers = (
         issue_neighbour_card(person, by=SYSTEM, now=now) for person in Person.objects.order_by("pk")[:9]
     )
-    desk = build_signed_in_browser(sign_in_by_card(librarian.card, pin=librarian.pin, now=now), how="card")
+    desk = build_signed_in_browser(sign_in_by_card(librarian.card, pin=librarian.pin, now=now), method="card")
     free_copies = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
     copies = list(free_copies[:TIMES])
 

@@ -44,7 +44,7 @@ class BenchmarkedPage:
 
 def _build_simulated_resident_browser() -> Browser:
     login = Login.objects.filter(kind=Login.Kind.RESIDENT).order_by("pk").first()
-    return build_signed_in_browser(login, how="card") if login else Browser()
+    return build_signed_in_browser(login, method="card") if login else Browser()
 
 
 def _cycle_url_paths(paths: list[str]) -> Iterator[str]:
@@ -59,9 +59,9 @@ def _take_evenly_spaced_sample(numbers: list[str]) -> list[str]:
 def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     """Return every page to measure; the first seven are required in each release's figures."""
     community = Place.objects.get(code="GH", kind__in=["community", "village"])
-    worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
-    unit = build_signed_in_browser(Login.objects.get(username=UNIT), how="password")
-    office = build_signed_in_browser(Login.objects.get(username=OFFICE), how="password")
+    worker = build_signed_in_browser(Login.objects.get(username=WORKER), method="password")
+    unit = build_signed_in_browser(Login.objects.get(username=UNIT), method="password")
+    office = build_signed_in_browser(Login.objects.get(username=OFFICE), method="password")
     resident = _build_simulated_resident_browser()
 
     community_matters = Matter.objects.filter(place_path__startswith=community.path).order_by("pk")

@@ -92,13 +92,13 @@ class Browser:
         return body
 
 
-def build_signed_in_browser(login: Login, *, how: str) -> Browser:
+def build_signed_in_browser(login: Login, *, method: str) -> Browser:
     """Return a browser signed in as a login, past the second factor where one is needed."""
     session = SessionStore()
     session[SESSION_KEY] = str(login.pk)
     session[BACKEND_SESSION_KEY] = sessions.BACKEND
     session[HASH_SESSION_KEY] = login.get_session_auth_hash()
-    session[sessions.SIGN_IN_METHOD_KEY] = how
+    session[sessions.SIGN_IN_METHOD_KEY] = method
     session[sessions.SINCE] = int(timezone.now().timestamp())
     if login.kind == Login.Kind.STAFF:
         device, _created = TOTPDevice.objects.get_or_create(user=login, name="bench", confirmed=True)

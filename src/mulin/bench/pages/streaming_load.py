@@ -120,7 +120,7 @@ def _create_staff_session_cookies() -> str:
     now = timezone.now()
     login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
     grant_role(login, role="worker", place=list_communities()[0], by=SYSTEM, now=now)
-    browser = build_signed_in_browser(login, how="password")
+    browser = build_signed_in_browser(login, method="password")
     return "; ".join(f"{name}={value}" for name, value in browser.cookies.items())
 
 

@@ -50,7 +50,7 @@ def bench_voice_intake(size_label: str, count: int) -> Figure:
 def bench_list_pages(size_label: str, pages: int) -> Figure:
     """Time whole requests for the public matter list and the worker's list, at several pages and filters."""
     visitor = Browser()
-    worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
+    worker = build_signed_in_browser(Login.objects.get(username=WORKER), method="password")
     public_url = reverse("voice:matters")
     desk_url = reverse("voice:desk")
 

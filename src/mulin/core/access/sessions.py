@@ -65,14 +65,14 @@ def get_session_time_limits(kind: str) -> tuple[timedelta, timedelta | None]:
     return overrides.get(kind) or LIMITS[kind]
 
 
-def start_session(request: HttpRequest, login: Login, *, how: str, factor: SecondFactor | None = None) -> None:
+def start_session(request: HttpRequest, login: Login, *, method: str, factor: SecondFactor | None = None) -> None:
     """Sign a login in under a new session key, keeping nothing of the old session: the computer may be shared."""
     request.session.flush()
     auth.login(request, login, backend=BACKEND)
     if factor is not None:
         otp_login(request, factor)
 
-    request.session[SIGN_IN_METHOD_KEY] = how
+    request.session[SIGN_IN_METHOD_KEY] = method
     total_limit, _idle_limit = get_session_time_limits(login.kind)
     request.session.set_expiry(int(total_limit.total_seconds()))
 
@@ -86,7 +86,7 @@ def sign_in_as_demo_user(request: HttpRequest, login: Login) -> None:
     """Sign in as one of the demo's fictional people; raise 404 outside demo mode."""
     if settings.MULIN_MODE != "demo":
         raise Http404
-    start_session(request, login, how=DEMO)
+    start_session(request, login, method=DEMO)
 
 
 def is_session_expired(request: HttpRequest, login: Login, *, now: datetime) -> bool:

@@ -36,7 +36,7 @@ class Assignee:
 
     name: str = ""
     taken: bool = False  # the assignee claimed the task or was assigned it
-    mine: bool = False  # the assignee is the viewer, and the task is in their name
+    is_viewer: bool = False  # the assignee is the viewer, and the task is in their name
     head: bool = False  # the assignee is only responsible by default
     worked: bool = False  # nobody claimed it, and the viewer last worked on it
     grid: bool = False  # the assignee is responsible as the worker of the task's grid
@@ -213,7 +213,7 @@ class _Roster:
         return Assignee(
             self.staff.viewers[candidate.ref].name,
             taken=ground is _Ground.CLAIM,
-            mine=is_viewer and (passed_on or ground in {_Ground.CLAIM, _Ground.GRID}),
+            is_viewer=is_viewer and (passed_on or ground in {_Ground.CLAIM, _Ground.GRID}),
             head=ground in {_Ground.GRID, _Ground.HEAD},
             worked=is_viewer and ground is _Ground.LAST_STEP,
             grid=ground is _Ground.GRID,
@@ -247,7 +247,7 @@ def find_task_assignees(
 
     `now` is the moment for which the tasks were listed, if not the present one.
     """
-    viewer_as_assignee = Assignee(viewer.name, taken=True, mine=True, ref=viewer.ref)
+    viewer_as_assignee = Assignee(viewer.name, taken=True, is_viewer=True, ref=viewer.ref)
     assignees = {
         compute_task_hash(task): viewer_as_assignee if task.kind.whose == "viewer" else Assignee(head=True)
         for task in tasks

@@ -45,9 +45,9 @@ class UnshownValuesMixin:
 class TextConflictError(ValidationError):
     """The error on a long text that both users changed; `differences` lead from the sent text to the stored one."""
 
-    def __init__(self, stored: str, sent: str) -> None:
+    def __init__(self, stored: str, submitted: str) -> None:
         super().__init__(_("同事刚修改了此项，请对照差异核对。再次保存将以您填写的内容为准。"))
-        self.differences = [line for line in diff_texts(sent, stored) if not line.same]
+        self.differences = [line for line in diff_texts(submitted, stored) if not line.same]
 
 
 def list_text_differences(field: forms.BoundField) -> list[DiffLine]:
@@ -133,10 +133,10 @@ def _describe_texts(field: forms.BoundField, texts: list[str]) -> str:
     return _("、").join(labels.get(text, text) for text in texts)
 
 
-def describe_edit_conflict(stored: str, sent: str) -> str:
+def describe_edit_conflict(stored: str, submitted: str) -> str:
     """Return the message for a value that a colleague changed while the user was changing it too."""
     message = _("同事刚将此项改为“%(theirs)s”，您填写的是“%(hers)s”。再次保存将以您填写的为准。")
-    return message % {"theirs": stored or _("（空）"), "hers": sent or _("（空）")}
+    return message % {"theirs": stored or _("（空）"), "hers": submitted or _("（空）")}
 
 
 def _merge_ticked_choices(opened_hashes: set[str], stored_texts: list[str], sent_texts: list[str]) -> list[str]:

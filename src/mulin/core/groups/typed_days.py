@@ -29,7 +29,7 @@ def _list_office_term_dates(office: Office) -> list[CorrectableDate]:
     return [replace(day, planned=True) for day in days]
 
 
-def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+def _save_corrected_office_term(row: Office, old_dates: Mapping[str, Any], _writer: RegisterWriter) -> None:
     """Validate and save an office's corrected dates; days added to the term are checked like a new term."""
     starts_on = row.starts_on
     ends_on = row.ends_on
@@ -39,10 +39,10 @@ def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: Re
 
     one_day = timedelta(days=1)
     added_periods: list[tuple[date, date]] = []
-    if starts_on < was.get("starts_on", starts_on):
-        added_periods.append((starts_on, was["starts_on"] - one_day))
-    if ends_on and ends_on > was.get("ends_on", ends_on):
-        added_periods.append((was["ends_on"] + one_day, ends_on))
+    if starts_on < old_dates.get("starts_on", starts_on):
+        added_periods.append((starts_on, old_dates["starts_on"] - one_day))
+    if ends_on and ends_on > old_dates.get("ends_on", ends_on):
+        added_periods.append((old_dates["ends_on"] + one_day, ends_on))
 
     for since, until in added_periods:
         require_supervisor_independence(row.group, row.person, row.holder_name, since, until)

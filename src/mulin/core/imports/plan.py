@@ -53,8 +53,8 @@ class ValueChange:
 class Wrong(Exception):  # noqa: N818 - named by what it is
     """An error that rejects an import row; `field` is the code of the field at fault."""
 
-    def __init__(self, field_code: str, what: str) -> None:
-        super().__init__(what)
+    def __init__(self, field_code: str, problem: str) -> None:
+        super().__init__(problem)
         self.field = field_code
 
 
@@ -75,12 +75,12 @@ class ImportRow:
         """Return the text of a field's cell, or "" if the list has no such column."""
         return self.texts.get(code, "")
 
-    def note_change(self, who: str, what: object, old: object, new: object) -> None:
+    def note_change(self, subject: str, label: object, old: object, new: object) -> None:
         """Note for the preview that a value will change; equal values are ignored."""
         if old != new:
             old_text = "" if old is None else str(old)
             new_text = "" if new is None else str(new)
-            self.changes.append(ValueChange(self.line, who, str(what), old_text, new_text))
+            self.changes.append(ValueChange(self.line, subject, str(label), old_text, new_text))
 
     def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
         """Parse a field with the given function; if that refuses, record the row's error and return the fallback."""

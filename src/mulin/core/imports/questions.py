@@ -137,7 +137,7 @@ class ImportDraft:
         self.mapped = dict(mapped)
         self.by = by
         self.community = community
-        self.asked: dict[str, AskedQuestion] = {}
+        self.asked_questions: dict[str, AskedQuestion] = {}
         self._given = given or {}
         self._remembered = remembered or {}
         self._fields = {field.code: field for field in fields}
@@ -163,7 +163,7 @@ class ImportDraft:
         if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
             origin = AnswerOrigin.PRESELECTED
 
-        self.asked[question.key] = AskedQuestion(question, answer, origin)
+        self.asked_questions[question.key] = AskedQuestion(question, answer, origin)
         return answer
 
     def get_field(self, code: str) -> ImportField:
@@ -204,9 +204,9 @@ class ImportDraft:
             self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in skipped_numbers)
         )
 
-    def reject_row(self, line: int, code: str, why: str) -> None:
+    def reject_row(self, line: int, code: str, reason: str) -> None:
         """Flag a field of a row as invalid, so that the row is rejected with this reason."""
-        self._faults[line].setdefault(code, why)
+        self._faults[line].setdefault(code, reason)
 
     def set_text(self, line: int, code: str, text: str) -> None:
         """Override the text that validation sees for a row's `code`, which need not be a field."""
@@ -237,12 +237,12 @@ class ImportDraft:
     @property
     def answers(self) -> dict[str, str]:
         """Return the answers by question key."""
-        return {key: asked.answer for key, asked in self.asked.items() if asked.answer}
+        return {key: asked.answer for key, asked in self.asked_questions.items() if asked.answer}
 
     @property
     def open_questions(self) -> list[ImportQuestion]:
         """Return the unanswered questions."""
-        return [asked.question for asked in self.asked.values() if not asked.answer]
+        return [asked.question for asked in self.asked_questions.values() if not asked.answer]
 
     @property
     def fingerprint(self) -> str:

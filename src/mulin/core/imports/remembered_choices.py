@@ -60,7 +60,7 @@ class RememberedChoices:
 
         new_answers = {
             asked.question.memory_key: asked.answer
-            for asked in draft.asked.values()
+            for asked in draft.asked_questions.values()
             if asked.origin is AnswerOrigin.GIVEN and asked.question.remember
         }
         return RememberedChoices(self.headings, columns, self.answers | new_answers)

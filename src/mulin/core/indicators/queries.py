@@ -121,13 +121,13 @@ def _find_extra_places_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[s
 class IndicatorHistory:
     """The stored values of some indicators up to a month; without `series`, only this year's and last year's."""
 
-    def __init__(self, month: date, wanted: Collection[IndicatorDefinition], *, series: bool = False) -> None:
+    def __init__(self, month: date, indicators: Collection[IndicatorDefinition], *, series: bool = False) -> None:
         self.month = month
-        survey_keys = [indicator.key for indicator in wanted if indicator.shape is Aggregation.ASKED]
-        two_year_keys = [indicator.key for indicator in wanted if series or indicator.shape is Aggregation.SUMMED]
+        survey_keys = [indicator.key for indicator in indicators if indicator.shape is Aggregation.ASKED]
+        two_year_keys = [indicator.key for indicator in indicators if series or indicator.shape is Aggregation.SUMMED]
         if series:
             two_year_keys.append(RESIDENTS)
-        all_keys = [RESIDENTS, *(indicator.key for indicator in wanted)]
+        all_keys = [RESIDENTS, *(indicator.key for indicator in indicators)]
         rows = Measured.objects.filter(
             Q(key__in=survey_keys)
             | Q(key__in=two_year_keys, month__gt=shift_month(month, -2 * YEAR))

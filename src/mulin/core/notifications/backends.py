@@ -71,8 +71,8 @@ class MessageBackend(Protocol):
 class WeChatOAuthBackend(Protocol):
     """A WeChat back end that can find out a visitor's openid."""
 
-    def authorize_url(self, back: str) -> str:
-        """Return the OAuth URL that redirects the visitor to `back` with a `code`."""
+    def authorize_url(self, redirect_url: str) -> str:
+        """Return the OAuth URL that redirects the visitor to `redirect_url` with a `code`."""
 
     def openid(self, code: str) -> str:
         """Exchange an OAuth code for the user's openid, or raise OSError."""

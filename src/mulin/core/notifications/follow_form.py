@@ -43,7 +43,7 @@ class FollowButtonState:
     form: FollowForm
     meeting: bool
     going_on: bool
-    hers: Follow | None = None  # the viewer's own subscription
+    own_follow: Follow | None = None  # the viewer's own subscription
     done: bool = False
 
 

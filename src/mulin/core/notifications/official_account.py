@@ -19,8 +19,8 @@ class TwoWayAccount(Protocol):
 
     envelope: WeChatEnvelope | None
 
-    def authorize_url(self, back: str, state: str = "") -> str:
-        """Return the OAuth URL that redirects the visitor to `back` with a `code` and the `state`."""
+    def authorize_url(self, redirect_url: str, state: str = "") -> str:
+        """Return the OAuth URL that redirects the visitor to `redirect_url` with a `code` and the `state`."""
 
     def openid(self, code: str) -> str:
         """Exchange an OAuth code for the user's openid, or raise OSError."""

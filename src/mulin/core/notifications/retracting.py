@@ -39,12 +39,12 @@ def retract_notifications(rows: QuerySet[Notification], *, text: str, now: datet
     return len(latest_by_recipient)
 
 
-def retitle_notifications(about: str, *, was: str, title: str) -> None:
+def retitle_notifications(about: str, *, old_title: str, title: str) -> None:
     """Put a corrected title into the messages about a thread, so that nobody is read or shown the old one."""
-    notifications = list(Notification.objects.filter(about=about, text__contains=f"“{was}”"))
+    notifications = list(Notification.objects.filter(about=about, text__contains=f"“{old_title}”"))
     for notification in notifications:
-        notification.text = notification.text.replace(f"“{was}”", f"“{title}”")
-        if notification.short.get("title") == was:
+        notification.text = notification.text.replace(f"“{old_title}”", f"“{title}”")
+        if notification.short.get("title") == old_title:
             notification.short["title"] = title
     Notification.objects.bulk_update(notifications, ["text", "short"], batch_size=200)
 

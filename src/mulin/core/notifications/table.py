@@ -9,10 +9,10 @@ from mulin.core.notifications.queries import RecipientRow
 from mulin.core.places.queries import get_community_title
 
 
-def build_recipient_export_rows(found: Iterable[RecipientRow]) -> Iterator[tuple[object, ...]]:
+def build_recipient_export_rows(recipients: Iterable[RecipientRow]) -> Iterator[tuple[object, ...]]:
     """Yield a header and a row for each recipient, without telephones, which are shown only one at a time."""
     yield "台账号", "姓名", "社区", "门牌", "说什么", "怎么说", "等到现在", "试过几次"
-    for recipient in found:
+    for recipient in recipients:
         yield (
             recipient.shown_number,
             recipient.contact.name,

@@ -104,19 +104,19 @@ def build_too_many_matches_refusal(typed: str) -> Refusal:
     return Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed[:60]})
 
 
-def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], *, sure: bool) -> Person:
+def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Person], *, sure: bool) -> Person:
     """Return the person a submitted form field means, out of the candidates; if uncertain, the form asks.
 
     To ask, add a choice below the field and raise a `Refusal`.
     """
     typed = str(form.cleaned_data[name])
     answer_field = f"{name}_is"
-    if sure and len(found) == 1:
-        return found[0]
-    if len(found) > MOST:
+    if sure and len(candidates) == 1:
+        return candidates[0]
+    if len(candidates) > MOST:
         raise build_too_many_matches_refusal(typed)
 
-    namesakes = [build_namesake_details(person) for person in found]
+    namesakes = [build_namesake_details(person) for person in candidates]
     field_names = list(form.fields)
     # Hidden, so that an answer already given is sent again if the form is shown again.
     form.fields[answer_field] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)

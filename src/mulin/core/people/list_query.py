@@ -96,7 +96,9 @@ class ResidentQuery:
             condition.key == STATE for condition in self.selection.conditions
         )
         return rows.filter(
-            pk__in=queries.search_people(text, viewer=self.viewer, gone=includes_departed).order_by().values("pk")
+            pk__in=queries.search_people(text, viewer=self.viewer, include_departed=includes_departed)
+            .order_by()
+            .values("pk")
         )
 
     def select_people(self) -> QuerySet[Person]:

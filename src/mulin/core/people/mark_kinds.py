@@ -116,11 +116,11 @@ def list_mark_kinds_for_places(paths: Iterable[str]) -> list[MarkKind]:
 
 
 def list_visible_resident_mark_kinds(viewer: Viewer) -> list[MarkKind]:
-    """Return the kinds of resident tag (mark) a viewer works with; none without the sensitive data permission."""
+    """Return the kinds of resident tag a viewer works with; none without the sensitive data permission."""
     paths = [grant.path for grant in viewer.grants if grant.verb == SENSITIVE]
     return list_mark_kinds_for_places(paths) if paths else []
 
 
 def get_resident_mark_kinds_by_code() -> dict[str, MarkKind]:
-    """Return every kind of resident tag (mark) by code, in one query and without a permission check."""
+    """Return every kind of resident tag by code, in one query and without a permission check."""
     return BUILTIN_KINDS | BUILTIN_COLUMNS | {kind.code: kind for kind in MarkKind.objects.order_by("pk")}

@@ -245,7 +245,7 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def show_resident_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a custom kind of resident tag (mark), with actions to approve, decline or retire it."""
+    """Show a custom kind of resident tag, with actions to approve, decline or retire it."""
     viewer = request.viewer
     kind = gate.get_visible_or_404(MarkKind.objects.all(), viewer, "read", uuid=uuid)
 

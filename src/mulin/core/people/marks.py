@@ -20,7 +20,7 @@ REVIEW_LEAD_TIME = timedelta(days=14)  # how long before its day a check becomes
 def read_resident_marks(
     people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime, on: date | None = None
 ) -> dict[int, dict[str, Mark]]:
-    """Return residents' tags (marks) in force on a day (default today) by person and kind, logging each access.
+    """Return residents' tags in force on a day (default today) by person and kind, logging each access.
 
     A person without marks has an empty dict. People whom the viewer may not see are left out.
     """
@@ -51,7 +51,7 @@ def read_column_values(
 
 
 def list_resident_marks_to_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
-    """Return current residents' tags (marks) that are due for review soon, unless they end before then."""
+    """Return current residents' tags that are due for review soon, unless they end before then."""
     today = to_local_date(now)
     due_marks = gate.filter_visible(
         Mark.objects.in_use().filter(check_due_on__lte=today + REVIEW_LEAD_TIME), viewer, "list"

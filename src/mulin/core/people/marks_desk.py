@@ -66,7 +66,7 @@ class _MarkDetailsForm(forms.Form):
 
 
 class NewMarkForm(_MarkDetailsForm):
-    """The form that gives a resident a tag (mark), of a kind in use where the resident lives."""
+    """The form that gives a resident a tag, of a kind in use where the resident lives."""
 
     kind = forms.ChoiceField(label=gettext_lazy("标签"), widget=forms.RadioSelect)
     field_order = ("kind",)
@@ -77,7 +77,7 @@ class NewMarkForm(_MarkDetailsForm):
 
 
 class MarkReviewForm(_MarkDetailsForm):
-    """The form for the result of reviewing a resident's tag (mark): still true, ended or mistaken."""
+    """The form for the result of reviewing a resident's tag: still true, ended or mistaken."""
 
     found = forms.ChoiceField(
         label=gettext_lazy("核实结果"),
@@ -93,7 +93,7 @@ class MarkReviewForm(_MarkDetailsForm):
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
-    """Show and process the form that adds a tag (mark) to a resident's record."""
+    """Show and process the form that adds a tag to a resident's record."""
     viewer = request.viewer
     person = get_person_or_404(request.viewer, uuid)
     require_permission_at(viewer, SENSITIVE, person.place_path)
@@ -110,7 +110,7 @@ def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
 def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
-    """Confirm, correct, end or delete a tag (mark) on a resident's record."""
+    """Confirm, correct, end or delete a tag on a resident's record."""
     viewer = request.viewer
     now = timezone.now()
     mark = gate.get_visible_or_404(
@@ -154,7 +154,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
 def show_resident_marks_to_review(request: Request) -> HttpResponse:
-    """List the residents' tags (marks) that are due for review, with a bulk action to confirm them."""
+    """List the residents' tags that are due for review, with a bulk action to confirm them."""
     viewer = request.viewer
     now = timezone.now()
     kinds = get_resident_mark_kinds_by_code()

@@ -181,7 +181,7 @@ def _find_merge_candidates(person: Person, text: str, viewer: Viewer) -> list[Pe
     by_phone = editable.filter(phone__in={text.strip(), digits}) if len(digits) >= MIN_PHONE_DIGITS else editable.none()
 
     residents = (
-        queries.search_people(text, viewer=viewer, gone=True)
+        queries.search_people(text, viewer=viewer, include_departed=True)
         .filter(viewer.build_scope_filter("people.edit"))
         .exclude(pk=person.pk)
     )

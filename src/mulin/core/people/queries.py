@@ -66,15 +66,15 @@ def get_signed_in_resident(viewer: Viewer) -> Person:
 
 
 def search_people(
-    text: str, *, viewer: Viewer, within: str = "", newest: bool = False, gone: bool = False
+    text: str, *, viewer: Viewer, within: str = "", newest: bool = False, include_departed: bool = False
 ) -> QuerySet[Person]:
     """Search people by part of a name, initials, door, card number or telephone; empty text finds all.
 
     Results are ordered by name. With `newest`, the most recently registered come first, and no more rows
-    are examined than are needed. With `gone`, people who moved away or died are found too.
+    are examined than are needed. With `include_departed`, people who moved away or died are found too.
     """
     people = (
-        gate.filter_visible(Person.objects.all() if gone else list_current_residents(), viewer, "search")
+        gate.filter_visible(Person.objects.all() if include_departed else list_current_residents(), viewer, "search")
         .filter(place_path__startswith=within)
         .select_related("place")
     )

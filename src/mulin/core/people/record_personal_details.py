@@ -29,7 +29,7 @@ HANDOVERS = 20  # the newest; the resident's data copy has all
 
 @dataclass(frozen=True)
 class MarkDisplayRow:
-    """A resident's tag (mark) as shown on the record page on a given day."""
+    """A resident's tag as shown on the record page on a given day."""
 
     mark: Mark
     kind: MarkKind

@@ -87,10 +87,10 @@ class MarkKind(models.Model):
 
 
 class MarkQuerySet(models.QuerySet["Mark"]):
-    """Filters for residents' tags (marks) by date and community."""
+    """Filters for residents' tags by date and community."""
 
     def in_force_on(self, on: date) -> MarkQuerySet:
-        """Return the residents' tags (marks) in force on a day, even if their review is overdue."""
+        """Return the residents' tags in force on a day, even if their review is overdue."""
         begun = models.Q(starts_on=None) | models.Q(starts_on__lte=on)
         return self.filter(begun, models.Q(ends_on=None) | models.Q(ends_on__gte=on))
 

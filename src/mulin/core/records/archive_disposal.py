@@ -138,7 +138,7 @@ def list_approved_disposals() -> Iterator[tuple[RetentionCategory, Callable[...,
             yield category, partial(destroy_archive_batch, appraisal.pk, category)
 
 
-def destroy_archive_batch(pk: int, kept: RetentionCategory, *, now: datetime) -> int:
+def destroy_archive_batch(pk: int, category: RetentionCategory, *, now: datetime) -> int:
     """Destroy one batch of a disposal list's rows that are still expired; return how many, 0 when finished."""
     with transaction.atomic():
         appraisal = Appraisal.objects.select_for_update(no_key=True).get(pk=pk)
@@ -147,9 +147,9 @@ def destroy_archive_batch(pk: int, kept: RetentionCategory, *, now: datetime) ->
 
         labels = json.loads(appraisal.listed)
         # If the period was lengthened after the list was drawn up, the longer one applies.
-        days = max(appraisal.days, retention.get_retention_days(kept, on=to_local_date(now)))
-        rows = [row for row in kept.due(appraisal.until, days) if _build_model_and_pk_key(row) in labels][:BATCH]
-        destroyed = kept.remove(rows, now) if rows else 0
+        days = max(appraisal.days, retention.get_retention_days(category, on=to_local_date(now)))
+        rows = [row for row in category.due(appraisal.until, days) if _build_model_and_pk_key(row) in labels][:BATCH]
+        destroyed = category.remove(rows, now) if rows else 0
 
         appraisal.gone += len(rows)
         appraisal.ended_at = None if rows else now

@@ -14,8 +14,8 @@ class BadTable(ValueError):  # noqa: N818 - named by what it is
 class WhichSheet(BadTable):
     """An error raised when several sheets hold a list, so the user must choose one of `names`."""
 
-    def __init__(self, what: str, names: tuple[str, ...]) -> None:
-        super().__init__(what)
+    def __init__(self, message: str, names: tuple[str, ...]) -> None:
+        super().__init__(message)
         self.names = names
 
 

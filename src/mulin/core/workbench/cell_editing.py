@@ -50,8 +50,8 @@ class CellWrite(NamedTuple):
 class CellConflict(Changed):
     """Raised when a cell no longer holds the value that a change was to replace."""
 
-    def __init__(self, editor: CellEditor, stored: str, sent: str) -> None:
-        super().__init__(describe_edit_conflict(editor.describe(stored), editor.describe(sent)))
+    def __init__(self, editor: CellEditor, stored: str, submitted: str) -> None:
+        super().__init__(describe_edit_conflict(editor.describe(stored), editor.describe(submitted)))
         self.stored = stored
 
 
@@ -68,12 +68,12 @@ def _lock_subject(subject: Model) -> Model:
     return locked
 
 
-def _write_cell(editor: CellEditor, subject: Model, value: str, was: str | None) -> CellWrite:
-    """Store a value if the cell still holds `was`, or with None in any case."""
+def _write_cell(editor: CellEditor, subject: Model, value: str, expected_value: str | None) -> CellWrite:
+    """Store a value if the cell still holds `expected_value`, or with None in any case."""
     with transaction.atomic():
         locked = _lock_subject(subject)
         old = editor.read(locked)
-        if was is not None and old not in {was, value}:
+        if expected_value is not None and old not in {expected_value, value}:
             raise CellConflict(editor, old, value)
         remark = editor.write(locked, value) if old != value else None
         return CellWrite(old, editor.read(_lock_subject(subject)), remark if isinstance(remark, str) else "")
@@ -91,9 +91,9 @@ def _parse_changes(text: str) -> list[CellChange]:
     return changes
 
 
-def _apply_change(asked: ListRequest, row: Any, change: CellChange) -> dict[str, str]:
+def _apply_change(list_request: ListRequest, row: Any, change: CellChange) -> dict[str, str]:
     """Apply one change; return the cell's value and text as they now are, or an error."""
-    column = next((column for column in asked.editable_columns if column.name == change.column), None)
+    column = next((column for column in list_request.editable_columns if column.name == change.column), None)
     editor = column.editor if column else None
     subject = editor.subject(row) if editor and row is not None else None
     if column is None or editor is None or subject is None:
@@ -113,13 +113,13 @@ def _apply_change(asked: ListRequest, row: Any, change: CellChange) -> dict[str,
     return {**result, "remark": remark} if remark else result
 
 
-def save_posted_cells(asked: ListRequest) -> HttpResponse:
+def save_posted_cells(list_request: ListRequest) -> HttpResponse:
     """Apply the posted `changes`, each by itself; the script gets the results, and the undo button a message."""
-    request = asked.request
+    request = list_request.request
     changes = _parse_changes(request.POST.get("changes", ""))
-    rows = asked.filter_rows_by_key(asked.listing.rows, [change.key for change in changes])
-    rows_by_key = {asked.get_row_key(row): row for row in rows}
-    results = [_apply_change(asked, rows_by_key.get(change.key), change) for change in changes]
+    rows = list_request.filter_rows_by_key(list_request.listing.rows, [change.key for change in changes])
+    rows_by_key = {list_request.get_row_key(row): row for row in rows}
+    results = [_apply_change(list_request, rows_by_key.get(change.key), change) for change in changes]
 
     if not request.accepts("text/html"):
         return JsonResponse({"results": results})
@@ -132,28 +132,28 @@ def save_posted_cells(asked: ListRequest) -> HttpResponse:
 
     back = request.POST.get("back", "")
     is_this_list = back.partition("?")[0] == request.path and back.isprintable()
-    return redirect(back if is_this_list else asked.build_url())
+    return redirect(back if is_this_list else list_request.build_url())
 
 
-def pop_undo_changes(asked: ListRequest) -> str:
+def pop_undo_changes(list_request: ListRequest) -> str:
     """Return, once, the changes that take back the list's last bulk edit, as JSON; "" if there are none."""
-    if not asked.editable_columns:
+    if not list_request.editable_columns:
         return ""
-    path, changes = asked.request.session.pop(UNDO_SESSION_KEY, ("", ""))
-    return str(changes) if path == asked.request.path else ""
+    path, changes = list_request.request.session.pop(UNDO_SESSION_KEY, ("", ""))
+    return str(changes) if path == list_request.request.path else ""
 
 
-def find_fill_builder(asked: ListRequest) -> Callable[[list[Any]], Action] | None:
+def find_fill_builder(list_request: ListRequest) -> Callable[[list[Any]], Action] | None:
     """Return what builds the action 批量修改 for the column that the request names; None if that cannot be edited."""
-    name = asked.request.GET.get(FILL_COLUMN)
-    column = next((column for column in asked.editable_columns if column.name == name), None)
-    return partial(_build_fill_action, asked, column, column.editor) if column and column.editor else None
+    name = list_request.request.GET.get(FILL_COLUMN)
+    column = next((column for column in list_request.editable_columns if column.name == name), None)
+    return partial(_build_fill_action, list_request, column, column.editor) if column and column.editor else None
 
 
-def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, rows: list[Any]) -> Action:
+def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEditor, rows: list[Any]) -> Action:
     # Rows that share a subject, as the residents of a flat share its use, are changed once.
     subjects = [editor.subject(row) for row in rows]
-    keys = {subject: asked.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject}
+    keys = {subject: list_request.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject}
     single = subjects[0] if len(rows) == 1 else None
 
     def build_form(*args: Any) -> forms.Form:
@@ -174,13 +174,13 @@ def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, r
                 if old != stored:
                     undo.append(CellChange(keys[subject], column.name, old, stored))
 
-        messages.success(asked.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
+        messages.success(list_request.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
         for remark in dict.fromkeys(remarks):
-            messages.warning(asked.request, remark)
+            messages.warning(list_request.request, remark)
         if skipped := subjects.count(None):
-            messages.warning(asked.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
+            messages.warning(list_request.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
         if undo:
-            asked.request.session[UNDO_SESSION_KEY] = (asked.request.path, json.dumps(undo))
+            list_request.request.session[UNDO_SESSION_KEY] = (list_request.request.path, json.dumps(undo))
 
     return Action(
         _("修改%(column)s") % {"column": column.label},

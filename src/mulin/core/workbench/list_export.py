@@ -61,16 +61,16 @@ def _build_table_of_columns(listing: Listing, rows: Rows) -> Iterator[list[objec
             yield [cell.exported for cell in cells]
 
 
-def _build_table_as_shown(asked: ListRequest, rows: Rows) -> Iterator[list[object]]:
+def _build_table_as_shown(list_request: ListRequest, rows: Rows) -> Iterator[list[object]]:
     """Yield the columns on the screen; second lines get a column beside theirs, and one of buttons is left out."""
-    columns = [column for column in asked.columns if column.exported]
+    columns = [column for column in list_request.columns if column.exported]
     values: list[list[object]] = [[] for _column in columns]
     remarks: list[list[object]] = [[] for _column in columns]
     button_columns = set()
 
     all_rows = list(rows)
     for start in range(0, len(all_rows), EXPORT_BATCH):
-        for cells in _build_cell_rows(asked.listing, columns, all_rows[start : start + EXPORT_BATCH]):
+        for cells in _build_cell_rows(list_request.listing, columns, all_rows[start : start + EXPORT_BATCH]):
             for index, cell in enumerate(cells):
                 value, remark = cell.exported_as_shown
                 values[index].append(value)
@@ -95,29 +95,29 @@ def _append_shown_columns(table: Iterable[Sequence[object]], shown: Iterable[lis
         yield [*row, *(shown_row[index] for index in added)]
 
 
-def _select_screen_rows(asked: ListRequest, export: Export) -> Rows:
+def _select_screen_rows(list_request: ListRequest, export: Export) -> Rows:
     """Return the list's own rows, which its columns can read, as far as the viewer may export them."""
-    rows = asked.listing.rows
+    rows = list_request.listing.rows
     if isinstance(rows, QuerySet) and isinstance(export.rows, QuerySet):
         rows = rows.filter(pk__in=export.rows.order_by().values("pk"))
-    return asked.select_rows(rows)
+    return list_request.select_rows(rows)
 
 
-def select_export_rows(asked: ListRequest, export: Export) -> Rows:
+def select_export_rows(list_request: ListRequest, export: Export) -> Rows:
     """Return the filtered and sorted rows of the export that a request asks for."""
-    if AS_SHOWN in asked.request.GET or export.adds_columns:
-        return _select_screen_rows(asked, export)
-    return asked.select_rows(asked.listing.rows if export.rows is None else export.rows)
+    if AS_SHOWN in list_request.request.GET or export.adds_columns:
+        return _select_screen_rows(list_request, export)
+    return list_request.select_rows(list_request.listing.rows if export.rows is None else export.rows)
 
 
-def build_export_table(asked: ListRequest, export: Export, rows: Rows) -> Iterable[Sequence[object]]:
+def build_export_table(list_request: ListRequest, export: Export, rows: Rows) -> Iterable[Sequence[object]]:
     """Return the headings and rows of the export that a request asks for; evaluate it in Chinese."""
-    if AS_SHOWN in asked.request.GET:
-        return _build_table_as_shown(asked, rows)
+    if AS_SHOWN in list_request.request.GET:
+        return _build_table_as_shown(list_request, rows)
     if export.table is None:
-        return _build_table_of_columns(asked.listing, rows)
+        return _build_table_of_columns(list_request.listing, rows)
     if export.adds_columns:
-        return _append_shown_columns(export.table(rows), _build_table_as_shown(asked, rows))
+        return _append_shown_columns(export.table(rows), _build_table_as_shown(list_request, rows))
     return export.table(rows)
 
 
@@ -126,34 +126,36 @@ def get_export_disclosure(export: Export, rows: Rows) -> Disclosure:
     return export.discloses(rows) if callable(export.discloses) else export.discloses
 
 
-def export_rows(asked: ListRequest, export: Export) -> HttpResponse | None:
+def export_rows(list_request: ListRequest, export: Export) -> HttpResponse | None:
     """Return the list as a download, or None if the page must show errors in the filters."""
-    if not asked.form.is_valid():
+    if not list_request.form.is_valid():
         return None
 
-    request = asked.request
-    rows = select_export_rows(asked, export)
+    request = list_request.request
+    rows = select_export_rows(list_request, export)
     only_ticked = request.GET["save"] == EXPORT_TICKED
-    if only_ticked and not (rows := asked.filter_selected_rows(rows)):
-        return redirect_for_empty_selection(request, asked.listing.tick_name)
+    if only_ticked and not (rows := list_request.filter_selected_rows(rows)):
+        return redirect_for_empty_selection(request, list_request.listing.tick_name)
 
     return build_spreadsheet_response(
         request,
-        asked.listing.title,
-        lambda: build_export_table(asked, export, rows),
+        list_request.listing.title,
+        lambda: build_export_table(list_request, export, rows),
         discloses=get_export_disclosure(export, rows),
         form="xlsx" if only_ticked else "",
     )
 
 
-def _can_export_by_job(asked: ListRequest) -> bool:
+def _can_export_by_job(list_request: ListRequest) -> bool:
     """Return whether a list has an export job and a query that a job may keep; search words may name somebody."""
-    export = asked.listing.export
-    query = asked.build_query()
+    export = list_request.listing.export
+    query = list_request.build_query()
     has_search = any(
-        list_filter.name in query for list_filter in asked.listing.filters if isinstance(list_filter, SearchFilter)
+        list_filter.name in query
+        for list_filter in list_request.listing.filters
+        if isinstance(list_filter, SearchFilter)
     )
-    if export is None or not export.job or has_search or not asked.form.is_valid():
+    if export is None or not export.job or has_search or not list_request.form.is_valid():
         return False
 
     try:
@@ -163,35 +165,35 @@ def _can_export_by_job(asked: ListRequest) -> bool:
     return True
 
 
-def list_export_links(asked: ListRequest, row_count: int) -> list[tuple[Link, bool]]:
+def list_export_links(list_request: ListRequest, row_count: int) -> list[tuple[Link, bool]]:
     """Return the entries of a list's export menu, each with whether it is a download rather than a page."""
-    if asked.listing.export is None:
+    if list_request.listing.export is None:
         return []
 
-    by_job = row_count > LONG_LIST and _can_export_by_job(asked)
+    by_job = row_count > LONG_LIST and _can_export_by_job(list_request)
     xlsx = {PARAMETER: JOB_ACTION} if by_job else {"save": "xlsx"}
     as_shown = {AS_SHOWN: "1"}
     return [
-        (Link("Excel / WPS", asked.build_url(**xlsx, **as_shown)), not by_job),
-        (Link("CSV", asked.build_url(save="csv", **as_shown)), True),
-        (Link(_("完整表格（Excel）"), asked.build_url(**xlsx)), not by_job),
+        (Link("Excel / WPS", list_request.build_url(**xlsx, **as_shown)), not by_job),
+        (Link("CSV", list_request.build_url(save="csv", **as_shown)), True),
+        (Link(_("完整表格（Excel）"), list_request.build_url(**xlsx)), not by_job),
     ]
 
 
-def find_export_job_action(asked: ListRequest, name: str) -> Action | None:
+def find_export_job_action(list_request: ListRequest, name: str) -> Action | None:
     """Return the action that exports a long list in the background, if that is the one asked for."""
-    export = asked.listing.export
-    if name != JOB_ACTION or export is None or not _can_export_by_job(asked):
+    export = list_request.listing.export
+    if name != JOB_ACTION or export is None or not _can_export_by_job(list_request):
         return None
 
     def request_export(form: TokenForm) -> str:
-        query = dict(asked.build_query().lists())
-        if AS_SHOWN in asked.request.GET:
+        query = dict(list_request.build_query().lists())
+        if AS_SHOWN in list_request.request.GET:
             query[AS_SHOWN] = ["1"]
         token = form.cleaned_data["key"]
         job = jobs.enqueue_job(
             JOB,
-            by=cast("Request", asked.request).viewer,
+            by=cast("Request", list_request.request).viewer,
             now=timezone.now(),
             key=f"{JOB}:{token}" if token else "",
             facts={"list": export.job, "query": query},

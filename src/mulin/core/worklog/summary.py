@@ -20,7 +20,7 @@ def _list_summary_events(scope: SummaryScope) -> list[Event]:
     if not scope.own_work:
         return events
 
-    # An event is the work of whoever wrote it up or, without a write-up, closed it or took its roll.
+    # An event is the work of whoever first closed it or took its roll, or else of whoever wrote it up.
     entries = Entry.objects.filter(thread__in={event.thread for event in events}, verb__in=("closed", "roll_taken"))
     recorders = {
         (thread_id, json.loads(payload).get("order", 0)): actor

@@ -29,9 +29,9 @@ MAX_CARDS = 200
 district_endpoint = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
 
 
-def _parse_month_parameter(given: Mapping[str, Any], name: str, now: datetime) -> months.Month:
+def _parse_month_parameter(params: Mapping[str, Any], name: str, now: datetime) -> months.Month:
     """Parse a month query parameter, defaulting to the current month."""
-    return months.Month(months.parse_month(given.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
+    return months.Month(months.parse_month(params.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
 
 
 def _find_entry_hash(seq: int) -> str | None:
@@ -44,7 +44,7 @@ def _find_entry_hash(seq: int) -> str | None:
     summary=gettext_lazy("街道名称、版本，以及最近的备份和校验情况。"),
     schema=api_schemas.STATUS,
 )
-def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_street_status(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
     subdistrict = get_top_place()
     system_status = collect_system_status(now)
@@ -79,13 +79,13 @@ def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:
         Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**api_schemas.COUNT, "default": 0}),
     ),
 )
-def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_register_history(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the register's latest hash and all daily check codes (about 16 KB a year), as any may change."""
     days = [
         {"day": day.isoformat(), "code": code} for day, code in Day.objects.order_by("date").values_list("date", "code")
     ]
     head = Entry.objects.order_by("-seq").values("seq", "hash").first()
-    return ApiResult({"days": days, "head": head, "entry_hash": _find_entry_hash(given["entry"])})
+    return ApiResult({"days": days, "head": head, "entry_hash": _find_entry_hash(params["entry"])})
 
 
 @district_endpoint(
@@ -102,9 +102,9 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
         ),
     ),
 )
-def serve_matter_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_matter_figures(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return matter counts by month and category, as numerators and denominators, however small."""
-    period = Period.ending_this_month(_parse_month_parameter(given, "last", now).start, given["months"])
+    period = Period.ending_this_month(_parse_month_parameter(params, "last", now).start, params["months"])
     return ApiResult(counting.compute_monthly_matter_statistics(period, now))
 
 
@@ -117,9 +117,9 @@ def serve_matter_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
         Parameter("month", "The answer is of the last kept month that is not after this one.", api_schemas.MONTH),
     ),
 )
-def serve_resident_closeness_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_resident_closeness_indicators(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the indicators of closeness to residents for the whole sub-district, never for one community."""
-    month = _parse_month_parameter(given, "month", now)
+    month = _parse_month_parameter(params, "month", now)
     return ApiResult(counting.collect_resident_closeness_indicators(month.first, now))
 
 
@@ -133,7 +133,7 @@ def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
     summary=gettext_lazy("本街道公开的工作法，以及区级推荐工作法的处理情况。"),
     schema=api_schemas.METHODS,
 )
-def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_working_method_cards(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district's public working-method cards and the state of each one the district offered."""
     own_methods = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     today = to_local_date(now)
@@ -149,10 +149,10 @@ def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiRe
     schema=api_schemas.OFFER,
     body=api_schemas.SENT_CARD,
 )
-def receive_offered_working_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def receive_offered_working_method_card(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Receive a working-method card offered by the district; the same revision again changes nothing."""
     try:
-        file = conform_to_schema(given["body"], api_schemas.SENT_CARD)["file"]
+        file = conform_to_schema(params["body"], api_schemas.SENT_CARD)["file"]
         offer = offers.store_working_method_card_offer(file=file, now=now)
         return ApiResult(_serialize_working_method_card_offer(offer))
     except InvalidAnswerError as error:

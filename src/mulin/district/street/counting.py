@@ -127,9 +127,9 @@ def _build_value_histogram(
     return [{"amount": amount, "n": frequency} for amount, frequency in sorted(amounts.items())]
 
 
-def collect_resident_closeness_indicators(wanted: date, now: datetime) -> dict[str, Any]:
+def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> dict[str, Any]:
     """Return the stored indicators of closeness to residents for the latest month up to the one requested."""
-    month = compute.find_latest_indicator_month(min(shift_month(wanted, 1), to_local_date(now)))
+    month = compute.find_latest_indicator_month(min(shift_month(latest_month, 1), to_local_date(now)))
     if month is None:
         return {"month": None, "figures": []}
 

@@ -62,13 +62,13 @@ def compute_luminance(colour: Rgb) -> float:
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue
 
 
-def compute_contrast(one: Rgb, other: Rgb) -> float:
+def compute_contrast(colour: Rgb, other: Rgb) -> float:
     """Return the WCAG 2.2 contrast ratio of two colours, from 1 to 21.
 
     >>> round(compute_contrast((0, 0, 0), (255, 255, 255)), 2)
     21.0
     """
-    darker, lighter = sorted((compute_luminance(one), compute_luminance(other)))
+    darker, lighter = sorted((compute_luminance(colour), compute_luminance(other)))
     return (lighter + 0.05) / (darker + 0.05)
 
 

@@ -24,9 +24,11 @@ class Projections:
     metres: Floats
     share: Floats
 
-    def select_rows(self, which: Ints | NDArray[np.bool_]) -> Projections:
+    def select_rows(self, selection: Ints | NDArray[np.bool_]) -> Projections:
         """Return the selected projections."""
-        return Projections(self.point[which], self.segment[which], self.metres[which], self.share[which])
+        return Projections(
+            self.point[selection], self.segment[selection], self.metres[selection], self.share[selection]
+        )
 
     def nearest(self) -> Projections:
         """Return each point's nearest projection, in point order; the first segment wins a tie."""

@@ -57,7 +57,7 @@ class MedianProblem:
         return MedianProblem(self.cost[:, keep], self.sites[keep], self.fixed[keep], self.p)
 
 
-def validate_cost_table(cost: ArrayLike, what: str = "成本表") -> Ints:
+def validate_cost_table(cost: ArrayLike, table_name: str = "成本表") -> Ints:
     """Validate an (n, m) table of non-negative whole numbers and return it as int64.
 
     Raises
@@ -68,19 +68,19 @@ def validate_cost_table(cost: ArrayLike, what: str = "成本表") -> Ints:
     """
     table = np.asarray(cost)
     if table.ndim != 2 or not table.size:
-        raise BadCosts(f"{what}是空的，或不是一张行列齐全的表")
+        raise BadCosts(f"{table_name}是空的，或不是一张行列齐全的表")
 
     is_integer = np.issubdtype(table.dtype, np.integer)
     is_whole_float = (
         np.issubdtype(table.dtype, np.floating) and np.isfinite(table).all() and (table == np.floor(table)).all()
     )
     if not is_integer and not is_whole_float:
-        raise BadCosts(f"{what}里有不是整数的格子；请先换算成整数（例如秒、米、分）")
+        raise BadCosts(f"{table_name}里有不是整数的格子；请先换算成整数（例如秒、米、分）")
 
     int_table = table.astype(np.int64)
     if (int_table < 0).any():
         row, column = np.argwhere(int_table < 0)[0]
-        raise BadCosts(f"{what}第 {row + 1} 行第 {column + 1} 列是负数；走不到的地方请给一个很大的数，不要给 -1")
+        raise BadCosts(f"{table_name}第 {row + 1} 行第 {column + 1} 列是负数；走不到的地方请给一个很大的数，不要给 -1")
 
     return int_table
 
@@ -114,7 +114,7 @@ def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
     return table
 
 
-def validate_site_numbers(given: Iterable[int], m: int, word: str) -> Ints:
+def validate_site_numbers(sites: Iterable[int], m: int, word: str) -> Ints:
     """Validate site numbers and return them in ascending order.
 
     Raises
@@ -123,7 +123,7 @@ def validate_site_numbers(given: Iterable[int], m: int, word: str) -> Ints:
         A number that no site has.
 
     """
-    numbers = np.unique(np.array(list(given), np.int64))
+    numbers = np.unique(np.array(list(sites), np.int64))
     unknown_numbers = numbers[(numbers < 0) | (numbers >= m)]
     if len(unknown_numbers):
         raise Impossible(f"{word}第 {unknown_numbers[0]} 号不存在；备选地点只有 {m} 个（从 0 编号）")

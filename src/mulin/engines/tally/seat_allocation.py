@@ -117,11 +117,11 @@ class _ElectedBody:
     def find_relative_among(self, name: str, among: Iterable[str]) -> str:
         return next((other for other in among if frozenset((name, other)) in self.pairs), "")
 
-    def find_disqualification(self, one: Outcome) -> Outcome | None:
-        if one.name in self.posts:
-            return replace(one, reason=Reason.HOLDS_POST, because=self.posts[one.name])
-        relative = self.find_relative_among(one.name, self.posts)
-        return replace(one, reason=Reason.RELATIVE, because=relative) if relative else None
+    def find_disqualification(self, outcome: Outcome) -> Outcome | None:
+        if outcome.name in self.posts:
+            return replace(outcome, reason=Reason.HOLDS_POST, because=self.posts[outcome.name])
+        relative = self.find_relative_among(outcome.name, self.posts)
+        return replace(outcome, reason=Reason.RELATIVE, because=relative) if relative else None
 
     def count_max_unrelated(self, names: list[str]) -> int:
         """Return the largest number of these candidates who could serve together, no two being relatives."""
@@ -169,11 +169,11 @@ class _ElectedBody:
         return outcomes, tied_seats
 
     def fill_seats_with_quota(
-        self, running: list[Outcome], seats: int, women: Collection[str], kept: int
+        self, running: list[Outcome], seats: int, women: Collection[str], reserved_seats: int
     ) -> tuple[dict[str, Outcome], int, int]:
-        """Fill seats with `kept` of them reserved for women; also return how many reserved seats stay open."""
+        """Fill seats, `reserved_seats` of them with women; also return how many reserved seats stay open."""
         without_quota, tied_seats = self.fill_seats(running, seats)
-        if sum(outcome.elected and outcome.name in women for outcome in without_quota.values()) >= kept:
+        if sum(outcome.elected and outcome.name in women for outcome in without_quota.values()) >= reserved_seats:
             return without_quota, tied_seats, 0
 
         eligible_women = [
@@ -181,7 +181,7 @@ class _ElectedBody:
             for outcome in running
             if outcome.name in women and without_quota[outcome.name].reason != Reason.RELATIVE
         ]
-        womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, kept)
+        womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, reserved_seats)
         elected_women = [name for name, outcome in womens_outcomes.items() if outcome.elected]
 
         other_candidates = [
@@ -189,7 +189,7 @@ class _ElectedBody:
             for outcome in running
             if outcome.name not in elected_women and not self.find_relative_among(outcome.name, elected_women)
         ]
-        outcomes, tied_seats = self.fill_seats(other_candidates, seats - kept)
+        outcomes, tied_seats = self.fill_seats(other_candidates, seats - reserved_seats)
 
         for outcome in running:
             name = outcome.name
@@ -206,7 +206,7 @@ class _ElectedBody:
             elif outcomes[name].reason == Reason.OUTVOTED and (without_quota[name].elected or without_quota[name].tied):
                 outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
 
-        return outcomes, tied_seats + tied_womens_seats, kept - len(elected_women)
+        return outcomes, tied_seats + tied_womens_seats, reserved_seats - len(elected_women)
 
 
 def _rank_candidates(post: Post, sums: Sums, carried_votes: Counter[str]) -> list[Outcome]:

@@ -81,7 +81,7 @@ def _wilson_lower_bound(successes: npt.NDArray[np.int64], trials: npt.NDArray[np
     return bound
 
 
-def compute_macro_f1(truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], count: int) -> float:
+def compute_macro_f1(truth: npt.NDArray[np.int64], predicted: npt.NDArray[np.int64], count: int) -> float:
     """Return the mean F1 score over the classes that occur.
 
     Examples
@@ -90,14 +90,14 @@ def compute_macro_f1(truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], 
     0.6666666666666666
 
     """
-    table = build_confusion_matrix(truth, said, count)
+    table = build_confusion_matrix(truth, predicted, count)
     occurrences = table.sum(axis=0) + table.sum(axis=1)
     scores = 2 * np.diagonal(table)[occurrences > 0] / occurrences[occurrences > 0]
     return float(scores.mean()) if len(scores) else 0.0
 
 
 def build_confusion_matrix(
-    truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], count: int
+    truth: npt.NDArray[np.int64], predicted: npt.NDArray[np.int64], count: int
 ) -> npt.NDArray[np.int64]:
     """Count how often each true class (row) was predicted as each class (column)."""
-    return np.bincount(truth * count + said, minlength=count * count).reshape(count, count)
+    return np.bincount(truth * count + predicted, minlength=count * count).reshape(count, count)

@@ -86,12 +86,12 @@ def validate_text_list(
 
 
 def validate_field_against_regex(
-    field: str, text: str, shape: re.Pattern[str], why: str, *, needed: bool = True
+    field: str, text: str, shape: re.Pattern[str], problem: str, *, needed: bool = True
 ) -> None:
     """Raise BadSheet if a non-empty field does not match its regular expression, or a needed one is blank."""
     validate_text(field, text, 200, needed=needed)
     if text and not shape.fullmatch(text):
-        raise BadSheet(field, why)
+        raise BadSheet(field, problem)
 
 
 def validate_phone(text: str, *, needed: bool = True) -> None:

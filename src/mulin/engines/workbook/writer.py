@@ -49,9 +49,12 @@ def format_value_for_column(column: Column, value: Value) -> Value:
     return str(value) if isinstance(value, int) and abs(value) >= LONGEST_NUMBER else value
 
 
-def is_same_cell_value(held: Value, wanted: Value) -> bool:
+def is_same_cell_value(current_value: Value, new_value: Value) -> bool:
     """Return whether a cell already holds a value, ignoring spaces, case and text versus number."""
-    return held == wanted or remove_spaces_nfkc(str(held)).upper() == remove_spaces_nfkc(str(wanted)).upper()
+    return (
+        current_value == new_value
+        or remove_spaces_nfkc(str(current_value)).upper() == remove_spaces_nfkc(str(new_value)).upper()
+    )
 
 
 class FormWriter:
@@ -122,18 +125,20 @@ class FormWriter:
                 self.record_problem("not-a-choice", row, number, index, value)
             self.fit_value(row, number, column, value)
 
-    def fill_placeholder_cell(self, row: int, column: int, held: str, value: Value, index: int | None) -> None:
+    def fill_placeholder_cell(
+        self, row: int, column: int, preprinted_text: str, value: Value, index: int | None
+    ) -> None:
         """Fill in a cell's preprinted tick boxes, 年 月 日 date or line."""
         if isinstance(value, str) and _TICKED_BOX.search(value):  # copied from another copy of the form
             self.write(row, column, value, index)
             return
 
-        slots = find_fillable_text_spans(held) or [TextSlot(0, len(held), "", "text")]
-        edits = build_edits_to_fill_span(held, slots[0], value)
+        slots = find_fillable_text_spans(preprinted_text) or [TextSlot(0, len(preprinted_text), "", "text")]
+        edits = build_edits_to_fill_span(preprinted_text, slots[0], value)
         if edits is None:
             self.record_problem("not-a-choice", row, column, index, value)
         else:
-            self.write(row, column, apply_text_edits(held, edits), index)
+            self.write(row, column, apply_text_edits(preprinted_text, edits), index)
 
     def fit_value(self, row: int, number: int, column: Column, value: Value) -> None:
         """Adjust a cell's format so that a value wider than its column stays readable."""

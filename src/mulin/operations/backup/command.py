@@ -116,8 +116,8 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
     )
     if not manifest.recipient:
         print_line("  未加密。 Not encrypted: see mulin backup --new-key.")
-    if backup.gone:
-        print_line(f"  已清理过期备份 removed: {' '.join(backup.gone)}")
+    if backup.pruned:
+        print_line(f"  已清理过期备份 removed: {' '.join(backup.pruned)}")
     for name in manifest.missing:
         print_line(f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is not on the disk, so not in the set.")
 

@@ -14,7 +14,7 @@ def print_line(text: str) -> None:
     sys.stdout.flush()
 
 
-def print_error(why: object, status: int = REFUSED) -> int:
+def print_error(reason: object, status: int = REFUSED) -> int:
     """Print why a command failed, and return its exit status."""
-    sys.stderr.write(f"✗ {why}\n")
+    sys.stderr.write(f"✗ {reason}\n")
     return status

@@ -20,7 +20,7 @@ from mulin.operations.backup.status import BackupSettings
 from mulin.operations.backup.streams import read_file_chunks, write_backup_part
 
 
-def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: datetime) -> list[Path]:
+def copy_backup_to_mirrors(backup: BackupResult, plan: BackupSettings, *, now: datetime) -> list[Path]:
     """Copy a new backup set and its keys file to the configured secondary locations; return the copies.
 
     Raises
@@ -36,13 +36,13 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
 
         mirror = BackupFolder(root)
         try:
-            _require_usable_backup_mirror(mirror, made)
+            _require_usable_backup_mirror(mirror, backup)
             with mirror.lock_folder():
                 # Makes room; old keys are deleted only once the new ones are there.
                 if copy_to_mirror is _copy_backup_set:
-                    mirror.prune_expired(plan.rule, now, spare=made.folder.name)
-                copies.append(copy_to_mirror(made, mirror))
-                mirror.prune_expired(plan.rule, now, spare=made.folder.name)
+                    mirror.prune_expired(plan.rule, now, spare=backup.folder.name)
+                copies.append(copy_to_mirror(backup, mirror))
+                mirror.prune_expired(plan.rule, now, spare=backup.folder.name)
         except (OSError, Unusable) as error:
             cause = describe_system_error(error) or error
             failures.append(f"备份已完成，但未能复制到 {root}：{cause} The backup was made, but not copied there.")
@@ -79,8 +79,8 @@ def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) ->
         raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
 
 
-def _copy_keys_file_of_backup(made: BackupResult, shelf: BackupFolder) -> Path:
-    return _copy_keys_file(made.keys, shelf)
+def _copy_keys_file_of_backup(backup: BackupResult, shelf: BackupFolder) -> Path:
+    return _copy_keys_file(backup.keys, shelf)
 
 
 def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
@@ -93,16 +93,16 @@ def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
     return target
 
 
-def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
-    partial_folder = shelf.sets / f".making-{made.folder.name}"
-    target = shelf.sets / made.folder.name
+def _copy_backup_set(backup: BackupResult, shelf: BackupFolder) -> Path:
+    partial_folder = shelf.sets / f".making-{backup.folder.name}"
+    target = shelf.sets / backup.folder.name
     previous_set = shelf.find_last_made_set()
 
     partial_folder.mkdir(mode=0o700)
-    write_backup_part(partial_folder / MANIFEST, read_file_chunks(made.folder / MANIFEST), None)
+    write_backup_part(partial_folder / MANIFEST, read_file_chunks(backup.folder / MANIFEST), None)
 
-    parts = [(part.name, part.size, part.sha256) for part in made.manifest.parts]
-    parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_backup_set_attachments(made.folder)]
+    parts = [(part.name, part.size, part.sha256) for part in backup.manifest.parts]
+    parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_backup_set_attachments(backup.folder)]
     for name, size, sha in parts:
         (partial_folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if previous_set is not None and name.startswith(f"{FILES}/"):
@@ -110,7 +110,7 @@ def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
                 manifest.require_intact_backup_file(previous_set / name, size, sha)
                 os.link(previous_set / name, partial_folder / name)
                 continue
-        write_backup_part(partial_folder / name, read_file_chunks(made.folder / name), None)
+        write_backup_part(partial_folder / name, read_file_chunks(backup.folder / name), None)
         manifest.require_intact_backup_file(partial_folder / name, size, sha)
 
     # The copy gets its real name last, so an interrupted copy is never taken for a set.

@@ -45,7 +45,7 @@ class BackupResult:
     folder: Path
     manifest: Manifest
     keys: Path
-    gone: list[str]
+    pruned: list[str]
 
 
 def read_hash_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:

@@ -49,10 +49,10 @@ ProgressCallback = Callable[[str], None]
 
 @dataclass
 class RestoreResult:
-    """The result of a restore; `wrong` lists the mismatches and `told` the warnings."""
+    """The result of a restore; `wrong` lists the mismatches and `warnings` the warnings."""
 
     wrong: list[str] = field(default_factory=list)
-    told: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
     erased: int = 0
     migrated: int = 0
 
@@ -65,7 +65,7 @@ def _is_keys_file_recent_enough(keys: KeysFile, manifest: Manifest) -> bool:
     return all(keys.heads.get(name, [0])[0] >= head[0] for name, head in manifest.heads.items())
 
 
-def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
+def newest_keys(backup: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
     """Return the newest keys file that fits a backup set, judged by content; `plain` is a scratch file.
 
     Raises
@@ -73,13 +73,13 @@ def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile
     Unusable
         One that may be newer cannot be read: older keys would bring back what was erased since.
     """
-    manifest = found.manifest
+    manifest = backup.manifest
     readable_files = dict[Path, KeysFile]()
     errors_by_path = dict[Path, Unusable]()
     for path in paths:
         try:
             with plain.open("w+b") as out:
-                readable_files[path] = keys_file.read_keys_file(path, found.identity, out)
+                readable_files[path] = keys_file.read_keys_file(path, backup.identity, out)
         except Unusable as error:
             errors_by_path[path] = error
 
@@ -137,7 +137,7 @@ def _require_compatible_backup_set(backup: OpenedBackup) -> None:
 
 
 def restore_backup_set(
-    found: OpenedBackup, keys: KeysFile, *, now: datetime, step: ProgressCallback, films: bool = True
+    backup: OpenedBackup, keys: KeysFile, *, now: datetime, step: ProgressCallback, films: bool = True
 ) -> RestoreResult:
     """Fill the empty default database and the empty media folder from a backup set, then verify everything.
 
@@ -146,26 +146,26 @@ def restore_backup_set(
     Unusable
         The set is of a newer version or another kind of database, or the keys do not fit.
     """
-    _require_compatible_backup_set(found)
-    fit(found, keys)
+    _require_compatible_backup_set(backup)
+    fit(backup, keys)
     outcome = RestoreResult()
 
     step("数据 · data")
     if connection.vendor == "sqlite":
-        _restore_sqlite(found, keys)
+        _restore_sqlite(backup, keys)
     else:
-        _restore_postgres(found, keys)
+        _restore_postgres(backup, keys)
 
     step("核对清单 · checking against the manifest")
-    outcome.wrong += list(_compare_restore_with_manifest(found))
+    outcome.wrong += list(_compare_restore_with_manifest(backup))
 
     step("附件 · files")
-    _restore_files(found, films=films)
-    if found.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
-        outcome.told.append(f"{OTHER_KEY}\n{recovery_key.LOST_WITHOUT_KEY}")
+    _restore_files(backup, films=films)
+    if backup.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
+        outcome.warnings.append(f"{OTHER_KEY}\n{recovery_key.LOST_WITHOUT_KEY}")
 
     step("升级 · migrations")
-    migrations_in_backup = len(found.manifest.migrations)
+    migrations_in_backup = len(backup.manifest.migrations)
     call_command("migrate", verbosity=0, interactive=False)
     with connection.cursor() as cursor:
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
@@ -173,7 +173,7 @@ def restore_backup_set(
 
     step("重新执行删除 · erasing again")
     outcome.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=outcome.wrong)
-    outcome.told += [*found.damaged, *_check_attachment_hashes()]
+    outcome.warnings += [*backup.damaged, *_check_attachment_hashes()]
 
     step("全面校验 · verifying")
     outcome.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]

@@ -47,7 +47,7 @@ def unpack_backup(
             keys_file = newest_keys(backup, opening.keys_files(backup.folder, keys), scratch_folder / "keys")
             outcome = restore_backup_set(backup, keys_file, now=now, step=step, films=films)
 
-    for line in outcome.told:
+    for line in outcome.warnings:
         step(f"! {line}")
 
     if outcome.migrated:

@@ -33,22 +33,23 @@ def parse_measurement_unit_options(units: Sequence[str]) -> dict[str, str]:
     return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
 
 
-def _needs_explicit_answer(asked: AskedQuestion) -> bool:
+def _needs_explicit_answer(asked_question: AskedQuestion) -> bool:
     """Return whether a question needs `--answer`; with no preview, a remembered answer cannot override a default."""
-    return not asked.answer or (
-        asked.origin is AnswerOrigin.REMEMBERED and asked.question.default not in {"", asked.answer}
+    return not asked_question.answer or (
+        asked_question.origin is AnswerOrigin.REMEMBERED
+        and asked_question.question.default not in {"", asked_question.answer}
     )
 
 
-def validate_given_answers(draft: ImportDraft, given: Mapping[str, str], *, other_sheets: bool = False) -> None:
+def validate_given_answers(draft: ImportDraft, typed_answers: Mapping[str, str], *, other_sheets: bool = False) -> None:
     """Refuse an answer that is not a valid choice or matches no question, so that typos are noticed."""
-    for key, value in given.items():
-        if key in draft.asked:
-            question = draft.asked[key].question
+    for key, value in typed_answers.items():
+        if key in draft.asked_questions:
+            question = draft.asked_questions[key].question
             if not question.find_choice(value):
                 raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
         elif not (draft.open_questions or other_sheets):  # these may still lead to this one
-            raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked) or '无'}")
+            raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked_questions) or '无'}")
 
 
 def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) -> Iterator[str]:
@@ -62,7 +63,7 @@ def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) 
 
 def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
     """Yield each import question with its answer, or with the options that would answer it."""
-    for key, asked in draft.asked.items():
+    for key, asked in draft.asked_questions.items():
         question = asked.question
         if not _needs_explicit_answer(asked):
             other_choices = "、".join(value for value, _label in question.choices if value != asked.answer)
@@ -79,7 +80,7 @@ def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
 
 def require_all_answered(draft: ImportDraft) -> None:
     """Refuse an import while any of its questions is unanswered."""
-    if count := sum(map(_needs_explicit_answer, draft.asked.values())):
+    if count := sum(map(_needs_explicit_answer, draft.asked_questions.values())):
         raise BadTable(f"有 {count} 个问题需先回答，未导入任何数据。")
 
 

@@ -32,14 +32,14 @@ MAX_ROWS = 1_000_000
 
 @dataclass
 class MessageImportResult:
-    """The result of a message import; `told` holds notes about the file and `unread` its ignored columns."""
+    """The result of a message import; `notes` holds notes about the file and `unread` its ignored columns."""
 
     read: int = 0
     new: int = 0
     known: int = 0
     rejected: list[tuple[int, str, Mapping[str, str]]] = field(default_factory=list)
     unread: list[str] = field(default_factory=list)
-    told: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
     source: Import | None = None
     choices: dict[str, str] = field(default_factory=dict)  # what the rejects take along
 
@@ -138,13 +138,13 @@ def import_messages_file(
     table = draft.sheet
     mapping = draft.mapped
     outcome = MessageImportResult(
-        unread=draft.unread_columns, told=[*table.told, *kind.remarks(table, mapping)], choices=choices_for_rejects
+        unread=draft.unread_columns, notes=[*table.told, *kind.remarks(table, mapping)], choices=choices_for_rejects
     )
 
     rows_to_check = table if dry else table.slice_rows(0, FIRST_ROWS)
     plan = kind.make(by=by, now=now, community=place).check(rows_to_check, mapping)
     readings = build_parsed_preview(kind.code, draft, plan)
-    outcome.told += console.describe_parsed_values(readings if dry else replace(readings, figures=[]))
+    outcome.notes += console.describe_parsed_values(readings if dry else replace(readings, figures=[]))
     if dry:
         _add_batch_result(outcome, plan, table)
         return outcome

@@ -80,7 +80,7 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
         f"\n{heading}：已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，"
         f"退回 {len(outcome.rejected)}\n"
     )
-    for note in outcome.told:
+    for note in outcome.notes:
         sys.stdout.write(f"{note}\n")
     if outcome.unread:
         sys.stdout.write(f"未读取的列：{'、'.join(outcome.unread)}\n")

@@ -70,7 +70,7 @@ def _read_map_features(path: Path) -> Iterable[Any]:
             yield feature
 
 
-def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datetime) -> tuple[int, int, int]:
+def import_map_data(raw: Any, features: list[Any], args: argparse.Namespace, *, now: datetime) -> tuple[int, int, int]:
     """Import a map in one transaction; return the counts of roads, new facilities and new buildings."""
     from django.db import transaction
 
@@ -81,9 +81,9 @@ def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now
     source = f"OpenStreetMap，{args.file.name}"
     with transaction.atomic():
         place = find_subdistrict() or _create_initial_street(args, now)
-        building_count = _import_buildings([feature for feature in found if "building" in feature.tags], now)
+        building_count = _import_buildings([feature for feature in features if "building" in feature.tags], now)
         survey = save_walking_network(raw=raw, source=source, credit=CREDIT, place=place, by=SYSTEM, now=now)
-        facility_count = _import_facilities(found, source, now)
+        facility_count = _import_facilities(features, source, now)
     return survey.ways, facility_count, building_count
 
 

@@ -108,7 +108,7 @@ def hash_table_rows(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
 
 
 def insert_table_rows(
-    model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str, told: Callable[[int], None]
+    model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str, report_progress: Callable[[int], None]
 ) -> CopiedTable:
     """Insert rows unchanged, primary keys included, and hash what is written."""
     connection = connections[using]
@@ -131,7 +131,7 @@ def insert_table_rows(
                 digest.update(_serialize_row_for_hash(row))
 
             count += len(batch)
-            told(len(batch))
+            report_progress(len(batch))
 
         for reset_statement in connection.ops.sequence_reset_sql(no_style(), [model]):
             cursor.execute(reset_statement)

@@ -27,12 +27,12 @@ def is_port_in_use(bind: str) -> bool:
     return False
 
 
-def find_free_port(wanted: int, host: str = LOOPBACK) -> int:
+def find_free_port(preferred_port: int, host: str = LOOPBACK) -> int:
     """Return the wanted port, or the next free one among the following hundred."""
-    for port in range(wanted, min(wanted + PORTS_TRIED, 2**16)):
+    for port in range(preferred_port, min(preferred_port + PORTS_TRIED, 2**16)):
         try:
             open_listener(f"{host}:{port}").close()
         except OSError:
             continue
         return port
-    raise OSError(f"no free port from {wanted} on")
+    raise OSError(f"no free port from {preferred_port} on")

@@ -96,7 +96,7 @@ class AlertSender:
     def __init__(self) -> None:
         self.minutes = 0
         self.last_call: datetime | None = None
-        self.sent: dict[tuple[str, str], date] = {}
+        self.sent_on: dict[tuple[str, str], date] = {}
 
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
@@ -109,7 +109,7 @@ class AlertSender:
         problems = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
         today = to_local_date(now)
         for (gateway, to, prefix), problem in product(_list_destinations(), problems):
-            if self.sent.get((to, problem)) == today:
+            if self.sent_on.get((to, problem)) == today:
                 continue
 
             text = f"{prefix}{problem}"
@@ -121,4 +121,4 @@ class AlertSender:
             except Exception:  # whatever one gateway raises, the other recipients are still told
                 log.exception("an alert was not sent")
             else:
-                self.sent[to, problem] = today
+                self.sent_on[to, problem] = today

@@ -41,12 +41,12 @@ CHUNK = 65536
 _building = Lock()  # requests that come together wait for one build
 
 
-def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[Matter]:
+def _filter_public_matters(params: Mapping[str, Any], now: datetime) -> QuerySet[Matter]:
     filters = MatterFilters(
-        state=given.get("state", ""),
-        place_path=given.get("place", ""),
-        category=given.get("category", ""),
-        words=given.get("q", ""),
+        state=params.get("state", ""),
+        place_path=params.get("place", ""),
+        category=params.get("category", ""),
+        words=params.get("q", ""),
     )
     matters = gate.filter_visible(list_visible_matters(ANONYMOUS, filters, now=now), ANONYMOUS, "export")
     return matters.order_by("-opened_at", "-pk")
@@ -70,12 +70,12 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
         AFTER_NUMBER,
     ),
 )
-def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def list_matters_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of public matters; the cursor is the register number of the last one returned."""
-    matters = _filter_public_matters(given, now)
-    limit = given["limit"]
-    if "cursor" in given:
-        last_matter = Matter.objects.filter(thread__number=given["cursor"]).values("opened_at", "pk").first()
+    matters = _filter_public_matters(params, now)
+    limit = params["limit"]
+    if "cursor" in params:
+        last_matter = Matter.objects.filter(thread__number=params["cursor"]).values("opened_at", "pk").first()
         if last_matter is None:
             raise Http404
         opened_at = last_matter["opened_at"]
@@ -85,7 +85,7 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     page_matters = list(matters[: limit + 1])
     communities = map_communities_by_path()
     next_url = (
-        build_next_page_url(PATH, given, page_matters[limit - 1].thread.number) if len(page_matters) > limit else None
+        build_next_page_url(PATH, params, page_matters[limit - 1].thread.number) if len(page_matters) > limit else None
     )
     return ApiResult(
         {"items": [serialize_matter(matter, communities) for matter in page_matters[:limit]], "next": next_url}
@@ -99,10 +99,10 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     schema=schemas.WHOLE_MATTER,
     parameters=(NUMBER,),
 )
-def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def get_matter_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return a matter's public data, commitments and timeline; a merged one names its successor."""
     matters = Matter.objects.select_related("thread", "holder")
-    matter = gate.get_visible_or_404(matters, ANONYMOUS, "export", thread__number=given["number"])
+    matter = gate.get_visible_or_404(matters, ANONYMOUS, "export", thread__number=params["number"])
     commitments = (
         Commitment.objects.filter(matter=matter).select_related("owner").order_by("round", "promised_at", "pk")
     )

@@ -59,16 +59,16 @@ def _serialize_meeting(meeting: Meeting, communities: dict[str, Place]) -> dict[
         AFTER_NUMBER,
     ),
 )
-def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def list_meetings_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of meetings; the cursor is the register number of the last one returned."""
-    limit = given["limit"]
-    meetings = Meeting.objects.filter(place_path__startswith=given.get("place", ""))
+    limit = params["limit"]
+    meetings = Meeting.objects.filter(place_path__startswith=params.get("place", ""))
     meetings = gate.filter_visible(meetings, ANONYMOUS, "export").select_related("thread", "convenor").order_by("-pk")
-    if "state" in given:
-        meetings = meetings.filter(state=given["state"])
+    if "state" in params:
+        meetings = meetings.filter(state=params["state"])
 
-    if "cursor" in given:
-        last_meeting_id = Meeting.objects.filter(thread__number=given["cursor"]).values_list("pk", flat=True).first()
+    if "cursor" in params:
+        last_meeting_id = Meeting.objects.filter(thread__number=params["cursor"]).values_list("pk", flat=True).first()
         if last_meeting_id is None:
             raise Http404
         meetings = meetings.filter(pk__lt=last_meeting_id)
@@ -76,7 +76,9 @@ def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     page_meetings = list(meetings[: limit + 1])
     communities = map_communities_by_path()
     next_url = (
-        build_next_page_url(PATH, given, page_meetings[limit - 1].thread.number) if len(page_meetings) > limit else None
+        build_next_page_url(PATH, params, page_meetings[limit - 1].thread.number)
+        if len(page_meetings) > limit
+        else None
     )
     return ApiResult(
         {"items": [_serialize_meeting(meeting, communities) for meeting in page_meetings[:limit]], "next": next_url}
@@ -90,10 +92,10 @@ def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     schema=schemas.WHOLE_MEETING,
     parameters=(NUMBER,),
 )
-def get_meeting_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def get_meeting_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return a meeting's public data: agenda, votes, attendance counts and invitees."""
     meetings = Meeting.objects.select_related("thread", "convenor", "place")
-    meeting = gate.get_visible_or_404(meetings, ANONYMOUS, "export", thread__number=given["number"])
+    meeting = gate.get_visible_or_404(meetings, ANONYMOUS, "export", thread__number=params["number"])
     page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=now)
     value = {
         **_serialize_meeting(meeting, map_communities_by_path()),

@@ -23,7 +23,7 @@ from mulin.portal.api.endpoints import ApiResult, api_endpoint
     summary=gettext_lazy("街道及所辖社区、村。"),
     schema=schemas.build_object_schema(items=schemas.build_array_schema(schemas.PLACE)),
 )
-def list_places_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def list_places_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district and all its communities and villages, unpaginated."""
     places = Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
     items = [

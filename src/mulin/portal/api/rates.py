@@ -46,11 +46,11 @@ def _serialize_performance_rates(rates: RateSet) -> dict[str, Any]:
     schema=schemas.RATES,
     parameters=(MONTHS, PLACE),
 )
-def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def get_rates_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
     today = to_local_date(now)
-    months = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), given["months"]))
-    scope = RateScope(months, place=given.get("place", ""))
+    months = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), params["months"]))
+    scope = RateScope(months, place=params.get("place", ""))
     minimum_sample = get_minimum_sample_size(today)
     rates_by_place = compute_rates_by_group("community", scope, now=now, least=minimum_sample)
 

@@ -32,12 +32,12 @@ BEFORE = Parameter(
     schema=schemas.build_paginated_list_schema(schemas.LINE),
     parameters=(LIMIT, BEFORE),
 )
-def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def list_register_entries_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of register entries, newest first; their sequence numbers have no gaps."""
     entries = list_register_entries()
-    limit = given["limit"]
-    if "cursor" in given:
-        entries = entries.filter(seq__lt=given["cursor"])
+    limit = params["limit"]
+    if "cursor" in params:
+        entries = entries.filter(seq__lt=params["cursor"])
 
     page_entries = list(entries[:limit])
     lines = parse_entry_rows(page_entries)
@@ -59,5 +59,5 @@ def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiRe
 
     next_url = None
     if page_entries and page_entries[-1].seq > 1:
-        next_url = build_next_page_url(PATH, given, page_entries[-1].seq)
+        next_url = build_next_page_url(PATH, params, page_entries[-1].seq)
     return ApiResult({"items": items, "next": next_url})

@@ -18,12 +18,12 @@ register = template.Library()
 
 
 @register.simple_tag(takes_context=True)
-def saved_views(context: template.Context, asked: ListRequest) -> list[tuple[SavedView, bool]]:
+def saved_views(context: template.Context, list_request: ListRequest) -> list[tuple[SavedView, bool]]:
     """Return the viewer's saved views of a list, each with whether it is the current one."""
-    if not asked.listing.filters:
+    if not list_request.listing.filters:
         return []
     request = context["request"]
-    return [(view, asked.is_current_tab(view.url)) for view in list_saved_views(request.viewer, request.path)]
+    return [(view, list_request.is_current_tab(view.url)) for view in list_saved_views(request.viewer, request.path)]
 
 
 @register.filter

@@ -42,13 +42,13 @@ class AssignmentForm(forms.Form):
         field.choices = choices
 
 
-def build_assignment_url(item: TaskItem, viewer: Viewer, back: str = "") -> str:
+def build_assignment_url(item: TaskItem, viewer: Viewer, back_url: str = "") -> str:
     """Return the URL of the form that assigns a task, or "" if the viewer may not."""
     if not may_assign_task(viewer, item.task):
         return ""
     query = {"do": "assign", "id": item.token}
-    if back:
-        query["back"] = back
+    if back_url:
+        query["back"] = back_url
     return reverse("tasks", query=query)
 
 

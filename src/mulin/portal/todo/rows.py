@@ -96,7 +96,7 @@ class TaskItem:
     @property
     def is_mine(self) -> bool:
         """Return whether the viewer claimed the task, was assigned it, runs its grid or last worked on it."""
-        return self.hand.mine or self.hand.worked
+        return self.hand.is_viewer or self.hand.worked
 
     @property
     def awaits_viewer(self) -> bool:
@@ -280,13 +280,13 @@ class TaskRow:
     @property
     def can_be_claimed(self) -> bool:
         """Return whether one of the row's tasks has no assignee and may be claimed."""
-        return any(item.is_unclaimed and item.hand.head and not item.hand.mine for item in self.items)
+        return any(item.is_unclaimed and item.hand.head and not item.hand.is_viewer for item in self.items)
 
     @property
     def can_be_released(self) -> bool:
         """Return whether the row is a single task that the viewer claimed."""
         hand = self.first.hand
-        is_own_claim = hand.mine and hand.taken and not hand.stands_in_for
+        is_own_claim = hand.is_viewer and hand.taken and not hand.stands_in_for
         return is_own_claim and not self.is_pile and self.kind.whose == "anyone"
 
 

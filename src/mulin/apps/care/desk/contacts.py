@@ -204,7 +204,7 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
 
     def grant_access(form: EmergencyAccessForm) -> str:
         access = emergency.open_emergency_access(
-            person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now
+            person=form.resident, reason=form.cleaned_data["reason"], by=viewer, now=now
         )
         return reverse("care:opened", args=[access.uuid])
 

@@ -56,10 +56,10 @@ class EmergencyAccessForm(CommunityChoicesMixin):
     person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
     reason = forms.ChoiceField(label=_("调阅事由"), choices=Emergency.Reason.choices)
 
-    found: Person
+    resident: Person
 
     def clean(self) -> None:
-        """Find the named resident at the given address and store the person as `found`."""
+        """Find the named resident at the given address and store the person as `resident`."""
         if self.errors:
             return
 
@@ -76,7 +76,7 @@ class EmergencyAccessForm(CommunityChoicesMixin):
             else disambiguation.find_chosen_person(cleaned_data["person"], namesakes)
         )
         if person is not None:
-            self.found = person
+            self.resident = person
         elif residents:
             disambiguation.add_person_choice_field(self, "person", namesakes)  # two of one name behind one door
             self.add_error("person", _("该门牌下有同名居民，请选择。"))

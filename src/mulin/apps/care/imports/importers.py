@@ -147,7 +147,7 @@ class _CareImport(ABC):
         if parsed_person is None:
             return None
 
-        match = self._residents.match_row(parsed_person.said, gone=bool(row.text(ENDED)))
+        match = self._residents.match_row(parsed_person.said, has_left=bool(row.text(ENDED)))
         if match.ask:
             question = self._residents.format_match_question(match, parsed_person.name, self._reader)
             raise Wrong("door" if match.why == MatchDoubt.SEVERAL else "name", question)

@@ -84,21 +84,21 @@ def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     return rows.filter(state__in=OPEN, walk__gte=TOO_FAR_S)
 
 
-def select_pairs_for_staff_list(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
+def select_pairs_for_staff_list(viewer: Viewer, tab: str, today: date) -> QuerySet[Pair]:
     """Return the pairs of one of the staff lists, earliest due first."""
     pairs = select_managed_pairs(viewer).select_related(*PAIR_RELATIONS)
-    if which == ASKED:
+    if tab == ASKED:
         return pairs.filter(state=Pair.State.PROPOSED).order_by("made_at", "pk")
 
-    if which == LATE:
+    if tab == LATE:
         pairs = filter_overdue_pairs(pairs, today)
-    elif which == LONG:
+    elif tab == LONG:
         pairs = filter_overdue_pairs(pairs, today - A_WEEK)
-    elif which == SOON:
+    elif tab == SOON:
         pairs = filter_pairs_soon_overdue(pairs, today)
-    elif which == FOUND:
+    elif tab == FOUND:
         pairs = filter_pairs_with_reported_problems(pairs)
-    elif which == FAR:
+    elif tab == FAR:
         pairs = filter_pairs_living_far_apart(pairs)
     else:
         pairs = pairs.filter(state=Pair.State.ACTIVE)

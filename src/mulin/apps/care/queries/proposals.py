@@ -148,18 +148,18 @@ def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int
     return previous_run.made_at, cover_by_risk, _compute_mean_walk_minutes(proposal)[0]
 
 
-def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
+def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, Any]:
     """Build the template context of a pairing run's page."""
     previous_made_at, previous_cover, previous_walk = _summarise_previous_pairing_run(run)
-    assessments, helpers = _load_assessments_and_helpers(found)
-    places = {place.path: place for place in Place.objects.filter(path__in=[path for path, _saved in found.wanted])}
+    assessments, helpers = _load_assessments_and_helpers(proposal)
+    places = {place.path: place for place in Place.objects.filter(path__in=[path for path, _saved in proposal.wanted])}
 
     rows = []
-    for line in found.lines:
+    for line in proposal.lines:
         assessment = assessments.get(line.home)
         helper = helpers.get(line.helper)
         why = _describe_why_helper_suits(line, assessment, helper) if assessment and helper else str(GONE)
-        next_best = _describe_next_best_helper(line, helpers, guessed=found.guessed)
+        next_best = _describe_next_best_helper(line, helpers, guessed=proposal.guessed)
         rows.append(ProposedPairRow(line, assessment, helper, why, next_best))
 
     def name_change(home: str, old_helper: str, new_helper: str) -> tuple[str, str, str]:
@@ -169,26 +169,28 @@ def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any
             _get_person_name(helpers, new_helper) if new_helper else "",
         )
 
-    replacing_chains = [chain for chain in found.chains if any(old_helper for _home, old_helper, _new_helper in chain)]
-    proposed_walk, present_walk, nearest_first_walk = _compute_mean_walk_minutes(found)
+    replacing_chains = [
+        chain for chain in proposal.chains if any(old_helper for _home, old_helper, _new_helper in chain)
+    ]
+    proposed_walk, present_walk, nearest_first_walk = _compute_mean_walk_minutes(proposal)
     new_rows = [row for row in rows if not row.line.stays]
-    helped_count = sum(covered for _risk, _all, covered, *_rest in found.cover)
+    helped_count = sum(covered for _risk, _all, covered, *_rest in proposal.cover)
     return {
         "run": run,
-        "found": found,
+        "found": proposal,
         "new": new_rows,
         "stays": helped_count - len(new_rows),
         "lapsed": helped_count - len(rows),
         "alone": [
-            (assessments.get(household.home), _describe_why_unpaired(household, guessed=found.guessed))
-            for household in found.alone
+            (assessments.get(household.home), _describe_why_unpaired(household, guessed=proposal.guessed))
+            for household in proposal.alone
         ],
         "last": previous_made_at,
-        "cover": [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in found.cover],
+        "cover": [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in proposal.cover],
         "walks": {"after": proposed_walk, "today": present_walk, "hand": nearest_first_walk, "then": previous_walk},
         "chains": [[name_change(*change) for change in chain] for chain in replacing_chains],
-        "refused": [(REFUSED[code], number) for code, number in found.refused.items() if code in REFUSED],
-        "wanted": [places[path] for path, _saved in found.wanted if path in places],
+        "refused": [(REFUSED[code], number) for code, number in proposal.refused.items() if code in REFUSED],
+        "wanted": [places[path] for path, _saved in proposal.wanted if path in places],
     }
 
 

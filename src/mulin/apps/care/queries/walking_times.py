@@ -28,7 +28,7 @@ def get_building_path(place: Place) -> str:
     return place.path.rsplit("/", 2)[0] + "/" if place.kind == Kind.DOOR else place.path
 
 
-def estimate_walk_seconds_between_places(one: str, other: str) -> int:
+def estimate_walk_seconds_between_places(path: str, other: str) -> int:
     """Estimate the walking seconds between two place paths; return -1 if they are in different communities.
 
     >>> estimate_walk_seconds_between_places("BG/GH/3/", "BG/GH/3/")
@@ -38,11 +38,11 @@ def estimate_walk_seconds_between_places(one: str, other: str) -> int:
     >>> estimate_walk_seconds_between_places("BG/GH/3/", "BG/YX/3/")
     -1
     """
-    if one == other:
+    if path == other:
         return SAME_BUILDING_S
-    if one.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]:
+    if path.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]:
         return SAME_PART_S
-    return SAME_COMMUNITY_S if get_community_path(one) == get_community_path(other) else -1
+    return SAME_COMMUNITY_S if get_community_path(path) == get_community_path(other) else -1
 
 
 def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozenset[str]:

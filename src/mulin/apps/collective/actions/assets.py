@@ -37,7 +37,7 @@ class AssetIndex:
         """Return the assets with this name."""
         return self._named.get(build_name_key(name), [])
 
-    def find_matching_asset(self, code: str, name: str, where: str) -> Asset | None:
+    def find_matching_asset(self, code: str, name: str, location: str) -> Asset | None:
         """Return the asset matching a code, else a name and optional location; refuse an ambiguous match."""
         if coded_assets := self.list_by_code(code):
             coded_assets = [
@@ -51,8 +51,10 @@ class AssetIndex:
             return coded_assets[0]
 
         named_assets = [asset for asset in self.list_by_name(name) if not (code and asset.code)]
-        if where:
-            located_assets = [asset for asset in named_assets if build_name_key(asset.where) == build_name_key(where)]
+        if location:
+            located_assets = [
+                asset for asset in named_assets if build_name_key(asset.where) == build_name_key(location)
+            ]
             named_assets = located_assets or [asset for asset in named_assets if not asset.where]
         if len(named_assets) > 1:
             raise Refusal(_("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": name})

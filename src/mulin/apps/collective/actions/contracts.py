@@ -324,14 +324,14 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
         locked.save_with_entry(contract, "contract_dropped")
 
 
-def drop_pending_amendment(locked: BooksTransaction, contract: Contract, why: str) -> bool:
+def drop_pending_amendment(locked: BooksTransaction, contract: Contract, reason: str) -> bool:
     """Drop a contract's pending amendment; return whether there was one."""
     amendment = queries.find_pending_amendment(contract)
     if amendment:
         amendment.state = Amendment.State.DROPPED
-        amendment.dropped_why = why[:120]
+        amendment.dropped_why = reason[:120]
         amendment.save()
-        locked.record_row_hashes(contract.thread, "amendment_dropped", [amendment], order=amendment.order, why=why)
+        locked.record_row_hashes(contract.thread, "amendment_dropped", [amendment], order=amendment.order, why=reason)
     return amendment is not None
 
 

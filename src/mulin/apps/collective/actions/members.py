@@ -185,15 +185,15 @@ def _notify_member(locked: BooksTransaction, stake: Stake, text: str) -> None:
         )
 
 
-def _create_successor_stake(stake: Stake, last_day: date, why: str, **changes: Any) -> Stake:
+def _create_successor_stake(stake: Stake, last_day: date, reason: str, **changes: Any) -> Stake:
     """End a member's shareholding (stake) on the day `last_day` and create its successor with the given changes."""
     carried_values = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
     successor = Stake.objects.create(
-        starts_on=max(last_day + DAY, stake.starts_on), why=why, **carried_values | changes
+        starts_on=max(last_day + DAY, stake.starts_on), why=reason, **carried_values | changes
     )
     stake.ends_on = successor.starts_on - DAY
     stake.ended = law.CHANGED
-    stake.ended_why = why
+    stake.ended_why = reason
     stake.save()
     return successor
 

@@ -52,10 +52,10 @@ class BooksTransaction(ActionTransaction):
         return threads
 
     def record_row_hashes(
-        self, thread: Thread, verb: str, rows: Iterable[Entered], gone: Iterable[Entered] = (), **facts: Any
+        self, thread: Thread, verb: str, rows: Iterable[Entered], deleted_rows: Iterable[Entered] = (), **facts: Any
     ) -> None:
-        """Write a register entry with the hashes of saved rows; a deleted row (`gone`) gets an empty hash."""
-        hashes = {str(row.uuid): row.compute_digest() for row in rows} | {str(row.uuid): "" for row in gone}
+        """Write a register entry with the hashes of saved rows; a deleted row (`deleted_rows`) gets an empty hash."""
+        hashes = {str(row.uuid): row.compute_digest() for row in rows} | {str(row.uuid): "" for row in deleted_rows}
         self.writer.add_entry(thread, verb, {"rows": hashes, **facts})
 
     def save_with_entry(self, row: Any, verb: str, **facts: Any) -> None:

@@ -119,9 +119,13 @@ def build_form_action(
 ) -> Action:
     """Build a page action that calls `change` with a form or its data, then shows the row it returns."""
 
-    def submit_and_redirect(sent: BaseForm) -> str:
+    def submit_and_redirect(submitted_form: BaseForm) -> str:
         actor_kwargs = {"by": request.viewer, "now": timezone.now()}
-        changed_row = change(sent, **actor_kwargs) if takes_form else change(**sent.cleaned_data, **actor_kwargs)
+        changed_row = (
+            change(submitted_form, **actor_kwargs)
+            if takes_form
+            else change(**submitted_form.cleaned_data, **actor_kwargs)
+        )
         return get_staff_url(changed_row) if changed_row else ""
 
     return Action(label, submit_and_redirect, form, **options)

@@ -183,8 +183,8 @@ class AssetMatcher:
         ]
 
 
-def _is_asset_location_compatible(asset: Asset, where: str) -> bool:
-    return not (where and asset.where) or build_name_key(where) == build_name_key(asset.where)
+def _is_asset_location_compatible(asset: Asset, location: str) -> bool:
+    return not (location and asset.where) or build_name_key(location) == build_name_key(asset.where)
 
 
 def _build_asset_matchers(

@@ -18,13 +18,15 @@ from mulin.core.imports.undo.handlers import UndoHandler, build_row_by_row_undo
 
 
 def _build_collective_rows_undo_handler(
-    remove: Callable[..., Sequence[Any]], why: str | Promise
+    remove: Callable[..., Sequence[Any]], kept_reason: str | Promise
 ) -> Callable[..., dict[int, str]]:
     def remove_per_collective(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
         kept_reasons: dict[int, str] = {}
         for books in Books.objects.filter(pk__in={row.books_id for row in rows}).order_by("pk"):
             rows_of_books = [row for row in rows if row.books_id == books.pk]
-            kept_reasons |= {row.pk: str(why) for row in remove(books=books, rows=rows_of_books, by=by, now=now)}
+            kept_reasons |= {
+                row.pk: str(kept_reason) for row in remove(books=books, rows=rows_of_books, by=by, now=now)
+            }
         return kept_reasons
 
     return remove_per_collective

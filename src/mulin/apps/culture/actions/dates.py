@@ -215,7 +215,7 @@ def _remove_double_booked_helpers(locked: ActivityTransaction, occasion: Occasio
     return double_booked
 
 
-def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: OccasionPlan, why: str) -> None:
+def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: OccasionPlan, reason: str) -> None:
     activity = locked.activity
     now = locked.writer.now
     old_slot = get_occasion_time_and_location(occasion)
@@ -243,7 +243,7 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     occasion.ends_at = plan.ends
     occasion.room = plan.room
     occasion.spot = collapse_whitespace(plan.spot)[:60]
-    occasion.why = clean_required_line(why, 120, _("请填写原因，该内容将公开。"))
+    occasion.why = clean_required_line(reason, 120, _("请填写原因，该内容将公开。"))
     occasion.cancelled = False
     occasion.changed_at = now
     occasion.rolled_at = None
@@ -270,7 +270,7 @@ def reschedule_activity_occasion(
             _update_activity_state(locked)
 
 
-def _mark_occasion_cancelled(locked: ActivityTransaction, occasion: Occasion, why: str) -> None:
+def _mark_occasion_cancelled(locked: ActivityTransaction, occasion: Occasion, reason: str) -> None:
     now = locked.writer.now
     if occasion.came:
         details = {
@@ -281,18 +281,18 @@ def _mark_occasion_cancelled(locked: ActivityTransaction, occasion: Occasion, wh
         raise Refusal(_("“%(title)s”%(day)s已点名，到场 %(n)s 人，不能取消。如点名有误，请先更正点名册。") % details)
 
     occasion.cancelled = True
-    occasion.why = clean_required_line(why, 120, _("请填写原因，该内容将公开。"))
+    occasion.why = clean_required_line(reason, 120, _("请填写原因，该内容将公开。"))
     occasion.changed_at = now
     occasion.rolled_at = None
     occasion.save()
     locked.writer.add_entry(locked.activity.thread, "occasion_cancelled", {"order": occasion.order})
 
 
-def _cancel_occasions_and_notify(locked: ActivityTransaction, occasions: Sequence[Occasion], why: str) -> None:
+def _cancel_occasions_and_notify(locked: ActivityTransaction, occasions: Sequence[Occasion], reason: str) -> None:
     """Cancel occasions, freeing their helpers, with one message per person however many dates go."""
     old_slots = [(occasion, get_occasion_time_and_location(occasion)) for occasion in occasions]
     for occasion in occasions:
-        _mark_occasion_cancelled(locked, occasion, why)
+        _mark_occasion_cancelled(locked, occasion, reason)
     notify_date_changes(locked, old_slots)
     _update_activity_state(locked)
 

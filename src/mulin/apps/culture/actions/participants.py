@@ -49,10 +49,10 @@ def resolve_sign_up_companion(companion: Participant, first: Person, now: dateti
     return person, "" if isinstance(companion, Person) else person.name
 
 
-def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, said: bool) -> str:
+def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, is_confirmed: bool) -> str:
     """Link a resident to a sign-up that has only the name; return its code, or an empty string.
 
-    Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the
+    Unless `is_confirmed` confirms that the two are one person, only a companion's row is linked, and only to the
     sole resident of that name.
     """
     unlinked_sign_ups = locked.activity.sign_ups.filter(
@@ -69,7 +69,7 @@ def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, sai
     sign_up = matches[0]
     guest = sign_up.person
     namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
-    if not said and (sign_up.first or (guest and guest.phone) or namesakes.count() != 1):
+    if not is_confirmed and (sign_up.first or (guest and guest.phone) or namesakes.count() != 1):
         return ""
 
     SignUp.objects.filter(pk=sign_up.pk).update(person=person)

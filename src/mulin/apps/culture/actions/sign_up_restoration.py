@@ -42,7 +42,7 @@ def restore_sign_up(
         is_full = capacity and sign_up_lists.compute_sign_up_totals(activity).all >= capacity
         return _save_sign_up_state(sign_up, state=State.GONE if is_full else State.IN)
 
-    if sign_up.kept and sign_up_lists.compute_sign_up_totals(activity).kept < activity.kept:
+    if sign_up.kept and sign_up_lists.compute_sign_up_totals(activity).reserved < activity.kept:
         return _save_sign_up_state(sign_up, state=State.IN)
     if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and sign_up.slips):
         return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)

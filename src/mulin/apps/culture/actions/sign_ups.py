@@ -127,7 +127,7 @@ class _SignUpRoster:
         return code
 
 
-def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
+def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, has_reserved_seat: bool) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
     activity = locked.activity
     if activity.places is None:
@@ -135,7 +135,7 @@ def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: i
     else:
         capacity = activity.places - activity.kept
 
-    if kept:
+    if has_reserved_seat:
         kept_left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
         require(size <= kept_left, _("预留名额仅剩 %(n)s 个。") % {"n": kept_left})
         return State.IN
@@ -219,14 +219,14 @@ def sign_up_parties(
             if (
                 lone_person
                 and roster.has_unlinked_namesake(lone_person)
-                and (code := link_sign_up_to_resident(locked, lone_person, said=same))
+                and (code := link_sign_up_to_resident(locked, lone_person, is_confirmed=same))
             ):
                 codes.append(code)
                 linked_codes.add(code)
                 roster.people.add(lone_person.pk)
                 continue
 
-            state = _choose_party_sign_up_state(locked, len(party), roster.size, kept=kept)
+            state = _choose_party_sign_up_state(locked, len(party), roster.size, has_reserved_seat=kept)
             party_sign_ups = [_build_sign_up(locked, party[0], state=state, kept=kept)]
             party_sign_ups += [
                 _build_sign_up(locked, companion, party_sign_ups[0].person, state=state, kept=kept)

@@ -33,7 +33,7 @@ class CalendarOccasion(NamedTuple):
     spot: str
     cancelled: bool
     room_uuid: UUID | None
-    whole: int | None  # the id of the festival that it is part of
+    festival_id: int | None  # the id of the festival that it is part of
     activity: int  # the activity's id
     times: int = 0
 
@@ -127,5 +127,5 @@ def list_calendar_feed_events(since: datetime, *, within: str = "") -> list[Feed
             cancelled=occasion.cancelled,
         )
         for occasion in occasions
-        if not _is_covered_by_festival_event(occasion, occasions_by_activity[occasion.whole])
+        if not _is_covered_by_festival_event(occasion, occasions_by_activity[occasion.festival_id])
     ]

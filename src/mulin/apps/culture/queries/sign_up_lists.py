@@ -83,7 +83,7 @@ class SignUpTotals(NamedTuple):
     all: int
     placed: int
     waiting: int
-    kept: int
+    reserved: int
 
 
 def compute_sign_up_totals(activity: Activity) -> SignUpTotals:

@@ -237,7 +237,7 @@ def notify_resolution_in_force(locked: ResolutionTransaction) -> None:
     )
 
 
-def notify_duty_done(locked: ResolutionTransaction, name: str, how: str = "") -> None:
+def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
     duty = locked.state.duties[name]
     today = to_local_date(locked.writer.now)
@@ -245,10 +245,13 @@ def notify_duty_done(locked: ResolutionTransaction, name: str, how: str = "") ->
         _cancel_pending_resolution_notices(locked, DUE)
 
     short = ShortMessage(
-        "决议中的这一项已办结", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(how)
+        "决议中的这一项已办结", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(result_note)
     )
     _notify_resolution_audience(
-        locked, f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(how)}", short, on_matters=[duty.number]
+        locked,
+        f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(result_note)}",
+        short,
+        on_matters=[duty.number],
     )
 
 

@@ -247,7 +247,9 @@ def _resolve_sign_in_sheet_line(
     """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
         came_at = (
-            sign_in_sheet.resolve_clock_time_near_meeting(start, line.came) if line.came else min(start, submission.at)
+            sign_in_sheet.resolve_clock_time_near_meeting(start, line.arrived)
+            if line.arrived
+            else min(start, submission.at)
         )
         went_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
         matches = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)

@@ -29,7 +29,7 @@ class RoomAttendee:
     name: str
     note: str
     letters: str  # the name's pinyin initials
-    here: bool
+    is_present: bool
     votes: bool
     chairs: bool
     seat: rules.Seat
@@ -59,7 +59,7 @@ def list_current_sitting_attendees(
             name=attendance.name,
             note=_describe_attendee_affiliation(attendance),
             letters=get_pinyin_initials(attendance.name),
-            here=str(attendance.uuid) in present_seats,
+            is_present=str(attendance.uuid) in present_seats,
             votes=rules.has_voting_right(procedure, state, seat),
             chairs=str(attendance.uuid) == state.chair,
             seat=seat,
@@ -97,7 +97,7 @@ def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAtte
     ]
     # Narrow down to exact names, then to those present, unless that leaves nobody.
     matches = [attendee for attendee in matches if build_name_key(attendee.name) == key] or matches
-    matches = [attendee for attendee in matches if attendee.here] or matches
+    matches = [attendee for attendee in matches if attendee.is_present] or matches
 
     if not matches:
         raise Refusal(_("“%(who)s”尚未签到，请先签到。") % {"who": text})

@@ -148,7 +148,7 @@ class RoomPage:
     @property
     def here(self) -> list[RoomAttendee]:
         """Return the attendees who are present now."""
-        return [attendee for attendee in self.people if attendee.here]
+        return [attendee for attendee in self.people if attendee.is_present]
 
 
 def compute_meeting_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:

@@ -38,7 +38,7 @@ class ParsedSignInLine:
     typed: str
     who: str
     door: str = ""
-    came: time | None = None
+    arrived: time | None = None
     went: time | None = None
 
     @property
@@ -84,7 +84,7 @@ def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:
 def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
     r"""Parse each line of a sign-in sheet that names somebody; a line without a time takes the previous line's.
 
-    >>> [(one.who, one.door, one.came) for one in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
+    >>> [(line.who, line.door, line.arrived) for line in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
     [('王桂芳', '3-201', datetime.time(18, 55)), ('李志强', '3幢202', datetime.time(18, 55))]
     """
     latest_arrival: time | None = None

@@ -92,40 +92,42 @@ class MeetingPrintoutType:
     title: str | Promise
     kind: DocumentKind
     make: Callable[[PrintoutRequest], PrintoutPieces]
-    kept: bool = False
+    staff_only: bool = False
     # By default a printout names nobody: it shows only what the public page shows.
     discloses: Callable[[PrintoutRequest], Disclosure] = lambda _print_request: NOBODY
 
 
-def _build_requested_meeting_notice(asked: PrintoutRequest) -> PrintoutPieces:
-    paper = "A3" if asked.query.get("paper") == "A3" else "A4"
-    return pre_meeting.build_meeting_notice(asked.page, asked.frame, paper=paper)  # type: ignore[arg-type]
+def _build_requested_meeting_notice(printout_request: PrintoutRequest) -> PrintoutPieces:
+    paper = "A3" if printout_request.query.get("paper") == "A3" else "A4"
+    return pre_meeting.build_meeting_notice(printout_request.page, printout_request.frame, paper=paper)  # type: ignore[arg-type]
 
 
-def _build_latest_minutes(asked: PrintoutRequest) -> PrintoutPieces:
-    meeting = asked.page.meeting
+def _build_latest_minutes(printout_request: PrintoutRequest) -> PrintoutPieces:
+    meeting = printout_request.page.meeting
     minutes = meeting.minutes.order_by("-version").first()
     if minutes is None and not meeting.summary:
         raise Http404
 
     text = minutes.text if minutes else meeting.summary
-    return build_minutes_printout(meeting, asked.page.state, text, asked.frame)
+    return build_minutes_printout(meeting, printout_request.page.state, text, printout_request.frame)
 
 
-def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
+def _build_requested_option_ballots(printout_request: PrintoutRequest) -> PrintoutPieces:
     """Build option ballots for the agenda item in the query string, else for the last item with options."""
-    polls_by_item = {str(topic.order): topic.ticked for topic in asked.page.topics if topic.ticked}
+    polls_by_item = {str(topic.order): topic.ticked for topic in printout_request.page.topics if topic.ticked}
     if not polls_by_item:
         raise Http404
 
     last_poll = list(polls_by_item.values())[-1]
-    poll = polls_by_item.get(asked.query.get("item"), last_poll)
-    default_count = min(MAX_COPIES, asked.count_voters() or 24)
-    return room.build_option_ballots(asked.page, asked.frame, poll, count=asked.get_copy_count(default_count))
+    poll = polls_by_item.get(printout_request.query.get("item"), last_poll)
+    default_count = min(MAX_COPIES, printout_request.count_voters() or 24)
+    return room.build_option_ballots(
+        printout_request.page, printout_request.frame, poll, count=printout_request.get_copy_count(default_count)
+    )
 
 
-def _build_sign_in_sheet_disclosure(asked: PrintoutRequest) -> Disclosure:
-    roll = list_visible_meeting_roll(asked.page.meeting, asked.viewer)
+def _build_sign_in_sheet_disclosure(printout_request: PrintoutRequest) -> Disclosure:
+    roll = list_visible_meeting_roll(printout_request.page.meeting, printout_request.viewer)
     people = iter_column_uuids(roll, "person__uuid")
     return Disclosure(people, "name", gettext_noop("打印会议签到表"))
 
@@ -145,7 +147,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
             print_request.frame,
             list(list_visible_meeting_roll(print_request.page.meeting, print_request.viewer)),
         ),
-        kept=True,
+        staff_only=True,
         discloses=_build_sign_in_sheet_disclosure,
     ),
     "slips": MeetingPrintoutType(
@@ -154,7 +156,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
         lambda print_request: room.build_speaking_request_forms(
             print_request.page, print_request.frame, count=print_request.get_copy_count(12)
         ),
-        kept=True,
+        staff_only=True,
     ),
     "ballots": MeetingPrintoutType(
         _("表决票"),
@@ -165,15 +167,15 @@ PAPERS: dict[str, MeetingPrintoutType] = {
             print_request.motion(),
             count=print_request.get_copy_count(print_request.count_voters() or 24),
         ),
-        kept=True,
+        staff_only=True,
     ),
     "tally": MeetingPrintoutType(
         _("计票单"),
         "record",
         lambda print_request: room.build_tally_sheet(print_request.page, print_request.frame, print_request.motion()),
-        kept=True,
+        staff_only=True,
     ),
-    "options": MeetingPrintoutType(_("勾选票"), "large_print", _build_requested_option_ballots, kept=True),
+    "options": MeetingPrintoutType(_("勾选票"), "large_print", _build_requested_option_ballots, staff_only=True),
     "result": MeetingPrintoutType(
         _("结果"),
         "poster",
@@ -205,7 +207,7 @@ def _prepare_printout(
         raise Http404
 
     viewer = request.viewer
-    if printout_type.kept:
+    if printout_type.staff_only:
         gate.require_permission(viewer, "keep", meeting)
 
     checksum_day = find_latest_day_with_checksum()

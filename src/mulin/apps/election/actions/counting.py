@@ -43,9 +43,9 @@ def compute_counting_seat_access_code(seat: Seat) -> str:
     return canon.compute_check_code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
-def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
-    person, name = get_person_record_and_name(who)
-    locked.require_no_conflict(who)
+def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role: str, member: PersonOrName) -> None:
+    person, name = get_person_record_and_name(member)
+    locked.require_no_conflict(member)
     if person:
         require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
 

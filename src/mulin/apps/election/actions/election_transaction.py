@@ -73,9 +73,9 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
             people = [self.candidates[key].person for key in candidate_keys]
             self.notify_people(people, "本次投票作废，将重新投票，您仍是候选人。")
 
-    def require_no_conflict(self, who: PersonOrName) -> None:
+    def require_no_conflict(self, person_or_name: PersonOrName) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""
-        person, name = get_person_record_and_name(who)
+        person, name = get_person_record_and_name(person_or_name)
         person_uuid = str(person.uuid) if person else ""
         candidate = list_household_candidacies(name, person_uuid).filter(election=self.row).first()
         if candidate is None:
@@ -114,9 +114,13 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         )
 
 
-def get_person_record_and_name(who: PersonOrName) -> tuple[Person | None, str]:
+def get_person_record_and_name(person_or_name: PersonOrName) -> tuple[Person | None, str]:
     """Return the person record, if there is one, and the name of a resident or of somebody known by name only."""
-    return (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 60))
+    return (
+        (person_or_name, person_or_name.name)
+        if isinstance(person_or_name, Person)
+        else (None, clean_place_name(person_or_name, 60))
+    )
 
 
 @contextmanager

@@ -251,9 +251,11 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
             meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=locked.convenor, now=now)
 
 
-def record_posted_notice(locked: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
+def record_posted_notice(
+    locked: ElectionTransaction, kind: str, on: date, typed_location: str, photo: bytes | None
+) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
-    location = clean_required_line(where, 200, _("请填写张贴位置。"))
+    location = clean_required_line(typed_location, 200, _("请填写张贴位置。"))
     sha256 = ""
     if photo:
         # The photo of a notice that names people is kept off the public web.

@@ -60,7 +60,7 @@ def _build_election_cell(election: Election, runnable_ids: set[int]) -> Cell:
     return Cell(str(election), reverse("election:election", args=[number]), RECUSED)
 
 
-def _build_committee_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
+def _build_committee_terms_listing(request: Request, own_election_ids: set[int], **common: Any) -> Listing:
     # `hers` holds the ids of the elections that the viewer may run.
     by = request.viewer
     today = timezone.localdate()
@@ -73,7 +73,7 @@ def _build_committee_terms_listing(request: Request, hers: set[int], **common: A
         election = latest_by_group.get(group.pk)
         if not election:
             return Cell(_("暂无记录"))
-        return Cell(timezone.localdate(election.starts_at), _build_election_cell(election, hers).href)
+        return Cell(timezone.localdate(election.starts_at), _build_election_cell(election, own_election_ids).href)
 
     return Listing(
         rows=groups.annotate(until=Min("offices__ends_on", filter=is_current_office)).order_by("place_path", "pk"),

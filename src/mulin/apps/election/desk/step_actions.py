@@ -50,8 +50,10 @@ class ElectionDesk:
         request = self.request
         file = self.file
 
-        def run_election_step(sent: StepForm) -> str:
-            refusals = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.build_action_arguments())
+        def run_election_step(step_form: StepForm) -> str:
+            refusals = step(
+                number=file.number, by=request.viewer, now=timezone.now(), **step_form.build_action_arguments()
+            )
             if refusals:
                 heading = _("%(n)s 人未能登记：") % {"n": len(refusals)}
                 messages.warning(request, heading + "".join(refusals[:MAX_WARNINGS_SHOWN]))

@@ -163,7 +163,7 @@ def _build_votes_table(report: count.VoteReport) -> Table:
             cells = [post.title, name, *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void))]
             if has_several_piles:
                 cells.append(" + ".join(str(pile.yes) for pile in row.piles))
-            rows.append([*cells, row.said])
+            rows.append([*cells, row.outcome_text])
 
     return Table(columns, rows)
 

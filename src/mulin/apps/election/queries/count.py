@@ -167,7 +167,7 @@ class CandidateResultRow:
     struck: bool
     piles: list[tally.Line]
     elected: bool = False
-    said: str = ""  # the outcome in words
+    outcome_text: str = ""  # the outcome in words
 
     stacked: int = 1
 

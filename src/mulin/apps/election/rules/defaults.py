@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.meetings.rules.laws import format_citation
+from mulin.core.meetings.rules.laws import build_citations_by_rule
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 from mulin.engines import tally
 from mulin.engines.tally import Share
@@ -128,17 +128,11 @@ def parse_election_rules(facts: Mapping[str, Any], sources: Mapping[str, str] | 
     return ElectionRules(**values)
 
 
-def _build_legal_citations_by_rule(law: str, articles: Mapping[int, str]) -> dict[str, str]:
-    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
-
-
 _BOTH = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling_days"}
 _COUNT = "turnout majority second proxies"
 RESIDENTS = ElectionRules(
     "residents",
-    sources=_build_legal_citations_by_rule(
-        "residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}
-    ),
+    sources=build_citations_by_rule("residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}),
 )
 SHIPPED = {
     rules.code: rules
@@ -152,7 +146,7 @@ SHIPPED = {
             least_seats=3,
             most_seats=7,
             proposers=1,
-            sources=_build_legal_citations_by_rule(
+            sources=build_citations_by_rule(
                 "villagers", {**_BOTH, 18: f"proposers surplus {_COUNT}", 24: "handover_days"}
             ),
         ),

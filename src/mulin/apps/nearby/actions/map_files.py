@@ -189,7 +189,7 @@ def _read_map_file(work: JobRun, map_file: MapFile, folder: Path) -> dict[str, A
             work.update_job_row(done=1)
             settlements = read_town_and_village_names(path)
             work.update_job_row(done=2)
-            raw_ways = clip_map_to_area(path, settlements, where=map_file.where, radius_km=map_file.radius_km)
+            raw_ways = clip_map_to_area(path, settlements, location=map_file.where, radius_km=map_file.radius_km)
             work.update_job_row(done=3)
             features = extract_map_features(path, add_box_margin(measure_map_extent(raw_ways)))
     except reach.BadExtract:

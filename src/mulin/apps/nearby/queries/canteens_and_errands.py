@@ -30,7 +30,7 @@ class FacilityHours:
     community: str
     hours: str
     open: bool | None
-    hers: bool  # whether it lies in the resident's own community
+    in_own_community: bool  # whether it lies in the resident's own community
 
 
 @dataclass(frozen=True)
@@ -59,11 +59,13 @@ def list_facility_hours(facilities: list[Facility], home_path: str, now: datetim
             community=get_community_title(facility.place_path),
             hours=describe_opening_hours(parse_opening_hours(facility.hours)),
             open=is_facility_open(facility, local_now, holiday=is_holiday),
-            hers=bool(home_path) and facility.place_path.startswith(home_path),
+            in_own_community=bool(home_path) and facility.place_path.startswith(home_path),
         )
         for facility in facilities
     ]
-    return sorted(openings, key=lambda opening: (not opening.hers, opening.facility.place_path, opening.facility.pk))
+    return sorted(
+        openings, key=lambda opening: (not opening.in_own_community, opening.facility.place_path, opening.facility.pk)
+    )
 
 
 def list_canteens(home: str, now: datetime) -> list[FacilityHours]:

@@ -126,7 +126,7 @@ def measure_map_extent(raw: reach.RawWays) -> Box:
     return int(west), int(south), int(east), int(north)
 
 
-def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: str, radius_km: int) -> reach.RawWays:
+def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, location: str, radius_km: int) -> reach.RawWays:
     """Read a map's paths around a given location, else known points, else a small file whole, else by name.
 
     Raises
@@ -134,8 +134,8 @@ def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: st
     Refusal
         Somebody has to say where the street lies, or the file has no ways there.
     """
-    if where:
-        points = parse_map_points(where) or [_locate_settlement(where, settlements)]
+    if location:
+        points = parse_map_points(location) or [_locate_settlement(location, settlements)]
         box = build_bounding_box(points[0], radius_km)
     elif known_points := list_place_and_facility_coordinates():
         box = _build_box_around_points(known_points, radius_km)

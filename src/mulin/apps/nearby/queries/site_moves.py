@@ -48,9 +48,9 @@ def evaluate_moved_site(
         site_seconds = compute_walking_seconds(
             walking_map, baseline.cost, _snap_points_to_walking_network(walking_map, sites)
         )
-        seconds_per_site = np.minimum(site_seconds, baseline.kept[:, None])
+        seconds_per_site = np.minimum(site_seconds, baseline.remaining_seconds[:, None])
         seconds_to_other_sites = np.delete(seconds_per_site, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
-        return baseline, np.minimum(seconds_to_other_sites, baseline.kept), seconds_per_site.min(axis=1)
+        return baseline, np.minimum(seconds_to_other_sites, baseline.remaining_seconds), seconds_per_site.min(axis=1)
 
     baseline, seconds_without_site, planned_seconds = walking_map.memoize(
         ("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites

@@ -40,10 +40,10 @@ class SitingBaseline:
 
     cost: reach.Costs
     today: Ints  # seconds to the nearest existing facility
-    kept: Ints  # seconds to the nearest facility that stays; longer than `today` where one moves away
+    remaining_seconds: Ints  # seconds to the nearest facility that stays; longer than `today` where one moves away
     weight: Ints  # residents of the target group, per building
-    there: int  # the number of existing facilities
-    mine: NDArray[np.bool_]  # which buildings lie in the study's place
+    facility_count: int  # the number of existing facilities
+    in_place: NDArray[np.bool_]  # which buildings lie in the study's place
 
 
 @dataclass(frozen=True)
@@ -130,8 +130,8 @@ def compute_best_sites(
     sites = _build_candidate_sites(walking_map, baseline.cost, place_path, question)
     seconds_today = baseline.today
     weight = baseline.weight
-    in_place = baseline.mine
-    seconds_per_site = np.minimum(sites.seconds, baseline.kept[:, None])
+    in_place = baseline.in_place
+    seconds_per_site = np.minimum(sites.seconds, baseline.remaining_seconds[:, None])
 
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
     is_counted = (weight > 0) & (seconds_per_site.min(axis=1) < UNREACHABLE_SECONDS)
@@ -148,7 +148,7 @@ def compute_best_sites(
 
     site_summaries = []
     for column in plan.sites:
-        is_served = (seconds_after < baseline.kept) & (seconds_per_site[:, column] == seconds_after)
+        is_served = (seconds_after < baseline.remaining_seconds) & (seconds_per_site[:, column] == seconds_after)
         site_summaries.append(_build_site_summary(walking_map, sites, column, int(weight[is_served].sum())))
 
     counted_weight = weight[is_counted]
@@ -161,9 +161,11 @@ def compute_best_sites(
         "cases": plan.certificate.cases if plan.certificate else 0,
         "sites": site_summaries,
         "choices": len(sites.keys),
-        "there": baseline.there,
+        "there": baseline.facility_count,
         "left_out": int(weight.sum() - counted_weight.sum()),
-        "before": summarize_walking_times(seconds_today[is_counted], counted_weight) if baseline.there else None,
+        "before": summarize_walking_times(seconds_today[is_counted], counted_weight)
+        if baseline.facility_count
+        else None,
         "after": summarize_walking_times(seconds_after[is_counted], counted_weight),
         "communities": _summarize_coverage_by_community(walking_map, weight * is_counted, seconds_today, seconds_after),
         "others": _list_alternative_sites(walking_map, sites, problem, plan),
@@ -242,7 +244,7 @@ def _list_alternative_sites(
         seen_compounds.add(compound)
         seconds = problem.seconds[:, [*swap.rest, swap.column]].min(axis=1)
         walk_summary = summarize_walking_times(seconds, problem.weight)
-        alternatives.append({**site, "instead": plan.sites.index(swap.gone), "after": walk_summary})
+        alternatives.append({**site, "instead": plan.sites.index(swap.removed_site), "after": walk_summary})
 
     return alternatives
 

@@ -26,7 +26,7 @@ class SiteSwap:
 
     value: int
     steps: int  # the seconds walked by all residents together
-    gone: int  # the column of the site that is given up
+    removed_site: int  # the column of the site that is given up
     column: int  # the column of the site that replaces it
     rest: tuple[int, ...]  # the columns of the sites that stay
 

@@ -45,7 +45,7 @@ class Migration(migrations.Migration):
                     model_name="method",
                     name="state",
                     field=models.CharField(
-                        choices=[("draft", "草稿"), ("shown", "大家看得到"), ("withdrawn", "已撤回")],
+                        choices=[("draft", "草稿"), ("shown", "已公开"), ("withdrawn", "已撤回")],
                         default="draft",
                         max_length=10,
                     ),

@@ -88,7 +88,7 @@ def list_markup_examples(vocabulary: MarkupVocabulary, today: date) -> list[tupl
     with translation.override("zh-hans"):
         last_month = (last_month_end.replace(day=1).isoformat(), last_month_end.isoformat())
         figure_lines = [
-            article_markup.format_article_markup([LiveFigure(key, vocabulary.here, *last_month)], vocabulary)
+            article_markup.format_article_markup([LiveFigure(key, vocabulary.default_place, *last_month)], vocabulary)
             for key in vocabulary.figures.values()
         ]
 

@@ -162,7 +162,7 @@ def export_working_method_file(method: Method, today: date) -> bytes:
             for member, its_original in zip(lineage, [*lineage[1:], None], strict=True)
         ]
 
-    return working_method_file.dump_working_method_file(exported_methods, made=today)
+    return working_method_file.dump_working_method_file(exported_methods, exported_on=today)
 
 
 def _build_exported_working_method(method: Method, original: Method | None, today: date) -> ExportedMethod:

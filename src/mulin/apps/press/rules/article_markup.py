@@ -60,7 +60,7 @@ class MarkupVocabulary:
 
     figures: Mapping[str, str]
     places: Mapping[str, str]
-    here: str
+    default_place: str
 
 
 def _parse_dates(text: str) -> list[date]:
@@ -94,7 +94,7 @@ def _parse_live_statistic_markup(text: str, vocabulary: MarkupVocabulary) -> Liv
         (name for name in vocabulary.places if name in text.replace(figure_title, "")), key=len, default=""
     )
     since, until = (day.isoformat() for day in days)
-    return LiveFigure(figures[figure_title], vocabulary.places.get(place_name, vocabulary.here), since, until)
+    return LiveFigure(figures[figure_title], vocabulary.places.get(place_name, vocabulary.default_place), since, until)
 
 
 def _parse_quote(text: str) -> Quote:

@@ -65,9 +65,14 @@ class ExportedMethod:
         }
 
 
-def dump_working_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
+def dump_working_method_file(cards: Sequence[ExportedMethod], *, exported_on: date) -> bytes:
     """Serialise a working method, then its ancestors, as readable JSON with a check code."""
-    body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [card.to_dict() for card in cards]}
+    body = {
+        "format": FORMAT,
+        "version": VERSION,
+        "made": exported_on.isoformat(),
+        "cards": [card.to_dict() for card in cards],
+    }
     document = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
     return (json.dumps(document, ensure_ascii=False, indent=1) + "\n").encode()
 

@@ -19,7 +19,7 @@ SHOWN = "shown"
 WITHDRAWN = "withdrawn"
 STATES: dict[str, str | Promise] = {
     DRAFT: gettext_lazy("草稿"),
-    SHOWN: gettext_lazy("大家看得到"),
+    SHOWN: gettext_lazy("已公开"),
     WITHDRAWN: gettext_lazy("已撤回"),
 }
 PARTS: dict[str, tuple[str | Promise, int]] = {  # each part's label and greatest length

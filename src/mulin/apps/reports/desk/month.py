@@ -245,7 +245,7 @@ def download_month_docx(request: Request, text: str) -> HttpResponse:
     report, place = _build_requested_report(request, text)
     site = request.build_absolute_uri("/").rstrip("/")
     return _build_download_response(
-        month_docx.render_month_report_docx(report, where=place.title, site=site),
+        month_docx.render_month_report_docx(report, place_name=place.title, site=site),
         DOCX_CONTENT_TYPE,
         f"month-{text}.docx",
     )

@@ -61,7 +61,7 @@ def _download_summary(request: Request, summary: WorkSummary, period: Period, pl
         with translation.override("zh-hans"):
             report = build_month_report(month, communities, request.viewer, now=now)
             site = request.build_absolute_uri("/").rstrip("/")
-            month_docx.add_month_report(document, report, where=place.name, site=site)
+            month_docx.add_month_report(document, report, place_name=place.name, site=site)
 
     response = HttpResponse(word.save_document(document), content_type=word.DOCX_CONTENT_TYPE)
     return mark_as_download(response, f"{summary.title}.docx", discloses=NOBODY)

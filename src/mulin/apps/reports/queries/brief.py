@@ -253,14 +253,14 @@ def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: lis
     return sorted(events, key=lambda event: event.day)[:EVENTS]
 
 
-def list_rounds_behind_brief_rate(brief: Brief, which: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
+def list_rounds_behind_brief_rate(brief: Brief, rate_kind: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
     """Return the rounds of handling a matter that are counted in one part of a rate in a proposal (brief)."""
-    rounds = _list_brief_handling_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
+    rounds = _list_brief_handling_rounds(brief).filter(rates.build_rate_conditions(rate_kind, now)[part])
     return rounds.select_related("matter__thread", "unit").order_by("started_at", "pk")
 
 
 def list_records_behind_brief_figure(
-    brief: Brief, what: str, *, place: str = "", category: str = "", month: int = 0
+    brief: Brief, figure_name: str, *, place: str = "", category: str = "", month: int = 0
 ) -> QuerySet[Any]:
     """Return the matters, reports, commitments or handling rounds behind one figure of a proposal (brief).
 
@@ -269,7 +269,7 @@ def list_records_behind_brief_figure(
     LookupError
         There is no figure of that name.
     """
-    if what == "matters":
+    if figure_name == "matters":
         matters = list_brief_matters(brief)
         if place:
             matters = matters.filter(place_path__below=place)
@@ -277,28 +277,28 @@ def list_records_behind_brief_figure(
             matters = matters.filter(category=category)
         return matters
 
-    if what in VOICE_FILTERS or what == "first":
-        voices = list_brief_voices(brief).filter(VOICE_FILTERS.get(what, Q()))
-        if what == "people":  # one row per person: their first report
+    if figure_name in VOICE_FILTERS or figure_name == "first":
+        voices = list_brief_voices(brief).filter(VOICE_FILTERS.get(figure_name, Q()))
+        if figure_name == "people":  # one row per person: their first report
             first_voice_ids = voices.order_by().values("speaker").annotate(first=Min("pk")).values("first")
             voices = Voice.objects.filter(pk__in=first_voice_ids)
         if month:
             voices = voices.filter(heard_at__gte=Month(month).start, heard_at__lt=Month(month).end)
         voices = voices.select_related("thread").order_by("heard_at", "pk")
-        return voices[:1] if what == "first" else voices
+        return voices[:1] if figure_name == "first" else voices
 
-    if what in PROMISES:
-        promises = _list_brief_commitments(brief).filter(PROMISES[what])
+    if figure_name in PROMISES:
+        promises = _list_brief_commitments(brief).filter(PROMISES[figure_name])
         return promises.select_related("matter__thread", "owner").order_by(
             Coalesce("promised_at", "delivered_at"), "pk"
         )
 
-    if what in COUNTS:
+    if figure_name in COUNTS:
         return (
             _list_brief_handling_rounds(brief)
-            .filter(RESULTS[what])
+            .filter(RESULTS[figure_name])
             .select_related("matter__thread", "unit")
             .order_by("started_at")
         )
 
-    raise LookupError(what)
+    raise LookupError(figure_name)

@@ -67,11 +67,11 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
     published_rates = brief.counted.get("rates", {})
     counts = evidence.figures
 
-    def build_count_clause(words: str, what: str) -> Clause:
-        return Clause(words, what, counts[what], published_figures.get(what))
+    def build_count_clause(words: str, figure_name: str) -> Clause:
+        return Clause(words, figure_name, counts[figure_name], published_figures.get(figure_name))
 
-    def build_counted_clause(template: str, what: str) -> Clause:
-        return build_count_clause(template % {"n": counts[what]}, what)
+    def build_counted_clause(template: str, figure_name: str) -> Clause:
+        return build_count_clause(template % {"n": counts[figure_name]}, figure_name)
 
     def build_rate_clause(kind: RateKind, words: str, part: str) -> Clause:
         rate = dict(evidence.three.list_rates_with_kinds())[kind]

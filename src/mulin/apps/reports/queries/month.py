@@ -162,14 +162,14 @@ def _list_counted_records_in_place(kind: FigureType, month: Month, now: datetime
     return records.filter(**{f"{kind.path}__below": month.place}) if month.place else records
 
 
-def list_records_counted_in_month(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
+def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     """Return the rows that a monthly figure counts, newest first; overdue matters come longest overdue first."""
-    kind = FIGURE_TYPES[what]
+    kind = FIGURE_TYPES[figure_name]
     records = _list_counted_records_in_place(kind, month, now)
     if key and kind.by:
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     records = records.model._default_manager.filter(pk__in=records.values("pk"))
-    ordered_records: QuerySet[Any] = records.order_by(kind.order if what == "late" else f"-{kind.order}", "-pk")
+    ordered_records: QuerySet[Any] = records.order_by(kind.order if figure_name == "late" else f"-{kind.order}", "-pk")
     return ordered_records
 
 
@@ -177,21 +177,23 @@ class MonthFigures:
     """A month's counts by figure type, community and breakdown key; an empty community or key means all."""
 
     def __init__(self) -> None:
-        self.found: Counter[tuple[str, str, str]] = Counter()
+        self.counts: Counter[tuple[str, str, str]] = Counter()
 
-    def add_count(self, what: str, place: str, key: str, n: int) -> None:
+    def add_count(self, figure_name: str, place: str, key: str, n: int) -> None:
         """Add a count for one community and key, and to the totals that include it."""
         for path in {"", place}:
             for breakdown_key in {"", key}:
-                self.found[what, path, breakdown_key] += n
+                self.counts[figure_name, path, breakdown_key] += n
 
-    def get_count(self, what: str, *, place: str = "", key: str = "") -> int:
+    def get_count(self, figure_name: str, *, place: str = "", key: str = "") -> int:
         """Return one figure, in total or for a community or breakdown key."""
-        return self.found[what, place, key]
+        return self.counts[figure_name, place, key]
 
-    def list_breakdown_keys(self, what: str) -> list[str]:
+    def list_breakdown_keys(self, figure_name: str) -> list[str]:
         """Return a figure's breakdown keys, largest count first."""
-        totals = {key: count for (name, path, key), count in self.found.items() if name == what and key and not path}
+        totals = {
+            key: count for (name, path, key), count in self.counts.items() if name == figure_name and key and not path
+        }
         return sorted(totals, key=lambda key: (-totals[key], key))
 
 

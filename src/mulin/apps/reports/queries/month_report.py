@@ -155,10 +155,10 @@ class MonthReport:
         """Return whether the month has ended, in which case the report shows nothing of today's state."""
         return self.month.end <= self.made_at
 
-    def get_total_line(self, what: str) -> ReportLine:
+    def get_total_line(self, figure_name: str) -> ReportLine:
         """Return a figure's total line, without breakdown."""
         return next(
-            line for section in self.sections for line in section.lines if line.what == what and not line.parted
+            line for section in self.sections for line in section.lines if line.what == figure_name and not line.parted
         )
 
     def iter_lines(self) -> Iterable[tuple[str, ReportLine]]:
@@ -169,20 +169,23 @@ class MonthReport:
             yield from (("places", line) for line in lines)
 
 
-def get_figure_label(what: str, month: Month, now: datetime) -> str:
+def get_figure_label(figure_name: str, month: Month, now: datetime) -> str:
     """Return a figure's label; for a past month, "overdue now" becomes "overdue at month end"."""
-    return str(NAMES["late_then" if what == "late" and month.end <= now else what])
+    return str(NAMES["late_then" if figure_name == "late" and month.end <= now else figure_name])
 
 
 def _build_monthly_report_line(
-    monthly_figures: list[MonthFigures], label: str, what: str, place: str, *, key: str = "", by: str = ""
+    monthly_figures: list[MonthFigures], label: str, figure_name: str, place: str, *, key: str = "", by: str = ""
 ) -> ReportLine:
     current, *earlier_months = monthly_figures
     # A month without any record gives None, not zero: nothing is known about it.
     compared = tuple(
-        figures.get_count(what, place=place, key=key) if figures.found.total() else None for figures in earlier_months
+        figures.get_count(figure_name, place=place, key=key) if figures.counts.total() else None
+        for figures in earlier_months
     )
-    return ReportLine(label, current.get_count(what, place=place, key=key), what, place, key, by, compared)
+    return ReportLine(
+        label, current.get_count(figure_name, place=place, key=key), figure_name, place, key, by, compared
+    )
 
 
 def _build_report_lines_by_section(
@@ -194,14 +197,14 @@ def _build_report_lines_by_section(
             for what in names
         ]
 
-    def list_breakdown_keys(what: str) -> list[str]:
+    def list_breakdown_keys(figure_name: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
-        return [*dict.fromkeys(key for figures in monthly_figures for key in figures.list_breakdown_keys(what))]
+        return [*dict.fromkeys(key for figures in monthly_figures for key in figures.list_breakdown_keys(figure_name))]
 
-    def build_breakdown_lines(what: str, by: str, names: dict[str, str]) -> list[ReportLine]:
+    def build_breakdown_lines(figure_name: str, by: str, names: dict[str, str]) -> list[ReportLine]:
         return [
-            _build_monthly_report_line(monthly_figures, names.get(key, key), what, month.place, key=key, by=by)
-            for key in list_breakdown_keys(what)
+            _build_monthly_report_line(monthly_figures, names.get(key, key), figure_name, month.place, key=key, by=by)
+            for key in list_breakdown_keys(figure_name)
         ]
 
     channel_names = {code: str(label) for code, label in Channel.choices}

@@ -131,7 +131,7 @@ class _OverviewCounter:
         self.now = now
         today = to_local_date(now)
         self.figures = build_overview_figure_queries(today)
-        self.found = Overview(
+        self.overview = Overview(
             Period.ending_this_month(now, TREND_MONTHS),
             Period.ending_this_month(now, span),
             rates.get_minimum_sample_size(today),
@@ -147,7 +147,7 @@ class _OverviewCounter:
         return rows
 
     def count_by_month(self, name: str, moment: str) -> None:
-        months = self.found.year.months
+        months = self.overview.year.months
         month_cases = (
             When(Q(**{f"{moment}__gte": trend_month.start}), then=trend_month.number)
             for trend_month in reversed(months)
@@ -158,25 +158,27 @@ class _OverviewCounter:
 
         monthly = rows.annotate(month=Case(*month_cases, output_field=IntegerField())).values_list("group", "month")
         for group, month, count in monthly.annotate(n=Count("pk")):
-            self.found.add_count(name, group, count, month)
+            self.overview.add_count(name, group, count, month)
 
     def count_rounds(self) -> None:
         """Count the ended attempts at matters (rounds) per month: evaluated, unevaluated and solved."""
         judged = self.figures["judged"]
         ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
-        rows = self.select_grouped_rows(ended).filter(end_month__in=[month.number for month in self.found.year.months])
+        rows = self.select_grouped_rows(ended).filter(
+            end_month__in=[month.number for month in self.overview.year.months]
+        )
         for group, month, result, count in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
-            self.found.add_count("unjudged" if result == RoundResult.UNJUDGED else "judged", group, count, month)
-            self.found.add_count("solved", group, count if result == RoundResult.SOLVED else 0, month)
+            self.overview.add_count("unjudged" if result == RoundResult.UNJUDGED else "judged", group, count, month)
+            self.overview.add_count("solved", group, count if result == RoundResult.SOLVED else 0, month)
 
     def count_due_commitments(self) -> None:
-        period = self.found.period
+        period = self.overview.period
         rows = self.select_grouped_rows(self.figures["due"]).filter(due_on__range=(period.first_day, period.last_day))
         for group, due_count, on_time_count in rows.values_list("group").annotate(
             n=Count("pk"), kept=Count("pk", filter=ON_TIME)
         ):
-            self.found.add_count("due", group, due_count)
-            self.found.add_count("on-time", group, on_time_count)
+            self.overview.add_count("due", group, due_count)
+            self.overview.add_count("on-time", group, on_time_count)
 
     def count_open_matters(self) -> None:
         open_matters = Matter.objects.filter(phase__in=[*LIVE])
@@ -187,11 +189,11 @@ class _OverviewCounter:
         rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=open_matters))
         for group, *counts in rows.values_list("group").annotate(**state_counts):
             for name, count in zip(STATES, counts, strict=True):
-                self.found.add_count(name, group, count)
+                self.overview.add_count(name, group, count)
 
         overdue_matters = open_matters.filter(self.build_place_filter(), due_at__lte=self.now)
         units = overdue_matters.values_list("holder__uuid", "holder__name", "holder__name_en")
-        self.found.late_units = [
+        self.overview.late_units = [
             LateUnit(str(uuid), *columns)
             for uuid, *columns in units.annotate(n=Count("pk"), since=Min("due_at")).order_by("-n", "since", "holder")
         ]
@@ -201,10 +203,10 @@ class _OverviewCounter:
         matters = self.figures["pinned"].rows.filter(self.build_place_filter())
         places = matters.values_list("place__path", "place__lon_e7", "place__lat_e7")
         building_rows = places.annotate(n=Count("pk"), late=Count("pk", filter=Q(due_at__lte=self.now)))
-        self.found.buildings = [Building(*row) for row in building_rows.order_by("-n", "-late", "place__path")]
+        self.overview.buildings = [Building(*row) for row in building_rows.order_by("-n", "-late", "place__path")]
 
     def count_voices(self) -> None:
-        month = self.found.year.months[-1]
+        month = self.overview.year.months[-1]
         is_waiting = Q(state=Voice.State.WAITING)
         voices = Voice.objects.filter(
             self.build_place_filter(), is_waiting | build_voices_in_month_filter(month)
@@ -214,9 +216,9 @@ class _OverviewCounter:
         )
 
         for community_path, channel, waiting, heard in count_rows:
-            self.found.add_count("waiting", community_path, waiting)
-            self.found.add_count("heard", community_path, heard)
-            self.found.channels += Counter({(channel, community_path): heard})
+            self.overview.add_count("waiting", community_path, waiting)
+            self.overview.add_count("heard", community_path, heard)
+            self.overview.channels += Counter({(channel, community_path): heard})
 
     def count_all(self) -> Overview:
         """Run every count and return the filled-in overview."""
@@ -227,7 +229,7 @@ class _OverviewCounter:
         self.count_open_matters()
         self.count_buildings()
         self.count_voices()
-        return self.found
+        return self.overview
 
 
 def compute_overview(viewer: Viewer, *, place: str = "", span: int, now: datetime) -> Overview:

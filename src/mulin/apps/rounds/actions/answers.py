@@ -48,8 +48,8 @@ class AnswerInput:
 class AnswerRefusal(Refusal):
     """Raised for one answer of a form that can still be corrected."""
 
-    def __init__(self, stop_uuid: UUID, question: str, why: str) -> None:
-        super().__init__(why)
+    def __init__(self, stop_uuid: UUID, question: str, reason: str) -> None:
+        super().__init__(reason)
         self.stop_uuid = stop_uuid
         self.question = question
 
@@ -90,33 +90,33 @@ class AnswerWriter:
     strict: bool
     remarks: list[str] = field(default_factory=list)
 
-    def store(self, question: RoundQuestion, given: AnswerInput, at: datetime) -> None:
+    def store(self, question: RoundQuestion, answer_input: AnswerInput, at: datetime) -> None:
         """Store an answer that holds from a time, and act on it."""
         fact = self.facts.get(question.fact)
-        answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(given.note), at=at)
+        answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(answer_input.note), at=at)
 
         with catch_refusal() as caught:
-            value = clean_answer(question, fact, given.value)
+            value = clean_answer(question, fact, answer_input.value)
             answer.value = value
             if fact and value not in NO_VALUE:
-                self._update_roll(RollField(self.attempt.stop, question, fact, self.by, self.now), answer, given)
+                self._update_roll(RollField(self.attempt.stop, question, fact, self.by, self.now), answer, answer_input)
 
         if caught.refusal and self.strict:
             raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
         if caught.refusal:
-            answer.value = _clean_note(given.value)
+            answer.value = _clean_note(answer_input.value)
             answer.state = Answer.State.REFUSED
             answer.problem = _clean_note(caught.why)
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
 
         answer.save()
-        self._report(question, answer, given.photo)
+        self._report(question, answer, answer_input.photo)
 
-    def _update_roll(self, roll: RollField, answer: Answer, given: AnswerInput) -> None:
+    def _update_roll(self, roll: RollField, answer: Answer, answer_input: AnswerInput) -> None:
         """Apply a fact's answer if the roll still has what the page showed; otherwise keep both for a worker."""
         require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
-        was_shown = is_shown_value(given.shown, roll.fact.key, stored)
+        was_shown = is_shown_value(answer_input.shown, roll.fact.key, stored)
         if answer.value == UNCHANGED:
             if was_shown:
                 roll.confirm()

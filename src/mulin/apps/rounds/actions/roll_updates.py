@@ -55,9 +55,9 @@ class RollField:
         else:
             update_dwelling(door=stop.home, use=text, by=self.viewer, now=self.now)
 
-    def is_same(self, given: str, stored: str) -> bool:
+    def is_same(self, answer_value: str, stored: str) -> bool:
         """Return whether the roll says what was given; it does not record that somebody never had a tag."""
-        return given == stored or (self.fact.type is FactType.YES_NO and given == NO and not stored)
+        return answer_value == stored or (self.fact.type is FactType.YES_NO and answer_value == NO and not stored)
 
     def has_changed_since(self, moment: datetime) -> bool:
         """Return whether the roll's value was replaced after a time."""

@@ -57,7 +57,7 @@ class Conflict:
     answer: Answer
     subject: str
     question: str
-    given: str
+    answer_text: str
     stored: str
 
 

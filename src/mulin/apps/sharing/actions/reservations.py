@@ -221,7 +221,7 @@ def reserve_item(
 class ApprovalResult:
     """The dates of a request that were approved, that are taken, and on which another request comes first."""
 
-    given: list[Loan]
+    approved: list[Loan]
     taken: list[Loan]
     behind: list[Loan]
 
@@ -268,11 +268,11 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 requested.state = State.READY
                 requested.confirm_by = today + QUARTER if is_weekly else None
                 requested.save()
-                approval.given.append(requested)
+                approval.approved.append(requested)
 
         competitors = {
             competitor
-            for approved in approval.given
+            for approved in approval.approved
             for competitor in loans.list_competing_requests(approved, open_loans, now)
         }
         for competitor in competitors:
@@ -281,9 +281,9 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 close_loan(competitor, State.MISSED, now, why)
                 notices.notify_borrower(competitor, notices.MISSED, now)
 
-        if approval.given:
+        if approval.approved:
             is_partial = approval.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
-            notices.notify_borrower(approval.given[0], notices.PARTLY if is_partial else notices.AGREED, now)
+            notices.notify_borrower(approval.approved[0], notices.PARTLY if is_partial else notices.AGREED, now)
         elif approval.taken:
             notices.notify_borrower(approval.taken[0], notices.MISSED, now)
 

@@ -209,10 +209,10 @@ def request_book_pickup_from_home(*, loan: Loan, by: Viewer, now: datetime) -> N
         _request_home_delivery(loan, now, is_return=True)
 
 
-def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
+def close_loan(loan: Loan, state: str, now: datetime, reason: str = "") -> None:
     """End a loan whose item is locked, which starts the period after which the borrower is anonymised."""
     loan.state = state
-    loan.why = why
+    loan.why = reason
     loan.closed_at = now
     loan.save(update_fields=["state", "why", "closed_at", "answer", "out_at"])
     _cancel_home_delivery(loan, now)

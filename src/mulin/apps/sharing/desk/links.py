@@ -15,7 +15,7 @@ def build_lending_counter_link(station: Station) -> Link:
     return Link(str(station), f"{reverse('sharing:line')}?at={station.uuid}")
 
 
-def build_station_pdf_link(label: str, station: Station, what: str, **query: str) -> Link:
+def build_station_pdf_link(label: str, station: Station, sheet_name: str, **query: str) -> Link:
     """Build the link to one of a station's PDFs."""
-    url = reverse("sharing:sheet", args=[station.uuid, what])
+    url = reverse("sharing:sheet", args=[station.uuid, sheet_name])
     return Link(label, f"{url}?{urlencode(query)}" if query else url, "printer")

@@ -53,8 +53,8 @@ def _format_loan_days(requested_dates: list[Loan]) -> dict[str, str]:
 
 def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> None:
     approval = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
-    if approval.given:
-        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(approval.given))
+    if approval.approved:
+        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(approval.approved))
     if approval.taken:
         messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(approval.taken))
     if approval.behind:

@@ -96,7 +96,7 @@ class FillPreview:
                 subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
         elif people := list({item.person: None for item in shown_items if item.person}):
-            row_subjects.load_person_or_household_rows(opened, people, log=True, whole=True)
+            row_subjects.load_person_or_household_rows(opened, people, log=True, one_row_per_household=True)
 
         if opened.setup.mode == RowMode.ONE and self.shown:
             members = Person.objects.filter(uuid__in=self.shown[0].item.people)
@@ -274,7 +274,7 @@ class FillPreview:
         rows: list[tuple[PlannedRow, str, object, object]] = []
         for difference in self.differences:
             slot = difference.slot
-            sheet_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.theirs))
+            sheet_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.sheet_value))
             roll_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.ours))
             rows.append((difference.line, slot.label, sheet_value, roll_value))
         return rows
@@ -285,7 +285,7 @@ class FillPreview:
         return [
             (
                 change.line.item,
-                format_cell_value(change.slot, change.theirs),
+                format_cell_value(change.slot, change.sheet_value),
                 format_cell_value(change.slot, change.ours),
             )
             for change in self.aged

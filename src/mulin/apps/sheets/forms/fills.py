@@ -218,7 +218,7 @@ class ResidentSelectionForm(forms.Form):
         return True
 
     def clean(self) -> None:
-        """Check that age and date ranges ascend, and that "any of" combines only resident tags (marks)."""
+        """Check that age and date ranges ascend, and that "any of" combines only resident tags."""
         values = self.cleaned_data
         age_from = values.get("age_from")
         age_to = values.get("age_to")

@@ -112,7 +112,7 @@ class ResidentCounter:
 
     @cached_property
     def homes_with_marks(self) -> set[str]:
-        """Return the communities that record resident tags (marks); elsewhere a missing one means nothing."""
+        """Return the communities that record resident tags; elsewhere a missing one means nothing."""
         marks = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list")
         paths = marks.values_list("person__place_path", flat=True)
         return {get_community_path(path) for path in paths.order_by().distinct()}

@@ -69,7 +69,7 @@ class ListChanges:
     """The residents added and removed since a form was last filled in, or else compared with its own rows."""
 
     new: list[Person]
-    gone: list[Person]
+    removed: list[Person]
     last: Fill | None = None
 
 

@@ -47,7 +47,7 @@ class CellDifference:
 
     line: PlannedRow
     slot: Slot
-    theirs: object  # the value in the sheet
+    sheet_value: object  # the value in the sheet
     ours: object  # the value from the roll
 
 

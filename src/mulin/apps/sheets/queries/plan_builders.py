@@ -78,7 +78,9 @@ def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Per
         plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
 
     columns = list_writable_columns(opened)
-    subjects = row_subjects.load_person_or_household_rows(opened, people, log=log, whole=reported is not None)
+    subjects = row_subjects.load_person_or_household_rows(
+        opened, people, log=log, one_row_per_household=reported is not None
+    )
     placements = assign_rows_to_sections(opened, plan, subjects)
     plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placements]
 

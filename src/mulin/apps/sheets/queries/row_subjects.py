@@ -219,18 +219,18 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
 
 
 def load_person_or_household_rows(
-    opened: OpenForm, people: Sequence[Person], *, log: bool, whole: bool = False
+    opened: OpenForm, people: Sequence[Person], *, log: bool, one_row_per_household: bool = False
 ) -> list[RowSubject]:
     """Return the rows for the chosen people: one per person, per household or per household member.
 
-    With `whole`, `people` already lists all members, as a community submitted them.
+    With `one_row_per_household`, `people` already lists all members, as a community submitted them.
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return load_household_rows(opened, people, log=log)
     if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
         return load_person_rows(opened, sort_in_roll_order(people), log=log)
 
-    lists_all_members = opened.setup.mode == RowMode.MEMBERS and not whole
+    lists_all_members = opened.setup.mode == RowMode.MEMBERS and not one_row_per_household
     households = group_by_household(opened, people)
     member_lists = [household.members if lists_all_members else household.chosen for household in households]
     items = load_person_rows(opened, [member for members in member_lists for member in members], log=log)

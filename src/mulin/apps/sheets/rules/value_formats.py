@@ -174,7 +174,7 @@ def parse_typed_cell_value(text: str) -> str | Decimal | None:
     return text or None
 
 
-def matches_masked_text(masked: str, whole: str) -> bool:
+def matches_masked_text(masked: str, full_text: str) -> bool:
     """Return whether a text masked with asterisks could stand for a full text.
 
     >>> matches_masked_text("990101********0248", "990101194607010248"), matches_masked_text("顾*珍", "顾秀英")
@@ -183,7 +183,7 @@ def matches_masked_text(masked: str, whole: str) -> bool:
     # A text without a mask is treated as a prefix.
     pattern = _normalize_text(masked) if is_masked(masked) else _normalize_text(masked) + "*"
     first, *middle, last = re.split(r"[*×]+|x{2,}", pattern)
-    text = _normalize_text(whole)
+    text = _normalize_text(full_text)
     return text.startswith(first) and text.endswith(last) and all(part in text for part in middle)
 
 
@@ -211,15 +211,15 @@ def _matches_date(text: str, day: date) -> bool:
     return all(written_part is None or int(written_part) == day_part for written_part, day_part in parts)
 
 
-def matches_resident_roll_value(theirs: object, ours: object, key: str = "") -> bool:
+def matches_resident_roll_value(cell_value: object, ours: object, key: str = "") -> bool:
     """Return whether a pre-filled cell means the same as the roll's value, however it is spelt."""
     if isinstance(ours, bool):
-        return strip_choice_code(str(theirs)) in (YES if ours else NO)
+        return strip_choice_code(str(cell_value)) in (YES if ours else NO)
 
     if isinstance(ours, date):
-        return _matches_date(str(theirs), ours)
+        return _matches_date(str(cell_value), ours)
 
-    their_text = _normalize_text(str(theirs))
+    their_text = _normalize_text(str(cell_value))
     our_text = _normalize_text(str(ours))
     if is_masked(their_text):
         return matches_masked_text(their_text, our_text)
@@ -233,22 +233,22 @@ def matches_resident_roll_value(theirs: object, ours: object, key: str = "") -> 
     )
 
 
-def is_same_address(theirs: str, ours: str) -> bool:
+def is_same_address(cell_text: str, ours: str) -> bool:
     """Return whether two addresses end in the same numbers and do not name different compounds.
 
     >>> is_same_address("3-301", "桂花新村3幢301"), is_same_address("北院3栋301室", "桂花新村3幢301")
     (True, False)
     """
-    their_numbers = re.findall(r"\d+", normalize_input(theirs))
+    their_numbers = re.findall(r"\d+", normalize_input(cell_text))
     our_numbers = re.findall(r"\d+", normalize_input(ours))
     common_count = min(len(their_numbers), len(our_numbers))
     if not common_count:
-        return _normalize_text(theirs) == _normalize_text(ours)
+        return _normalize_text(cell_text) == _normalize_text(ours)
 
     has_enough_numbers = common_count > 1 or len(their_numbers) == len(our_numbers)
     has_same_numbers = their_numbers[-common_count:] == our_numbers[-common_count:]
 
-    their_compound = re.split(r"\d", _normalize_text(theirs))[0]
+    their_compound = re.split(r"\d", _normalize_text(cell_text))[0]
     our_compound = re.split(r"\d", _normalize_text(ours))[0]
     is_same_compound = their_compound.endswith(our_compound) or our_compound.endswith(their_compound)
     return has_enough_numbers and has_same_numbers and is_same_compound

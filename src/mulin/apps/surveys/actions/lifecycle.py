@@ -201,7 +201,7 @@ def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
     survey.save(update_fields=["state", "closed_at"])
     payload: dict[str, Any] = {
         "answers": response_counts.by_door,
-        "asked": response_counts.asked,
+        "asked": response_counts.invited,
         "refused": response_counts.refused,
     }
     writer.add_entry(survey.thread, "survey_closed", payload, on_behalf_of="")

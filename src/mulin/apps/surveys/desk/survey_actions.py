@@ -42,7 +42,7 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
     def build_typo_correction_form(*form_args: object) -> TypoCorrectionForm:
         if chosen_question is None:
             raise Http404
-        return TypoCorrectionForm(*form_args[:1], asked=chosen_question)
+        return TypoCorrectionForm(*form_args[:1], question=chosen_question)
 
     return {
         "add": Action(

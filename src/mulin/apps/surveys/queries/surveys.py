@@ -59,7 +59,7 @@ def list_localized_questions(survey: Survey) -> list[Question]:
 class ResponseCounts:
     """A survey's counts of invited households by outcome, and of answers by channel."""
 
-    asked: int
+    invited: int
     answered: int
     refused: int
     away: int
@@ -116,7 +116,7 @@ def count_survey_responses(survey: Survey) -> ResponseCounts:
         .annotate(n=Count("pk"), apart=Count("pk", filter=Q(stratum="")))
     )
     return ResponseCounts(
-        asked=outcome_counts["asked"],
+        invited=outcome_counts["asked"],
         answered=outcome_counts["answered"],
         refused=outcome_counts["refused"],
         away=outcome_counts["away"],
@@ -198,7 +198,7 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
         "n": len(sample_answers),
         # -1 means that there are answers outside the sample, but too few even to say how many.
         "apart": len(other_answers) if len(other_answers) >= survey_results.MIN_CELL_SIZE or not other_answers else -1,
-        "asked": response_counts.asked,
+        "asked": response_counts.invited,
         "empty": response_counts.empty,
         "refused": response_counts.refused,
         "away": response_counts.away,

@@ -14,10 +14,10 @@ from mulin.core.questions import SHARES, Question
 from mulin.engines import budget
 
 
-def describe_budget_rule(asked: Question) -> str:
+def describe_budget_rule(question: Question) -> str:
     """Describe how a budget question will be decided, as the survey's page and forms state in advance."""
-    placeholders = {"money": amounts.format_amount(asked.money, asked.unit)}
-    if asked.rule == SHARES:
+    placeholders = {"money": amounts.format_amount(question.money, question.unit)}
+    if question.rule == SHARES:
         rule_text = _(
             "总额 %(money)s，按“等额分配”确定：总额平分给每份答卷，"
             "每个项目由选择它的人用各自的份额分担；份额足够的项目中，支持人数多、分担均匀的优先。"
@@ -30,12 +30,12 @@ def describe_budget_rule(asked: Question) -> str:
 
 
 def allocate_survey_budget(
-    asked: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]
+    question: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]
 ) -> dict[str, Any]:
     """Allocate a budget by the announced rule, omitting any figure that reveals a suppressed option's votes."""
-    prices = {str(number): cost for number, cost in enumerate(asked.costs, 1)}
-    rule = budget.equal_shares if asked.rule == SHARES else budget.most_ticks
-    outcome = rule(prices, [map(str, ballot) for ballot in ballots], asked.money)
+    prices = {str(number): cost for number, cost in enumerate(question.costs, 1)}
+    rule = budget.equal_shares if question.rule == SHARES else budget.most_ticks
+    outcome = rule(prices, [map(str, ballot) for ballot in ballots], question.money)
 
     hidden_counts = {line.ticks for line in outcome.lines if int(line.key) in hidden}
     lines = []
@@ -53,7 +53,7 @@ def allocate_survey_budget(
     return {"voters": outcome.voters, "lines": lines, "ties": [list(tie) for tie in outcome.ties]}
 
 
-def parse_budget_outcome(asked: Question, plain: dict[str, Any]) -> budget.Outcome:
+def parse_budget_outcome(question: Question, plain: dict[str, Any]) -> budget.Outcome:
     """Convert a published budget result back to the budget engine's `Outcome`."""
     lines = tuple(budget.Line(**line | {"state": budget.State(line["state"])}) for line in plain["lines"])
-    return budget.Outcome(asked.money, plain["voters"], lines, tuple(map(tuple, plain["ties"])))
+    return budget.Outcome(question.money, plain["voters"], lines, tuple(map(tuple, plain["ties"])))

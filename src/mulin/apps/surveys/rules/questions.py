@@ -59,7 +59,7 @@ def describe_who_should_answer(youngest: int, oldest: int) -> str:
     return _("请家中 %(those)s、下一个过生日的成员作答。") % {"those": _format_age_range(youngest, oldest)}
 
 
-def is_typo_correction(was: str, now: str) -> bool:
+def is_typo_correction(old_wording: str, now: str) -> bool:
     """Return whether two wordings differ in so few characters that the question is still the same.
 
     >>> is_typo_correction("您家几口人?", "您家有几口人？")
@@ -67,6 +67,6 @@ def is_typo_correction(was: str, now: str) -> bool:
     >>> is_typo_correction("要不要食堂？", "您最怕什么，为什么怕？")
     False
     """
-    matching_blocks = SequenceMatcher(None, was, now, autojunk=False).get_matching_blocks()
-    changed_count = max(len(was), len(now)) - sum(block.size for block in matching_blocks)
-    return bool(now.strip()) and changed_count <= min(MAX_TYPO_CHARACTERS, len(was) // 3)
+    matching_blocks = SequenceMatcher(None, old_wording, now, autojunk=False).get_matching_blocks()
+    changed_count = max(len(old_wording), len(now)) - sum(block.size for block in matching_blocks)
+    return bool(now.strip()) and changed_count <= min(MAX_TYPO_CHARACTERS, len(old_wording) // 3)

@@ -45,13 +45,15 @@ class PopulationTotals:
     households: Mapping[str, int]
 
 
-def compute_answer_weights(given: Sequence[CountedAnswer], known: PopulationTotals) -> tuple[sample.Weights, list[int]]:
+def compute_answer_weights(
+    answers: Sequence[CountedAnswer], known: PopulationTotals
+) -> tuple[sample.Weights, list[int]]:
     """Return each answer's weight, and the part of its stratum that did not answer, in millionths.
 
     A weight is the stratum's households divided by those that answered, times the people the answer
     represents, raked to the known figures.
     """
-    answers_by_stratum = Counter(answer.stratum for answer in given)
+    answers_by_stratum = Counter(answer.stratum for answer in answers)
     # The least common multiple of the strata's answer counts keeps every base weight an integer.
     scale = 1
     for count in answers_by_stratum.values():
@@ -59,7 +61,7 @@ def compute_answer_weights(given: Sequence[CountedAnswer], known: PopulationTota
 
     base_weights = [
         known.households.get(answer.stratum, 1) * (scale // answers_by_stratum[answer.stratum]) * answer.adults
-        for answer in given
+        for answer in answers
     ]
     by_age: Counter[str] = Counter()
     by_place: Counter[str] = Counter()
@@ -69,12 +71,12 @@ def compute_answer_weights(given: Sequence[CountedAnswer], known: PopulationTota
 
     margins: list[tuple[list[str], dict[str, int]]] = []
     if any(by_age):
-        margins.append(([answer.age for answer in given], by_age))
+        margins.append(([answer.age for answer in answers], by_age))
     if by_place:
-        margins.append(([answer.place for answer in given], by_place))
+        margins.append(([answer.place for answer in answers], by_place))
 
     unseen_shares = []
-    for answer in given:
+    for answer in answers:
         represented_count = (
             max(known.households.get(answer.stratum, 0), answers_by_stratum[answer.stratum]) * answer.adults
         )
@@ -93,8 +95,8 @@ def _compute_gcd(first: int, second: int) -> int:
 
 
 def tabulate_all_questions(
-    asked: Sequence[Question],
-    given: Sequence[CountedAnswer],
+    questions: Sequence[Question],
+    answers: Sequence[CountedAnswer],
     groups: Mapping[str, Callable[[CountedAnswer], str]],
     *,
     weighted: bool,
@@ -105,8 +107,8 @@ def tabulate_all_questions(
     Where that option is suppressed, overall or in a group, so is the conditional question.
     """
     tabulated_by_key: dict[str, dict[str, Any]] = {}
-    for question in asked:
-        tabulated = tabulate_question(question, given, groups, weighted=weighted)
+    for question in questions:
+        tabulated = tabulate_question(question, answers, groups, weighted=weighted)
         if question.when:
             tabulated = _hide_revealing_follow_up_results(tabulated, tabulated_by_key[question.when], question.among)
         tabulated_by_key[question.key] = tabulated
@@ -138,21 +140,21 @@ def _hide_revealing_follow_up_results(
 Option = tuple[str, Callable[[Sequence[int]], bool]]
 
 
-def list_counted_options(asked: Question, answers: Sequence[Sequence[int]]) -> list[Option]:
+def list_counted_options(question: Question, answers: Sequence[Sequence[int]]) -> list[Option]:
     """Return the categories counted for a question, each with a test of whether an answer falls in it."""
-    if asked.kind == NUMBER:
+    if question.kind == NUMBER:
         return [
             (label, _make_answer_in_range_predicate(low, high))
             for label, low, high in group_numbers_into_bands([values[0] for values in answers])
         ]
 
-    if asked.kind == SCALE:
-        return [(str(step), _make_option_chosen_predicate(step)) for step in range(1, asked.top + 1)]
+    if question.kind == SCALE:
+        return [(str(step), _make_option_chosen_predicate(step)) for step in range(1, question.top + 1)]
 
-    is_ranking = asked.kind == RANK
+    is_ranking = question.kind == RANK
     return [
         (text, _make_option_ranked_first_predicate(number) if is_ranking else _make_option_chosen_predicate(number))
-        for number, text in enumerate(asked.options, 1)
+        for number, text in enumerate(question.options, 1)
     ]
 
 
@@ -242,8 +244,8 @@ def _build_row_with_count_hidden(label: str) -> dict[str, Any]:
 
 
 def tabulate_question(
-    asked: Question,
-    given: Sequence[CountedAnswer],
+    question: Question,
+    all_answers: Sequence[CountedAnswer],
     groups: Mapping[str, Callable[[CountedAnswer], str]],
     *,
     weighted: bool,
@@ -252,31 +254,31 @@ def tabulate_question(
 
     With fewer than `MIN_CELL_SIZE` answers the result says only that there were too few.
     """
-    answers = [answer for answer in given if answer.values.get(asked.key)]
+    answers = [answer for answer in all_answers if answer.values.get(question.key)]
     tabulated: dict[str, Any] = {
-        "key": asked.key,
-        "kind": asked.kind,
+        "key": question.key,
+        "kind": question.kind,
         "n": len(answers) if len(answers) >= MIN_CELL_SIZE else -1,
         "rows": [],
     }
     if len(answers) < MIN_CELL_SIZE:
         return tabulated
 
-    if asked.kind == AGREE:
+    if question.kind == AGREE:
         statements = [
-            _tabulate_agree_disagree_statement(asked, position, answers, weighted=weighted)
-            for position in range(asked.top)
+            _tabulate_agree_disagree_statement(question, position, answers, weighted=weighted)
+            for position in range(question.top)
         ]
         return tabulated | {"statements": statements}
 
-    if asked.kind == BUDGET:
-        return _tabulate_budget_question(asked, answers, deciding=weighted)
+    if question.kind == BUDGET:
+        return _tabulate_budget_question(question, answers, deciding=weighted)
 
     choices_by_option = [
-        (label, [is_chosen(answer.values[asked.key]) for answer in answers])
-        for label, is_chosen in list_counted_options(asked, [answer.values[asked.key] for answer in answers])
+        (label, [is_chosen(answer.values[question.key]) for answer in answers])
+        for label, is_chosen in list_counted_options(question, [answer.values[question.key] for answer in answers])
     ]
-    if asked.kind == MANY:
+    if question.kind == MANY:
         hidden_flags = [
             not _is_count_safe_to_publish(sum(chosen), len(answers)) for _label, chosen in choices_by_option
         ]
@@ -293,7 +295,7 @@ def tabulate_question(
         tabulated["by"] = {
             name: table
             for name, group in groups.items()
-            if (table := _tabulate_by_group(asked, answers, choices_by_option, hidden_flags, group)) is not None
+            if (table := _tabulate_by_group(question, answers, choices_by_option, hidden_flags, group)) is not None
         }
 
     return tabulated
@@ -330,9 +332,9 @@ def _tabulate_budget_question(
     return tabulated
 
 
-def _is_count_safe_to_publish(count: int, whole: int) -> bool:
+def _is_count_safe_to_publish(count: int, total: int) -> bool:
     """Return whether an option's count is safe to publish: choosers and others each number zero or enough."""
-    return all(part == 0 or part >= MIN_CELL_SIZE for part in (count, whole - count))
+    return all(part == 0 or part >= MIN_CELL_SIZE for part in (count, total - count))
 
 
 def _tabulate_by_group(

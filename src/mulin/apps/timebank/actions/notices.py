@@ -78,7 +78,7 @@ def notify_help_parties(
 
 
 def _notify_help_scheduled_or_cancelled(
-    help_session: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = ""
+    help_session: Help, now: datetime, by: Viewer, *, arranged: bool, reason: str = ""
 ) -> None:
     """Tell helper and recipient that a session of help is arranged or, if `arranged` is false, cancelled."""
     if help_session.planned_from is None or help_session.helper is None:
@@ -99,7 +99,7 @@ def _notify_help_scheduled_or_cancelled(
         if arranged:
             change = DateChange("help", None, slot)
         else:
-            change = DateChange("help", slot, None, why if style is TO_RECIPIENT else "")
+            change = DateChange("help", slot, None, reason if style is TO_RECIPIENT else "")
 
         addressee = direct_recipients.build_person_addressee(person)
         subject = AppointmentSubject(build_notice_reference(help_session), style, service)
@@ -118,7 +118,7 @@ def notify_help_called_off(
 ) -> None:
     """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
     _notify_help_scheduled_or_cancelled(
-        help_session, now, by, arranged=False, why="原定的志愿者来不了，社区会另行安排" if still_wanted else ""
+        help_session, now, by, arranged=False, reason="原定的志愿者来不了，社区会另行安排" if still_wanted else ""
     )
 
 

@@ -61,15 +61,15 @@ class CardUseForm(forms.Form):
     minutes = WholeNumberField(label=_("分钟数"), min_value=0, max_value=59, initial=0)
     words = forms.CharField(label=_("需求或原因"), required=False, max_length=200, help_text=_("仅社工可见"))
 
-    def __init__(self, what: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
+    def __init__(self, use: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        _title, _note, field_names = CARD_USES[what]
+        _title, _note, field_names = CARD_USES[use]
         for name in set(self.fields) - {"key", *field_names}:
             del self.fields[name]
 
-        if what == "redeem" and self.is_bound and "service" not in self.data:  # a page opened before an upgrade
+        if use == "redeem" and self.is_bound and "service" not in self.data:  # a page opened before an upgrade
             self.fields["service"].required = False
-        if what == "close":
+        if use == "close":
             self.fields["to"].required = self.fields["relation"].required = False
 
         if own and "to" in self.fields:

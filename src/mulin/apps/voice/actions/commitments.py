@@ -70,13 +70,13 @@ def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
     return to_local_date(first_named_at or now)
 
 
-def is_same_wording(one: str, other: str) -> bool:
+def is_same_wording(text: str, other: str) -> bool:
     """Return whether two commitment or milestone texts differ only in spaces and punctuation.
 
     >>> is_same_wording("修凳", "修 凳。"), is_same_wording("修凳", "修门")
     (True, False)
     """
-    return [*filter(str.isalnum, normalize_input(one))] == [*filter(str.isalnum, normalize_input(other))]
+    return [*filter(str.isalnum, normalize_input(text))] == [*filter(str.isalnum, normalize_input(other))]
 
 
 def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) -> date:

@@ -86,7 +86,9 @@ def open_matter(
     return locked.matter
 
 
-def _apply_unit_assignment(locked: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
+def _apply_unit_assignment(
+    locked: MatterTransaction, unit: Group, message: str, reason: AssignmentReason | None
+) -> None:
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
 
@@ -95,7 +97,7 @@ def _apply_unit_assignment(locked: MatterTransaction, unit: Group, message: str,
         "to_name": unit.name,
         "level": unit.level,
         "text": message.strip(),
-        "why": why or "",
+        "why": reason or "",
     }
     if message.strip():
         forbid_exposing_matter_hotline_callers(locked.matter.pk, message)
@@ -126,7 +128,7 @@ def edit_matter_text(
             locked.matter.save(update_fields=["where"])
         forbid_exposing_matter_hotline_callers(locked.matter.pk, *payload.values())
         if payload["title"] != locked.matter.title:
-            retracting.retitle_notifications(number, was=locked.matter.title, title=payload["title"])
+            retracting.retitle_notifications(number, old_title=locked.matter.title, title=payload["title"])
 
         locked.apply_entry("edited", payload)
         locked.matter.description = description.strip()

@@ -171,7 +171,7 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     evaluators = (voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state))
     for draft in build_speaker_notification_drafts(evaluators):
         ends = deadlines[draft.number].ends
-        was_notified = deadlines[draft.number].told
+        was_notified = deadlines[draft.number].is_notified
         span = f"{format_brief_time(to_deadline_day(ends))}前" if was_notified else f"{WINDOW_DAYS}天内"
         details = MessageDetails(
             kind=KEPT_SAY.name,

@@ -59,33 +59,37 @@ def compute_request_fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
     return hashlib.sha256(json.dumps(sorted((name, list(fields[name])) for name in fields)).encode()).hexdigest()
 
 
-def validate_open311_request(*, sent: Open311Request, now: datetime) -> None:
+def validate_open311_request(*, service_request: Open311Request, now: datetime) -> None:
     """Raise the refusal that recording an Open311 request would raise, without writing anything."""
-    intake.clean_voice_text_and_time(sent.said, None, now)
+    intake.clean_voice_text_and_time(service_request.said, None, now)
 
 
-def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:
+def record_open311_request(*, service_request: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:
     """Record an Open311 request as a voice and return its receipt and whether the voice is new.
 
     An identical request from the same client within a day (a retry) gets the first voice and its receipt
     again. The register records the client with the voice.
     """
     by = Viewer(ref=key.ref, name=key.name)
-    source = hashlib.sha256(f"{key.uuid} {sent.print}".encode()).hexdigest()
+    source = hashlib.sha256(f"{key.uuid} {service_request.print}".encode()).hexdigest()
     # Identical posts older than the window are counted into the form token, so a later one is a new voice.
     earlier_count = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
-    spot = sent.place if sent.place.path != get_community_path(sent.place.path) else None
+    spot = (
+        service_request.place if service_request.place.path != get_community_path(service_request.place.path) else None
+    )
 
     with write_to_register(by=by, now=now):
         receipt = intake.record_voice(
             by=by,
             now=now,
-            words=sent.said,
+            words=service_request.said,
             channel=Channel.OPEN311,
-            place=coarsen_place_to_building(sent.place),
-            where=ProblemLocation(sent.address[:MAX_LOCATION_LENGTH], spot, sent.point, for_unit=True),
+            place=coarsen_place_to_building(service_request.place),
+            where=ProblemLocation(
+                service_request.address[:MAX_LOCATION_LENGTH], spot, service_request.point, for_unit=True
+            ),
             kind=VoiceKind.COMPLAINT,
-            speaker=Speaker(name=sent.name, phone=sent.phone),
+            speaker=Speaker(name=service_request.name, phone=service_request.phone),
             source_key=source,
             key=f"311:{source}:{earlier_count}",
         )
@@ -93,13 +97,15 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
             voice=receipt.voice,
             defaults={
                 "key": key,
-                "service_code": sent.service_code,
-                "address": sent.address[:400],
-                "lat_e7": sent.point[1] if sent.point else None,
-                "lon_e7": sent.point[0] if sent.point else None,
-                "email": sent.email[:254],
-                "media_url": sent.media_url[:1000],
-                "attributes": json.dumps(sent.answers, ensure_ascii=False) if sent.answers else "",
+                "service_code": service_request.service_code,
+                "address": service_request.address[:400],
+                "lat_e7": service_request.point[1] if service_request.point else None,
+                "lon_e7": service_request.point[0] if service_request.point else None,
+                "email": service_request.email[:254],
+                "media_url": service_request.media_url[:1000],
+                "attributes": json.dumps(service_request.answers, ensure_ascii=False)
+                if service_request.answers
+                else "",
             },
         )
     return receipt, created

@@ -59,14 +59,14 @@ def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransacti
     return lock_matter(writer, matter_number) if matter_number else None
 
 
-def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
+def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, locked: MatterTransaction | None) -> None:
     """Refuse to let the responsible unit or a report's recorder withdraw it for its author during evaluation.
 
     A withdrawal would remove an evaluation.
     """
-    if held is None or held.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
+    if locked is None or locked.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
         return
-    if is_viewer_in_responsible_unit(by, held.matter, held.state) or by.ref == voice.recorded_by:
+    if is_viewer_in_responsible_unit(by, locked.matter, locked.state) or by.ref == voice.recorded_by:
         raise Refusal(_("该事项正在回访，承办单位和登记人不能代本人撤回，请由其他同事办理。"))
 
 

@@ -95,4 +95,4 @@ def find_assisting_unit_next_step(matter: Matter, viewer: Viewer, actions: Mappi
         return None
 
     text = _("该事项由%(unit)s主办，本单位协办。完成后请反馈协办情况。") % {"unit": matter.holder.title}
-    return NextStep(text, REPORT, mine=True)
+    return NextStep(text, REPORT, is_viewers_turn=True)

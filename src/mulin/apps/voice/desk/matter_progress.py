@@ -41,7 +41,7 @@ class NextStep(NamedTuple):
 
     text: str
     step: str = ""
-    mine: bool = False
+    is_viewers_turn: bool = False
 
 
 def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: datetime) -> list[PublicStep]:
@@ -117,7 +117,7 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
         Phase.PROMISED: ("deliver", _("完成后请填写办理结果并办结。"), _("%(unit)s正在办理。")),
     }[Phase(matter.phase)]
     if is_own_unit or (step in offered and not viewer.can("voice.read", matter.place_path)):
-        return NextStep(own_text, step, mine=True)
+        return NextStep(own_text, step, is_viewers_turn=True)
 
     text = waiting_text % unit
     is_late = bool(matter.due_at and matter.due_at <= now)
@@ -134,11 +134,11 @@ def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
     if matter.proposal and "agree" in offered:
         extension = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
-        return NextStep(_("%(unit)s申请延期到 %(day)s。") % extension, "agree", mine=True)
+        return NextStep(_("%(unit)s申请延期到 %(day)s。") % extension, "agree", is_viewers_turn=True)
     if matter.handover:
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
         text = _("%(holder)s申请转派给%(unit)s，对方签收前仍由%(holder)s负责。") % units
-        return NextStep(text, "take", mine=matter.handover in viewer.groups)
+        return NextStep(text, "take", is_viewers_turn=matter.handover in viewer.groups)
     if matter.paused_until:
         return NextStep(_("已挂起至 %(day)s，到期自动恢复计时。") % {"day": format_short_date(matter.paused_until)})
     return None
@@ -156,10 +156,10 @@ def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: s
         return NextStep(_("已提级到街道，待街道派单。"))
     if "refer" in offered and matter.round > 1:
         text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
-        return NextStep(text, "ask", mine=True)
+        return NextStep(text, "ask", is_viewers_turn=True)
 
     text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("尚未派单。")
-    return NextStep(text, "ask", mine=True) if "ask" in offered else NextStep(text, "reply")
+    return NextStep(text, "ask", is_viewers_turn=True) if "ask" in offered else NextStep(text, "reply")
 
 
 def _describe_returned_matter() -> str:
@@ -189,7 +189,7 @@ def compute_matter_next_step(
     if matter.phase in JUDGING:
         day = {"day": format_deadline(matter.window_ends)}
         if rings:
-            return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, mine=True)
+            return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, is_viewers_turn=True)
         return NextStep(_("等待反映人在 %(day)s 前评价。承办单位、代录人和诉求登记人不能登记回访。") % day)
 
     pending_step = _find_next_step_for_request(matter, viewer, offered)

@@ -69,9 +69,9 @@ def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
     return form
 
 
-def prepend_saved_reply(sent: QueryDict) -> QueryDict:
+def prepend_saved_reply(post_data: QueryDict) -> QueryDict:
     """Return the POST data with the chosen saved reply placed before the typed text."""
-    data = sent.copy()
+    data = post_data.copy()
     if chosen := data.get("sentence"):
         data["text"] = f"{chosen}\n{data.get('text', '')}".strip()
         data["sentence"] = ""

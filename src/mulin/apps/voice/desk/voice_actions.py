@@ -52,7 +52,7 @@ class VoiceActions:
         self.now = now
         self.viewer = request.viewer
         self.number = voice.thread.number
-        self.back = request.POST.get("back") or request.GET.get("back", "")
+        self.back_url = request.POST.get("back") or request.GET.get("back", "")
         self.waits = voice.state == Voice.State.WAITING
         self.may_open = gate.has_permission(self.viewer, "matter.open", voice)
         self.may_set_up = self.viewer.can_somewhere("access.manage")
@@ -96,18 +96,18 @@ class VoiceActions:
     @cached_property
     def following(self) -> str:
         """Return the next report's number if the worker is going through the waiting list one by one."""
-        return voices.find_next_waiting_voice_number(self.voice, self.viewer) if self.back == IN_TURN else ""
+        return voices.find_next_waiting_voice_number(self.voice, self.viewer) if self.back_url == IN_TURN else ""
 
     def _find_next_url(self, default_url: str) -> str:
         """Return the URL of the next voice, or of the intake page or batch from which the worker came."""
-        if self.back == IN_TURN:
+        if self.back_url == IN_TURN:
             following = voices.find_next_waiting_voice_number(self.voice, self.viewer)
             query = {"back": IN_TURN}
             return reverse("voice:voice_desk", args=[following], query=query) if following else reverse("voice:pile")
-        if self.back == "line":
+        if self.back_url == "line":
             return reverse("voice:intake")
         try:
-            return reverse("voice:stack", args=[UUID(self.back)])
+            return reverse("voice:stack", args=[UUID(self.back_url)])
         except ValueError:
             return default_url
 

@@ -138,12 +138,14 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
         set_requested_action(request, what)
 
     opens_at_once = (
-        voice_actions.waits and voice_actions.may_open and (voice_actions.back == IN_TURN or "together" in request.GET)
+        voice_actions.waits
+        and voice_actions.may_open
+        and (voice_actions.back_url == IN_TURN or "together" in request.GET)
     )
     action_name = get_requested_action(request) or ("open" if opens_at_once else "")
 
     in_turn: dict[str, object] = {}
-    if voice_actions.back == IN_TURN:
+    if voice_actions.back_url == IN_TURN:
         in_turn = {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
     record = build_voice_detail_page(
         viewer, voice, now, ways=voice_actions, other_ways=_list_other_triage_actions(actions, action_name), **in_turn

@@ -174,16 +174,16 @@ class KnownMessage(NamedTuple):
     confidential: bool = False
 
     @classmethod
-    def from_import_row(cls, one: ImportedMessage, called: str) -> KnownMessage:
+    def from_import_row(cls, message: ImportedMessage, called: str) -> KnownMessage:
         """Build a known message from an earlier row of the same import."""
         return cls(
             called,
-            normalize_ticket_number(one.number),
-            one.key,
-            one.minute,
-            one.said,
-            due=one.due,
-            confidential=one.confidential,
+            normalize_ticket_number(message.number),
+            message.key,
+            message.minute,
+            message.said,
+            due=message.due,
+            confidential=message.confidential,
         )
 
     @classmethod
@@ -202,27 +202,27 @@ class KnownMessage(NamedTuple):
         message = cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
         return message._replace(due=voice.ticket_due_at, confidential=voice.confidential)
 
-    def compare_message(self, one: ImportedMessage) -> MatchResult:
+    def compare_message(self, message: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
-        has_same_words = self.words in {None, one.said, normalize_for_comparison(one.nameless_words)}
-        ticket = normalize_ticket_number(one.number)
-        is_undated = self.heard is None or one.minute is None
+        has_same_words = self.words in {None, message.said, normalize_for_comparison(message.nameless_words)}
+        ticket = normalize_ticket_number(message.number)
+        is_undated = self.heard is None or message.minute is None
 
         if (
             ticket
             and self.ticket == ticket
-            and (is_undated or to_optional_local_date(self.heard) == to_optional_local_date(one.minute))
+            and (is_undated or to_optional_local_date(self.heard) == to_optional_local_date(message.minute))
         ):
             return MatchResult.SAME if has_same_words else MatchResult.CHANGED
         if ticket and self.ticket:
             return MatchResult.OTHER
 
-        if self.key == one.key:
+        if self.key == message.key:
             return MatchResult.SAME
-        matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and one.nth == 1 and has_same_words
+        matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and message.nth == 1 and has_same_words
         return (
             MatchResult.SAME
-            if matches_legacy_import and (is_undated or self.heard == one.minute)
+            if matches_legacy_import and (is_undated or self.heard == message.minute)
             else MatchResult.OTHER
         )
 
@@ -238,11 +238,13 @@ def find_by_register_number(number: str) -> KnownMessage | None:
     return KnownMessage.from_voice(voice) if voice else None
 
 
-def find_duplicate_candidates(one: ImportedMessage) -> Iterable[KnownMessage]:
+def find_duplicate_candidates(message: ImportedMessage) -> Iterable[KnownMessage]:
     """Return the stored reports that may be the same message, except those entered by mistake."""
-    since = one.minute or LONG_AGO
-    until = since + MINUTE if one.minute else since
-    may_match = Q(source_key__in=[one.key, *one.old_keys]) | Q(ticket=normalize_ticket_number(one.number) or NOTHING)
+    since = message.minute or LONG_AGO
+    until = since + MINUTE if message.minute else since
+    may_match = Q(source_key__in=[message.key, *message.old_keys]) | Q(
+        ticket=normalize_ticket_number(message.number) or NOTHING
+    )
     # An earlier version keyed a message by its row number even beside a ticket, so only time and words can match it.
     may_match |= Q(
         heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX

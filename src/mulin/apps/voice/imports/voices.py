@@ -135,7 +135,6 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
             ImportQuestion(f"secret:{head}", text % {"column": head, "lines": format_line_numbers(lines)}, choices)
         )
 
-        draft.mark_columns_read(column)
         if answer in {SECRET, KEEP}:
             for line in lines:
                 draft.set_text(line, SECRET, answer)
@@ -359,14 +358,14 @@ def _build_duplicate_row_key(texts: Mapping[str, str]) -> tuple[str, ...]:
     return (*(texts.get(code, "") for code in COMPARED_FIELDS), when.strip())
 
 
-def _collect_earlier_identical_rows(whole: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...], list[str]]:
+def _collect_earlier_identical_rows(full_sheet: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...], list[str]]:
     """Collect the times of rows in earlier batches that say the same as rows of this batch."""
     times_by_key: dict[tuple[str, ...], list[str]] = defaultdict(list)
     column = mapped["words"]
     first_line = part.lines[0].number if part.lines else 0
     batch_texts = {line.cells[column].text for line in part.lines}
 
-    for line in takewhile(lambda line: line.number < first_line, whole.lines):
+    for line in takewhile(lambda line: line.number < first_line, full_sheet.lines):
         if line.cells[column].text in batch_texts:
             texts = {
                 field.code: field.normalize_cell(line.cells[mapped[field.code]]).text

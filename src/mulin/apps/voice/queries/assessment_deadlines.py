@@ -32,7 +32,7 @@ class OwnDeadline:
     """One resident's deadline for evaluating a matter; until they are notified, it is the latest possible one."""
 
     ends: datetime
-    told: bool
+    is_notified: bool
 
 
 def is_evaluation_window_over(matter: Matter, *, now: datetime) -> bool:

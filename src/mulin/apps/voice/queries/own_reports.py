@@ -61,7 +61,7 @@ class OwnReport:
     matter: Matter | None
     evaluation: Evaluation | None
     news: str
-    fresh: FreshEvaluation | None = None
+    recent_evaluation: FreshEvaluation | None = None
     work: HistoryLine | None = None
     before: Attachment | None = None
     after: Attachment | None = None
@@ -217,10 +217,10 @@ def build_own_reports(voices: Sequence[Voice], *, now: datetime) -> list[OwnRepo
     fresh = _keep_fresh_evaluations(evaluations, now)
     for report in reports:
         report.evaluation = evaluations.get(report.voice.pk)
-        report.fresh = fresh.get(report.voice.pk)
+        report.recent_evaluation = fresh.get(report.voice.pk)
 
     candidates = [report for report in reports if _may_await_evaluation(report, now)]
     candidates.sort(key=lambda report: bool(report.matter and report.matter.closed_at))
     for report in candidates[:MAX_QUESTIONS]:
         _add_question(report, now)
-    return sorted(reports, key=lambda report: not (report.work or report.fresh))
+    return sorted(reports, key=lambda report: not (report.work or report.recent_evaluation))

@@ -82,13 +82,13 @@ def _get_month_field_for_rate(kind: RateKind) -> str:
     return "due_month" if kind is RateKind.ANSWERED else "end_month"
 
 
-def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
+def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
     """Return a rate's query conditions for matter rounds: all counted, successful, the rest, and no response.
 
     With `until` they describe that past moment, and the rows must come from `_filter_matter_rounds_for_rates`.
     """
     result_field = "stood" if until else "result"
-    if which is RateKind.ANSWERED:
+    if rate_kind is RateKind.ANSWERED:
         unanswered = Q(answered_at__isnull=True)
         if until:
             unanswered |= Q(answered_at__gte=until)
@@ -102,7 +102,7 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
             "rest": Q(answered_at__gte=F("answer_due")) | silent,
         }
 
-    if which is RateKind.SOLVED:
+    if rate_kind is RateKind.SOLVED:
         judged = Q((f"{result_field}__in", [*map(str, JUDGED)]))
         good = Q((result_field, str(RoundResult.SOLVED)))
         return {
@@ -126,12 +126,12 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
     }
 
 
-def list_rounds_counted_in_rate(which: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
+def list_rounds_counted_in_rate(rate_kind: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
     """Return exactly the handling rounds of matters that one part of a rate counts, latest first."""
-    rounds = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(which)).filter(
-        build_rate_conditions(which, now, narrow.until)[part]
+    rounds = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(rate_kind)).filter(
+        build_rate_conditions(rate_kind, now, narrow.until)[part]
     )
-    return rounds.select_related("matter__thread", "unit").order_by(f"-{_get_month_field_for_rate(which)}", "-pk")
+    return rounds.select_related("matter__thread", "unit").order_by(f"-{_get_month_field_for_rate(rate_kind)}", "-pk")
 
 
 def _build_count_aggregates(kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Count]:
@@ -158,11 +158,12 @@ def compute_performance_rates(narrow: RateScope, *, now: datetime, least: int) -
 def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, least: int) -> list[RateSet]:
     """Compute the answered, solved and satisfied rates for each of several scopes, in one query."""
 
-    def build_count_query(narrow: RateScope, which: RateKind, tag: str) -> Any:
+    def build_count_query(narrow: RateScope, rate_kind: RateKind, tag: str) -> Any:
         # `Any`, because the type checker does not know the columns made here.
-        rounds: Any = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(which))
+        rounds: Any = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(rate_kind))
         counts = {
-            f"n_{part}": Count("pk", filter=build_rate_conditions(which, now, narrow.until)[part]) for part in COUNTED
+            f"n_{part}": Count("pk", filter=build_rate_conditions(rate_kind, now, narrow.until)[part])
+            for part in COUNTED
         }
         return rounds.values(tag=Value(tag)).annotate(**counts).values_list("tag", "n_good", "n_all", "n_silent")
 

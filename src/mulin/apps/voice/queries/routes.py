@@ -50,26 +50,26 @@ def build_meeting_assignment_reason(number: str) -> AssignmentReason:
     return {"by": MEETING, "number": number}
 
 
-def describe_assignment_reason(why: AssignmentReason | str) -> str:
+def describe_assignment_reason(reason: AssignmentReason | str) -> str:
     """Return an assignment reason in the active language; older entries hold text, which is returned as is."""
-    if isinstance(why, str):
-        return why
-    if why["by"] == MEETING:
-        return _("按会议 %(number)s 的决定") % {"number": why["number"]}
-    if why["by"] == SUPPLIER:
-        return _("水、电、气分属不同单位，本事项由%(unit)s承办") % {"unit": UNIT_NAMES.translate_name(why["unit"])}
+    if isinstance(reason, str):
+        return reason
+    if reason["by"] == MEETING:
+        return _("按会议 %(number)s 的决定") % {"number": reason["number"]}
+    if reason["by"] == SUPPLIER:
+        return _("水、电、气分属不同单位，本事项由%(unit)s承办") % {"unit": UNIT_NAMES.translate_name(reason["unit"])}
 
-    category_name = categories.get_category_name(why["category"]) if why["category"] else _("全部类别")
-    if why["by"] == FALLBACK:
+    category_name = categories.get_category_name(reason["category"]) if reason["category"] else _("全部类别")
+    if reason["by"] == FALLBACK:
         return _("分工表未指定“%(what)s”的承办单位，由%(office)s兜底") % {
             "what": category_name,
-            "office": UNIT_NAMES.translate_name(why["office"]),
+            "office": UNIT_NAMES.translate_name(reason["office"]),
         }
     return _("按分工表：%(place)s的%(what)s由%(unit)s负责（%(source)s）") % {
-        "place": PLACE_NAMES.translate_name(why["place"]),
+        "place": PLACE_NAMES.translate_name(reason["place"]),
         "what": category_name,
-        "unit": UNIT_NAMES.translate_name(why["unit"]),
-        "source": _(why["source"]),
+        "unit": UNIT_NAMES.translate_name(reason["unit"]),
+        "source": _(reason["source"]),
     }
 
 

@@ -58,29 +58,29 @@ class ServiceRequestFilters:
     updated_before: datetime | None = None
 
 
-def filter_service_requests(asked: ServiceRequestFilters) -> QuerySet[Voice]:
+def filter_service_requests(filters: ServiceRequestFilters) -> QuerySet[Voice]:
     """Return the voices that match an Open311 query, latest first; request numbers override all other filters."""
     voices = Voice.objects.select_related("thread", "posted").order_by("-recorded_at", "-pk")
-    if asked.numbers:
-        return voices.filter(thread__number__in=asked.numbers)
+    if filters.numbers:
+        return voices.filter(thread__number__in=filters.numbers)
 
-    if asked.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
-        voices = voices.filter(_match_requests_changed_since(asked.updated_after))
+    if filters.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
+        voices = voices.filter(_match_requests_changed_since(filters.updated_after))
     else:
         voices = voices.exclude(state=Voice.State.MISTAKE)
-    if asked.updated_before:  # `updated_datetime` is told to the second
+    if filters.updated_before:  # `updated_datetime` is told to the second
         voices = voices.exclude(
-            _match_requests_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1))
+            _match_requests_changed_since(filters.updated_before.replace(microsecond=0) + timedelta(seconds=1))
         )
 
-    if asked.start:
-        voices = voices.filter(recorded_at__gte=asked.start)
-    if asked.end:
-        voices = voices.filter(recorded_at__lte=asked.end)
-    if asked.services:
-        voices = voices.filter(_match_service_codes(asked.services))
-    if len(set(asked.statuses)) == 1:
-        voices = voices.filter(_match_closed_requests() if asked.statuses[0] == CLOSED else ~_match_closed_requests())
+    if filters.start:
+        voices = voices.filter(recorded_at__gte=filters.start)
+    if filters.end:
+        voices = voices.filter(recorded_at__lte=filters.end)
+    if filters.services:
+        voices = voices.filter(_match_service_codes(filters.services))
+    if len(set(filters.statuses)) == 1:
+        voices = voices.filter(_match_closed_requests() if filters.statuses[0] == CLOSED else ~_match_closed_requests())
     return voices
 
 

@@ -126,9 +126,9 @@ def _load_linked_words(matters: Sequence[int]) -> dict[int, dict[int, str]]:
     return words
 
 
-def iter_open_items(which: Q) -> Iterator[OpenItem]:
+def iter_open_items(condition: Q) -> Iterator[OpenItem]:
     """Yield the open matters and waiting voices that match a condition on their thread."""
-    open_matters = Matter.objects.filter(which, phase__in=OPEN).order_by("pk")
+    open_matters = Matter.objects.filter(condition, phase__in=OPEN).order_by("pk")
     matters = list(open_matters.values_list("pk", "thread", "place_path", "title", "description", "where"))
     for start in range(0, len(matters), _CHUNK):
         chunk = matters[start : start + _CHUNK]
@@ -136,7 +136,7 @@ def iter_open_items(which: Q) -> Iterator[OpenItem]:
         for pk, thread, path, *texts in chunk:
             yield OpenItem("matter", thread, path, " ".join(dict.fromkeys(texts)), words[pk])
 
-    voices = Voice.objects.filter(which, state=Voice.State.WAITING, words__shredded_at=None)
+    voices = Voice.objects.filter(condition, state=Voice.State.WAITING, words__shredded_at=None)
     for thread, path, text in voices.values_list("thread", "place_path", "words__text").iterator():
         if not is_media_placeholder(text):
             yield OpenItem("voice", thread, path, "", {thread: text})

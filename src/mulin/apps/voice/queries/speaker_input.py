@@ -176,9 +176,9 @@ def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bo
 
 
 def _build_voice_supplements(
-    voices: dict[int, Voice], matter: Matter | None, *, staff: bool, whole: bool = True
+    voices: dict[int, Voice], matter: Matter | None, *, staff: bool, includes_report: bool = True
 ) -> Iterator[Supplement]:
-    """Yield supplements with their photos and, for staff, recordings; `whole` includes the original recording."""
+    """Yield supplements with their photos and, for staff, recordings; optionally also the request's own recording."""
     photos: dict[tuple[int, datetime], list[_SupplementRow]] = defaultdict(list)
     shown_ids = [key for key, voice in voices.items() if staff or not voice.confidential]
     rows = _load_supplement_rows(shown_ids, matter.pk if matter else None) if shown_ids else []
@@ -204,7 +204,7 @@ def _build_voice_supplements(
             )
 
     for row in recordings:  # the original recording, and those of another matter's evaluation
-        is_shown = whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later_recordings
+        is_shown = includes_report if row.text == REPORT_RECORDING else (row.voice, row.at) in later_recordings
         if is_shown:
             yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
 
@@ -240,7 +240,7 @@ def load_locations_and_supplements(
 def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Supplement]:
     """Return one voice's supplements, newest first, for its speaker and for staff."""
     return sorted(
-        _build_voice_supplements({voice.pk: voice}, matter, staff=True, whole=False),
+        _build_voice_supplements({voice.pk: voice}, matter, staff=True, includes_report=False),
         key=lambda supplement: supplement.at,
         reverse=True,
     )

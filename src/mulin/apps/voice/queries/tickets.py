@@ -192,9 +192,9 @@ class _ReplyData:
             "matter", "voice", "same_as"
         )
         speaker_of = {(matter, voice): same_as or voice for matter, voice, same_as in link_rows}
-        self.given: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
+        self.evaluations: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
         for evaluation in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
-            self.given[evaluation.matter_id].append(
+            self.evaluations[evaluation.matter_id].append(
                 (evaluation, speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0))
             )
 
@@ -226,7 +226,7 @@ class _ReplyData:
         else:
             all_steps = [step for step in own_steps if step.verb != TICKET_REPLY_SAVED]
         steps = _pick_steps_for_hotline_reply(all_steps, matter)
-        evaluation = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
+        evaluation = _find_caller_evaluation(link, self.evaluations.get(link.matter_id, ())) if link else None
 
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)

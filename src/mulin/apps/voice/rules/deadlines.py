@@ -115,7 +115,7 @@ def classify_deadline(end: datetime | None, *, start: datetime, now: datetime) -
     return DeadlineNearness.SOON if end - now <= warning else DeadlineNearness.FAR
 
 
-def is_escalation_due(due: datetime | None, told: int, hours: Sequence[int], *, now: datetime) -> bool:
+def is_escalation_due(due: datetime | None, steps_taken: int, hours: Sequence[int], *, now: datetime) -> bool:
     """Return whether the next escalation step is due; `hours` gives the hours overdue for each step.
 
     >>> from datetime import UTC
@@ -125,6 +125,6 @@ def is_escalation_due(due: datetime | None, told: int, hours: Sequence[int], *, 
     >>> is_escalation_due(noon, 1, (24, 72, 168), now=noon + timedelta(hours=24))
     False
     """
-    if due is None or told >= len(hours):
+    if due is None or steps_taken >= len(hours):
         return False
-    return now >= due + timedelta(hours=hours[told])
+    return now >= due + timedelta(hours=hours[steps_taken])

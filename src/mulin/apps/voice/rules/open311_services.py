@@ -132,7 +132,7 @@ def _find_attribute_error(attribute: ServiceAttribute, answers: Sequence[str]) -
 
 
 def clean_service_attributes(
-    service: Open311Service, given: Mapping[str, Sequence[str]]
+    service: Open311Service, submitted_values: Mapping[str, Sequence[str]]
 ) -> tuple[dict[str, list[str]], list[str]]:
     """Return the valid answers to a service's attributes, and the error messages for the others.
 
@@ -141,7 +141,7 @@ def clean_service_attributes(
     valid_answers: dict[str, list[str]] = {}
     errors = []
     for attribute in service.attributes:
-        answers = [text for text in map(str.strip, given.get(attribute.code, ())) if text]
+        answers = [text for text in map(str.strip, submitted_values.get(attribute.code, ())) if text]
         error = _find_attribute_error(attribute, answers)
         if error:
             errors.append(error)
@@ -150,12 +150,14 @@ def clean_service_attributes(
     return valid_answers, errors
 
 
-def describe_service_attributes(service: Open311Service, kept: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:
+def describe_service_attributes(
+    service: Open311Service, stored_answers: Mapping[str, Sequence[str]]
+) -> list[tuple[str, str]]:
     """Return a request's attribute answers as readable (question, answer) pairs."""
     lines = []
     for attribute in service.attributes:
         labels = attribute.values or {}
-        answers = [str(labels.get(value, value)) for value in kept.get(attribute.code, ())]
+        answers = [str(labels.get(value, value)) for value in stored_answers.get(attribute.code, ())]
         if answers:
             lines.append((str(attribute.ask), "、".join(answers)))
     return lines

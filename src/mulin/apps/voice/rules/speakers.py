@@ -141,7 +141,7 @@ def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any])
 
 
 def build_evaluator_flags_payload(
-    state: MatterState, known: Iterable[SpeakerIdentity], gone: Collection[str], judge: Collection[str] = ()
+    state: MatterState, known: Iterable[SpeakerIdentity], departed_numbers: Collection[str], judge: Collection[str] = ()
 ) -> dict[str, Any]:
     """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed."""
     following = state.following - {*judge}
@@ -153,7 +153,7 @@ def build_evaluator_flags_payload(
     payload: dict[str, Any] = {}
     if new_groups != old_groups:
         payload["same"] = same
-    if newly_gone := sorted({*gone} - state.gone):
+    if newly_gone := sorted({*departed_numbers} - state.gone):
         payload["gone"] = newly_gone
     if new_evaluators := sorted({*judge} & state.following):
         payload["judge"] = new_evaluators

@@ -32,24 +32,24 @@ class VerdictForms:
     """The forms under a report: the token of its two rating buttons and, just after rating, the form for additions."""
 
     press: TokenForm
-    fresh: FreshEvaluation | None
+    recent_evaluation: FreshEvaluation | None
     after: AfterEvaluationForm | None
 
 
 def build_verdict_forms(
-    number: str, fresh: FreshEvaluation | None, submitted: AfterEvaluationForm | None = None
+    number: str, recent_evaluation: FreshEvaluation | None, submitted: AfterEvaluationForm | None = None
 ) -> VerdictForms:
     """Build a report's verdict forms with ids of their own, as a list shows several."""
     press = prefix_form_ids(TokenForm(), f"press_{number}")
-    if fresh is None:
+    if recent_evaluation is None:
         return VerdictForms(press, None, None)
     after = prefix_form_ids(submitted or AfterEvaluationForm(), f"after_{number}")
-    after.fit_to_evaluation(fresh.evaluation)
-    return VerdictForms(press, fresh, after)
+    after.fit_to_evaluation(recent_evaluation.evaluation)
+    return VerdictForms(press, recent_evaluation, after)
 
 
 def _build_card(report: OwnReport, submitted: AfterEvaluationForm | None = None) -> dict[str, object]:
-    return {"report": report, "verdict": build_verdict_forms(report.number, report.fresh, submitted)}
+    return {"report": report, "verdict": build_verdict_forms(report.number, report.recent_evaluation, submitted)}
 
 
 def _render_uncached(request: Request, template: str, context: dict[str, Any], status: int) -> HttpResponse:

@@ -44,7 +44,7 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
     signed_in = bool(request.viewer.ref)
 
     if card:
-        sessions.start_session(request, card.person.login, how=sessions.CARD)
+        sessions.start_session(request, card.person.login, method=sessions.CARD)
     if numbers:
         request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), *numbers})
     if card or (numbers and not signed_in):

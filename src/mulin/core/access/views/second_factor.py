@@ -58,7 +58,7 @@ def _finish_sign_in(request: Request, login: Login, form: SecondFactorCodeForm, 
     if sheet and sheet.is_running_out:
         next_url = reverse("access:verification")
 
-    response = complete_sign_in(request, login, how=sessions.PASSWORD, onward=next_url, factor=factor)
+    response = complete_sign_in(request, login, method=sessions.PASSWORD, onward=next_url, factor=factor)
     if form.cleaned_data["remember"]:
         remembered_computers.remember_computer(response, login, factor)
     return response

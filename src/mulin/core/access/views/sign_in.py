@@ -63,21 +63,21 @@ def _continue_sign_in(request: Request, login: Login, *, onward: str, now: datet
     if login.kind == Login.Kind.STAFF:
         factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
         if factor and remembered_computers.is_computer_remembered(request, login, factor):
-            return complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
+            return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward, factor=factor)
         if factor or settings.MULIN_MODE != "demo":
             if factor is None:
                 actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
             return redirect("access:second")
 
-    return complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward)
+    return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward)
 
 
 def complete_sign_in(
-    request: Request, login: Login, *, how: str, onward: str, factor: SecondFactor | None = None
+    request: Request, login: Login, *, method: str, onward: str, factor: SecondFactor | None = None
 ) -> HttpResponse:
     """Start the session and redirect to the requested page if it is local, or else the landing page."""
-    sessions.start_session(request, login, how=how, factor=factor)
+    sessions.start_session(request, login, method=method, factor=factor)
     local_url = pending_sign_in.clean_redirect_url(request, onward)
     return redirect(local_url or pending_sign_in.get_landing_url(login))
 

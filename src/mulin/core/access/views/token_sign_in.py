@@ -71,7 +71,7 @@ def sign_in_with_card(request: Request) -> HttpResponse:
             login = actions.sign_in_by_card(card, pin=cleaned_data["pin"], now=now)
             # Only wrong attempts count: everybody at a service centre shares one IP address.
             rate_limits.refund_rate_limit_attempt(bucket)
-            response = complete_sign_in(request, login, how=sessions.CARD, onward=cleaned_data["next"])
+            response = complete_sign_in(request, login, method=sessions.CARD, onward=cleaned_data["next"])
             request.session[sessions.CARD_SHOWN] = str(card.uuid) if card else None
             return response
 
@@ -92,7 +92,7 @@ def sign_in_with_link(request: Request) -> HttpResponse:
     with catch_refusal() as attempt:
         if request.method == "POST":
             login = actions.redeem_unit_sign_in_link(link, now=now)
-            return complete_sign_in(request, login, how=sessions.LINK, onward="")
+            return complete_sign_in(request, login, method=sessions.LINK, onward="")
 
     is_usable = link is not None and link.used_at is None and link.expires_at > now
     context = {"link": link if is_usable else None, "refusal": attempt.why}

@@ -47,9 +47,9 @@ def serve_record_reassignment_page(
 ) -> HttpResponse:
     """Serve the form that moves a record filed under the wrong person; `instead` links to another remedy."""
 
-    def reassign_to_chosen_person(sent: forms.Form) -> None:
-        person = resolve_person_field(sent, "who", request.viewer)
-        move(person, sent)
+    def reassign_to_chosen_person(submitted_form: forms.Form) -> None:
+        person = resolve_person_field(submitted_form, "who", request.viewer)
+        move(person, submitted_form)
         messages.success(request, _("已更正为%(name)s。") % {"name": person.name})
 
     then = [*then, _("本次更正将记入公开台账，只记编号，不记姓名。")]

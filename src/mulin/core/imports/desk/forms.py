@@ -28,12 +28,12 @@ class ColumnMappingForm(forms.Form):
     """A form for mapping columns to fields, and choosing the community of rows that name none."""
 
     def __init__(
-        self, *args: Any, wanted: tuple[ImportField, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
+        self, *args: Any, import_fields: tuple[ImportField, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
         self.chosen = "mapped" in self.data  # the user has reviewed the columns
         columns = [("", _("无此列")), *((str(index), name) for index, name in enumerate(head) if name)]
-        for field in wanted:
+        for field in import_fields:
             required = field.required and not self.data.get(field.unless)
             self.fields[field.code] = forms.ChoiceField(label=field.label, choices=columns, required=required)
 
@@ -46,9 +46,9 @@ class ColumnMappingForm(forms.Form):
         )
 
     @staticmethod
-    def build_form_data(wanted: tuple[ImportField, ...], mapped: Mapped) -> dict[str, str]:
+    def build_form_data(import_fields: tuple[ImportField, ...], mapped: Mapped) -> dict[str, str]:
         """Build the form data that represents a column mapping."""
-        return {field.code: str(mapped.get(field.code, "")) for field in wanted}
+        return {field.code: str(mapped.get(field.code, "")) for field in import_fields}
 
     def clean(self) -> dict[str, Any]:
         """Refuse a column that is mapped to two fields."""
@@ -86,7 +86,7 @@ class QuestionsForm(forms.Form):
             AnswerOrigin.REMEMBERED: gettext("已沿用您上次导入同类表格时的选择，可修改。"),
             AnswerOrigin.RETURNED: gettext("已沿用这些行退回前的选择，可修改。"),
         }
-        for question, answer, origin in draft.asked.values():
+        for question, answer, origin in draft.asked_questions.values():
             self.fields[question.field_name] = forms.ChoiceField(
                 label=question.text,
                 choices=question.choices,

@@ -143,7 +143,10 @@ def _preview_or_import_worksheet(
     context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
     if draft and plan and not context["doubts"]:
         awaits_map = context.get("maps") and not upload.coordinates
-        context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
+        context |= {
+            "asks": bool(draft.asked_questions),
+            "can_store": plan.good and not (draft.open_questions or awaits_map),
+        }
 
     context["remembered"] = not form.chosen and bool(last_choices.columns)
     context |= _paginate_problems(request, plan.problems if plan else staging.load_upload_problems(upload.uuid))
@@ -207,7 +210,7 @@ def _apply_posted_answers(
 
     while True:  # an answer may bring up another question, which the same form may answer
         posted_answers = {}
-        for asked_question in draft.asked.values():
+        for asked_question in draft.asked_questions.values():
             question = asked_question.question
             choice = question.find_choice(request.POST.get(question.field_name, ""))
             if choice:
@@ -226,7 +229,7 @@ def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
     if button != "store":
         return button == "check"
 
-    if any(question.origin is AnswerOrigin.DEFAULT for question in draft.asked.values()):
+    if any(question.origin is AnswerOrigin.DEFAULT for question in draft.asked_questions.values()):
         messages.warning(request, _("还有问题待确认，尚未导入。"))
         return True
     if request.POST.get("shown") != draft.fingerprint:
@@ -255,7 +258,7 @@ def _build_mapping_form(
         community_codes = list(communities.values_list("code", flat=True))
         form_data["whose"] = workbooks.choose_default_community(upload, community_codes)
 
-    return ColumnMappingForm(form_data, wanted=kind.fields, head=sheet.head, communities=communities)
+    return ColumnMappingForm(form_data, import_fields=kind.fields, head=sheet.head, communities=communities)
 
 
 def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:

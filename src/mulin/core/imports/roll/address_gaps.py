@@ -33,7 +33,7 @@ _BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")
 
 def ask_about_unread_address_columns(draft: ImportDraft) -> None:
     """Ask where the door or the building stands, if the headings name none."""
-    if "name" not in draft.mapped or "column:door" in draft.asked:
+    if "name" not in draft.mapped or "column:door" in draft.asked_questions:
         return
 
     if not _has_values(draft, "door"):

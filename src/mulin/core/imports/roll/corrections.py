@@ -54,20 +54,20 @@ class NewerCorrections:
             for former_value in FormerValue.objects.filter(person__in=batch).order_by("pk"):
                 self._history[former_value.person_id].append(former_value)
 
-    def keeps_stored_value(self, person_id: int, field: str, listed: object, who: str, label: object) -> bool:
+    def keeps_stored_value(self, person_id: int, field: str, listed: object, subject: str, label: object) -> bool:
         """Return whether the record keeps its value although the list gives another, and note that for the user."""
         is_outdated = former_values.is_outdated_value(self._history.get(person_id, ()), field, listed)
         if is_outdated:
-            self.note_kept_value(who, label)
+            self.note_kept_value(subject, label)
         return is_outdated
 
-    def note_kept_value(self, who: str, label: object) -> None:
+    def note_kept_value(self, subject: str, label: object) -> None:
         """Note that something about a person or a door stays as it is stored."""
-        self._kept.append(_("%(who)s的%(what)s") % {"who": who, "what": label})
+        self._kept.append(_("%(who)s的%(what)s") % {"who": subject, "what": label})
 
-    def note_handed_over(self, who: str) -> None:
+    def note_handed_over(self, name: str) -> None:
         """Note that a row is skipped because its person now belongs to another community."""
-        self._handed_over.append(who)
+        self._handed_over.append(name)
 
     def list_notes(self) -> Iterator[str]:
         """Yield the messages that say what was not taken from the list."""

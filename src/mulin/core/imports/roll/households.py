@@ -55,7 +55,7 @@ class HouseholdAssignments:
         batches = (Person.objects.filter(pk__in=batch) for batch in split_into_batches(self._person_ids))
         return {pk: (household, number) for batch in batches for pk, household, number in batch.values_list(*columns)}
 
-    def accept_row(self, row: ImportRow, who: str, path: str, known: RegisteredPerson | None) -> bool:
+    def accept_row(self, row: ImportRow, subject: str, path: str, known: RegisteredPerson | None) -> bool:
         """Take a valid row's household, and return whether that is news about a registered resident."""
         key = _HouseholdKey(path, row.text(NUMBER), build_name_key(row.text(HEAD)))
         if not (key.number or key.head):
@@ -63,10 +63,12 @@ class HouseholdAssignments:
 
         is_changed = known is not None and self._differs_from_record(key, known)
         if known and is_changed:
-            if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, who, _("所属户")):
+            if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, subject, _("所属户")):
                 return False
             _household_id, old_number = self._stored.get(known.pk, (None, ""))
-            row.note_change(who, _("户号") if key.number else _("户主"), old_number or "", key.number or row.text(HEAD))
+            row.note_change(
+                subject, _("户号") if key.number else _("户主"), old_number or "", key.number or row.text(HEAD)
+            )
 
         self._lines[key].append(row.line)
         if known:

@@ -14,7 +14,12 @@ from mulin.core.places.queries import get_community_path
 
 
 def match_resident_by_identity_number(
-    residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow, listed_person: PersonInRow, *, gone: bool
+    residents: ResidentIndex,
+    stored_details: StoredDetails,
+    row: ImportRow,
+    listed_person: PersonInRow,
+    *,
+    has_left: bool,
 ) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
     holders = [
@@ -32,10 +37,10 @@ def match_resident_by_identity_number(
             ),
         )
         return _confirm_identity_number_match(
-            best_holder, residents.get_display_name(best_holder), listed_person, gone=gone
+            best_holder, residents.get_display_name(best_holder), listed_person, has_left=has_left
         )
 
-    match = residents.match_row(listed_person, gone=gone)
+    match = residents.match_row(listed_person, has_left=has_left)
     # A resident registered under a different number is never the row's person, however well the rest fits.
     if match.person and stored_details.has_another_number(row, match.person.pk):
         if listed_person.same is False or match.person.pk < 0:
@@ -52,12 +57,12 @@ def _is_in_other_community(resident: RegisteredPerson, listed_person: PersonInRo
 
 
 def _confirm_identity_number_match(
-    holder: RegisteredPerson, name: str, listed_person: PersonInRow, *, gone: bool
+    holder: RegisteredPerson, name: str, listed_person: PersonInRow, *, has_left: bool
 ) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
     if listed_person.same is False or (holder.name != listed_person.name and not listed_person.same):
         text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")
         raise Wrong("id_card", text % {"name": name})
-    if listed_person.same or gone or not (holder.left or _is_in_other_community(holder, listed_person)):
+    if listed_person.same or has_left or not (holder.left or _is_in_other_community(holder, listed_person)):
         return MatchResult(holder)
     return MatchResult(ask=(holder,), why=MatchDoubt.LEFT if holder.left else MatchDoubt.MOVED)

@@ -31,7 +31,7 @@ from mulin.core.refusals import catch_refusal, require_max_length
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 
-def build_add_column_url(heading: str, viewer: Viewer, back: str) -> str:
+def build_add_column_url(heading: str, viewer: Viewer, back_url: str) -> str:
     """Return the address that adds an unread column to the roll, or "" if the roll must not or cannot have it."""
     if not viewer.can_somewhere(SENSITIVE) or normalize_heading(heading) in {"", "序号"}:
         return ""
@@ -43,7 +43,7 @@ def build_add_column_url(heading: str, viewer: Viewer, back: str) -> str:
     is_known = facts.find_fact_by_heading(heading, facts.list_facts(viewer, internal=True))
     if attempt.refusal or is_known:
         return ""
-    return reverse("people:add_column", query={"name": heading, "back": back})
+    return reverse("people:add_column", query={"name": heading, "back": back_url})
 
 
 PEOPLE = ImportType(

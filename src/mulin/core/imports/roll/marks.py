@@ -53,7 +53,7 @@ _UNSURE = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
 
 
 class ImportedMark(NamedTuple):
-    """A resident's imported status tag (mark); its kind goes by name, as two communities may each define it."""
+    """A resident's imported status tag; its kind goes by name, as two communities may each define it."""
 
     name: str
     holds: bool
@@ -156,7 +156,7 @@ def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
 def _parse_resident_mark_column(
     draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
 ) -> dict[str, list[ImportedMark]]:
-    """Map each distinct text of a column to the resident status tags (marks) that it states."""
+    """Map each distinct text of a column to the resident status tags that it states."""
     marks_by_text = defaultdict[str, list[ImportedMark]](list)
     unknown_texts = dict[str, None]()
     cells_with_unknown = []
@@ -250,7 +250,7 @@ def _describe_resident_marks_in_cell(labels: dict[str, str], read: dict[str, lis
 
 
 def describe_imported_resident_mark(mark: ImportedMark, label: str) -> str:
-    """Describe a resident's imported status tag (mark) with its label, detail and dates."""
+    """Describe a resident's imported status tag with its label, detail and dates."""
     if not mark.holds:
         return _("不是“%(mark)s”") % {"mark": label}
     since = _("%(day)s 起") % {"day": mark.starts_on} if mark.starts_on else ""

@@ -112,7 +112,7 @@ class _Departure:
 class _PendingResident:
     """A resident to be written, with the future home; values that the list omits stay unchanged."""
 
-    said: ImportedPerson  # the person as the row describes them
+    imported: ImportedPerson  # the person as the row describes them
     home: ResolvedHome
     known: RegisteredPerson | None = None  # the registered resident whom the row matched
     leaving: _Departure | None = None
@@ -233,7 +233,7 @@ class PeopleImport:
         departure = self._read_move_out_or_death(row)
         stored_details.require_unique_number(row)
         match = match_resident_by_identity_number(
-            residents, stored_details, row, listed_person, gone=departure is not None
+            residents, stored_details, row, listed_person, has_left=departure is not None
         )
         if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:  # that person has another row
             match = MatchResult()
@@ -308,7 +308,7 @@ class PeopleImport:
     ) -> ImportedPerson:
         """Return a row's person without the name, door, telephone or year that the record has replaced since."""
         listed_person = imported_person.said
-        keeps_stored = partial(self._corrections.keeps_stored_value, resident.pk, who=imported_person.name)
+        keeps_stored = partial(self._corrections.keeps_stored_value, resident.pk, subject=imported_person.name)
 
         if listed_person.name != resident.name and keeps_stored(
             former_values.NAME, listed_person.name, label=_("姓名")
@@ -494,7 +494,7 @@ def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) 
 
 
 def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
-    imported_person = row.said
+    imported_person = row.imported
     has_new_name = row.known is None or row.known.name != imported_person.said.name
     return PersonToRegister(
         name=imported_person.name if has_new_name else "",

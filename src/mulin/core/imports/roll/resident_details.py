@@ -113,7 +113,7 @@ class StoredDetails:
         return self._numbers.get(key, "") not in {"", row.text(NUMBER)}
 
     def compute_detail_changes(
-        self, row: ImportRow, key: int, who: str, path: str, corrections: NewerCorrections
+        self, row: ImportRow, key: int, subject: str, path: str, corrections: NewerCorrections
     ) -> DetailChanges:
         """Return what a row adds to a person's stored details; a negative `key` means a new person."""
         if self.is_empty:
@@ -123,10 +123,12 @@ class StoredDetails:
         person = self._people.get(key)
         may_see_sensitive = self._reader.can(SENSITIVE, path)
         number = row.text(NUMBER) if may_see_sensitive and not self._numbers.get(key) else ""
-        particulars = tuple(self._compare_personal_details(row, person, who, corrections, may=may_see_sensitive))
-        marks = tuple(self._compare_resident_marks(row, person, who, path, corrections)) if may_see_sensitive else ()
+        particulars = tuple(self._compare_personal_details(row, person, subject, corrections, may=may_see_sensitive))
+        marks = (
+            tuple(self._compare_resident_marks(row, person, subject, path, corrections)) if may_see_sensitive else ()
+        )
         if number and person:
-            row.note_change(who, _("身份证号"), "", _("加密保存"))
+            row.note_change(subject, _("身份证号"), "", _("加密保存"))
         if number:
             self._numbers[key] = number
 
@@ -216,7 +218,7 @@ class StoredDetails:
     def _build_resident_mark(
         self, imported_mark: ImportedMark, kind: MarkKind, current_mark: Mark | None
     ) -> Mark | None:
-        """Return a resident's status tag (mark) updated from the list, or a new one; unlisted values are kept."""
+        """Return a resident's status tag updated from the list, or a new one; unlisted values are kept."""
         if current_mark is None and not imported_mark.holds:
             return None
 

@@ -67,12 +67,12 @@ class ResidentIndex:
         batches = split_into_batches(sorted(names))
         return [pk for batch in batches for pk in select_people_ever_named(batch).values_list("pk", flat=True)]
 
-    def match_row(self, row: PersonInRow, *, gone: bool = False) -> MatchResult:
+    def match_row(self, row: PersonInRow, *, has_left: bool = False) -> MatchResult:
         """Match a row to a resident; if the row says that the person has left, departed residents match too."""
         if row.phone in self._shared_phones:
             row = row._replace(shared_phone=True)
         candidates = self._candidates.list_candidates(row)
-        if gone:
+        if has_left:
             candidates_as_present = {person._replace(left=False): person for person in candidates}
             match = match_row_to_person(row, candidates_as_present, self._listed)
             return replace(match, person=candidates_as_present[match.person]) if match.person else match

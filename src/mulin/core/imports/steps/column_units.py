@@ -74,7 +74,7 @@ def _quote_match_in_context(text: str, match: re.Match[str]) -> str:
 
 
 def _collect_measurement_units_from_text(
-    text: str, code: str, measure: Measure, where: str, evidence: UnitEvidence
+    text: str, code: str, measure: Measure, origin: str, evidence: UnitEvidence
 ) -> None:
     """Record the units of measurement named in a heading, title, sheet name or note, and where each stood."""
     templates = {
@@ -89,20 +89,20 @@ def _collect_measurement_units_from_text(
     for match in _MENTION[measure.name].finditer(text):
         before = text[max(match.start() - 3, 0) : match.start()]
         unit = _normalize_measurement_unit(match[0], measure)
-        sentence = templates[where] % {"text": _quote_match_in_context(text, match)}
+        sentence = templates[origin] % {"text": _quote_match_in_context(text, match)}
         follows_figure = _FIGURE_BEFORE.search(before) is not None
         stands_alone = (
-            (where == "head" or _BEFORE.search(before)) and _BEHIND.match(text, match.end()) and not follows_figure
+            (origin == "head" or _BEFORE.search(before)) and _BEHIND.match(text, match.end()) and not follows_figure
         )
-        is_rate = code == "yearly" and where != "head" and _RATE.match(text, match.end())
+        is_rate = code == "yearly" and origin != "head" and _RATE.match(text, match.end())
         if stands_alone and unit and not is_rate:
             sentences_by_unit.setdefault(unit, sentence)
-        elif measure is MONEY and (stands_alone or (where in {"head", "title"} and match[0] in {"万元", "千元"})):
+        elif measure is MONEY and (stands_alone or (origin in {"head", "title"} and match[0] in {"万元", "千元"})):
             evidence.hints.append(sentence)
 
     if len(sentences_by_unit) == 1:
         evidence.clear = sentences_by_unit | evidence.clear
-        evidence.in_head |= where == "head"
+        evidence.in_head |= origin == "head"
     elif sentences_by_unit:  # 单位：元、万元 does not say which column has which
         evidence.hints += sentences_by_unit.values()
 

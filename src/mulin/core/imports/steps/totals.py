@@ -39,11 +39,11 @@ class CandidateSums:
     def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
         numbers = list(values)
         running_sums = [0, *accumulate(values.values())]
-        self.whole = running_sums[-1]
+        self.grand_total = running_sums[-1]
         self._slack = slack
         # By total row: the sum of all rows above it.
         self._above = {total.number: running_sums[bisect_left(numbers, total.number)] for total in totals}
-        self._marks = [0, *self._above.values(), self.whole]  # the running sums at which a section begins or ends
+        self._marks = [0, *self._above.values(), self.grand_total]  # the running sums at which a section begins or ends
         # By total row: the sum since the previous total.
         self._part = {
             number: sum_above - self._marks[index] for index, (number, sum_above) in enumerate(self._above.items())
@@ -55,14 +55,14 @@ class CandidateSums:
         if not written:
             return not self._part[total.number]
         return (
-            abs(written - self.whole) <= self._slack
+            abs(written - self.grand_total) <= self._slack
             or self._is_section_boundary(sum_above - written)
             or self._is_section_boundary(sum_above + written)
         )
 
     def get_expected_total(self, total: SheetRow) -> int:
         """Return the sum to quote against a total row: its section's for a subtotal, else the whole list's."""
-        return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.whole
+        return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.grand_total
 
     def _is_section_boundary(self, value: int) -> bool:
         index = bisect_left(self._marks, value - self._slack)
@@ -76,7 +76,7 @@ def ask_about_wrong_totals(draft: ImportDraft) -> None:
 
     for code, column, measure in list_quantity_columns(draft):
         head = draft.sheet.head[column]
-        unit_question = draft.asked.get(f"unit:{head}")
+        unit_question = draft.asked_questions.get(f"unit:{head}")
         if unit_question is None or unit_question.answer:
             _ask_to_confirm_mismatched_totals(draft, head, list(_compare_column_totals(draft, code, measure)))
     _ask_to_confirm_mismatched_totals(draft, "rows", list(_compare_row_counts(draft)))

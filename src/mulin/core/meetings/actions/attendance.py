@@ -92,7 +92,7 @@ def record_sign_in_sheet(
 def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Attendance | Refusal:
     outcome: Attendance | Refusal
     try:
-        with _claim_idempotency_token(batch.held, line.act) as is_replay:
+        with _claim_idempotency_token(batch.locked, line.act) as is_replay:
             attendance = batch.assign_seat(line, again=is_replay)
             outcome = attendance
     except AlreadyThere as error:
@@ -107,7 +107,7 @@ def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Atten
         try:
             # Leaving is a second action of the same line, so it gets a token derived from the line's.
             leaving_token = uuid.uuid5(line.act, "went") if line.act else None
-            with _claim_idempotency_token(batch.held, leaving_token) as is_replay:
+            with _claim_idempotency_token(batch.locked, leaving_token) as is_replay:
                 if not is_replay:
                     batch.apply_seat_event(attendance, "signed_out", left_at=line.went.isoformat())
         except Refusal as refusal:

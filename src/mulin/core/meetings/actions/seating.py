@@ -26,8 +26,8 @@ from mulin.core.refusals import Refusal
 class AlreadyThere(Refusal):
     """A refusal because the person is already signed in, perhaps by another recorder; `seat` is that row."""
 
-    def __init__(self, said: str, seat: Attendance) -> None:
-        super().__init__(said)
+    def __init__(self, message: str, seat: Attendance) -> None:
+        super().__init__(message)
         self.seat = seat
 
 
@@ -62,9 +62,9 @@ def require_attendance_row(seat: Attendance | None) -> Attendance:
 class SignInBatch:
     """A batch of meeting sign-ins, with the voter roll lines and attendance rows that could match them."""
 
-    def __init__(self, held: MeetingTransaction, comers: Sequence[SignInLine]) -> None:
-        self.held = held
-        self.by_household = held.state.procedure is not None and held.state.procedure.eligible == "households"
+    def __init__(self, locked: MeetingTransaction, comers: Sequence[SignInLine]) -> None:
+        self.locked = locked
+        self.by_household = locked.state.procedure is not None and locked.state.procedure.eligible == "households"
 
         offices = [arrival.office for arrival in comers if arrival.office]
         people = {arrival.person for arrival in comers if arrival.person}
@@ -73,20 +73,20 @@ class SignInBatch:
         names |= {office.holder_name for office in offices}
 
         self.roll: list[Listed] = []
-        if held.state.roll:
+        if locked.state.roll:
             line_uuids = [arrival.listed for arrival in comers if arrival.listed]
             matches_arrival = Q(uuid__in=line_uuids) | Q(person__in=people) | Q(name__in=names)
-            self.roll = list(held.meeting.roll.filter(matches_arrival).select_related("person").order_by("pk"))
+            self.roll = list(locked.meeting.roll.filter(matches_arrival).select_related("person").order_by("pk"))
 
         people |= {line.person for line in self.roll if line.person}
         names |= {person.name for person in people} | {line.name for line in self.roll}
-        self.seats = self._load_matching_attendance_rows(people, offices, names) if held.state.seats else []
+        self.seats = self._load_matching_attendance_rows(people, offices, names) if locked.state.seats else []
 
     def _load_matching_attendance_rows(
         self, people: set[Person], offices: list[Office], names: set[str]
     ) -> list[Attendance]:
         line_uuids = {str(line.uuid) for line in self.roll}
-        seat_uuids = [seat_uuid for seat_uuid, seat in self.held.state.seats.items() if seat.listed in line_uuids]
+        seat_uuids = [seat_uuid for seat_uuid, seat in self.locked.state.seats.items() if seat.listed in line_uuids]
 
         first_letters = {clean_typed_name(name)[:1] for name in names}
         # Load every seat with the same initial: namesakes are compared in Python, by their normalised names.
@@ -95,7 +95,7 @@ class SignInBatch:
         matches_arrival = (
             Q(person__in=people) | Q(office__in=offices) | Q(uuid__in=seat_uuids) | Q(initial__in=initials)
         )
-        seats = self.held.meeting.attendance.alias(initial=Left("name", 1)).order_by("pk")
+        seats = self.locked.meeting.attendance.alias(initial=Left("name", 1)).order_by("pk")
         if self.by_household:
             matches_arrival |= Q(person__place__in={person.place_id for person in people})
             seats = seats.select_related("person")
@@ -108,10 +108,10 @@ class SignInBatch:
 
     def assign_seat(self, arrival: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
         """Return an arriving person's attendance row: a new one, one they left, or on a replay the same as before."""
-        locked = self.held
+        locked = self.locked
         office = arrival.office
         unit = arrival.unit
-        came_at = arrival.at or self.held.writer.now
+        came_at = arrival.at or self.locked.writer.now
 
         line = self._find_roll_line(arrival)
         person = arrival.person
@@ -170,7 +170,7 @@ class SignInBatch:
 
     def apply_seat_event(self, seat: Attendance, verb: str, **payload: str) -> None:
         """Apply one attendance event to an attendee whose attendance row may not be stored yet."""
-        state = self.held.apply_entry(verb, {"seat": str(seat.uuid), **payload})
+        state = self.locked.apply_entry(verb, {"seat": str(seat.uuid), **payload})
         seat.left_at = state.seats[str(seat.uuid)].left_at
 
     def _find_roll_line(self, arrival: SignInLine) -> Listed | None:
@@ -197,14 +197,16 @@ class SignInBatch:
         if person and line.person_id:
             return None
 
-        is_taken = any(seat.listed == str(line.uuid) for seat in self.held.state.sitting_seats.values())
+        is_taken = any(seat.listed == str(line.uuid) for seat in self.locked.state.sitting_seats.values())
         return None if is_taken and person else line
 
     def _refuse_same_name_sign_in(self, person: Person | None, line: Listed | None, name: str) -> None:
         """Refuse a sign-in that may duplicate another of the same name, one as a resident and one not."""
         name_key = build_name_key(name)
         for seat in self.seats:
-            is_known_to_differ = (person and seat.person_id) or (line and self.held.state.seats[str(seat.uuid)].listed)
+            is_known_to_differ = (person and seat.person_id) or (
+                line and self.locked.state.seats[str(seat.uuid)].listed
+            )
             if seat.left_at is None and not is_known_to_differ and build_name_key(seat.name) == name_key:
                 message = _(
                     "已有同名人员%(name)s签到（%(capacity)s）。如为同一人，无需重复签到；如身份有误，"
@@ -216,7 +218,7 @@ class SignInBatch:
         self, arrival: SignInLine, person: Person | None, line: Listed | None, name: str
     ) -> Attendance | None:
         """Find an attendee's earlier sign-in at this sitting; a person known only by name is matched by name."""
-        state = self.held.state
+        state = self.locked.state
 
         def is_same_attendee(seat: Attendance) -> bool:
             if not (person or arrival.office or line):
@@ -234,7 +236,7 @@ class SignInBatch:
         return next(earlier_seats, None)
 
     def _is_in_current_sitting(self, seat: Attendance) -> bool:
-        return self.held.state.seats[str(seat.uuid)].sitting == self.held.state.sitting
+        return self.locked.state.seats[str(seat.uuid)].sitting == self.locked.state.sitting
 
     def _readmit_attendee(self, seat: Attendance, name: str, at: datetime) -> Attendance:
         if seat.left_at is None:

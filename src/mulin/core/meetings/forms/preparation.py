@@ -42,7 +42,7 @@ class AddToRollForm(TokenForm):
     def __init__(
         self,
         *args: Any,
-        found: Iterable[Person],
+        candidates: Iterable[Person],
         groups: QuerySet[Group],
         last: int,
         capacities: Collection[str],
@@ -66,11 +66,11 @@ class AddToRollForm(TokenForm):
         else:
             del self.fields["last"]
 
-        self.found = {str(person.uuid): person for person in found}
+        self.candidates = {str(person.uuid): person for person in candidates}
         self.fields["group"].queryset = groups  # type: ignore[attr-defined]
-        if self.found:
+        if self.candidates:
             self.fields["people"].choices = [  # type: ignore[attr-defined]
-                (person_uuid, f"{person.name} {person.place.title}") for person_uuid, person in self.found.items()
+                (person_uuid, f"{person.name} {person.place.title}") for person_uuid, person in self.candidates.items()
             ]
         else:
             del self.fields["people"]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from mulin.core import laws
@@ -42,6 +43,11 @@ def format_citation(law: str, *articles: int, binds: bool = True) -> str:
     prefix = "law" if binds else "like"
     article_list = ",".join(map(str, articles))
     return f"{prefix}:{law}:{article_list}"
+
+
+def build_citations_by_rule(law: str, articles: Mapping[int, str]) -> dict[str, str]:
+    """Map each rule's name to its legal citation; `articles` holds the names that each article sets."""
+    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
 def parse_citation(source: str) -> Citation | None:

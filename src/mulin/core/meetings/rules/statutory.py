@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Any
 
-from mulin.core.meetings.rules.laws import format_citation
+from mulin.core.meetings.rules.laws import build_citations_by_rule, format_citation
 from mulin.core.meetings.rules.procedure import CHANNELS, Procedure
 from mulin.core.meetings.rules.share import Share
 
@@ -18,11 +18,6 @@ THIRD = Share(1, 3)
 FIFTH = Share(1, 5)
 ADULT = 18
 POSTING_DAYS = 15
-
-
-def _map_rules_to_law_citations(law: str, articles: dict[int, str]) -> dict[str, str]:
-    """Map each rule of a meeting procedure to its legal citation, given the rules that each article sets."""
-    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
 def _copy_procedure_with_changes(
@@ -64,7 +59,7 @@ ASSEMBLY = _copy_procedure_with_changes(
     demand_share=Share(1, 10),
     demand_representatives=THIRD,
     powers="all",
-    sources=_map_rules_to_law_citations("residents", {26: _CALLING, 27: _COUNTING, 30: "powers", 34: "posting_days"}),
+    sources=build_citations_by_rule("residents", {26: _CALLING, 27: _COUNTING, 30: "powers", 34: "posting_days"}),
 )
 VILLAGE_ASSEMBLY = _copy_procedure_with_changes(
     ASSEMBLY,
@@ -73,7 +68,7 @@ VILLAGE_ASSEMBLY = _copy_procedure_with_changes(
     "Villagers' assembly (every adult)",
     held_in="village",
     every_months=12,
-    sources=_map_rules_to_law_citations(
+    sources=build_citations_by_rule(
         "villagers", {25: f"{_CALLING} every_months", 26: _COUNTING, 28: "powers", 35: "posting_days"}
     ),
 )
@@ -90,7 +85,7 @@ DELEGATES = _copy_procedure_with_changes(
     demand_representatives=FIFTH,
     every_months=6,
     powers="delegated",
-    sources=_map_rules_to_law_citations(
+    sources=build_citations_by_rule(
         "residents",
         {
             28: "convenes eligible representatives_share demand_representatives every_months",
@@ -108,7 +103,7 @@ VILLAGE_DELEGATES = _copy_procedure_with_changes(
     held_in="village",
     women_share=THIRD,
     every_months=3,
-    sources=_map_rules_to_law_citations(
+    sources=build_citations_by_rule(
         "villagers",
         {
             28: "powers",
@@ -129,7 +124,7 @@ VILLAGE_GROUP = _copy_procedure_with_changes(
     eligible="residents",
     least_age=ADULT,
     powers="everyday",
-    sources=_map_rules_to_law_citations("villagers", {28: "powers", 32: f"eligible least_age {_COUNTING}"}),
+    sources=build_citations_by_rule("villagers", {28: "powers", 32: f"eligible least_age {_COUNTING}"}),
 )
 OWNERS = _copy_procedure_with_changes(
     _VOTING,
@@ -145,8 +140,8 @@ OWNERS = _copy_procedure_with_changes(
     notice_days=15,
     demand_share=FIFTH,
     powers="owners",
-    sources=_map_rules_to_law_citations("code", {278: f"eligible by_area powers {_COUNTING}"})
-    | _map_rules_to_law_citations("property", {13: "demand_share", 14: "notice_days"}),
+    sources=build_citations_by_rule("code", {278: f"eligible by_area powers {_COUNTING}"})
+    | build_citations_by_rule("property", {13: "demand_share", 14: "notice_days"}),
 )
 MEMBER_ASSEMBLY = _copy_procedure_with_changes(
     _VOTING,
@@ -163,7 +158,7 @@ MEMBER_ASSEMBLY = _copy_procedure_with_changes(
     base="entitled",
     proxies=3,
     powers="collective",
-    sources=_map_rules_to_law_citations(
+    sources=build_citations_by_rule(
         "collectives", {26: "powers", 27: f"eligible notice_days {_COUNTING}", 46: "material_days"}
     ),
 )
@@ -177,7 +172,7 @@ MEMBER_DELEGATES = _copy_procedure_with_changes(
     representatives_least=21,
     proxies=0,
     powers="collective_delegated",
-    sources=_map_rules_to_law_citations(
+    sources=build_citations_by_rule(
         "collectives", {28: "eligible representatives_least powers majority base", 46: "material_days"}
     ),
 )
@@ -256,7 +251,7 @@ STATUTORY = (
         convenes=("supervisors",),
         eligible="supervisors",
         powers="everyday",
-        sources=_map_rules_to_law_citations("residents", {30: "powers", 36: "eligible"}),
+        sources=build_citations_by_rule("residents", {30: "powers", 36: "eligible"}),
     ),
     OWNERS,
     _copy_procedure_with_changes(

@@ -59,7 +59,7 @@ def _collect_people_to_add_to_roll(
     """List everybody to add to a meeting's roll: picked, typed, in the chosen group or on the previous roll."""
     cleaned_data = form.cleaned_data
     line_options = {name: cleaned_data[name] for name in ("capacity", "affected", "named", "of_age")}
-    people = [form.found[uuid] for uuid in cleaned_data.get("people", ())]
+    people = [form.candidates[uuid] for uuid in cleaned_data.get("people", ())]
     if cleaned_data["group"]:
         memberships = groups.list_group_memberships(cleaned_data["group"], to_local_date(now), viewer=by)
         people += [membership.person for membership in memberships]
@@ -103,7 +103,7 @@ def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.Meet
 
     form_class = partial(
         AddToRollForm,
-        found=queries.search_possible_attendees(search_text, meeting, by),
+        candidates=queries.search_possible_attendees(search_text, meeting, by),
         groups=list_groups_in_meeting_area(meeting).filter(memberships__isnull=False).distinct(),
         last=len(previous_roll),
         adults=bool(state.procedure and state.procedure.least_age),

@@ -106,7 +106,7 @@ class OfficialAccount(FittingGateway):
 
         # The cached access token may have expired: try once more with a new one.
         for fresh in (False, True):
-            query = urlencode({"access_token": self._get_access_token(fresh=fresh)})
+            query = urlencode({"access_token": self._get_access_token(renew=fresh)})
             code = _post_to_wechat(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
             if code not in STALE_TOKEN:
                 break
@@ -114,10 +114,10 @@ class OfficialAccount(FittingGateway):
         if code != 0:
             raise log_provider_refusal(code, final=code in UNREACHABLE)
 
-    def _get_access_token(self, *, fresh: bool) -> str:
+    def _get_access_token(self, *, renew: bool) -> str:
         """Return WeChat's stable access token, which does not invalidate those of other programs on the account."""
         key = f"mulin.wechat.{self.app_id}"
-        cached_token = None if fresh else cache.get(key)
+        cached_token = None if renew else cache.get(key)
         if cached_token:
             return str(cached_token)
 
@@ -131,7 +131,7 @@ class OfficialAccount(FittingGateway):
     def fetch_media(self, media_id: str) -> bytes:
         """Download a WeChat message's photo or audio; raise OSError on a JSON response, which is a refusal."""
         for fresh in (False, True):
-            query = urlencode({"access_token": self._get_access_token(fresh=fresh), "media_id": media_id})
+            query = urlencode({"access_token": self._get_access_token(renew=fresh), "media_id": media_id})
             content = download_from_provider(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
             if content and not content.startswith(b"{"):
                 return content
@@ -146,9 +146,9 @@ class OfficialAccount(FittingGateway):
 
         raise log_provider_refusal(code, final=code == NO_SUCH_MEDIA)
 
-    def authorize_url(self, back: str, state: str = "") -> str:
-        """Return the WeChat OAuth URL that redirects to `back` with a code; WeChat requires this parameter order."""
-        query = {"appid": self.app_id, "redirect_uri": back, "response_type": "code", "scope": "snsapi_base"}
+    def authorize_url(self, redirect_url: str, state: str = "") -> str:
+        """Return the OAuth URL that leads to `redirect_url` with a code; WeChat requires this parameter order."""
+        query = {"appid": self.app_id, "redirect_uri": redirect_url, "response_type": "code", "scope": "snsapi_base"}
         if state:
             query["state"] = state
         return f"{AUTHORIZE}?{urlencode(query)}#wechat_redirect"

@@ -34,17 +34,17 @@ class IndexMatch(Func):
     output_field = BooleanField()
     conditional = True
 
-    def __init__(self, key: Expression | F, kind: str, asked: Query, marks: Sequence[str]) -> None:
+    def __init__(self, key: Expression | F, kind: str, query: Query, marks: Sequence[str]) -> None:
         super().__init__(key)
         self.kind = kind
-        self.asked = asked
+        self.search_query = query
         self.marks = tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
 
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
         """Compile the match for SQLite, so that the full-text table drives the join."""
         key, parameters = compiler.compile(self.source_expressions[0])
         marks = " OR ".join(f'"{term}"' for term in self.marks)
-        words = " AND ".join(part for part in (self.asked.fts5, f"({marks})" if marks else "") if part)
+        words = " AND ".join(part for part in (self.search_query.fts5, f"({marks})" if marks else "") if part)
         start = compute_search_key_offset(self.kind)
         return (
             f"({FTS_TABLE} MATCH %s AND {FTS_TABLE}.rowid BETWEEN %s AND %s AND {key} = {FTS_TABLE}.rowid - %s)",
@@ -66,10 +66,10 @@ class IndexMatch(Func):
         marks = " | ".join(f"'{term}'" for term in self.marks)
         tagged = f" & ({marks})" if marks else ""
         start = compute_search_key_offset(self.kind)
-        exact = f"{self.asked.tsquery}{tagged}".lstrip(" &")
-        loose = f"'{OVERFLOW_TERM}' & {self.asked.tsquery_any_length}{tagged}"
+        exact = f"{self.search_query.tsquery}{tagged}".lstrip(" &")
+        loose = f"'{OVERFLOW_TERM}' & {self.search_query.tsquery_any_length}{tagged}"
 
-        patterns = self.asked.like_any
+        patterns = self.search_query.like_any
         like = " AND ".join(
             "(" + " OR ".join([f"{ROWS}.text LIKE %s"] * len(spellings)) + ")" for spellings in patterns
         )

@@ -84,8 +84,8 @@ def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
         yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
 
 
-def _build_search_index_finding(kind: SearchKind, pk: int, what: str) -> Finding:
-    return Finding(f"{kind.title} {pk}", f"{what}：运行 mulin reindex 可以重建")
+def _build_search_index_finding(kind: SearchKind, pk: int, problem: str) -> Finding:
+    return Finding(f"{kind.title} {pk}", f"{problem}：运行 mulin reindex 可以重建")
 
 
 def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:

@@ -95,7 +95,7 @@ def _require_subdistrict() -> Place:
 
 
 @open311_view()
-def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpResponse:
+def show_open311_discovery(request: Request, street: Place, form: str) -> HttpResponse:
     """Return the Open311 discovery document, which lists the production and test endpoints."""
     endpoints = [
         {
@@ -108,11 +108,11 @@ def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpRes
         for api_path, kind in (("v2", "production"), ("test/v2", "test"))
     ]
 
-    contact = _("%(street)s，值班电话 %(phone)s") if whole.phone else _("%(street)s，值班电话未登记")
+    contact = _("%(street)s，值班电话 %(phone)s") if street.phone else _("%(street)s，值班电话未登记")
     discovery = {
         "changeset": SERVICES_CHANGED_AT,
-        "contact": contact % {"street": whole.name, "phone": whole.phone},
-        "key_service": _("请向%(street)s的管理员申请 api_key；查询无需密钥。") % {"street": whole.name},
+        "contact": contact % {"street": street.name, "phone": street.phone},
+        "key_service": _("请向%(street)s的管理员申请 api_key；查询无需密钥。") % {"street": street.name},
         "endpoints": endpoints,
     }
     return build_open311_response(form, "discovery", discovery)
@@ -132,7 +132,7 @@ def _serialize_service(service: Open311Service) -> dict[str, Any]:
 
 
 @open311_view()
-def list_open311_services(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
+def list_open311_services(request: Request, street: Place, form: str, *, testing: bool) -> HttpResponse:
     """List the categories in which a request can be submitted."""
     return build_open311_response(
         form,
@@ -142,7 +142,7 @@ def list_open311_services(request: Request, whole: Place, form: str, *, testing:
 
 
 @open311_view()
-def show_open311_service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:
+def show_open311_service(request: Request, street: Place, form: str, *, code: str, testing: bool) -> HttpResponse:
     """Return an Open311 service's definition, with its extra attributes."""
     service = parsing.get_requested_service(code)
     attributes = [
@@ -162,10 +162,10 @@ def show_open311_service(request: Request, whole: Place, form: str, *, code: str
 
 
 @open311_view(post=True)
-def list_or_create_open311_requests(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
+def list_or_create_open311_requests(request: Request, street: Place, form: str, *, testing: bool) -> HttpResponse:
     """List the service requests that match the query, or create one on POST."""
     if request.method == "POST":
-        return _create_service_request(request, whole, form, testing=testing)
+        return _create_service_request(request, street, form, testing=testing)
 
     filters = parsing.parse_request_filters(request.GET, now=timezone.now())
     start, stop = parsing.parse_page_range(request.GET)
@@ -177,7 +177,7 @@ def list_or_create_open311_requests(request: Request, whole: Place, form: str, *
 
 
 @open311_view()
-def show_open311_request(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
+def show_open311_request(request: Request, street: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
     """Return one service request by its number."""
     service_requests = queries.serialize_service_requests(
         queries.filter_service_requests(ServiceRequestFilters(numbers=(number,)))
@@ -188,7 +188,7 @@ def show_open311_request(request: Request, whole: Place, form: str, *, number: s
 
 
 @open311_view()
-def resolve_open311_token(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
+def resolve_open311_token(request: Request, street: Place, form: str, *, number: str, testing: bool) -> HttpResponse:
     """Return the request number for a token; numbers are issued at once, so each is its own token."""
     if not queries.filter_service_requests(ServiceRequestFilters(numbers=(number,))).exists():
         raise Wrong(404, _("token 不存在：%(given)s") % {"given": number[:80]})
@@ -244,12 +244,12 @@ def _create_service_request(request: Request, subdistrict: Place, form: str, *, 
 
     try:
         if testing:
-            open311_intake.validate_open311_request(sent=submission, now=now)
+            open311_intake.validate_open311_request(service_request=submission, now=now)
             number = f"{TESTED}-{submission.print[:12]}"
             is_new = True
             notice += _("测试通过，未保存任何数据。")
         else:
-            receipt, is_new = open311_intake.record_open311_request(sent=submission, key=key, now=now)
+            receipt, is_new = open311_intake.record_open311_request(service_request=submission, key=key, now=now)
             number = receipt.voice.thread.number
             receipt_url = request.build_absolute_uri(reverse("voice:slip_door"))
             notice += _(

@@ -34,7 +34,7 @@ def _split_comma_list(text: str) -> tuple[str, ...]:
     return tuple(part for part in map(str.strip, text.split(",")) if part)
 
 
-def check_jurisdiction(given: str, street: Place, host: str) -> None:
+def check_jurisdiction(jurisdiction_id: str, street: Place, host: str) -> None:
     """Require `jurisdiction_id` to be empty or this sub-district's code or host name.
 
     Raises
@@ -42,8 +42,11 @@ def check_jurisdiction(given: str, street: Place, host: str) -> None:
     Wrong
         404: it names another jurisdiction.
     """
-    if given and given.casefold() not in {street.code.casefold(), host.partition(":")[0].casefold()}:
-        raise Wrong(404, _("jurisdiction_id 不存在：%(given)s") % {"given": given[:80]})
+    if jurisdiction_id and jurisdiction_id.casefold() not in {
+        street.code.casefold(),
+        host.partition(":")[0].casefold(),
+    }:
+        raise Wrong(404, _("jurisdiction_id 不存在：%(given)s") % {"given": jurisdiction_id[:80]})
 
 
 def get_requested_service(code: str, *, ended: bool = False) -> Open311Service:

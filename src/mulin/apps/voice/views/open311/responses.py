@@ -39,10 +39,10 @@ class Wrong(Refusal):
         self.sentences = sentences
 
 
-def choose_response_format(request: Request, asked: str = "") -> str:
+def choose_response_format(request: Request, url_format: str = "") -> str:
     """Return the format named in the URL, else JSON if the Accept header asks for it, else XML."""
-    if asked:
-        return asked
+    if url_format:
+        return url_format
     return JSON if "json" in request.headers.get("Accept", "").lower() else XML
 
 
