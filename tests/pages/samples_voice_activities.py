@@ -32,8 +32,8 @@ def create_activities() -> None:
 
     description = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
     course = Class(community, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=description)
-    course.sign(people[1], [people[2], "小孙女"], people[3])
-    sign_ups.sign_up_helpers(order=1, people=[people[4]], **course.how())
+    course.sign_up(people[1], [people[2], "小孙女"], people[3])
+    sign_ups.sign_up_helpers(order=1, people=[people[4]], **course.build_arguments())
     course.draw()
     attendance.record_attendance(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
 

@@ -27,7 +27,7 @@ VOTER = "宣小民"
 
 @world
 def create_elections() -> None:
-    poll = Poll(Group.objects.get(key=PREPARING), "residents", days=20).seven()
+    poll = Poll(Group.objects.get(key=PREPARING), "residents", days=20).nominate_seven()
     voter = add_person(name=VOTER, place=poll.row.place, birth_year=1950, by=SYSTEM, now=poll.now)
     candidates.update_candidate_profile(
         order=1, woman=False, speech="件件有回音。", pledges=[("装扶手", None)], **poll.how
@@ -39,7 +39,7 @@ def create_elections() -> None:
 
     ballot_boxes.add_ballot_box(name="礼堂投票站", mobile=False, **poll.how)
     ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, **poll.how)
-    poll.hang("list")
+    poll.post_notice("list")
     voters.object_to_voter_list(person=voter, text="名单上漏了我的邻居", **poll.how)
 
     place = Place.objects.get(path="BG/YX/")
@@ -47,12 +47,12 @@ def create_elections() -> None:
     poll = Poll(branch, "party")
 
     voters.register_voters(people=[f"党员{index}" for index in range(12)], ground="member", **poll.how)
-    poll.seven(checker="").vote(["o-oooo-"] * 12)
+    poll.nominate_seven(checker="").vote(["o-oooo-"] * 12)
     for order in range(1, 8):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
-    poll.vote(["o-ooo--"] * 12).print().open(12).table()
+    poll.vote(["o-ooo--"] * 12).print_ballots().open(12).create_table()
     poll.type("first", ["o-", "o-"]).type("second", ["o-", "-o"])
-    poll.table(("唱票老吴", "小钱", "小孙", "监票老郑"), on_paper=True)
+    poll.create_table(("唱票老吴", "小钱", "小孙", "监票老郑"), on_paper=True)
 
 
 def name_election(group_key, **more):

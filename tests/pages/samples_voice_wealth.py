@@ -15,14 +15,14 @@ from tests.pages.samples_voice import as_office
 @world
 def create_collective_assets() -> None:
     village = Village(place=Place.objects.get(path="BG/YX/"))
-    contract = village.earlier("Z02", counts_from=day(200))
-    village.earlier("Z03", yearly=4000_00, years=15)
+    contract = village.record_earlier_lease("Z02", counts_from=day(200))
+    village.record_earlier_lease("Z03", yearly=4000_00, years=15)
     rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=1000_00, on=day(), **as_system())
 
     payout = payouts.create_payout_plan(
         books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **as_system(160)
     )
-    village.decide(payout)
+    village.pass_resolution(payout)
     statements.create_account_statement(books=village.books, first=day(90), last=day(), **as_system())
 
 

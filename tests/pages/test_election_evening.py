@@ -67,7 +67,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
     live_server: LiveServer, devices: list[Page]
 ) -> None:
     world = build_world()
-    poll = Poll(world.committee).representatives(7, 7).seven()
+    poll = Poll(world.committee).list_representatives(7, 7).nominate_seven()
     url = live_server.url
     keeper, first, second, scrutineer = devices
     cookies = signed_in("office-1", "office", world.street).cookies.items()

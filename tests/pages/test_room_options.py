@@ -14,9 +14,9 @@ from tests.pages.test_matter_workflow import read_cookies
 def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
     evening = create_evening(items=1)
     for name in NAMES[:5]:
-        evening.does("come", who=name)
-    evening.does("open")
-    evening.does("options", **OPTIONS_FORM)
+        evening.submit_form("come", who=name)
+    evening.submit_form("open")
+    evening.submit_form("options", **OPTIONS_FORM)
 
     page = windows(live_server, "m", cookies=read_cookies(evening.keeper), width=1280)
     page.goto(live_server.url + evening.address)
@@ -25,7 +25,7 @@ def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
 
     page.click("#options summary")
     page.fill("#listed", "长凳 5000\n凉亭 6000")
-    evening.does("options", **OPTIONS_FORM | {"text": "长凳 5000\n花坛 3000", "money": "9000"})
+    evening.submit_form("options", **OPTIONS_FORM | {"text": "长凳 5000\n花坛 3000", "money": "9000"})
     page.click("#options .button--primary")
 
     expect(page.locator("#room")).to_contain_text("同事刚将此项改为", timeout=30_000)

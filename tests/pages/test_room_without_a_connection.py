@@ -203,14 +203,14 @@ def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
 
 def test_a_result_stays_with_its_item_when_a_colleague_was_quicker(laptop: Laptop) -> None:
     for name in NAMES[:5]:
-        laptop.evening.sends("come", who=name)
+        laptop.evening.post_act("come", who=name)
 
-    laptop.evening.sends("open")
+    laptop.evening.post_act("open")
     page = laptop.open()
     page.click("#result summary")
     page.fill("#settled", "装道闸")
 
-    laptop.evening.sends("result", item=1, text="先不装")
+    laptop.evening.post_act("result", item=1, text="先不装")
     enter_text(page, "coming", NAMES[5])  # brings the colleague's entry without waiting for the next poll
     page.wait_for_selector("#room[data-item='2']")
     page.click("#result .button--primary")

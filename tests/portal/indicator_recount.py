@@ -57,7 +57,7 @@ class Recount:
         for place in {street_path, community_path}:
             self.values[key, place].append(int(value))
 
-    def within(self, at, months=1):
+    def is_within(self, at, months=1):
         """Whether `at` falls in the last `months` months, up to and including the one that is counted."""
         day = to_local_date(at) if at else date.min
         months_ago = (self.first.year - day.year) * 12 + self.first.month - day.month
@@ -66,7 +66,7 @@ class Recount:
     def by_the_end(self, at):
         return at is not None and to_local_date(at) <= self.last
 
-    def here(self, person_id):
+    def is_resident(self, person_id):
         """Whether the person was still a resident at the end of the month."""
         left_on = self.people[person_id].left_on
         return left_on is None or left_on > self.last
@@ -81,9 +81,9 @@ class Recount:
                 self.add("solved", round_.place_path, round_.result == "solved")
 
         for voice in Voice.objects.all():
-            if self.within(voice.heard_at) and voice.state != "mistake":
+            if self.is_within(voice.heard_at) and voice.state != "mistake":
                 self.add("closed-at-once", voice.place_path, voice.state not in {"waiting", "linked"})
-            if self.within(voice.recorded_at + DAY) and voice.state != "mistake":
+            if self.is_within(voice.recorded_at + DAY) and voice.state != "mistake":
                 self.add("left-waiting", voice.place_path, voice.state == "waiting")
 
     def care(self):
@@ -91,14 +91,14 @@ class Recount:
         running_pairs = [
             pair
             for pair in pairs
-            if not self.by_the_end(pair.ended_at) and not pair.covers_id and self.here(pair.person_id)
+            if not self.by_the_end(pair.ended_at) and not pair.covers_id and self.is_resident(pair.person_id)
         ]
         assessments = {
             assessment.person_id: assessment
             for assessment in Assessment.objects.order_by("pk")
             if assessment.assessed_on <= self.last
             and not self.by_the_end(assessment.ended_at)
-            and self.here(assessment.person_id)
+            and self.is_resident(assessment.person_id)
         }
 
         helped_ids = {pair.person_id for pair in running_pairs}
@@ -173,7 +173,7 @@ class Recount:
         occasions = [
             occasion
             for occasion in Occasion.objects.all()
-            if self.within(occasion.starts_at, 3) and not occasion.cancelled
+            if self.is_within(occasion.starts_at, 3) and not occasion.cancelled
         ]
         room_positions = {
             (occasion.room.lon_e7, occasion.room.lat_e7) for occasion in occasions if occasion.came and occasion.room
@@ -195,7 +195,7 @@ class Recount:
         attendee_ids = {
             presence.person_id
             for presence in Presence.objects.select_related("occasion")
-            if self.within(presence.occasion.starts_at, 12) and not presence.occasion.cancelled
+            if self.is_within(presence.occasion.starts_at, 12) and not presence.occasion.cancelled
         }
         deeds = [
             *((voice.speaker_id, voice.heard_at) for voice in Voice.objects.all() if voice.state != "mistake"),
@@ -204,10 +204,10 @@ class Recount:
             *Visit.objects.filter(state="confirmed").values_list("pair__helper__person", "ended_at"),
             *Loan.objects.exclude(out_at=None).values_list("person", "out_at"),
         ]
-        active_ids = attendee_ids | {person_id for person_id, at in deeds if self.within(at, 12)}
+        active_ids = attendee_ids | {person_id for person_id, at in deeds if self.is_within(at, 12)}
 
         for person_id, person in self.people.items():
-            if not (self.by_the_end(person.added_at) and self.here(person_id)):
+            if not (self.by_the_end(person.added_at) and self.is_resident(person_id)):
                 continue
 
             self.add("came", person.place_path, person_id in attendee_ids)
@@ -225,7 +225,7 @@ class Recount:
     def places(self):
         for sign_up in SignUp.objects.select_related("activity", "person"):
             activity = sign_up.activity
-            if activity.places is None or sign_up.occasion_id or not self.within(activity.closes_at):
+            if activity.places is None or sign_up.occasion_id or not self.is_within(activity.closes_at):
                 continue
             if sign_up.state in {"in", "lapsed", "waiting", "full"} or (sign_up.state == "gone" and sign_up.lost):
                 self.add("places", (sign_up.person or activity).place_path, sign_up.state == "in")

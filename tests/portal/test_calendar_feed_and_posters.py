@@ -41,14 +41,20 @@ def test_every_change_raises_the_revision_also_within_one_second(world: World) -
     versions = [fetch_events()[0]]
     for change in (
         lambda: dates.reschedule_activity_occasion(
-            order=1, to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), hall), why="老师有事", **course.how(1)
+            order=1,
+            to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), hall),
+            why="老师有事",
+            **course.build_arguments(1),
         ),
         lambda: dates.reschedule_activity_occasion(
-            order=1, to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 15), hall), why="早点下课", **course.how(1)
+            order=1,
+            to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 15), hall),
+            why="早点下课",
+            **course.build_arguments(1),
         ),
-        lambda: planning.update_activity(words=ActivityDescription("电脑课"), leader=None, **course.how(1)),
+        lambda: planning.update_activity(words=ActivityDescription("电脑课"), leader=None, **course.build_arguments(1)),
         rename_room,
-        lambda: dates.cancel_activity_occasion(order=1, why="停电", **course.how(1)),
+        lambda: dates.cancel_activity_occasion(order=1, why="停电", **course.build_arguments(1)),
     ):
         change()
         versions += fetch_events()
@@ -86,7 +92,7 @@ def test_the_feed_holds_every_date_of_a_practice_and_the_parts_that_need_one(wor
 def test_a_part_that_goes_on_without_its_festival_is_in_the_feed(world: World) -> None:
     festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
     Class(world.gh, kind="stall", parent=festival.row, words=ActivityDescription("磨刀"))
-    dates.cancel_activity_occasion(order=1, why="下雨", **festival.how(1))
+    dates.cancel_activity_occasion(order=1, why="下雨", **festival.build_arguments(1))
 
     assert {str(event["summary"]): event["status"] for event in fetch_events()} == {
         "睦邻节": "CANCELLED",
@@ -112,5 +118,5 @@ def test_poster_and_page_of_a_festival_say_which_part_needs_signing_up(world: Wo
     banquet.close()
     assert all("报名已截止" in text for text in fetch_published_texts())
 
-    dates.cancel_activity_occasion(order=1, why="下雨", **banquet.how(2))
+    dates.cancel_activity_occasion(order=1, why="下雨", **banquet.build_arguments(2))
     assert all("无需报名" in text for text in fetch_published_texts())

@@ -56,7 +56,7 @@ APRIL = date(2026, 4, 1)
 def world(db: None, time_machine) -> World:
     time_machine.move_to(start_of_day(APRIL) + timedelta(hours=9))
     new_world = build_world()
-    Street(new_world).heard()
+    Street(new_world).record_voice()
     return new_world
 
 
@@ -116,12 +116,12 @@ def add_community(world: World, code: str, kind: str = "community") -> str:
 def add_voices(world: World, rng: random.Random) -> None:
     street = Street(world)
     for turn in range(14):
-        number, (voice,) = street.opened()
+        number, (voice,) = street.open_matter()
         if turn < 12:
-            street.promised(number, later(hours=1) if turn < 9 else later(days=12))
-            street.done(number, later(days=13))
-            street.judged(voice, rng.random() < 0.6, 2, later(days=14))
-    intake.answer_voice_directly(number=street.heard(), text="好", by=world.worker, now=NOON)
+            street.make_commitment(number, later(hours=1) if turn < 9 else later(days=12))
+            street.deliver_commitment(number, later(days=13))
+            street.record_evaluation(voice, rng.random() < 0.6, 2, later(days=14))
+    intake.answer_voice_directly(number=street.record_voice(), text="好", by=world.worker, now=NOON)
 
 
 def add_care_records(world: World, everybody: list[Person], rng: random.Random) -> None:

@@ -110,7 +110,7 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
 def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: World) -> None:
     course = Class(world.gh, day=-2, seats=2, dates=6)
     people = add_neighbours(world.door, 3)
-    codes = course.sign(*people)
+    codes = course.sign_up(*people)
     draw, notice = read_posts(course.draw().number)
 
     assert draw.splitlines()[:3] == [
@@ -129,7 +129,7 @@ def test_a_cancelled_activity_invites_nobody(world: World) -> None:
 
     assert "报名须知：共 2 个名额" in read_posts(course.number)[0]
 
-    dates.cancel_activity_occasion(order=1, why="老师病了", **course.how())
+    dates.cancel_activity_occasion(order=1, why="老师病了", **course.build_arguments())
     (text,) = read_posts(course.number)
     assert "本活动已取消。" in text
     assert "报名" not in text

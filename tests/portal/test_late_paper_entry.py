@@ -62,8 +62,8 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     street = Street(world)
     number = record_sample_voice(world).voice.thread.number
     open_sample_matter(world, number, now=NOON)
-    street.promised(number, later(hours=1))
-    street.done(number, later(days=1))
+    street.make_commitment(number, later(hours=1))
+    street.deliver_commitment(number, later(days=1))
     deliver_all_notifications(later(days=1))
 
     window_end = Matter.objects.get().window_ends
@@ -89,14 +89,16 @@ def test_a_judgement_written_in_time_counts_after_the_window(
 def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None:
     course = Class(world.gh, seats=2)
     *early, on_paper, walk_in, by_phone, next_day = add_neighbours(world.door, 7)
-    course.sign(*early)
+    course.sign_up(*early)
     course.close()
 
-    sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.how(1, 20, world.worker))
-    sign_ups.sign_up_party(party=[walk_in], **course.how(1, 20, world.worker))
-    sign_ups.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, build_card_viewer(by_phone)))
+    sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.build_arguments(1, 20, world.worker))
+    sign_ups.sign_up_party(party=[walk_in], **course.build_arguments(1, 20, world.worker))
+    sign_ups.sign_up_party(
+        party=[by_phone], on_paper=True, **course.build_arguments(1, 20, build_card_viewer(by_phone))
+    )
     course.draw()
-    sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
+    sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.build_arguments(2, 9, world.worker))
 
     assert {sign_up.person for sign_up in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
     assert not list(checks.run_integrity_checks())

@@ -160,7 +160,7 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
 def test_cancelled_sign_up_is_not_restored_by_its_old_line(world: World, worker: Client) -> None:
     course = Class(world.gh)
     Preview(worker, build_paste_url(course), "1. 高明").send()
-    sign_ups.cancel_sign_up(code=course.row.sign_ups.get().code, **course.how())
+    sign_ups.cancel_sign_up(code=course.row.sign_ups.get().code, **course.build_arguments())
     preview = Preview(worker, build_paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
 
     assert preview.read_answers()[1] == "不加入"

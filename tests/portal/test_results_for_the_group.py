@@ -92,13 +92,13 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
     course = Class(world.gh, seats=2)
     text = "1. 何阿姨 5幢302 13900000001\n2. 6-202高明坐轮椅\n3. 马兰 9-909 13700000009"
     Preview(worker, build_paste_url(course), text).send()
-    (code,) = course.sign(world.wang)
+    (code,) = course.sign_up(world.wang)
     course.draw()
 
     labels = {"何秀英": "1. 何阿姨", "高明": "2. 高明", "马兰 9-909": "3. 马兰", world.wang.name: f"报名号 {code}"}
     results = read_results(course, worker)
-    assert results["中签名单"] == sorted(labels[sign_up.who] for sign_up in course.standing("in"))
-    assert results["候补名单（按顺序）"] == [labels[sign_up.who] for sign_up in course.standing("waiting")]
+    assert results["中签名单"] == sorted(labels[sign_up.who] for sign_up in course.list_sign_ups("in"))
+    assert results["候补名单（按顺序）"] == [labels[sign_up.who] for sign_up in course.list_sign_ups("waiting")]
     assert (len(results["中签名单"]), len(results["候补名单（按顺序）"])) == (2, 2)
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
@@ -118,8 +118,8 @@ def test_the_result_follows_the_latest_numbering(world: World, worker: Client) -
 def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Client, time_machine) -> None:
     course = Class(world.gh, seats=1)
     Preview(worker, build_paste_url(course), "1. 马兰\n2. 李四").send()
-    (winner,) = course.draw().standing("in")
-    sign_ups.cancel_sign_up(code=winner.code, **course.how(days=2))
+    (winner,) = course.draw().list_sign_ups("in")
+    sign_ups.cancel_sign_up(code=winner.code, **course.build_arguments(days=2))
     time_machine.move_to(at_day_hour(2, 10))
 
     results = read_results(course, signed_in("gh-colleague", "worker", world.gh))

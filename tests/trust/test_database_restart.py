@@ -71,15 +71,15 @@ class Neighbours:
 
             time.sleep(self.pause)
 
-    def heard(self) -> set[str]:
+    def list_register_numbers(self) -> set[str]:
         """Return the register numbers that the residents were given."""
         return {answer.location.split("/")[2] for answer in self.answers if answer.location.startswith("/said/")}
 
     def wait_for_another(self) -> None:
         """Wait until one more report is acknowledged."""
-        count_before = len(self.heard())
+        count_before = len(self.list_register_numbers())
         deadline = time.monotonic() + 240
-        while len(self.heard()) == count_before:
+        while len(self.list_register_numbers()) == count_before:
             assert time.monotonic() < deadline, "nobody is heard any more"
             time.sleep(0.02)
 
@@ -194,11 +194,11 @@ def check_database_crashes(times: int) -> None:
                 answers = people.end()
 
         assert not [f"{answer.status} {answer.text[:200]}" for answer in answers if not is_clear_answer(answer)]
-        assert len(people.heard()) >= times
+        assert len(people.list_register_numbers()) >= times
 
         findings, _newline, numbers = run(VERIFY).partition("\n")
         assert findings == "[]"
-        assert people.heard() <= set(numbers.split())
+        assert people.list_register_numbers() <= set(numbers.split())
 
 
 def test_the_database_is_killed_and_stopped_under_the_server() -> None:

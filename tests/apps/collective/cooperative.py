@@ -36,12 +36,12 @@ class Cooperative:
         self._numbers = count(1)
         self.books = books.open_account_books(place=place, kind="collective", name=name, **as_system_on(OPENED))
 
-    def asset(self, kind: str = "shop", area: int = 50_00) -> Asset:
+    def add_asset(self, kind: str = "shop", area: int = 50_00) -> Asset:
         asset = Asset(name=f"资产{next(self._numbers)}", kind=kind, area=area)
         assets.save_assets(books=self.books, rows=[asset], **as_system_on(OPENED))
         return asset
 
-    def lease(self, first="2026-01-01", last="2026-12-31", *, of=None, on=OPENED, **terms: Any) -> Contract:
+    def create_lease(self, first="2026-01-01", last="2026-12-31", *, of=None, on=OPENED, **terms: Any) -> Contract:
         """Signed before the books began, at 3,000 yuan a quarter, unless `terms` say otherwise."""
         usual_terms = {
             "tenant": "荷香商店",
@@ -51,17 +51,19 @@ class Cooperative:
             "signed_on": iso(OPENED),
         }
         contract = Contract(starts_on=iso(first), ends_on=iso(last), **usual_terms | terms)
-        contracts.create_contracts(books=self.books, contracts=[(contract, of or [self.asset()])], **as_system_on(on))
+        contracts.create_contracts(
+            books=self.books, contracts=[(contract, of or [self.add_asset()])], **as_system_on(on)
+        )
         return contract
 
-    def draft(self, first: str, last: str, **more: Any) -> Contract:
-        return self.lease(first, last, ground="resolution", signed_on=None, **more)
+    def draft_lease(self, first: str, last: str, **more: Any) -> Contract:
+        return self.create_lease(first, last, ground="resolution", signed_on=None, **more)
 
     def pay(self, row: Contract, due: str, fen: int, on: str = "2026-01-15") -> None:
         rent_payments.record_rent_payment(contract=row, due=iso(due), fen=fen, on=iso(on), **as_system_on(on))
         row.refresh_from_db()
 
-    def record(self, kind: str, fen: int, day: str) -> str:
+    def record_money(self, kind: str, fen: int, day: str) -> str:
         """Write a line of money; gives its uuid."""
         books.record_income_and_spending(
             books=self.books,
@@ -70,18 +72,18 @@ class Cooperative:
         )
         return str(self.books.thread.money.latest("pk").uuid)
 
-    def member(self, name: str, shares: int = 100, since: str = OPENED, born: int | None = 1960) -> Stake:
+    def add_member(self, name: str, shares: int = 100, since: str = OPENED, born: int | None = 1960) -> Stake:
         person = add_person(name=name, place=self.place, birth_year=born, **as_system_on(OPENED))
         stake = Stake(person=person, name=name, shares=shares, starts_on=iso(since), why="股改")
         members.admit_members(books=self.books, rows=[stake], **as_system_on(OPENED))
         return stake
 
-    def statement(self, first: str, last: str, on: str) -> Statement:
+    def create_statement(self, first: str, last: str, on: str) -> Statement:
         return statements.create_account_statement(
             books=self.books, first=iso(first), last=iso(last), **as_system_on(on)
         )
 
-    def post(self, row: Statement, day: str, on: str = "") -> Statement:
+    def post_statement(self, row: Statement, day: str, on: str = "") -> Statement:
         statements.record_statement_posting(
             statement=row, on=iso(day), where="公开栏", photo=PAPER, **as_system_on(on or day)
         )

@@ -47,7 +47,7 @@ def list_dues_in_yuan(contract):
 
 
 def test_wrong_last_day_is_corrected_publicly_and_can_be_reverted(coop, send_form):
-    contract = coop.lease(last="2028-12-31", months=12)
+    contract = coop.create_lease(last="2028-12-31", months=12)
 
     assert send_form(contract, "end", on="2026-12-31", why="要拆迁") == 302
     assert send_form(contract, "end", on="2029-01-01", why="晚于原定") == 422
@@ -60,13 +60,13 @@ def test_wrong_last_day_is_corrected_publicly_and_can_be_reverted(coop, send_for
 
 
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
-    contract = coop.lease(last="2028-12-31")
+    contract = coop.create_lease(last="2028-12-31")
     with books_transaction(contract.books, contract, **as_system_on("2026-06-01")) as locked:
         contract.ends_on = iso("2026-06-30")
         contract.why = "退租"
         locked.save_with_entry(contract, "contract_ended", was="2028-12-31")
 
-    coop.lease("2027-07-01", "2029-06-30", of=list(contract.assets.all()), tenant="新租户")
+    coop.create_lease("2027-07-01", "2029-06-30", of=list(contract.assets.all()), tenant="新租户")
     with pytest.raises(Refusal, match="2027年7月1日起已租给新租户"):
         contracts.terminate_contract(
             contract=contract, on=iso("2027-07-02"), why="写错了", **as_system_on("2026-09-01")
@@ -78,7 +78,7 @@ def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(c
 
 
 def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop, send_form):
-    contract = coop.lease("2026-07-01", "2027-06-30")
+    contract = coop.create_lease("2026-07-01", "2027-06-30")
     coop.pay(contract, "2026-07-01", 3000_00)
 
     assert send_form(contract, "call_off", on="2026-06-15", why="没有办下执照") == 302
@@ -89,15 +89,15 @@ def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop
     assert "多交 ¥" not in read_contract_page(contract)
     assert send_form(contract, "counter", line=contract.thread.money.get(kind="rent").uuid, why="记错了") == 422
 
-    coop.lease("2026-07-01", "2027-06-30", of=list(contract.assets.all()))
+    coop.create_lease("2026-07-01", "2027-06-30", of=list(contract.assets.all()))
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.cancel_contract_before_start(
-            contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **as_system_on("2026-06-15")
+            contract=coop.create_lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **as_system_on("2026-06-15")
         )
 
 
 def test_one_transfer_pays_several_periods(coop, send_form):
-    contract = coop.lease()
+    contract = coop.create_lease()
     assert send_form(contract, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
     assert send_form(contract, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
     assert send_form(contract, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
@@ -105,7 +105,7 @@ def test_one_transfer_pays_several_periods(coop, send_form):
 
 
 def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send_form):
-    contract = coop.lease("2020-01-01", counts_from=iso("2026-01-10"))
+    contract = coop.create_lease("2020-01-01", counts_from=iso("2026-01-10"))
     coop.pay(contract, "2026-04-01", 3000_00)
 
     assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read_contract_page(contract)
@@ -129,7 +129,7 @@ def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(villa
         f"{code},店,{first_day},{day().year + 3}-12-31,1000,每年100元,{paid_to},{owed}\n"
         for code, paid_to, owed in rows
     )
-    plan = village.bring("contracts", head + text, ago=-1)
+    plan = village.import_list("contracts", head + text, ago=-1)
 
     assert [(problem.line, "欠租为 2,500.00" in problem.what) for problem in plan.problems] == [(4, True)]
     assert list(Contract.objects.order_by("pk").values_list("rise_fen", "arrears")) == [(100_00, 700_00)] * 2
@@ -147,7 +147,9 @@ def draft_amendment_for(contract, kind, **facts):
 
 
 def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(village, keeper):
-    contract = village.earlier("Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1))
+    contract = village.record_earlier_lease(
+        "Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1)
+    )
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
     with pytest.raises(Refusal, match=r"合计仅 18,000\.00"):
         draft_amendment_for(contract, "remission", first=second_due_day, fen=18_000_01)
@@ -156,10 +158,10 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
 
     assert "?do=propose" in keeper.get(f"/contracts/{contract.thread.number}/").context["action_menu"].primary.href
 
-    village.decide(remission, text="不同意减免")
+    village.pass_resolution(remission, text="不同意减免")
     assert list_dues_in_yuan(contract) == [6000] * 4
 
-    resolution = village.decide(remission)
+    resolution = village.pass_resolution(remission)
     assert list_dues_in_yuan(contract) == [6000, 0, 5000, 6000]
     assert "经会议决定减免 7,000.00 元" in read_contract_page(contract)
 
@@ -168,13 +170,15 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
 
 
 def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
-    contract = village.earlier("Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1))
+    contract = village.record_earlier_lease(
+        "Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1)
+    )
     second_due_day = list(queries.list_contract_instalments(contract))[1].day
     later_end = contract.ends_on.replace(year=contract.ends_on.year + 4)
 
     assert list_dues_in_yuan(contract) == [12_000, 12_500, 13_000]
 
-    resolution = village.decide(
+    resolution = village.pass_resolution(
         draft_amendment_for(contract, "terms", first=second_due_day, fen=9000_00, ends_on=later_end)
     )
     assert list_dues_in_yuan(contract) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
@@ -184,7 +188,7 @@ def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
 
 
 def test_the_pages_draft_and_withdraw_an_amendment(coop, send_form):
-    contract = coop.lease()
+    contract = coop.create_lease()
 
     assert send_form(contract, "remit", first="2026-04-01", fen="3000", why="受淹") == 302
     assert "从2026年4月1日那一期起共减免3000元" in read_contract_page(contract).replace(",", "")

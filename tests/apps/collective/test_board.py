@@ -22,13 +22,16 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
         ("repairs", 1_50, "2026-06-30"),
         ("subsidy", 9000_00, "2026-07-01"),
     ):
-        coop.record(kind, fen, day)
+        coop.record_money(kind, fen, day)
 
-    coop.pay(coop.lease(), "2026-01-01", 300_00, on="2026-05-05")
+    coop.pay(coop.create_lease(), "2026-01-01", 300_00, on="2026-05-05")
     books.reverse_money_line(
-        books=coop.books, line=coop.record("wages", 99_00, "2026-05-06"), why="记错了", **as_system_on("2026-08-01")
+        books=coop.books,
+        line=coop.record_money("wages", 99_00, "2026-05-06"),
+        why="记错了",
+        **as_system_on("2026-08-01"),
     )
-    Cooperative(world.yx).record("subsidy", 77_00, "2026-05-01")
+    Cooperative(world.yx).record_money("subsidy", 77_00, "2026-05-01")
 
     assert board.compute_account_summary(coop.books, iso("2026-04-01"), iso("2026-06-30")) == {
         "opening": 1480_00,
@@ -44,15 +47,15 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
 
 def test_each_kind_of_money_counts_as_income_or_spending(coop):
     for kind in ("yield", "subsidy", "other_in"):
-        coop.record(kind, 100_00, "2026-02-01")
+        coop.record_money(kind, 100_00, "2026-02-01")
     for kind in ("repairs", "welfare", "wages", "running", "tax", "other_out"):
-        coop.record(kind, 1_00, "2026-02-01")
+        coop.record_money(kind, 1_00, "2026-02-01")
 
     assert board.compute_account_summary(coop.books, iso("2026-02-01"), iso("2026-02-01"))["closing"] == 294_00
 
 
 def test_arrears_are_on_the_board_from_a_month_after_their_due_day(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     coop.pay(contract, "2026-01-01", 1000_00)
     days = {"2026-01-31": 0, "2026-02-01": 2000_00, "2026-04-30": 2000_00, "2026-05-01": 5000_00}
 
@@ -60,7 +63,7 @@ def test_arrears_are_on_the_board_from_a_month_after_their_due_day(coop):
 
 
 def test_a_lease_is_shown_with_the_rent_and_price_of_the_day(coop):
-    contract = coop.lease(last="2035-12-31", rise=1000)
+    contract = coop.create_lease(last="2035-12-31", rise=1000)
     summaries = [board.load_lease_summary(contract, iso(day)) for day in ("2026-12-31", "2027-01-01")]
 
     assert [(summary["yearly"], summary["price"]) for summary in summaries] == [
@@ -68,12 +71,12 @@ def test_a_lease_is_shown_with_the_rent_and_price_of_the_day(coop):
         (13_200_00, 264_00),
     ]
     assert (summaries[0]["long"], summaries[0]["too_long"]) == (True, False)
-    assert board.load_lease_summary(coop.lease(of=[coop.asset(area=0)]), iso("2026-06-01"))["price"] is None
+    assert board.load_lease_summary(coop.create_lease(of=[coop.add_asset(area=0)]), iso("2026-06-01"))["price"] is None
 
 
 def test_an_ended_lease_stays_on_the_board_only_while_rent_is_owed(coop):
-    coop.pay(coop.lease(months=12, tenant="交清的"), "2026-01-01", 12_000_00)
-    coop.pay(coop.lease(months=12, tenant="欠一分的"), "2026-01-01", 11_999_99)
+    coop.pay(coop.create_lease(months=12, tenant="交清的"), "2026-01-01", 12_000_00)
+    coop.pay(coop.create_lease(months=12, tenant="欠一分的"), "2026-01-01", 11_999_99)
 
     assert list_board_tenants(coop, "2026-12-31") == ["交清的", "欠一分的"]
     assert list_board_tenants(coop, "2027-01-01") == ["欠一分的"]
@@ -81,8 +84,10 @@ def test_an_ended_lease_stays_on_the_board_only_while_rent_is_owed(coop):
 
 def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
     for tenant, day in (("第七天", "2026-01-17"), ("第八天", "2026-01-18")):
-        contracts.void_contract(contract=coop.lease(tenant=tenant), why="录错了", **as_system_on(day))
-    contracts.void_contract(contract=coop.draft("2026-03-01", "2027-02-28"), why="不租了", **as_system_on("2026-01-18"))
+        contracts.void_contract(contract=coop.create_lease(tenant=tenant), why="录错了", **as_system_on(day))
+    contracts.void_contract(
+        contract=coop.draft_lease("2026-03-01", "2027-02-28"), why="不租了", **as_system_on("2026-01-18")
+    )
 
     assert [list_board_tenants(coop, day) for day in ("2026-01-18", "2026-04-28", "2026-04-29")] == [
         ["第八天"],
@@ -101,35 +106,35 @@ def test_prices_are_compared_within_the_community_once_it_has_two_other_leases(c
 
         return own_summary["others"], own_summary["usual"]
 
-    contract = coop.lease(yearly=50_00)
+    contract = coop.create_lease(yearly=50_00)
     assert compared() == (0, 0)
 
-    Cooperative(world.yx).lease(yearly=45_000_00)
-    coop.lease(yearly=5000_00)
+    Cooperative(world.yx).create_lease(yearly=45_000_00)
+    coop.create_lease(yearly=5000_00)
     assert compared() == (2, 500_00)
 
-    coop.lease(yearly=10_000_00)
+    coop.create_lease(yearly=10_000_00)
     assert compared() == (2, 150_00)
 
 
 def test_prices_are_compared_with_running_leases_of_the_same_kind(coop):
     def land(first="2026-01-01", last="2026-12-31", **terms):
-        return coop.lease(first, last, of=[coop.asset("land")], **terms)
+        return coop.create_lease(first, last, of=[coop.add_asset("land")], **terms)
 
     contract = land()
     land("2026-03-01", "2026-05-31")
     land(ground="households")
     land(ground="resolution")
-    coop.lease()
-    coop.lease(of=[coop.asset("land", area=0)])
+    coop.create_lease()
+    coop.create_lease(of=[coop.add_asset("land", area=0)])
     days = {"2026-02-28": 0, "2026-03-01": 1, "2026-05-31": 1, "2026-06-01": 0}
     assert {day: board.load_lease_summary(contract, iso(day))["others"] for day in days} == days
 
 
 def test_an_asset_is_let_from_the_first_to_the_last_day_of_a_signed_lease(coop):
-    shop = [coop.asset()]
-    coop.lease("2026-03-01", "2026-05-31", of=shop)
-    coop.draft("2026-06-01", "2026-12-31", of=shop)
+    shop = [coop.add_asset()]
+    coop.create_lease("2026-03-01", "2026-05-31", of=shop)
+    coop.draft_lease("2026-06-01", "2026-12-31", of=shop)
     days = {"2026-02-28": False, "2026-03-01": True, "2026-05-31": True, "2026-06-01": False}
 
     is_let_by_day = {

@@ -77,36 +77,36 @@ def test_term_must_be_positive_plausible_and_at_most_twenty_years_for_a_draft(co
         (("2026-01-01", "2126-12-31"), ("2026-01-01", "2127-01-01"), "核对起止日期的年份"),
     ):
         with pytest.raises(Refusal, match=message):
-            coop.lease(*refused)
-        assert coop.lease(*accepted).state == "signed"
+            coop.create_lease(*refused)
+        assert coop.create_lease(*accepted).state == "signed"
 
     with pytest.raises(Refusal, match="最迟为2046年4月30日"):
-        coop.draft("2026-05-01", "2046-05-01")
-    assert coop.draft("2026-05-01", "2046-04-30").state == "draft"
+        coop.draft_lease("2026-05-01", "2046-05-01")
+    assert coop.draft_lease("2026-05-01", "2046-04-30").state == "draft"
 
 
 def test_a_rise_that_leads_to_an_absurd_rent_is_refused(coop):
     with pytest.raises(Refusal, match="租金过高"):
-        coop.lease("2026-01-01", "2027-12-31", yearly=5 * 10**14, rise=10_000)
-    assert coop.lease("2026-01-01", "2027-12-31", yearly=5 * 10**14 - 1, rise=10_000).state == "signed"
+        coop.create_lease("2026-01-01", "2027-12-31", yearly=5 * 10**14, rise=10_000)
+    assert coop.create_lease("2026-01-01", "2027-12-31", yearly=5 * 10**14 - 1, rise=10_000).state == "signed"
 
 
 def test_an_old_contract_was_signed_by_the_day_the_books_were_opened(coop):
     for first, signed_on in (("2026-01-01", iso("2026-01-11")), ("2026-01-11", None)):
         with pytest.raises(Refusal, match="建账日期为2026年1月10日"):
-            coop.lease(first, signed_on=signed_on)
+            coop.create_lease(first, signed_on=signed_on)
     for first, signed_on in (("2026-03-01", iso("2026-01-10")), ("2026-01-10", None)):
-        assert coop.lease(first, signed_on=signed_on).state == "signed"
+        assert coop.create_lease(first, signed_on=signed_on).state == "signed"
 
 
 def test_two_leases_of_an_asset_share_only_the_day_of_handover(coop):
-    shop = [coop.asset()]
-    coop.lease("2025-01-01", "2025-12-31", of=shop)
+    shop = [coop.add_asset()]
+    coop.create_lease("2025-01-01", "2025-12-31", of=shop)
     for first, last in (("2024-01-01", "2025-01-02"), ("2025-12-30", "2026-12-31"), ("2025-03-01", "2025-04-01")):
         with pytest.raises(Refusal, match="两份合同租期重叠"):
-            coop.lease(first, last, of=shop)
-    coop.lease("2024-01-01", "2025-01-01", of=shop)
-    coop.lease("2025-12-31", "2026-12-31", of=shop)
+            coop.create_lease(first, last, of=shop)
+    coop.create_lease("2024-01-01", "2025-01-01", of=shop)
+    coop.create_lease("2025-12-31", "2026-12-31", of=shop)
 
     assert shop[0].contracts.count() == 3
 
@@ -117,7 +117,7 @@ def test_a_lease_has_the_area_of_all_its_assets_only_if_each_has_one(coop):
         ([("shop", 50_00), ("land", 30_50)], ("", 80_50)),
         ([("shop", 50_00), ("shop", 0)], ("shop", 0)),
     ):
-        contract = coop.lease(of=[coop.asset(*kind_and_area) for kind_and_area in asset_specs])
+        contract = coop.create_lease(of=[coop.add_asset(*kind_and_area) for kind_and_area in asset_specs])
         assert (contract.kind, contract.area) == expected
 
 
@@ -133,7 +133,7 @@ def sign_draft(contract, signed_on, starts_on, **minutes):
 
 
 def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
-    contract = coop.draft("2026-03-05", "2027-03-04")
+    contract = coop.draft_lease("2026-03-05", "2027-03-04")
     Contract.objects.update(in_force_on=iso("2026-03-10"))
     for signed_on, starts_on, message in (
         ("2026-03-09", "2026-03-10", "不能早于批准日期（2026年3月10日）"),
@@ -155,7 +155,7 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
     books.create_local_finance_thresholds(
         starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **as_system_on(OPENED)
     )
-    contract = coop.draft("2026-03-20", "2027-03-19")
+    contract = coop.draft_lease("2026-03-20", "2027-03-19")
     for signed_on, minutes_on, message in (
         ("2026-03-20", "2026-03-21", "请填写会议日期"),
         ("2026-03-19", "2026-03-20", "倒签"),
@@ -169,7 +169,7 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
 
 
 def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
 
     owed_by_day = [get_rent_owed(contract, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")]
     assert owed_by_day == [0, 3000_00, 3000_00, 6000_00]
@@ -193,7 +193,7 @@ def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
 
 
 def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     coop.pay(contract, "2026-04-01", 3000_00)
     assert (contract.next_due, get_rent_owed(contract, "2026-01-15"), get_rent_owed(contract, "2026-07-01")) == (
         iso("2026-01-01"),
@@ -203,8 +203,8 @@ def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
 
 
 def test_payments_written_together_count_against_each_other(coop):
-    contract = coop.lease()
-    other_contract = coop.lease()
+    contract = coop.create_lease()
+    other_contract = coop.create_lease()
     due = iso("2026-01-01")
 
     def pay(*sums):
@@ -223,7 +223,7 @@ def test_payments_written_together_count_against_each_other(coop):
 
 
 def test_cancelled_rent_is_owed_again(coop):
-    contract = coop.lease(months=12)
+    contract = coop.create_lease(months=12)
     coop.pay(contract, "2026-01-01", 12_000_00)
 
     assert (contract.next_due, get_rent_owed(contract, "2027-06-01")) == (None, 0)
@@ -236,9 +236,9 @@ def test_cancelled_rent_is_owed_again(coop):
 
 
 def test_only_rent_that_is_followed_here_is_owed(coop):
-    tracked_leases = [coop.lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
-    farmed_lease = coop.lease(of=[coop.asset("land")], ground="households")
-    draft = coop.draft("2026-01-01", "2026-12-31")
+    tracked_leases = [coop.create_lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
+    farmed_lease = coop.create_lease(of=[coop.add_asset("land")], ground="households")
+    draft = coop.draft_lease("2026-01-01", "2026-12-31")
 
     assert [get_rent_owed(contract, "2026-12-31") for contract in (*tracked_leases, farmed_lease, draft)] == [
         9000_00,
@@ -257,20 +257,20 @@ def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
         ("2026-12-30", "2026-12-31", "须在租期内"),
         ("2026-05-15", "2026-05-14", "最多可往前追溯一个月"),
     ):
-        contract = coop.lease()
+        contract = coop.create_lease()
         with pytest.raises(Refusal, match=message):
             end_contract_early(contract, refused, "2026-06-15")
         end_contract_early(contract, accepted, "2026-06-15")
         assert contract.ends_on == iso(accepted)
 
-    contract = coop.lease(yearly=365_00, months=12)
+    contract = coop.create_lease(yearly=365_00, months=12)
     end_contract_early(contract, "2026-01-01", "2026-01-15")
 
     assert get_rent_owed(contract, "2027-01-01") == 1_00
 
 
 def test_an_early_end_charges_the_last_period_by_its_days(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     coop.pay(contract, "2026-01-01", 3000_00)
     end_contract_early(contract, "2026-04-13", "2026-04-13")  # 13 of 91 days
 
@@ -281,7 +281,7 @@ def test_an_early_end_charges_the_last_period_by_its_days(coop):
 
 
 def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     coop.pay(contract, "2026-04-01", 3000_00)
     end_contract_early(contract, "2026-04-13", "2026-04-13")
     (summary,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
@@ -290,7 +290,7 @@ def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
 
 
 def test_keeper_voids_their_own_lease_only_within_a_week_of_listing_it(coop, world):
-    contract = coop.lease()
+    contract = coop.create_lease()
     as_tenant = {"by": replace(world.clerk, name="荷香商店")}
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-18") | as_tenant)
@@ -300,26 +300,26 @@ def test_keeper_voids_their_own_lease_only_within_a_week_of_listing_it(coop, wor
 
 
 def test_a_lease_with_one_fen_of_rent_on_it_cannot_be_dropped(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     coop.pay(contract, "2026-01-01", 1)
     with pytest.raises(Refusal, match="不能作废"):
         contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-15"))
 
 
 def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
-    shop = coop.asset()
-    coop.lease(of=[shop], last="2026-06-30")
+    shop = coop.add_asset()
+    coop.create_lease(of=[shop], last="2026-06-30")
     disposal = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
     with pytest.raises(Refusal, match="尚未到期"):
         assets.set_asset_state(**disposal, **as_system_on("2026-06-30"))
 
     assets.set_asset_state(**disposal, **as_system_on("2026-07-01"))
     with pytest.raises(Refusal, match="已处置的资产"):
-        coop.draft("2026-08-01", "2027-07-31", of=[shop])
+        coop.draft_lease("2026-08-01", "2027-07-31", of=[shop])
 
 
 def test_a_form_sent_twice_writes_its_money_once(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     day = iso(OPENED)
     for _press in range(2):
         rent_payments.record_rent_payment(

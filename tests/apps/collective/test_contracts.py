@@ -42,11 +42,11 @@ def get_tasks_by_kind(village):
 
 @verified
 def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
-    contract = village.write("Z01", ago=160)
+    contract = village.create_lease("Z01", ago=160)
     with pytest.raises(Refusal, match="该合同尚无生效决议"):
         sign_village_contract(contract)
 
-    resolution = village.decide(contract)
+    resolution = village.pass_resolution(contract)
     for early_dates in ({"signed_on": day(121)}, {"starts_on": day(101)}):
         with pytest.raises(Refusal, match=r"倒签|早于草案"):
             sign_village_contract(contract, **early_dates)
@@ -112,7 +112,7 @@ def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(vil
     cutoff = rent.get_public_arrears_cutoff(day())
     start_days = [add_months(cutoff, -12), add_months(day(5), -12)]
     overdue_lease, recently_due_lease = (
-        village.earlier(f"Z0{2 + position}", starts_on=starts_on, months=12, counts_from=day(60))
+        village.record_earlier_lease(f"Z0{2 + position}", starts_on=starts_on, months=12, counts_from=day(60))
         for position, starts_on in enumerate(start_days)
     )
 
@@ -138,28 +138,28 @@ def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(vil
 
 
 def test_term_over_twenty_years_and_overlapping_leases_are_refused(village):
-    old_lease = village.earlier("Z02", years=30, tenant="老租户")
+    old_lease = village.record_earlier_lease("Z02", years=30, tenant="老租户")
 
     assert "超过的部分无效" in read_public_page(old_lease)
 
     with pytest.raises(Refusal, match=f"荷香商店.*{old_lease.thread.number} 老租户"):
-        village.write("Z02")
+        village.create_lease("Z02")
 
     with pytest.raises(Refusal, match="第 705 条"):
-        village.write("Z03", ends_on=add_months(day(100), 240))
+        village.create_lease("Z03", ends_on=add_months(day(100), 240))
 
-    village.write("Z03", years=20)
-    village.write("Z06", years=30, ground="households")
+    village.create_lease("Z03", years=20)
+    village.create_lease("Z06", years=30, ground="households")
     with pytest.raises(Refusal, match="土地和水面"):
-        village.write("Z04", years=30, ground="households")
+        village.create_lease("Z04", years=30, ground="households")
 
     with pytest.raises(Refusal, match="不能补录"):
-        village.earlier("Z04", starts_on=day(199))
+        village.record_earlier_lease("Z04", starts_on=day(199))
 
 
 def test_long_and_cheap_lease_is_flagged_beside_comparable_ones(village):
-    usual_lease, _other = (village.earlier(code, yearly=20_000_00) for code in ("Z02", "Z03"))
-    cheap_page = read_public_page(village.earlier("Z04", yearly=10_000_00, years=15))
+    usual_lease, _other = (village.record_earlier_lease(code, yearly=20_000_00) for code in ("Z02", "Z03"))
+    cheap_page = read_public_page(village.record_earlier_lease("Z04", yearly=10_000_00, years=15))
 
     assert "租期较长，租金偏低：单价仅为附近同类的 50%" in cheap_page
     assert usual_lease.thread.number in cheap_page
@@ -169,8 +169,8 @@ def test_long_and_cheap_lease_is_flagged_beside_comparable_ones(village):
 @verified
 def test_a_board_member_rents_only_after_standing_aside(village):
     appoint_member(village.books.group, "荷大")
-    contract = village.write("Z02", ago=160, tenant="荷大")
-    resolution = village.decide(contract)
+    contract = village.create_lease("Z02", ago=160, tenant="荷大")
+    resolution = village.pass_resolution(contract)
     with pytest.raises(Refusal, match="回避"):
         sign_village_contract(contract)
 
@@ -178,19 +178,19 @@ def test_a_board_member_rents_only_after_standing_aside(village):
     with pytest.raises(Refusal, match="生效决议"):
         sign_village_contract(contract)
 
-    village.decide(contract, aside="荷大")
+    village.pass_resolution(contract, aside="荷大")
     sign_village_contract(contract)
 
     assert "表决时本人已回避" in read_public_page(contract)
 
 
 def test_another_bodys_resolution_allows_nothing(village):
-    contract = village.write("Z02", ago=160)
+    contract = village.create_lease("Z02", ago=160)
     sitting = Sitting(
         village.place, "village_assembly", "resident", 3, as_system(140)["now"], about=contract.thread.number
     )
     meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
-    village.resolve(sitting.how, sitting.open().seats, motions.format_draft_motion(contract))
+    village.vote_on_resolution(sitting.how, sitting.open().seats, motions.format_draft_motion(contract))
     with pytest.raises(Refusal, match="生效决议"):
         sign_village_contract(contract)
 
@@ -198,7 +198,7 @@ def test_another_bodys_resolution_allows_nothing(village):
 @verified
 def test_minutes_suffice_below_the_local_threshold(village):
     small_contract, large_contract, long_contract = (
-        village.write(code, yearly=fen, years=years)
+        village.create_lease(code, yearly=fen, years=years)
         for code, fen, years in (("Z02", 5000_00, 1), ("Z03", 5000_01, 1), ("Z04", 1_00, 2))
     )
     minutes = {"minutes": "第 7 页", "minutes_on": day(115)}
@@ -219,7 +219,9 @@ def test_minutes_suffice_below_the_local_threshold(village):
 
 @verified
 def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
-    ending_lease, _later = (village.earlier(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91)))
+    ending_lease, _later = (
+        village.record_earlier_lease(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91))
+    )
     for _tick in range(2):
         resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
 
@@ -228,12 +230,12 @@ def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
     ]
     assert get_tasks_by_kind(village)["ending"].key == ending_lease.thread.number
 
-    village.write("Z02", ago=0, starts_on=day(-91))
+    village.create_lease("Z02", ago=0, starts_on=day(-91))
     assert "ending" not in get_tasks_by_kind(village)
 
 
 def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(village):
-    sitting_arguments = village.sit(village.write("Z02", ago=160))
+    sitting_arguments = village.open_meeting(village.create_lease("Z02", ago=160))
     roll = {line.name: line.uuid for line in village.books.group.meetings.get().roll.all()}
 
     assert set(roll) == {"荷大", "荷二", "塘三"}
@@ -259,9 +261,9 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
     village.place = world.gh
     village.doer = world.committee
     village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **as_system(200))
-    village.bring("assets", "编号,名称,类别\nP1,一号车位,车位\n")
-    contract = village.write("P1", ago=160)
-    village.decide(contract, "owners_major")
+    village.import_list("assets", "编号,名称,类别\nP1,一号车位,车位\n")
+    contract = village.create_lease("P1", ago=160)
+    village.pass_resolution(contract, "owners_major")
     sign_village_contract(contract)
 
     assert "收益分配" not in read_public_page(village.books, at="collective")
@@ -294,7 +296,7 @@ def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
 
 
 def test_verify_finds_what_was_changed_behind_the_register(village):
-    contract = village.earlier("Z02")
+    contract = village.record_earlier_lease("Z02")
     Contract.objects.update(yearly=1)
     Asset.objects.filter(code="Z10").delete()
 
@@ -306,8 +308,8 @@ def test_verify_finds_what_was_changed_behind_the_register(village):
 
 def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
     as_tenant = {"by": replace(make_viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
-    old_lease = village.earlier("Z02")
-    draft = village.write("Z03")
+    old_lease = village.record_earlier_lease("Z02")
+    draft = village.create_lease("Z03")
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         sign_village_contract(draft, **as_tenant)
 
@@ -320,14 +322,14 @@ def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
 
 def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
     for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
-        contracts.void_contract(contract=village.earlier(code), why=why, **as_system(ago))
+        contracts.void_contract(contract=village.record_earlier_lease(code), why=why, **as_system(ago))
     board_page = read_public_page(village.books, at="collective")
 
     assert [why in board_page for why in ("刚录错的", "很久以前的", "已作废 · 说是录错了")] == [False, False, True]
 
 
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
-    village.earlier("Z02", ends_on=day(-30))
+    village.record_earlier_lease("Z02", ends_on=day(-30))
     dissolve_group(group=village.books.group, **as_system())
     resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
 

@@ -24,7 +24,7 @@ def due_days(world):
 
 
 def test_rent_is_a_task_from_its_due_day(coop, due_days):
-    coop.pay(coop.lease(), "2026-01-01", 3000_00)
+    coop.pay(coop.create_lease(), "2026-01-01", 3000_00)
     assert (due_days("rent", "2026-03-31"), due_days("rent", "2026-04-01")) == ([], ["2026-04-01"])
 
 
@@ -34,17 +34,20 @@ def test_a_quarters_account_is_a_task_once_it_is_over_and_due_fifteen_days_later
 
 def test_a_missing_asset_is_explained_within_a_week(coop, due_days):
     for day in ("2026-03-02", "2026-03-05"):
-        assets.save_assets(books=coop.books, rows=[], missing=[coop.asset()], **as_system_on(day))
+        assets.save_assets(books=coop.books, rows=[], missing=[coop.add_asset()], **as_system_on(day))
     assert due_days("missing", "2026-03-05") == ["2026-03-09"]
 
 
 def test_fifty_thousand_yuan_are_posted_within_five_days(coop, due_days):
-    coop.record("opening", 900_000_00, OPENED)
-    coop.record("repairs", 49_999_99, "2026-02-01")
+    coop.record_money("opening", 900_000_00, OPENED)
+    coop.record_money("repairs", 49_999_99, "2026-02-01")
     books.reverse_money_line(
-        books=coop.books, line=coop.record("tax", 60_000_00, "2026-02-02"), why="记错了", **as_system_on("2026-02-02")
+        books=coop.books,
+        line=coop.record_money("tax", 60_000_00, "2026-02-02"),
+        why="记错了",
+        **as_system_on("2026-02-02"),
     )
-    coop.record("repairs", 50_000_00, "2026-02-10")
+    coop.record_money("repairs", 50_000_00, "2026-02-10")
 
     assert due_days("large", "2026-02-10") == ["2026-02-15"]
 
@@ -54,36 +57,38 @@ def test_a_large_sum_is_measured_by_the_rule_of_its_day(coop, due_days):
         starts_on=iso("2026-03-01"), large_fen=100_00, large_days=10, source="县里", **as_system_on(OPENED)
     )
     for day in ("2026-02-28", "2026-03-01"):
-        coop.record("subsidy", 100_00, day)
+        coop.record_money("subsidy", 100_00, day)
 
     assert due_days("large", "2026-03-02") == ["2026-03-11"]
 
 
 def test_a_large_sum_is_posted_only_by_a_statement_that_holds_it(coop, due_days):
-    coop.post(coop.statement("2026-02-01", "2026-02-20", on="2026-02-20"), "2026-02-20")  # before it was written
-    coop.record("repairs", 50_000_00, "2026-02-10")
+    coop.post_statement(
+        coop.create_statement("2026-02-01", "2026-02-20", on="2026-02-20"), "2026-02-20"
+    )  # before it was written
+    coop.record_money("repairs", 50_000_00, "2026-02-10")
     for first, last in (("2026-02-01", "2026-02-09"), ("2026-02-11", "2026-02-20")):
-        coop.post(coop.statement(first, last, on="2026-02-20"), "2026-02-20")
-    statement = coop.statement("2026-02-10", "2026-02-10", on="2026-02-20")
+        coop.post_statement(coop.create_statement(first, last, on="2026-02-20"), "2026-02-20")
+    statement = coop.create_statement("2026-02-10", "2026-02-10", on="2026-02-20")
 
     assert due_days("large", "2026-02-20") == ["2026-02-15"]
 
-    coop.post(statement, "2026-02-20")
+    coop.post_statement(statement, "2026-02-20")
     assert due_days("large", "2026-02-20") == []
 
 
 def test_a_lease_is_ending_from_ninety_days_before_until_its_last_day(coop, due_days):
-    coop.lease()
-    coop.lease(of=[coop.asset("land")], ground="households")
+    coop.create_lease()
+    coop.create_lease(of=[coop.add_asset("land")], ground="households")
     days = {"2026-10-01": [], "2026-10-02": ["2026-12-31"], "2026-12-31": ["2026-12-31"], "2027-01-01": []}
 
     assert {day: due_days("ending", day) for day in days} == days
 
 
 def test_a_lease_is_not_ending_while_a_draft_follows_it(coop, due_days):
-    shop = [coop.asset()]
-    coop.lease(of=shop)
-    draft = coop.draft("2027-01-01", "2027-12-31", of=shop)
+    shop = [coop.add_asset()]
+    coop.create_lease(of=shop)
+    draft = coop.draft_lease("2027-01-01", "2027-12-31", of=shop)
 
     assert due_days("ending", "2026-11-01") == []
 
@@ -93,7 +98,7 @@ def test_a_lease_is_not_ending_while_a_draft_follows_it(coop, due_days):
 
 def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_last_day(coop):
     ended, last_day, in_ninety, in_ninety_one = (
-        coop.lease(last=day) for day in ("2026-10-01", "2026-10-02", "2026-12-31", "2027-01-01")
+        coop.create_lease(last=day) for day in ("2026-10-01", "2026-10-02", "2026-12-31", "2027-01-01")
     )
     resolutions.put_expiring_contracts_on_agenda(now=moment("2026-10-02"))
     agenda_numbers = set(AgendaItem.objects.values_list("about", flat=True))
@@ -104,7 +109,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
 
 def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coop):
     def propose(day):
-        draft = coop.draft("2026-06-01", "2027-05-31")
+        draft = coop.draft_lease("2026-06-01", "2027-05-31")
         return resolutions.propose_draft_to_meeting(row=draft, procedure="member_delegates", **as_system_on(day))
 
     meeting = propose("2026-03-01")
@@ -116,9 +121,9 @@ def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coo
 
 
 def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
-    coop.member("荷大")
+    coop.add_member("荷大")
     for fen, day in ((1_00, "2025-12-31"), (20_00, "2026-01-01"), (300_00, "2026-12-31"), (4000_00, "2027-01-01")):
-        coop.record("subsidy", fen, day)
+        coop.record_money("subsidy", fen, day)
 
     payout = payouts.create_payout_plan(
         books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **as_system_on("2027-02-01")

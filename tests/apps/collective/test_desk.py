@@ -107,7 +107,7 @@ def test_two_changes_of_the_local_rules_are_both_kept(village):
 
 
 def test_the_room_takes_a_proxy(village, keeper):
-    number = village.sit(village.write("Z02", ago=30), ago=0)["number"]
+    number = village.open_meeting(village.create_lease("Z02", ago=30), ago=0)["number"]
     room = f"/desk/meetings/{number}/room/"
     keeper.post(f"{room}come/", {"who": "荷大", "act": uuid4()})
 
@@ -119,7 +119,7 @@ def test_the_room_takes_a_proxy(village, keeper):
 
 def test_board_sends_no_query_per_contract(village):
     for code in ("Z01", "Z02", "Z03", "Z05"):
-        village.earlier(code, counts_from=day(200))
+        village.record_earlier_lease(code, counts_from=day(200))
     with no_query_per_row():
         assert Client().get(f"/collective/{village.books.thread.number}/").status_code == 200
 
@@ -134,5 +134,5 @@ def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monke
     assert "13 股" in member.get(url).text
     assert "您的份额" not in Client().get(url).text
 
-    village.earlier("Z01", tenant="新来的租户")
+    village.record_earlier_lease("Z01", tenant="新来的租户")
     assert "新来的租户" in Client().get(url).text

@@ -133,7 +133,7 @@ def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public
 
 
 def test_absent_member_is_represented_only_by_their_own_household(roll):
-    sitting_arguments = roll.sit(create_payout(roll))
+    sitting_arguments = roll.open_meeting(create_payout(roll))
     lines = dict(roll.books.group.meetings.get().roll.values_list("name", "uuid"))
     father, neighbour = (
         meetings.sign_in_attendee(listed=lines[name], **sitting_arguments).uuid for name in ("柳大山", "桥大娘")
@@ -152,7 +152,7 @@ def read_bank_transfers(payout):
 
 def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, keeper):
     payout = create_payout(roll)
-    resolution = roll.decide(payout)
+    resolution = roll.pass_resolution(payout)
     payout_url = f"/payouts/{payout.thread.number}/"
     keys = {payment.payee.name: payment.key for payment in households.list_household_payments(payout)}
 

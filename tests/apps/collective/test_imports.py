@@ -17,10 +17,10 @@ LEASE = "一号店面、Z03,荷香商店,2020.5.1,2045.4.30,1500,半年付,每�
 
 
 def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(village):
-    assert village.bring("assets", build_xlsx(line.split(",") for line in ASSETS.splitlines())).same == 10
+    assert village.import_list("assets", build_xlsx(line.split(",") for line in ASSETS.splitlines())).same == 10
     assert Asset.objects.values_list("kind", "area", "fen").get(code="Z07") == ("building", 380_00, 120_000_00)
 
-    plan = village.bring("assets", ASSETS.replace("9.25", "9.5").rpartition("Z10")[0])
+    plan = village.import_list("assets", ASSETS.replace("9.25", "9.5").rpartition("Z10")[0])
     assert (plan.new, plan.changed, plan.same) == (0, 1, 8)
     assert "老小学" in plan.notes[0]
 
@@ -30,7 +30,7 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     assert Asset.objects.get(code="Z04").fen == 92_500_00
 
     assets.set_asset_state(books=village.books, assets=[missing_asset], state="gone", note="拆了", **as_system())
-    assert village.bring("assets", ASSETS).same == 10
+    assert village.import_list("assets", ASSETS).same == 10
 
 
 def test_returned_rows_are_no_whole_list(village, keeper):
@@ -46,7 +46,7 @@ def test_returned_rows_are_no_whole_list(village, keeper):
 
 @pytest.mark.parametrize("head", ["面积", "面积（亩）"])
 def test_a_bare_area_beside_both_units_is_asked_about(village, head):
-    plan = village.bring("assets", f"名称,类别,{head}\n甲地,土地,3亩\n乙地,土地,500平方米\n丙地,土地,12\n")
+    plan = village.import_list("assets", f"名称,类别,{head}\n甲地,土地,3亩\n乙地,土地,500平方米\n丙地,土地,12\n")
     assert [(problem.line, "亩还是平方米" in problem.what) for problem in plan.problems] == [(4, True)]
     assert list(Asset.objects.filter(code="").order_by("pk").values_list("area", flat=True)) == [2000_00, 500_00]
 
@@ -55,18 +55,18 @@ def test_a_bare_area_beside_both_units_is_asked_about(village, head):
     ("total", "difference"), [("117.05", ""), ("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")]
 )
 def test_a_total_that_is_not_the_sum_is_asked_about_with_the_difference(village, total, difference):
-    plan = village.bring("assets", f"{ASSETS}合计,,,,{total},,,\n")
+    plan = village.import_list("assets", f"{ASSETS}合计,,,,{total},,,\n")
     assert [difference in question.text for question in plan.questions] == ([True] if difference else [])
     assert (plan.problems, plan.same) == ([], 0 if difference else 10)
 
 
 def test_a_unit_in_the_title_holds_for_sums_without_one(village):
-    village.bring("assets", "固定资产登记表,,\n单位：万元,,\n名称,类别,原值\n新仓库,房屋,12.5\n")
+    village.import_list("assets", "固定资产登记表,,\n单位：万元,,\n名称,类别,原值\n新仓库,房屋,12.5\n")
     assert Asset.objects.get(name="新仓库").fen == 125_000_00
 
 
 def test_earlier_contracts_come_in_as_they_are_once(village):
-    assert village.bring("contracts", HEAD + LEASE).new == 1
+    assert village.import_list("contracts", HEAD + LEASE).new == 1
 
     first_import = village.source
     contract = Contract.objects.get()
@@ -79,7 +79,9 @@ def test_earlier_contracts_come_in_as_they_are_once(village):
     )
     assert str(contract.next_due) == "2024-11-01"
 
-    plan = village.bring("contracts", HEAD + LEASE + LEASE.replace("1500", "15") + LEASE.replace("荷香商店", "别家"))
+    plan = village.import_list(
+        "contracts", HEAD + LEASE + LEASE.replace("1500", "15") + LEASE.replace("荷香商店", "别家")
+    )
     assert plan.same == 1
     assert [contract.thread.number in problem.what for problem in plan.problems] == [True, True]
 
@@ -92,7 +94,7 @@ def test_members_are_found_among_the_residents(village):
         add_person(name="荷四", place=door, **as_system())
 
     text = "姓名,门牌,股数,银行账号\n荷大,,10,\n荷二,,8,\n荷四,,5,\n荷四,1-2,5,6200 0000 0000 1234\n无名,,1,\n"
-    plan = village.bring("stakes", text)
+    plan = village.import_list("stakes", text)
 
     assert (plan.new, plan.same, [problem.line for problem in plan.problems]) == (2, 1, [3, 4])
     assert Stake.objects.get(name="无名").person is None

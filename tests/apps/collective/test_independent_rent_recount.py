@@ -159,7 +159,7 @@ def test_the_board_agrees_with_a_recount(coop):
         rise = rng.choice([{}, {"rise": rng.randint(1, 900)}, {"rise_fen": rng.randint(1, 900_00)}])
         terms = {"yearly": rng.randint(1000_00, 30_000_00), "months": rng.choice([1, 3, 6, 12]), **rise}
         last = first + rng.randint(500, 1500) * ONE_DAY
-        contract = coop.lease(
+        contract = coop.create_lease(
             str(first), str(last), counts_from=iso("2026-01-10"), rise_years=rng.randint(1, 2), **terms
         )
         for _step in range(20):

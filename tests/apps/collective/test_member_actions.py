@@ -34,7 +34,7 @@ def test_any_other_account_is_refused(typed):
 
 def test_a_changed_stake_holds_from_the_next_day(coop):
     members.change_member_shares(
-        stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **as_system_on("2026-03-31")
+        stake=coop.add_member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **as_system_on("2026-03-31")
     )
 
     shares_by_day = [list_shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")]
@@ -43,7 +43,7 @@ def test_a_changed_stake_holds_from_the_next_day(coop):
 
 def test_changing_a_stake_that_has_not_begun_does_not_bring_it_forward(coop):
     members.change_member_shares(
-        stake=coop.member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **as_system_on("2026-03-31")
+        stake=coop.add_member("荷大", 100, since="2026-06-01"), shares=250, why="写错了", **as_system_on("2026-03-31")
     )
     assert [list_shares_on(day) for day in ("2026-05-31", "2026-06-01")] == [[], [250]]
 
@@ -51,7 +51,7 @@ def test_changing_a_stake_that_has_not_begun_does_not_bring_it_forward(coop):
 def test_a_membership_ends_between_its_first_day_and_today(coop):
     leaving = {"reason": "left", "why": "申请书", **as_system_on("2026-03-31")}
     for accepted, refused in (("2026-02-01", "2026-01-31"), ("2026-03-31", "2026-04-01")):
-        stake = coop.member(f"到{accepted}", since="2026-02-01")
+        stake = coop.add_member(f"到{accepted}", since="2026-02-01")
         with pytest.raises(Refusal, match="终止日期"):
             members.end_membership(stake=stake, on=iso(refused), **leaving)
         members.end_membership(stake=stake, on=iso(accepted), **leaving)
@@ -61,7 +61,7 @@ def test_a_membership_ends_between_its_first_day_and_today(coop):
 
 
 def test_former_member_returns_no_earlier_than_the_day_after_leaving(coop):
-    first_stake = coop.member("荷大")
+    first_stake = coop.add_member("荷大")
     members.end_membership(
         stake=first_stake, on=iso("2026-03-31"), reason="left", why="申请书", **as_system_on("2026-03-31")
     )
@@ -79,8 +79,8 @@ def test_former_member_returns_no_earlier_than_the_day_after_leaving(coop):
 
 def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked(coop):
     for name, born in (("十九岁", 2007), ("今年十八", 2008), ("不知哪年生", None)):
-        coop.member(name, born=born)
-    coop.member("以后加入", since="2027-01-01")
+        coop.add_member(name, born=born)
+    coop.add_member("以后加入", since="2027-01-01")
 
     def voters(day):
         return [member.name for member in resolutions.list_voting_members(str(coop.books.group.uuid), iso(day))]
@@ -90,8 +90,8 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
 
 
 def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
-    ended_stake = coop.member("荷大")
-    _stays = coop.member("荷二")
+    ended_stake = coop.add_member("荷大")
+    _stays = coop.add_member("荷二")
     Stake.objects.update(account="12345678")
     members.end_membership(
         stake=ended_stake, on=iso("2026-01-31"), reason="left", why="申请书", **as_system_on("2026-03-31")
@@ -105,7 +105,7 @@ def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
 
 
 def test_last_day_of_a_membership_is_corrected_but_not_into_the_next_membership(coop):
-    stake = coop.member("荷大")
+    stake = coop.add_member("荷大")
     members.end_membership(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **as_system_on("2026-03-31"))
     correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **as_system_on("2026-03-31"))
 
@@ -119,7 +119,7 @@ def test_last_day_of_a_membership_is_corrected_but_not_into_the_next_membership(
 
 
 def test_first_day_of_a_membership_is_corrected_but_not_into_the_previous_membership(coop):
-    earlier_stake = coop.member("荷大", since="2026-01-01")
+    earlier_stake = coop.add_member("荷大", since="2026-01-01")
     members.end_membership(
         stake=earlier_stake, on=iso("2026-01-20"), reason="left", why="申请书", **as_system_on("2026-03-31")
     )
@@ -146,7 +146,7 @@ def test_first_day_of_a_membership_is_corrected_but_not_into_the_previous_member
 
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
-    stake = coop.member("荷大")
+    stake = coop.add_member("荷大")
     members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
     with pytest.raises(Changed):
         correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **as_system_on("2026-04-10"))
@@ -157,7 +157,7 @@ def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
     ("act", "more"), [(members.end_membership, {"reason": "left"}), (members.leave_deceased_stake_to_household, {})]
 )
 def test_keeper_cannot_end_their_own_stake(coop, act, more):
-    stake = coop.member("荷大")
+    stake = coop.add_member("荷大")
     acting_arguments = as_system_on("2026-03-31")
     members.set_member_household(stake=stake, household="1", **acting_arguments)
     with pytest.raises(Refusal, match="须由其他工作人员登记"):

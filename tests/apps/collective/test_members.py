@@ -48,7 +48,7 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     with pytest.raises(Refusal, match=r"结余仅 9,999\.97"):
         payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **as_system())
 
-    resolution = village.decide(plan)
+    resolution = village.pass_resolution(plan)
 
     assert read_portions() == EXPECTED_PORTIONS
     assert Notification.objects.filter(about=plan.thread.number).count() == 4
@@ -74,7 +74,7 @@ def sign_in_by_card(person) -> Client:
 
 
 def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world, monkeypatch):
-    village.decide(plan)
+    village.pass_resolution(plan)
     members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **as_system())
     payouts.record_payout_payment(payout=plan, on=day(), **as_system())
     statements.create_member_statement(books=village.books, **as_system())

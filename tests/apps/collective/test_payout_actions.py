@@ -14,8 +14,8 @@ from tests.apps.collective.cooperative import OPENED, as_system_on, iso
 @pytest.fixture
 def funded(coop):
     """1,000 yuan and one member with one share."""
-    coop.record("opening", 1000_00, OPENED)
-    coop.member("荷大")
+    coop.record_money("opening", 1000_00, OPENED)
+    coop.add_member("荷大")
     return coop
 
 
@@ -40,7 +40,7 @@ def get_balance(coop):
 
 
 def test_a_plan_takes_no_more_than_is_there(funded):
-    funded.record("tax", 100_00, "2026-03-01")
+    funded.record_money("tax", 100_00, "2026-03-01")
     with pytest.raises(Refusal, match=r"结余仅 900\.00 元"):
         create_plan(funded, 900_01, reserve=500_00)
     assert create_plan(funded, 900_00).shared == 900_00
@@ -74,22 +74,22 @@ def test_a_plan_is_paid_today_at_the_earliest(funded):
 
 
 def test_a_plan_needs_a_member_on_its_day(coop):
-    coop.record("opening", 1000_00, OPENED)
-    coop.member("明天才算", since="2026-03-02")
+    coop.record_money("opening", 1000_00, OPENED)
+    coop.add_member("明天才算", since="2026-03-02")
     with pytest.raises(Refusal, match="尚未登记成员"):
         create_plan(coop, 100_00)
 
 
 def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_tie(funded):
-    funded.member("当天加入", since="2026-04-01")
-    funded.member("次日加入", since="2026-04-02")
+    funded.add_member("当天加入", since="2026-04-01")
+    funded.add_member("次日加入", since="2026-04-02")
     for name, last in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
         members.end_membership(
-            stake=funded.member(name), on=iso(last), reason="left", why="申请书", **as_system_on("2026-04-10")
+            stake=funded.add_member(name), on=iso(last), reason="left", why="申请书", **as_system_on("2026-04-10")
         )
 
     for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
-        members.change_member_shares(stake=funded.member(name), shares=200, why="继承", **as_system_on(day))
+        members.change_member_shares(stake=funded.add_member(name), shares=200, why="继承", **as_system_on(day))
 
     payout = decide_plan(create_plan(funded, 700_02, reserve=70_00, welfare=30_00))
 

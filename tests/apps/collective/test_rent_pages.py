@@ -28,7 +28,7 @@ def read_context(world, time_machine):
 
 
 def test_keeper_sees_arrears_on_the_due_day_and_the_public_a_month_later(coop, read_context):
-    contract = coop.lease(last="2027-12-31")
+    contract = coop.create_lease(last="2027-12-31")
     for due, fen in (("2026-01-01", 3000_00), ("2026-04-01", 1000_00), ("2026-04-01", 1999_99)):
         coop.pay(contract, due, fen)
 
@@ -50,7 +50,7 @@ def test_keeper_sees_arrears_on_the_due_day_and_the_public_a_month_later(coop, r
 
 
 def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read_context):
-    contract = coop.lease(months=1, last="2026-08-31")
+    contract = coop.create_lease(months=1, last="2026-08-31")
     for month in range(2, 9):
         coop.pay(contract, f"2026-0{month}-01", 1000_00)
     contracts.terminate_contract(contract=contract, on=iso("2026-08-10"), why="退租", **as_system_on("2026-08-10"))
@@ -63,7 +63,7 @@ def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read_co
 
 
 def test_the_desk_lists_what_is_owed_today(coop, read_context):
-    contract = coop.lease(counts_from=iso("2026-04-01"))
+    contract = coop.create_lease(counts_from=iso("2026-04-01"))
     coop.pay(contract, "2026-04-01", 500_00)
     days = ("2026-03-31", "2026-04-01")
     day_before, due_day = (read_context(f"/desk/collective/{coop.books.thread.number}/", day) for day in days)
@@ -74,7 +74,7 @@ def test_the_desk_lists_what_is_owed_today(coop, read_context):
 
 def test_the_members_page_adds_up_todays_stakes(coop, read_context):
     for name, shares, since in (("荷大", 1000, "2026-02-01"), ("荷二", 750, "2026-04-01"), ("荷三", 500, "2026-04-02")):
-        coop.member(name, shares, since)
+        coop.add_member(name, shares, since)
     context = read_context(f"/desk/collective/{coop.books.thread.number}/members/", "2026-04-01")
 
     assert context["listing"].subtitle == "成员 2 人，共 17.5 股。"
@@ -82,22 +82,22 @@ def test_the_members_page_adds_up_todays_stakes(coop, read_context):
 
 def test_the_board_shows_one_calendar_year(coop, read_context):
     for fen, day in ((1_00, "2025-12-31"), (20_00, "2026-01-01"), (300_00, "2026-12-31"), (4000_00, "2027-01-01")):
-        coop.record("subsidy", fen, day)
+        coop.record_money("subsidy", fen, day)
     for query, expected in (("", (321_00, 4321_00)), ("?year=2026", (1_00, 321_00))):
         account = read_context(f"/collective/{coop.books.thread.number}/{query}", "2027-01-01", keeper=False)["board"]
         assert (account["opening"], account["closing"]) == expected
 
 
 def test_the_page_of_a_statement_adds_its_corrections_to_what_was_left(coop, read_context):
-    coop.record("subsidy", 100_00, "2026-02-01")
-    statement = coop.statement("2026-01-01", "2026-03-31", on="2026-04-01")
-    coop.record("tax", 30_00, "2026-03-31")
+    coop.record_money("subsidy", 100_00, "2026-02-01")
+    statement = coop.create_statement("2026-01-01", "2026-03-31", on="2026-04-01")
+    coop.record_money("tax", 30_00, "2026-03-31")
 
     assert read_context(f"/statements/{statement.thread.number}/", "2026-04-02", keeper=False)["corrected"] == 70_00
 
 
 def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read_context):
-    contract = coop.lease(last="2028-12-31", rise=250, rise_years=2)
+    contract = coop.create_lease(last="2028-12-31", rise=250, rise_years=2)
     context = read_context(
         f"/desk/collective/{coop.books.thread.number}/?do=draft&like={contract.thread.number}", "2026-06-01"
     )
@@ -107,7 +107,7 @@ def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read_cont
 
 
 def test_rent_without_a_sum_is_what_is_left_of_its_period(coop):
-    contract = coop.lease()
+    contract = coop.create_lease()
     coop.pay(contract, "2026-01-01", 1000_01)
     form = contract_forms.RentForm(
         {"key": "k", "due": "2026-01-01", "on": "2026-02-01"}, contract=contract, paid=queries.get_rent_paid(contract)

@@ -36,7 +36,7 @@ def create_plan(village, title="年度分配", **more):
 
 def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
     payout = create_plan(village)
-    opposing_resolution = village.decide(payout, text="今年不分红，钱留着修路")
+    opposing_resolution = village.pass_resolution(payout, text="今年不分红，钱留着修路")
 
     assert (Payout.objects.get().state, Portion.objects.count()) == ("draft", 0)
     for client in (Client(), keeper):
@@ -45,24 +45,24 @@ def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
             in client.get(f"/payouts/{payout.thread.number}/").text
         )
 
-    village.decide(payout)
+    village.pass_resolution(payout)
     assert (Payout.objects.get().state, Portion.objects.count(), checks.list_check_notes()) == ("decided", 4, [])
 
 
 def test_a_motion_with_another_rent_allows_no_lease(village):
-    contract = village.write("Z02", ago=160, rise_fen=500_00)
+    contract = village.create_lease("Z02", ago=160, rise_fen=500_00)
     own_motion = motions.format_draft_motion(contract)
 
     assert "首年租金12000元，每季度交，每1年涨500元" in own_motion.replace(",", "")
 
-    village.decide(contract, text=own_motion.replace("500元", "900元"))
+    village.pass_resolution(contract, text=own_motion.replace("500元", "900元"))
     with pytest.raises(Refusal, match="生效决议"):
         sign_village_contract(contract)
 
 
 def test_the_room_offers_the_drafts_motion(village, keeper):
     payout = create_plan(village)
-    sitting_arguments = village.sit(payout, ago=0)
+    sitting_arguments = village.open_meeting(payout, ago=0)
     for line in village.books.group.meetings.get().roll.all():
         meetings.sign_in_attendee(listed=line.uuid, **sitting_arguments)
     meetings.open_meeting_sitting(**sitting_arguments)
@@ -88,7 +88,7 @@ def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village)
 
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     payout = create_plan(village)
-    resolution_number = village.decide(payout, text="今年不分红")
+    resolution_number = village.pass_resolution(payout, text="今年不分红")
     with books_transaction(payout.books, payout, **as_system()) as locked:  # as that release wrote it
         payout.resolution = resolution_number
         payout.decided_on = day(140)

@@ -22,11 +22,11 @@ def test_a_contract_names_its_next_step(village, keeper):
     def next_step(contract):
         return read_filled_button(keeper.get(f"/contracts/{contract.thread.number}/").text)[0]
 
-    contract = village.write("Z01")
-    other_contract = village.write("Z02")
+    contract = village.create_lease("Z01")
+    other_contract = village.create_lease("Z02")
     assert next_step(contract) == "提交会议表决"
 
-    village.decide(contract)
+    village.pass_resolution(contract)
     assert next_step(contract) == "登记签订"
 
     sign_village_contract(contract)
@@ -37,14 +37,16 @@ def test_a_contract_names_its_next_step(village, keeper):
 
 
 def test_the_public_gets_no_action(village):
-    url = f"/contracts/{village.write('Z01').thread.number}/"
+    url = f"/contracts/{village.create_lease('Z01').thread.number}/"
     assert '<form class="panel"' not in Client().get(url, {"do": "drop"}).text
     assert Client().post(url, {"do": "drop", "key": "k", "why": "不租了"}).status_code == 404
 
 
 def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(village, keeper):
-    late_contract = village.earlier("Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100))
-    village.earlier("Z02", tenant="按时户", starts_on=day(380), months=12)
+    late_contract = village.record_earlier_lease(
+        "Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100)
+    )
+    village.record_earlier_lease("Z02", tenant="按时户", starts_on=day(380), months=12)
     rent_payments.record_rent_payment(
         contract=late_contract, due=late_contract.next_due, fen=2000_50, on=day(), **as_system()
     )
@@ -64,7 +66,7 @@ def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(villa
 
 def test_fresh_arrears_of_another_village_are_not_counted_for_a_neighbours_keeper(village, keeper):
     for each_village in (village, Village("LJ", "菱角村")):
-        each_village.earlier("Z01", starts_on=day(380), months=12, counts_from=day(100))
+        each_village.record_earlier_lease("Z01", starts_on=day(380), months=12, counts_from=day(100))
     assert [row[2:4] for row in read_rows(keeper.get("/collective/").text)] == [["1", "1"], ["1", ""]]
     assert len(read_rows(keeper.get("/collective/", {"only": "rent"}).text)) == 1
 
@@ -99,7 +101,7 @@ def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper)
 
 def test_no_list_sends_a_query_per_row(village, keeper):
     for code in ("Z01", "Z02", "Z03", "Z05"):
-        contract = village.earlier(code, counts_from=day(200))
+        contract = village.record_earlier_lease(code, counts_from=day(200))
         rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=100, on=day(), **as_system())
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():

@@ -16,8 +16,8 @@ from tests.apps.collective.cooperative import OPENED, as_system_on, iso
 def test_a_statement_ends_today_at_the_latest(coop):
     for first, last in (("2026-03-01", "2026-04-01"), ("2026-03-31", "2026-03-30")):
         with pytest.raises(Refusal, match="请选择公布期间"):
-            coop.statement(first, last, on="2026-03-31")
-    assert coop.statement("2026-03-31", "2026-03-31", on="2026-03-31").last == iso("2026-03-31")
+            coop.create_statement(first, last, on="2026-03-31")
+    assert coop.create_statement("2026-03-31", "2026-03-31", on="2026-03-31").last == iso("2026-03-31")
 
 
 def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fifteen_days_from_then(coop):
@@ -25,11 +25,11 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
         ("2026-04-03", "2026-04-02", "2026-04-18"),
         ("2026-04-20", "2026-04-21", "2026-05-05"),
     ):
-        coop.record("tax", 1_00, "2026-02-01")
-        statement = coop.statement("2026-01-01", "2026-03-31", on="2026-04-03")
+        coop.record_money("tax", 1_00, "2026-02-01")
+        statement = coop.create_statement("2026-01-01", "2026-03-31", on="2026-04-03")
         with pytest.raises(Refusal, match="张贴日期"):
-            coop.post(statement, refused, on="2026-04-20")
-        assert coop.post(statement, accepted, on="2026-04-20").objections_on == iso(objections)
+            coop.post_statement(statement, refused, on="2026-04-20")
+        assert coop.post_statement(statement, accepted, on="2026-04-20").objections_on == iso(objections)
 
 
 def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
@@ -40,8 +40,8 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
         ("2026-01-01", "2026-04-09", "2026-04-24"),
         ("2026-01-02", "2026-04-10", "2026-04-17"),
     ):
-        statement = coop.statement(first, "2026-03-31", on="2026-04-03")
-        assert coop.post(statement, posted_on, on="2026-04-20").objections_on == iso(objections)
+        statement = coop.create_statement(first, "2026-03-31", on="2026-04-03")
+        assert coop.post_statement(statement, posted_on, on="2026-04-20").objections_on == iso(objections)
 
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
@@ -73,8 +73,8 @@ def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
         ("2026-04-01", "2026-06-30", "2026-03-31"),
         ("2026-01-01", "2026-03-31", "2026-09-30"),  # the second quarter hangs already
     ):
-        coop.statement("2026-07-01", "2026-09-30", on="2026-10-05")  # printed and never hung
-        coop.post(coop.statement(first, last, on="2026-10-05"), "2026-10-05")
+        coop.create_statement("2026-07-01", "2026-09-30", on="2026-10-05")  # printed and never hung
+        coop.post_statement(coop.create_statement(first, last, on="2026-10-05"), "2026-10-05")
         assert coop.books.next_on == iso(owed)
 
 
@@ -86,10 +86,10 @@ def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(co
 
 def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
     for fen, day in ((1, "2026-03-31"), (20, "2026-04-01"), (300, "2026-07-01"), (4000, "2026-06-30")):
-        coop.record("subsidy", fen, day)
-    statement = coop.statement("2026-04-01", "2026-06-30", on="2026-07-02")
+        coop.record_money("subsidy", fen, day)
+    statement = coop.create_statement("2026-04-01", "2026-06-30", on="2026-07-02")
     for kind, fen, day in (("subsidy", 50_00, "2026-02-01"), ("tax", 6_00, "2026-06-30"), ("tax", 7, "2026-07-01")):
-        coop.record(kind, fen, day)
+        coop.record_money(kind, fen, day)
 
     assert [line.fen for line in queries.list_statement_lines(statement)] == [20, 4000]
     assert [line.fen for line in queries.list_statement_corrections(statement)] == [50_00, 6_00]
@@ -97,18 +97,18 @@ def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
 
 
 def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
-    line = coop.record("opening", 100_00, OPENED)
+    line = coop.record_money("opening", 100_00, OPENED)
     with pytest.raises(Refusal, match="建账结余已登记"):
-        coop.record("opening", 200_00, OPENED)
+        coop.record_money("opening", 200_00, OPENED)
     books.reverse_money_line(books=coop.books, line=line, why="记错了", **as_system_on(OPENED))
-    coop.record("opening", 200_00, OPENED)
+    coop.record_money("opening", 200_00, OPENED)
 
-    assert json.loads(coop.statement(OPENED, OPENED, on=OPENED).content)["closing"] == 200_00
+    assert json.loads(coop.create_statement(OPENED, OPENED, on=OPENED).content)["closing"] == 200_00
 
 
 def test_the_list_of_members_adds_up_the_shares_of_its_day(coop):
     for name, shares, since in (("荷大", 1000, OPENED), ("荷二", 750, "2026-03-01"), ("荷三", 500, "2026-03-02")):
-        coop.member(name, shares, since)
+        coop.add_member(name, shares, since)
     statement = statements.create_member_statement(books=coop.books, **as_system_on("2026-03-01"))
 
     assert "成员 2 人，共 17.5 股" in repr(paper.build_member_list_notice(statement, iso("2026-03-01"), ""))

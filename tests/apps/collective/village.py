@@ -72,7 +72,7 @@ class Village:
         ]
         self.doer = make_group(self.place, f"{code}:company", "unit", f"{name}实业公司")
         self.books = books.open_account_books(place=self.place, kind="collective", name=f"{name}合作社", **arguments)
-        self.bring("assets", ASSETS, ago=200)
+        self.import_list("assets", ASSETS, ago=200)
         books.record_income_and_spending(
             books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **arguments
         )
@@ -94,7 +94,7 @@ class Village:
         }
         members.admit_members(books=self.books, rows=list(self.stakes.values()), **arguments)
 
-    def bring(self, kind: str, data: str | bytes, ago: int = 0):
+    def import_list(self, kind: str, data: str | bytes, ago: int = 0):
         data = data.encode() if isinstance(data, str) else data
         sheet = read_spreadsheet(data)
         arguments = as_system(ago)
@@ -106,17 +106,17 @@ class Village:
         history.mark_import_done(self.source)
         return plan
 
-    def write(self, asset: str, ago: int = 150, years: int = 3, **terms: Any) -> Contract:
+    def create_lease(self, asset: str, ago: int = 150, years: int = 3, **terms: Any) -> Contract:
         terms = {"tenant": "荷香商店", "starts_on": day(100), "yearly": 12_000_00, "months": 3, **terms}
         contract = Contract(**{"ends_on": rent.compute_term_end(terms["starts_on"], years), **terms})
         return contracts.create_contracts(
             books=self.books, contracts=[(contract, [self.books.assets.get(code=asset)])], **as_system(ago)
         )[0]
 
-    def earlier(self, asset: str, **terms: Any) -> Contract:
-        return self.write(asset, ground="before", **{"starts_on": day(400), "counts_from": day(), **terms})
+    def record_earlier_lease(self, asset: str, **terms: Any) -> Contract:
+        return self.create_lease(asset, ground="before", **{"starts_on": day(400), "counts_from": day(), **terms})
 
-    def sit(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
+    def open_meeting(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
         arguments = as_system(ago + 16)
         number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **arguments).thread.number
@@ -133,18 +133,20 @@ class Village:
         meetings.record_notice_posted(number=number, posted_at=arguments["now"], where="公开栏", **arguments)
         return {"number": number, "by": SYSTEM, "now": starts_at}
 
-    def decide(self, row: Any, procedure: str = "member_assembly", aside: str = "", text: str = "") -> str:
+    def pass_resolution(self, row: Any, procedure: str = "member_assembly", aside: str = "", text: str = "") -> str:
         """Passed 140 days ago, in force 120 days ago; gives the resolution's number."""
-        arguments = self.sit(row, procedure)
+        arguments = self.open_meeting(row, procedure)
         roll = row.books.group.meetings.get(thread__number=arguments["number"]).roll.order_by("pk")
         seats = {line.name: meetings.sign_in_attendee(listed=line.uuid, **arguments).uuid for line in roll}
         meetings.open_meeting_sitting(**arguments)
         if aside:
             meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **arguments)
         area = {"area": 300, "area_yes": 300} if procedure == "owners_major" else {}
-        return self.resolve(arguments, list(seats.values()), text or motions.format_draft_motion(row), **area)
+        return self.vote_on_resolution(
+            arguments, list(seats.values()), text or motions.format_draft_motion(row), **area
+        )
 
-    def resolve(self, how: dict[str, Any], seats: list[Any], text: str, **area: int) -> str:
+    def vote_on_resolution(self, how: dict[str, Any], seats: list[Any], text: str, **area: int) -> str:
         motion = floor.propose_motion(item=1, text=text, mover=seats[0], **how).uuid
         floor.second_motion(motion=motion, seat=seats[1], **how)
         floor.close_debate(motion=motion, **how)

@@ -67,12 +67,12 @@ class Class:
     def row(self) -> Activity:
         return Activity.objects.get(thread__number=self.number)
 
-    def how(self, days=0, hour=9, by=None) -> dict:
+    def build_arguments(self, days=0, hour=9, by=None) -> dict:
         return {"number": self.number, "by": by or self.by, "now": at_day_hour(self.day + days, hour)}
 
-    def sign(self, *people) -> list[str]:
+    def sign_up(self, *people) -> list[str]:
         return sign_ups.sign_up_parties(
-            parties=[party if isinstance(party, list) else [party] for party in people], **self.how()
+            parties=[party if isinstance(party, list) else [party] for party in people], **self.build_arguments()
         )
 
     def close(self) -> Class:
@@ -86,11 +86,11 @@ class Class:
         lottery.advance_due_lotteries(now=night)
         return self
 
-    def standing(self, state: str) -> list:
+    def list_sign_ups(self, state: str) -> list:
         sign_up_rows = self.row.sign_ups.filter(state=state, occasion=None)
         return list(sign_up_rows.select_related("person").order_by("rank", "pk"))
 
-    def roll(self, came, order=1, **more):
+    def record_attendance(self, came, order=1, **more):
         return attendance.record_attendance(
-            order=order, came=came, **self.how(2 + order, 12, more.pop("by", None)), **more
+            order=order, came=came, **self.build_arguments(2 + order, 12, more.pop("by", None)), **more
         )

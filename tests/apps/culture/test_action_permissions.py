@@ -183,7 +183,7 @@ def test_places_of_a_course(s: Scene) -> None:
 
     do(sign_ups.sign_up_party, party=["没登记的人"], allowed=RUNNERS)
     do(sign_up_deadline.change_sign_up_deadline, closes_at=at_day_hour(1, 16))
-    course.sign(s.world.li)
+    course.sign_up(s.world.li)
     course.draw()
 
     s.now = at_day_hour(2, 9)
@@ -197,7 +197,9 @@ def test_places_of_a_course(s: Scene) -> None:
 @who_may({cardless_review.confirm_or_decline_unverified_sign_ups: "activity.run and people.edit"})
 def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
     course = announce_course(s, seats=8)
-    cardless.sign_up_without_card(name="王桂芳", door="3-201", phone="00000001001", **course.how(by=ANONYMOUS))
+    cardless.sign_up_without_card(
+        name="王桂芳", door="3-201", phone="00000001001", **course.build_arguments(by=ANONYMOUS)
+    )
     s.do(
         cardless_review.confirm_or_decline_unverified_sign_ups,
         number=course.number,

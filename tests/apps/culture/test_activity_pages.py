@@ -83,7 +83,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
 def test_leader_with_a_card_sees_names_but_no_door_or_telephone(world):
     (pupil,) = add_neighbours(world.door, 1)
     course = Class(world.gh, day=-3, leader=world.li, dates=3)
-    course.sign(world.wang)
+    course.sign_up(world.wang)
     leader = sign_in_by_card(world.li)
     pupil_client = sign_in_by_card(pupil)
     for path in (f"/desk/activities/{course.number}/", f"/desk/activities/{course.number}/1/"):
@@ -103,7 +103,7 @@ def test_leader_with_a_card_sees_names_but_no_door_or_telephone(world):
 def test_the_wall_sheet_and_the_download_show_the_draw_and_no_name(world):
     people = add_neighbours(world.door, 5)
     course = Class(world.gh, day=-2, seats=2)
-    course.sign(*people)
+    course.sign_up(*people)
     course.draw()
     public_url = f"/activities/{course.number}/"
     text = Client().get(public_url).text
@@ -124,7 +124,10 @@ def test_a_subscribed_calendar_follows_a_move(world):
 
     uid, sequence, _starts = event()
     dates.reschedule_activity_occasion(
-        order=1, to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), spot="三楼"), why="老师有事", **course.how(1)
+        order=1,
+        to=OccasionPlan(at_day_hour(5, 14), at_day_hour(5, 16), spot="三楼"),
+        why="老师有事",
+        **course.build_arguments(1),
     )
 
     assert event()[::2] == (uid, at_day_hour(5, 14))

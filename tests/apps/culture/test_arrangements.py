@@ -41,7 +41,7 @@ def hall(world):
 @pytest.fixture
 def course(world, hall):
     new_course = Class(world.gh, room=hall, dates=2)
-    new_course.sign(world.wang)
+    new_course.sign_up(world.wang)
     return new_course
 
 
@@ -63,7 +63,7 @@ def test_closing_and_reopening_a_room_are_each_announced_once(world, hall, cours
     assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [CLOSED]
 
-    course.sign(world.li)
+    course.sign_up(world.li)
     assert list_setback_tasks(world, at_day_hour(1, 9)) == ["手机课 · 场地已停用"]
     assert [list_pending_texts(person, at_day_hour(1, 9)) for person in (world.wang, world.li)] == [[], [CLOSED]]
 
@@ -81,7 +81,7 @@ def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, cours
             order=order,
             to=OccasionPlan(at_day_hour(2 + order, 9), at_day_hour(2 + order, 11), spot="东门"),
             why="换地方",
-            **course.how(0, 11),
+            **course.build_arguments(0, 11),
         )
         assert list_setback_tasks(world) == remaining_tasks
 
@@ -107,7 +107,7 @@ def test_new_hours_matter_only_for_a_date_that_lay_within_the_old_ones(world, ha
 
 def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fit_again(world, hall):
     change_hall(hall, 7, hours="每天 8:00-17:00")
-    Class(world.gh, room=hall, dates=2).sign(world.wang)
+    Class(world.gh, room=hall, dates=2).sign_up(world.wang)
     change_hall(hall, 10, hours="每天 14:00-17:00")
     list_setback_tasks(world)
 
@@ -125,7 +125,7 @@ def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fi
 
 def test_smaller_room_is_announced_only_when_those_with_a_place_do_not_fit(world, hall):
     course = Class(world.gh, room=hall, seats=3)
-    sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
+    sign_ups.sign_up_party(party=[world.wang, world.li], **course.build_arguments())
     SignUp.objects.update(state=SignUp.State.IN)
     change_hall(hall, 9.5, capacity=2)
 
@@ -144,7 +144,7 @@ def test_smaller_room_is_announced_only_when_those_with_a_place_do_not_fit(world
 
 
 def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course):
-    course.sign(world.li)
+    course.sign_up(world.li)
     change_hall(hall, 10, capacity=1)
 
     assert list_setback_tasks(world) == ["手机课 · 场地容量不足"]
@@ -158,8 +158,8 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
 
 def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     course = Class(world.gh, seats=3)
-    sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
-    lottery.change_activity_seat_counts(places=1, kept=0, **course.how())
+    sign_ups.sign_up_party(party=[world.wang, world.li], **course.build_arguments())
+    lottery.change_activity_seat_counts(places=1, kept=0, **course.build_arguments())
 
     assert list_setback_tasks(world) == ["手机课 · 名额少于同行报名人数"]
     assert "请分开报名" in list_pending_texts(world.li, at_day_hour(0, 11))[0]
@@ -204,7 +204,7 @@ def test_a_quiet_check_asks_the_same_number_of_queries_however_much_is_arranged(
     with record_statements() as few_statements:
         arrangement_checks.check_arrangements(now=at_day_hour(0, 11))
     for day in (5, 10, 15):
-        Class(world.gh, day=day, room=hall, seats=3).sign(world.li)
+        Class(world.gh, day=day, room=hall, seats=3).sign_up(world.li)
     with record_statements() as many_statements:
         arrangement_checks.check_arrangements(now=at_day_hour(0, 11))
     assert len(many_statements) == len(few_statements)
@@ -225,10 +225,12 @@ def test_changing_the_date_of_a_festival_alone_names_the_parts_that_stay(world, 
 
 def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     course = Class(world.gh, leader=world.li)
-    course.sign(world.wang)
+    course.sign_up(world.wang)
 
     def name_leader(name):
-        planning.update_activity(words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.how(0, 11))
+        planning.update_activity(
+            words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.build_arguments(0, 11)
+        )
 
     record_departure(person=world.li, by=world.worker, now=at_day_hour(0, 10))
     name_leader("马兰")
@@ -246,7 +248,7 @@ def fair(world):
     """A festival on the third day and its banquet, for which one neighbour has signed up."""
     festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
     banquet = Class(world.gh, kind="outing", parent=festival.row, words=ActivityDescription("百家宴"))
-    banquet.sign(world.wang)
+    banquet.sign_up(world.wang)
     return festival, banquet
 
 
@@ -258,7 +260,7 @@ def move_activity_to(activity, day: int, hour: float = 9) -> None:
         order=1,
         to=OccasionPlan(at_day_hour(day, hour), at_day_hour(day, 11), None, "二楼"),
         why="下雨",
-        **activity.how(0, 10),
+        **activity.build_arguments(0, 10),
     )
 
 
@@ -304,7 +306,10 @@ def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     assert ["改在" in text for text in deliver_pending_notifications(world.wang, at_day_hour(0, 12))] == [True]
 
     dates.move_or_cancel_activity_day(
-        day=to_local_date(at_day_hour(10)), to=to_local_date(at_day_hour(12)), why="下雨", **festival.how(0, 13)
+        day=to_local_date(at_day_hour(10)),
+        to=to_local_date(at_day_hour(12)),
+        why="下雨",
+        **festival.build_arguments(0, 13),
     )
     assert list_setback_tasks(world, at_day_hour(0, 14)) == []
 
@@ -323,7 +328,7 @@ OUTSIDE = "百家宴 · 所属活动已改期，本项不在其时间内"
 
 def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
     plan = OccasionPlan(at_day_hour(day, starts), at_day_hour(day, ends), None, "二楼")
-    dates.reschedule_activity_occasion(order=1, to=plan, why="太热", **activity.how(0, 10))
+    dates.reschedule_activity_occasion(order=1, to=plan, why="太热", **activity.build_arguments(0, 10))
 
 
 @pytest.mark.parametrize(

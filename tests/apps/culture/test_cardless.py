@@ -38,7 +38,7 @@ def worker(world):
 
 
 def sign_up_cardless(course, days=0, hour=9, **overrides) -> cardless.SignUpReceipt:
-    return cardless.sign_up_without_card(**STRANGER | overrides, **course.how(days, hour, ANONYMOUS))
+    return cardless.sign_up_without_card(**STRANGER | overrides, **course.build_arguments(days, hour, ANONYMOUS))
 
 
 def sign_up_many_cardless(course, count, **overrides) -> None:
@@ -56,7 +56,7 @@ def review_sign_ups(course, world, *answers, days=0, hour=10) -> None:
         sign_up.uuid: decision for sign_up, decision in zip(unchecked_sign_ups, answers, strict=False) if decision
     }
     cardless_review.confirm_or_decline_unverified_sign_ups(
-        answers=answers_by_uuid, **course.how(days, hour, world.worker)
+        answers=answers_by_uuid, **course.build_arguments(days, hour, world.worker)
     )
 
 
@@ -108,7 +108,7 @@ def test_receipt_from_the_public_page_opens_on_another_phone(world):
 def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(world):
     course = Class(world.gh, seats=20)
     distinct_pages = set()
-    course.sign(world.wang)
+    course.sign_up(world.wang)
 
     for form_values in (WANG, WANG, WANG | {"door": "9幢909"}, STRANGER):
         response = Client().post(f"/activities/{course.number}/join/", form_values, follow=True)
@@ -121,9 +121,9 @@ def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(worl
 def test_cardless_sign_up_in_a_residents_name_does_not_block_or_cancel_their_own(world):
     course = Class(world.gh, seats=20)
     receipt = sign_up_cardless(course, **WANG)
-    (own_code,) = course.sign(world.wang)
+    (own_code,) = course.sign_up(world.wang)
     review_sign_ups(course, world, world.wang)
-    cardless.cancel_sign_up_by_receipt(receipt=receipt, **course.how(by=ANONYMOUS))
+    cardless.cancel_sign_up_by_receipt(receipt=receipt, **course.build_arguments(by=ANONYMOUS))
 
     assert (list_sign_up_states(course), own_code != receipt.code) == (["double", "entered"], True)
 
@@ -164,7 +164,7 @@ def test_secret_guessing_and_mass_sign_ups_are_rate_limited(world, monkeypatch):
 def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     course = Class(world.gh, seats=9, kept=1)
     sign_up_many_cardless(course, 12)
-    course.sign(world.wang, world.li)
+    course.sign_up(world.wang, world.li)
     course.draw()
 
     assert list_sign_up_states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
@@ -175,7 +175,7 @@ def test_unchecked_sign_ups_cannot_fill_a_room(world):
     course = Class(world.gh, room=get_or_create_room("小教室", 4))
     type(course.row).objects.update(places=None, stage="fits")  # as a room that got its seats later
     sign_up_many_cardless(course, 6)
-    course.sign(world.wang, world.li)
+    course.sign_up(world.wang, world.li)
 
     assert list_sign_up_states(course) == ["in"] + ["pending"] * 5 + ["in"] * 2
 
@@ -186,11 +186,11 @@ def test_unchecked_sign_ups_cannot_fill_a_room(world):
 def test_next_pending_sign_up_counts_when_an_unchecked_one_is_cancelled(world):
     course = Class(world.gh, seats=4)
     first, second, _third = (sign_up_cardless(course, name=name) for name in NAMES[:3])
-    cardless.cancel_sign_up_by_receipt(receipt=second, **course.how(by=ANONYMOUS))
+    cardless.cancel_sign_up_by_receipt(receipt=second, **course.build_arguments(by=ANONYMOUS))
 
     assert list_sign_up_states(course) == ["entered", "gone", "pending"]
 
-    cardless.cancel_sign_up_by_receipt(receipt=first, **course.how(by=ANONYMOUS))
+    cardless.cancel_sign_up_by_receipt(receipt=first, **course.build_arguments(by=ANONYMOUS))
     assert list_sign_up_states(course) == ["gone", "gone", "entered"]
 
 
@@ -212,10 +212,10 @@ def test_sign_up_confirmed_on_the_closing_day_joins_the_draw_and_a_late_one_does
 def test_the_receipt_accepts_an_offered_place(world):
     course = Class(world.gh, seats=2)
     phone = Client()
-    codes = course.sign(world.wang, world.li)
+    codes = course.sign_up(world.wang, world.li)
     receipt = sign_up_cardless(course.close(), days=1, hour=18)
     url = f"/activities/{course.number}/receipt/"
-    sign_ups.cancel_sign_up(code=codes[0], **course.how(2))
+    sign_ups.cancel_sign_up(code=codes[0], **course.build_arguments(2))
 
     with time_machine.travel(at_day_hour(2, 10)):
         assert "确认参加" in phone.post(url, receipt._asdict(), follow=True).text
@@ -285,7 +285,7 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
         assert expected_text in phone.post(f"/activities/{festival.number}/help/", form | form_values, follow=True).text
 
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.build_arguments())
     review_sign_ups(stall, world, world.wang, "guest")
 
     assert list_sign_up_states(stall) == ["in", "full", "in"]
@@ -295,21 +295,21 @@ def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
     (leader,) = add_neighbours(world.door, 1)
     course = Class(world.gh, kind="shift", helpers=4, leader=leader)
     sign_up_cardless(course, order=1, **WANG)
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
-    course.roll(list(SignUp.objects.all()), signed=True)
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    course.record_attendance(list(SignUp.objects.all()), signed=True)
 
     assert filter_open_task_kinds(world, at_day_hour(3, 13), "culture.check", "culture.hours") == ["culture.check"]
 
     review_sign_ups(course, world, world.wang, days=3, hour=13)
     assert filter_open_task_kinds(world, at_day_hour(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
 
-    attendance.confirm_helper_shifts(order=1, **course.how(3, 14, world.worker))
+    attendance.confirm_helper_shifts(order=1, **course.build_arguments(3, 14, world.worker))
     assert Presence.objects.get(person=world.wang).confirmer
 
 
 def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
     course = Class(world.gh, seats=20, helpers=2)
-    course.sign(world.wang)
+    course.sign_up(world.wang)
     sign_up_cardless(course)
     sign_up_cardless(course, order=1, name="帮手甲")
 

@@ -37,7 +37,7 @@ def post_sign_up(client, course, **form_values):
 
 
 def list_admitted(course):
-    return [(sign_up.who, sign_up.person.guest, sign_up.person.phone) for sign_up in course.standing("in")]
+    return [(sign_up.who, sign_up.person.guest, sign_up.person.phone) for sign_up in course.list_sign_ups("in")]
 
 
 def list_guest_task_urls(world):
@@ -60,17 +60,17 @@ def test_a_name_with_a_telephone_is_a_guest_who_is_known_the_next_time(world, de
 
     second_course = Class(world.gh)
     post_sign_up(desk, second_course, who="马兰")
-    assert second_course.standing("in")[0].person == guests.list_guests().get()
+    assert second_course.list_sign_ups("in")[0].person == guests.list_guests().get()
     assert "已在名单中" in post_sign_up(desk, course, **typed).text
 
 
 def test_guest_is_notified_of_an_offered_place_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
-    (first_code,) = course.sign(world.wang)
+    (first_code,) = course.sign_up(world.wang)
     course.close()
-    sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
-    sign_ups.cancel_sign_up(code=first_code, **course.how(1, 19))
-    dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 20))
+    sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.build_arguments(1, 18))
+    sign_ups.cancel_sign_up(code=first_code, **course.build_arguments(1, 19))
+    dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(1, 20))
     guest_notices = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
 
     assert ["轮到" in guest_notices, "已取消" in guest_notices] == [True, True]
@@ -98,7 +98,11 @@ def test_resident_named_by_a_neighbour_is_signed_up_and_notified(world, desk, co
     (neighbour,) = add_neighbours(world.gh, 1)
     page = post_sign_up(sign_in_with_card(world.wang), course, others=f"{neighbour.name}\n马兰，{PHONE}").text
 
-    assert [sign_up.person for sign_up in course.standing("in")] == [world.wang, neighbour, guests.list_guests().get()]
+    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [
+        world.wang,
+        neighbour,
+        guests.list_guests().get(),
+    ]
     assert [neighbour.name in page, "马兰" in page, "（无居民档案）" in page] == [True, True, False]
     assert "已为您报名" in Notification.objects.get(person=neighbour).text
     assert "已在名单中" in post_sign_up(desk, course, who=neighbour.name).text
@@ -114,7 +118,7 @@ def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, d
     phone = sign_in_with_card(world.wang)
     post_sign_up(phone, other_course, others=f"陈秀英 {world.door.name}")
 
-    assert other_course.standing("in")[1].person == namesake_at_door
+    assert other_course.list_sign_ups("in")[1].person == namesake_at_door
     assert post_sign_up(phone, course, others="陈秀英").status_code == 200
 
     guest = guests.list_guests().get()
@@ -126,40 +130,44 @@ def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, d
 
     response = desk.post(f"/desk/people/{guest.uuid}/same/", {"other": namesake_at_door.uuid})
     assert response["Location"] == f"/desk/people/{namesake_at_door.uuid}/"
-    assert (course.standing("in")[1].person, list_guest_task_urls(world)) == (namesake_at_door, [])
+    assert (course.list_sign_ups("in")[1].person, list_guest_task_urls(world)) == (namesake_at_door, [])
 
 
 def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers(world, desk, course):
     namesake_at_door, _other_namesake = (
         add_person(name="陈秀英", place=home, by=SYSTEM, now=at_day_hour(-9)) for home in (world.door, world.gh)
     )
-    course.sign([world.wang, "陈秀英"])
+    course.sign_up([world.wang, "陈秀英"])
 
     assert "是同一人" in post_sign_up(desk, course, who=f"陈秀英 {world.door.name}").text
 
     post_sign_up(desk, course, who=f"陈秀英 {world.door.name}", same="on")
-    assert ([sign_up.person for sign_up in course.standing("in")], guests.list_guests().count()) == (
+    assert ([sign_up.person for sign_up in course.list_sign_ups("in")], guests.list_guests().count()) == (
         [world.wang, namesake_at_door],
         0,
     )
 
 
 def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, desk, course):
-    (code,) = course.sign(world.wang)
+    (code,) = course.sign_up(world.wang)
     legacy_fields = {"activity": course.row, "code": code, "first": False, "state": "in", "signed_at": at_day_hour(0)}
     SignUp.objects.bulk_create(SignUp(name=name, **legacy_fields) for name in ("李志强", "马兰"))
     post_sign_up(desk, course, who="李志强")
     for _twice in range(2):
         run_minute_tick(at_day_hour(0, 12))
 
-    assert [sign_up.person for sign_up in course.standing("in")] == [world.wang, world.li, guests.list_guests().get()]
+    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [
+        world.wang,
+        world.li,
+        guests.list_guests().get(),
+    ]
 
 
 def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, course):
-    course.sign(GuestDetails("马兰", PHONE))
+    course.sign_up(GuestDetails("马兰", PHONE))
     guest = guests.list_guests().get()
-    course.roll(course.standing("in"))
-    (certificate,) = attendance.issue_course_certificates(**course.how(4))
+    course.record_attendance(course.list_sign_ups("in"))
+    (certificate,) = attendance.issue_course_certificates(**course.build_arguments(4))
     resident = add_person(name="马兰", place=world.door, by=world.worker, now=at_day_hour(5))
     merged_person = merge_people(keep=guest, other=resident, by=world.worker, now=at_day_hour(5))
     certificate.refresh_from_db()
@@ -178,8 +186,8 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
 
 
 def test_a_guest_is_forgotten_two_years_after_her_last_activity(world):
-    Class(world.gh).sign(GuestDetails("马兰", PHONE))
-    Class(world.gh, day=100).sign(GuestDetails("马兰", PHONE))
+    Class(world.gh).sign_up(GuestDetails("马兰", PHONE))
+    Class(world.gh, day=100).sign_up(GuestDetails("马兰", PHONE))
 
     assert dict(retention.delete_all_expired(now=at_day_hour(833)))["people.guests"] == 0
     assert dict(retention.delete_all_expired(now=at_day_hour(836)))["people.guests"] == 1

@@ -59,7 +59,7 @@ def list_vacancy_tasks(world):
 
 def create_drawn_course(world, people):
     course = Class(world.gh, seats=2, dates=2)
-    course.sign(*people[:4])
+    course.sign_up(*people[:4])
     return course.draw()
 
 
@@ -68,10 +68,10 @@ def test_undone_departure_restores_the_list_and_its_notices(world, people, state
     course = create_drawn_course(world, people)
     rows_before = list_sign_up_rows(course)
     notices_before = [read_pending_notices(person) for person in people]
-    leaver = course.standing(state)[0].person
+    leaver = course.list_sign_ups(state)[0].person
     mark_departed(world, leaver)
 
-    assert len(course.standing("offered")) == (state == "in")
+    assert len(course.list_sign_ups("offered")) == (state == "in")
     assert undo_mark_departed(world, leaver) == []
     assert list_sign_up_rows(course) == rows_before
     assert "轮到" not in " ".join(read_pending_notices(person) for person in people)
@@ -80,21 +80,21 @@ def test_undone_departure_restores_the_list_and_its_notices(world, people, state
 
 def test_person_told_of_the_free_place_is_notified_when_the_departure_is_undone(world, people):
     course = create_drawn_course(world, people)
-    leaver = course.standing("in")[0].person
-    next_in_line = course.standing("waiting")[0].person
+    leaver = course.list_sign_ups("in")[0].person
+    next_in_line = course.list_sign_ups("waiting")[0].person
     mark_departed(world, leaver)
     mark_all_notices_told(world, at_day_hour(2, 9.5))
     undo_mark_departed(world, leaver)
 
-    assert course.standing("waiting")[0].person == next_in_line
+    assert course.list_sign_ups("waiting")[0].person == next_in_line
     assert "登记有误" in read_pending_notices(next_in_line)
 
 
 def test_accepted_place_stays_given_and_the_returner_is_first_in_line(world, people):
     course = create_drawn_course(world, people)
-    leaver_sign_up, other_sign_up = course.standing("in")
+    leaver_sign_up, other_sign_up = course.list_sign_ups("in")
     mark_departed(world, leaver_sign_up.person)
-    sign_ups.accept_offered_seat(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    sign_ups.accept_offered_seat(code=course.list_sign_ups("offered")[0].code, **course.build_arguments(2, 9.5))
 
     assert undo_mark_departed(world, leaver_sign_up.person) == [
         "“手机课”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。"
@@ -102,16 +102,16 @@ def test_accepted_place_stays_given_and_the_returner_is_first_in_line(world, peo
     assert "候补第一位" in read_pending_notices(leaver_sign_up.person)
     assert not list(checks.run_integrity_checks())
 
-    sign_ups.cancel_sign_up(code=other_sign_up.code, **course.how(2, 11))
-    assert course.standing("offered") == [leaver_sign_up]
+    sign_ups.cancel_sign_up(code=other_sign_up.code, **course.build_arguments(2, 11))
+    assert course.list_sign_ups("offered") == [leaver_sign_up]
 
-    sign_ups.accept_offered_seat(code=leaver_sign_up.code, **course.how(2, 12))
+    sign_ups.accept_offered_seat(code=leaver_sign_up.code, **course.build_arguments(2, 12))
 
 
 @pytest.mark.parametrize(("left", "back", "state"), [((0, 10), (0, 11), "entered"), ((0, 10), (2, 10), "waiting")])
 def test_returner_is_entered_again_before_the_list_closes_and_waits_after_it(world, people, left, back, state):
     course = Class(world.gh, seats=2)
-    course.sign(*people[:4])
+    course.sign_up(*people[:4])
     mark_departed(world, people[0], at_day_hour(*left))
     if state == "waiting":
         course.draw()
@@ -123,7 +123,7 @@ def test_returner_is_entered_again_before_the_list_closes_and_waits_after_it(wor
 
 def test_returner_keeps_their_rank_in_a_draw_held_while_they_were_marked_departed(world, people):
     course = Class(world.gh, seats=2)
-    course.sign(*people[:4])
+    course.sign_up(*people[:4])
     course.close()
     for person in people[:4]:
         mark_departed(world, person, at_day_hour(1, 18))
@@ -132,15 +132,15 @@ def test_returner_keeps_their_rank_in_a_draw_held_while_they_were_marked_departe
     for person in people[:4]:
         undo_mark_departed(world, person)
 
-    assert [sign_up.rank for sign_up in course.standing("in")] == [1, 2]
-    assert [(sign_up.rank, sign_up.lost) for sign_up in course.standing("waiting")] == [(3, True), (4, True)]
+    assert [sign_up.rank for sign_up in course.list_sign_ups("in")] == [1, 2]
+    assert [(sign_up.rank, sign_up.lost) for sign_up in course.list_sign_ups("waiting")] == [(3, True), (4, True)]
 
 
 def test_returner_is_notified_of_a_date_cancelled_meanwhile(world, people):
     course = Class(world.gh, dates=2)
-    course.sign(people[0])
+    course.sign_up(people[0])
     mark_departed(world, people[0], at_day_hour(1, 9))
-    dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 10))
+    dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(1, 10))
     undo_mark_departed(world, people[0])
 
     assert "已取消" in read_pending_notices(people[0])
@@ -148,7 +148,7 @@ def test_returner_is_notified_of_a_date_cancelled_meanwhile(world, people):
 
 def test_moving_back_after_a_real_departure_does_not_restore_the_sign_up(world, people):
     course = create_drawn_course(world, people)
-    leaver = course.standing("in")[0].person
+    leaver = course.list_sign_ups("in")[0].person
     mark_departed(world, leaver)
     move_person(person=leaver, to=world.door, by=world.worker, now=at_day_hour(2, 10))
 
@@ -158,13 +158,13 @@ def test_moving_back_after_a_real_departure_does_not_restore_the_sign_up(world, 
 @pytest.mark.parametrize("filled", [False, True])
 def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled):
     course = Class(world.gh, helpers=1, leader=world.li)
-    sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.how())
+    sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.build_arguments())
     mark_departed(world, people[0])
 
     assert "需要补人" in read_pending_notices(world.li)
 
     if filled:
-        sign_ups.sign_up_helpers(order=1, people=[people[1]], **course.how(2, 9.5))
+        sign_ups.sign_up_helpers(order=1, people=[people[1]], **course.build_arguments(2, 9.5))
     assert len(undo_mark_departed(world, people[0])) == filled
     assert SignUp.objects.get(state="in").person == people[filled]
     assert read_pending_notices(world.li) == ""
@@ -173,7 +173,7 @@ def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled
 @pytest.mark.parametrize("replaced", [False, True])
 def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(world, people, replaced):
     course = Class(world.gh, leader=world.li)
-    course.sign(people[0])
+    course.sign_up(people[0])
     mark_departed(world, world.li)
 
     assert (course.row.leader, list_vacancy_tasks(world)) == (None, ["手机课 老师或带队人"])
@@ -181,7 +181,9 @@ def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(w
 
     mark_all_notices_told(world, at_day_hour(2, 9.2))
     if replaced:
-        planning.update_activity(words=ActivityDescription("手机课"), leader=world.wang, **course.how(2, 9.5))
+        planning.update_activity(
+            words=ActivityDescription("手机课"), leader=world.wang, **course.build_arguments(2, 9.5)
+        )
         assert list_vacancy_tasks(world) == []
     assert len(undo_mark_departed(world, world.li)) == replaced
     assert (course.row.leader, list_vacancy_tasks(world)) == (world.wang if replaced else world.li, [])
@@ -212,10 +214,10 @@ def test_association_stops_naming_a_leader_who_leaves_on_the_founding_day(world,
 def test_a_merge_leaves_the_better_place_and_offers_the_other_on(world, people):
     course = create_drawn_course(world, people)
     rows_before = list_sign_up_rows(course)
-    kept_person, duplicate = (sign_up.person for sign_up in course.standing("in"))
+    kept_person, duplicate = (sign_up.person for sign_up in course.list_sign_ups("in"))
     merge_people(keep=kept_person, other=duplicate, by=world.worker, now=at_day_hour(2, 9))
 
-    assert [len(course.standing(state)) for state in ("in", "offered", "waiting")] == [1, 1, 1]
+    assert [len(course.list_sign_ups(state)) for state in ("in", "offered", "waiting")] == [1, 1, 1]
 
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(2, 10))
     assert list_sign_up_rows(course) == rows_before
@@ -223,33 +225,33 @@ def test_a_merge_leaves_the_better_place_and_offers_the_other_on(world, people):
 
 def test_merge_keeps_the_earlier_waiting_rank(world, people):
     course = create_drawn_course(world, people)
-    first, last = course.standing("waiting")
+    first, last = course.list_sign_ups("waiting")
     merge_people(keep=last.person, other=first.person, by=world.worker, now=at_day_hour(2, 9))
 
-    assert [(sign_up.person, sign_up.rank) for sign_up in course.standing("waiting")] == [(last.person, 3)]
+    assert [(sign_up.person, sign_up.rank) for sign_up in course.list_sign_ups("waiting")] == [(last.person, 3)]
 
 
 def test_unmerging_never_gives_out_more_places_than_there_are(world, people):
     course = create_drawn_course(world, people)
-    kept_person, duplicate = (sign_up.person for sign_up in course.standing("in"))
+    kept_person, duplicate = (sign_up.person for sign_up in course.list_sign_ups("in"))
     merge_people(keep=kept_person, other=duplicate, by=world.worker, now=at_day_hour(2, 9))
-    sign_ups.accept_offered_seat(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    sign_ups.accept_offered_seat(code=course.list_sign_ups("offered")[0].code, **course.build_arguments(2, 9.5))
     messages = []
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at_day_hour(2, 10), report=messages.append)
 
-    assert [sign_up.rank for sign_up in course.standing("waiting")] == [0, 4]
+    assert [sign_up.rank for sign_up in course.list_sign_ups("waiting")] == [0, 4]
     assert "候补第一位" in messages[0]
 
 
 def test_merge_keeps_one_certificate_and_voids_the_other(world, people):
     course = Class(world.gh, dates=2)
-    course.roll(people[:2])
-    course.roll(people[1:2], order=2)
-    shorter_certificate, longer_certificate = attendance.issue_course_certificates(**course.how(5))
+    course.record_attendance(people[:2])
+    course.record_attendance(people[1:2], order=2)
+    shorter_certificate, longer_certificate = attendance.issue_course_certificates(**course.build_arguments(5))
     merge_people(keep=people[0], other=people[1], by=world.worker, now=at_day_hour(5, 10))
 
     assert list(Proof.objects.filter(person=people[0])) == [longer_certificate]
-    assert attendance.issue_course_certificates(**course.how(5, 11)) == [longer_certificate]
+    assert attendance.issue_course_certificates(**course.build_arguments(5, 11)) == [longer_certificate]
 
     pages = [
         Client().get("/hours/proof/", {"number": certificate.number}).text

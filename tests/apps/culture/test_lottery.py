@@ -37,15 +37,15 @@ def list_integrity_findings():
 
 def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     course = Class(world.gh, by=world.worker, seats=20)
-    course.sign(*people[:26])
-    sign_ups.sign_up_party(party=[people[26]], **course.how(by=build_card_viewer(people[26])))
+    course.sign_up(*people[:26])
+    sign_ups.sign_up_party(party=[people[26]], **course.build_arguments(by=build_card_viewer(people[26])))
     run_minute_tick(at_day_hour(1, 17))
 
-    assert (course.row.stage, len(course.standing("entered"))) == ("closed", 27)
+    assert (course.row.stage, len(course.list_sign_ups("entered"))) == ("closed", 27)
 
-    late_code = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
+    late_code = sign_ups.sign_up_party(party=[world.wang], **course.build_arguments(1, 18))
     run_minute_tick(at_day_hour(2, 0.1))
-    assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
+    assert (len(course.list_sign_ups("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
     assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late_code)[0].head.state == "waiting"
     assert [Notification.objects.filter(text__contains=word).count() for word in ("已中签", "未中签")] == [20, 7]
     assert not [
@@ -56,12 +56,12 @@ def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
 
 def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people):
     course = Class(world.gh, seats=3)
-    course.sign(*people[:2])
+    course.sign_up(*people[:2])
     for person in people[2:4]:  # the tick has not come yet
-        sign_ups.sign_up_party(party=[person], **course.how(1, 18))
+        sign_ups.sign_up_party(party=[person], **course.build_arguments(1, 18))
 
-    assert [sign_up.person for sign_up in course.standing("in")] == people[:3]
-    assert [(sign_up.person, sign_up.lost) for sign_up in course.standing("waiting")] == [(people[3], False)]
+    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == people[:3]
+    assert [(sign_up.person, sign_up.lost) for sign_up in course.list_sign_ups("waiting")] == [(people[3], False)]
     assert not list_integrity_findings()
 
 
@@ -70,16 +70,16 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
     entrants = people[:3]
     for day in (0, 10, 20):
         course = Class(world.gh, day=day, seats=1)
-        course.sign(*entrants)
+        course.sign_up(*entrants)
         course.draw()
         assert {sign_up.person: sign_up.slips - 1 for sign_up in course.row.sign_ups.all()} == losses
-        for sign_up in course.standing("waiting"):
+        for sign_up in course.list_sign_ups("waiting"):
             losses[sign_up.person] += 1
-        course.roll(course.standing("in"))
+        course.record_attendance(course.list_sign_ups("in"))
 
     first, second = sorted(entrants, key=losses.get)[1:]
     course = Class(world.gh, day=30, seats=5)
-    course.sign(first, second)
+    course.sign_up(first, second)
     course.draw().roll([world.li], excused=[course.row.sign_ups.get(person=first)])
 
     assert losses[second] > 1
@@ -91,61 +91,64 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
 
 def test_returned_place_is_offered_for_a_day_to_the_next_party_that_fits(world, people):
     course = Class(world.gh, seats=2, dates=4)
-    cancelled_code, _remaining_code = course.sign(people[0], people[1])
+    cancelled_code, _remaining_code = course.sign_up(people[0], people[1])
     course.draw()
     party_code, slow_code, quick_code = (
-        sign_ups.sign_up_party(party=members, **course.how(2)) for members in (people[2:4], [people[4]], [people[5]])
+        sign_ups.sign_up_party(party=members, **course.build_arguments(2))
+        for members in (people[2:4], [people[4]], [people[5]])
     )
     with pytest.raises(Http404):
-        sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, by=build_card_viewer(people[5])))
+        sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(2, by=build_card_viewer(people[5])))
 
-    sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, 10, build_card_viewer(people[0])))
+    sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(2, 10, build_card_viewer(people[0])))
 
-    assert [sign_up.code for sign_up in course.standing("offered")] == [slow_code]
+    assert [sign_up.code for sign_up in course.list_sign_ups("offered")] == [slow_code]
 
     with pytest.raises(Refusal, match="尚未获得递补名额"):
-        sign_ups.accept_offered_seat(code=party_code, **course.how(2, 11))
+        sign_ups.accept_offered_seat(code=party_code, **course.build_arguments(2, 11))
 
     Notification.objects.update(way="sms")  # for a written notice the deadline also runs at weekends
     deliver_all_notifications(at_day_hour(2, 10))
     lottery.advance_due_lotteries(now=at_day_hour(3, 9.9))
-    assert [sign_up.code for sign_up in course.standing("offered")] == [slow_code]
+    assert [sign_up.code for sign_up in course.list_sign_ups("offered")] == [slow_code]
 
     lottery.advance_due_lotteries(now=at_day_hour(3, 10))
     with pytest.raises(Refusal, match="已超过确认时间"):
-        sign_ups.accept_offered_seat(code=slow_code, **course.how(3, 11))
+        sign_ups.accept_offered_seat(code=slow_code, **course.build_arguments(3, 11))
 
-    sign_ups.accept_offered_seat(code=quick_code, **course.how(3, 11, build_card_viewer(people[5])))
-    assert [sign_up.person for sign_up in course.standing("in")] == [people[1], people[5]]
+    sign_ups.accept_offered_seat(code=quick_code, **course.build_arguments(3, 11, build_card_viewer(people[5])))
+    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [people[1], people[5]]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
     assert not list_integrity_findings()
 
 
 def test_reserved_places_are_not_drawn_and_open_places_can_only_increase(world, people):
     course = Class(world.gh, by=world.worker, seats=4, kept=2)
-    course.sign(*people[:5])
+    course.sign_up(*people[:5])
     with pytest.raises(Http404):
-        sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=build_card_viewer(world.wang)))
+        sign_ups.sign_up_party(
+            party=[world.wang], kept=True, **course.build_arguments(by=build_card_viewer(world.wang))
+        )
 
-    sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
+    sign_ups.sign_up_party(party=[world.wang], kept=True, **course.build_arguments())
 
-    assert len(course.draw().standing("in")) == 3
+    assert len(course.draw().list_sign_ups("in")) == 3
 
     with pytest.raises(Refusal, match="只能增加，不能减少"):
-        lottery.change_activity_seat_counts(places=4, kept=3, **course.how(2))
+        lottery.change_activity_seat_counts(places=4, kept=3, **course.build_arguments(2))
 
-    next_in_line = course.standing("waiting")[0]
-    lottery.change_activity_seat_counts(places=4, kept=1, **course.how(2))
-    assert course.standing("offered") == [next_in_line]
+    next_in_line = course.list_sign_ups("waiting")[0]
+    lottery.change_activity_seat_counts(places=4, kept=1, **course.build_arguments(2))
+    assert course.list_sign_ups("offered") == [next_in_line]
 
     with pytest.raises(Refusal, match="仅剩 0 个"):
-        sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))
+        sign_ups.sign_up_party(party=[world.li], kept=True, **course.build_arguments(2))
     assert not list_integrity_findings()
 
 
 def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     course = Class(world.gh, by=world.worker, seats=3, room=get_or_create_room("小间", 3))
-    course.sign([world.wang, "小宝"])
+    course.sign_up([world.wang, "小宝"])
     for party, message in (
         ([world.wang], "王桂芳已在名单中"),
         ([world.li, world.wang], "王桂芳已在名单中"),
@@ -156,12 +159,12 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
         (people[:4], "共 4 人，但只有 3 个名额"),
     ):
         with pytest.raises(Refusal, match=message):
-            course.sign(party)
+            course.sign_up(party)
 
-    sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.how())
+    sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.build_arguments())
     for stranger in (world.stranger, build_card_viewer(people[1])):
         with pytest.raises(Http404):
-            sign_ups.sign_up_party(party=[people[0]], **course.how(by=stranger))
+            sign_ups.sign_up_party(party=[people[0]], **course.build_arguments(by=stranger))
 
     assert SignUp.objects.count() == 4
 
@@ -180,7 +183,7 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
 )
 def test_verify_sees_what_was_changed_after_closing(world, people, change, finding):
     course = Class(world.gh, seats=1)
-    course.sign(*people[:3])
+    course.sign_up(*people[:3])
     change(course.draw().row.sign_ups)
 
     assert finding in " ".join(list_integrity_findings())
@@ -188,22 +191,22 @@ def test_verify_sees_what_was_changed_after_closing(world, people, change, findi
 
 def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(world, people):
     course = Class(world.gh, seats=3, dates=3)
-    course.sign(*people[:6])
-    first, second, third = (sign_up.person for sign_up in course.draw().standing("in"))
-    waiting_sign_ups = course.standing("waiting")
+    course.sign_up(*people[:6])
+    first, second, third = (sign_up.person for sign_up in course.draw().list_sign_ups("in"))
+    waiting_sign_ups = course.list_sign_ups("waiting")
     personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at_day_hour(2, 9))
     merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at_day_hour(2, 10)))
     lottery.advance_due_lotteries(now=at_day_hour(2, 10))
 
-    assert course.standing("offered") == waiting_sign_ups[:2]
+    assert course.list_sign_ups("offered") == waiting_sign_ups[:2]
     assert not SignUp.objects.filter(person__in=[first, third]).exists()
     assert not list_integrity_findings()
 
 
 def test_teacher_cannot_take_a_reserved_place_and_removed_learners_are_notified(world):
     course = Class(world.gh, seats=4, kept=2, leader=world.li)
-    as_teacher = course.how(by=build_card_viewer(world.li))
-    (code,) = course.sign(world.wang)
+    as_teacher = course.build_arguments(by=build_card_viewer(world.li))
+    (code,) = course.sign_up(world.wang)
     with pytest.raises(Refusal, match="不能将预留名额给本人"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **as_teacher)
 

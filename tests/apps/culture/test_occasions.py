@@ -42,11 +42,11 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
 
     assert list_task_kinds(world.worker, at_day_hour(1)) == ["culture.helpers"]
 
-    course.sign(pupil)
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(by=build_card_viewer(world.li)))
+    course.sign_up(pupil)
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments(by=build_card_viewer(world.li)))
     assert list_task_kinds(world.worker, at_day_hour(3, 12)) == ["culture.roll"]
 
-    occasion = course.roll([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True)
+    occasion = course.record_attendance([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True)
     assert occasion.came == 6
 
     assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at_day_hour(4)).state == "credited"
@@ -63,55 +63,55 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
     (story,) = (candidate for candidate in stories if candidate.number == course.number)
     assert story.title == "手机课：到场6人"
 
-    course.roll([pupil])  # corrected attendance: the helper was not there after all
+    course.record_attendance([pupil])  # corrected attendance: the helper was not there after all
     assert Help.objects.get().objected_at
 
 
 def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=world.li)
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
-    course.roll([world.li], signed=True)
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    course.record_attendance([world.li], signed=True)
     for by in (world.worker, build_card_viewer(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
-            attendance.confirm_helper_shifts(order=1, **course.how(4, by=by))
+            attendance.confirm_helper_shifts(order=1, **course.build_arguments(4, by=by))
 
     assert Help.objects.count() == 0
     assert list_task_kinds(world.worker, at_day_hour(4)) == []
     assert list_task_kinds(world.colleague, at_day_hour(4)) == ["culture.hours"]
 
     for _press in range(2):
-        attendance.confirm_helper_shifts(order=1, **course.how(4, by=world.colleague))
+        attendance.confirm_helper_shifts(order=1, **course.build_arguments(4, by=world.colleague))
     assert Help.objects.count() == 1
 
 
 def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(world):
     course = Class(world.gh, dates=2, helpers=1)
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
-    dates.cancel_activity_occasion(order=1, why="停电", **course.how(1))
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    dates.cancel_activity_occasion(order=1, why="停电", **course.build_arguments(1))
 
     assert "已取消" in Notification.objects.get(person=world.li).text
 
     with pytest.raises(Refusal, match="不能点名或登记服务时长"):
-        course.roll([world.li])
+        course.record_attendance([world.li])
 
-    course.roll([world.wang], order=2)
+    course.record_attendance([world.wang], order=2)
     with pytest.raises(Refusal, match="不能取消"):
-        dates.cancel_activity_occasion(order=2, why="停电", **course.how(5))
+        dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(5))
 
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
     course = Class(world.gh, dates=2, helpers=1)
     shift = Class(world.gh, day=5, kind="shift", helpers=1)
-    course.sign(world.wang)
+    course.sign_up(world.wang)
     for activity in (course, shift):
-        sign_ups.sign_up_helpers(order=1, people=[world.li], **activity.how())
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **activity.build_arguments())
 
     second_before = list(Occasion.objects.filter(activity=course.row, order=2).values())
     dates.reschedule_activity_occasion(
         order=1,
         to=OccasionPlan(at_day_hour(8, 10), at_day_hour(8, 12), spot="三楼", helpers=1),
         why="老师有事",
-        **course.how(1),
+        **course.build_arguments(1),
     )
 
     assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second_before
@@ -119,7 +119,7 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
     assert "另有安排" in Notification.objects.get(person=world.li).text
 
     with pytest.raises(Refusal, match=r"李志强.*已有服务安排"):
-        sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(1))
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments(1))
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
@@ -151,12 +151,14 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     hall = get_or_create_room("礼堂", 50)
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
-    sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].build_arguments())
     with pytest.raises(Refusal, match="已有服务安排"):
-        sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].build_arguments())
 
-    dates.move_or_cancel_activity_day(day=to_local_date(at_day_hour(3)), room=hall, why="下雨", **festival.how(2))
-    dates.move_or_cancel_activity_day(day=to_local_date(at_day_hour(4)), why="还下雨", **festival.how(2))
+    dates.move_or_cancel_activity_day(
+        day=to_local_date(at_day_hour(3)), room=hall, why="下雨", **festival.build_arguments(2)
+    )
+    dates.move_or_cancel_activity_day(day=to_local_date(at_day_hour(4)), why="还下雨", **festival.build_arguments(2))
 
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
@@ -175,14 +177,21 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
     festival = Class(world.gh, kind="festival")
     dates.add_occasions_to_activity(
-        when=[OccasionPlan(at_day_hour(day, 12), at_day_hour(day, 17), spot="广场") for day in (3, 4)], **festival.how()
+        when=[OccasionPlan(at_day_hour(day, 12), at_day_hour(day, 17), spot="广场") for day in (3, 4)],
+        **festival.build_arguments(),
     )
     morning, film = (Class(world.gh, kind="show", parent=festival.row) for _ in range(2))
     dates.reschedule_activity_occasion(
-        order=1, to=OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪"), why="等天黑", **film.how()
+        order=1,
+        to=OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪"),
+        why="等天黑",
+        **film.build_arguments(),
     )
     dates.move_or_cancel_activity_day(
-        day=to_local_date(at_day_hour(3)), to=to_local_date(at_day_hour(4)), why="下雨", **festival.how(3, 11.5)
+        day=to_local_date(at_day_hour(3)),
+        to=to_local_date(at_day_hour(4)),
+        why="下雨",
+        **festival.build_arguments(3, 11.5),
     )
 
     assert [activity.row.occasions.get(cancelled=False).starts_at for activity in (morning, film)] == [
@@ -190,7 +199,7 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
         at_day_hour(4, 15),
     ]
 
-    dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.how(4))
+    dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.build_arguments(4))
     assert [activity.row.thread.state for activity in (festival, film)] == ["planned", "cancelled"]
 
 
@@ -203,14 +212,14 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
     }
     Office.objects.create(group=world.property, **office)
     practice = Class(world.gh, kind="practice", by=build_card_viewer(world.wang), group=world.property, dates=40)
-    practice.roll([world.li])
+    practice.record_attendance([world.li])
     committee_course = Class(world.gh, group=world.committee)
     for attempt in (
         lambda: Class(world.gh, by=build_card_viewer(world.wang), group=world.committee),
         lambda: Class(world.yx, by=build_card_viewer(world.wang), group=world.property),
-        lambda: committee_course.roll([], by=build_card_viewer(world.wang)),
-        lambda: practice.roll([], by=build_card_viewer(world.li)),
-        lambda: practice.roll([], by=world.stranger),
+        lambda: committee_course.record_attendance([], by=build_card_viewer(world.wang)),
+        lambda: practice.record_attendance([], by=build_card_viewer(world.li)),
+        lambda: practice.record_attendance([], by=world.stranger),
     ):
         with pytest.raises(Http404):
             attempt()
@@ -227,31 +236,33 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
 
 def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     course = Class(world.gh, dates=2)
-    course.roll([world.wang, world.li])
+    course.record_attendance([world.wang, world.li])
     with pytest.raises(Refusal, match="还有课程未结束"):
-        attendance.issue_course_certificates(**course.how(4))
+        attendance.issue_course_certificates(**course.build_arguments(4))
 
-    course.roll([world.wang], order=2)
-    wang_certificate, li_certificate = attendance.issue_course_certificates(**course.how(5))
+    course.record_attendance([world.wang], order=2)
+    wang_certificate, li_certificate = attendance.issue_course_certificates(**course.build_arguments(5))
 
     assert [(certificate.times, certificate.minutes) for certificate in (wang_certificate, li_certificate)] == [
         (2, 240),
         (1, 120),
     ]
     assert attendance.issue_course_certificates(
-        person=world.wang, **course.how(6, by=build_card_viewer(world.wang))
+        person=world.wang, **course.build_arguments(6, by=build_card_viewer(world.wang))
     ) == [wang_certificate]
 
-    course.roll([world.li], order=2)
+    course.record_attendance([world.li], order=2)
     assert certificates.recount_certificate_minutes(wang_certificate) == 120
 
 
 def test_targets_are_frozen_after_attendance_and_verify_detects_changed_attendance(db):
     world = build_world()
     course = Class(world.gh, words=ActivityDescription("手机课", hoped=30))
-    course.roll([world.wang, world.li])
+    course.record_attendance([world.wang, world.li])
     with pytest.raises(Refusal, match="不能再修改活动目标"):
-        planning.update_activity(words=ActivityDescription("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
+        planning.update_activity(
+            words=ActivityDescription("手机课", hoped=2), leader=None, **course.build_arguments(4, by=SYSTEM)
+        )
 
     Presence.objects.filter(person=world.li).delete()
 
@@ -265,9 +276,12 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
     Class(world.gh, day=1, room=ground)
     with pytest.raises(Refusal, match="已有安排"):
         dates.reschedule_activity_occasion(
-            order=1, to=OccasionPlan(at_day_hour(4, 9), at_day_hour(4, 10), ground), why="晚一天", **stall.how()
+            order=1,
+            to=OccasionPlan(at_day_hour(4, 9), at_day_hour(4, 10), ground),
+            why="晚一天",
+            **stall.build_arguments(),
         )
 
-    dates.cancel_activity_occasion(order=1, why="摊主病了", **stall.how())
+    dates.cancel_activity_occasion(order=1, why="摊主病了", **stall.build_arguments())
 
     assert "摊主病了" in Notification.objects.get(person=world.li).text

@@ -64,7 +64,7 @@ def test_the_page_that_withdraws_a_sign_up_names_the_person_and_the_activity(wor
 
 def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
     course = Class(world.gh, day=-2, seats=1)
-    course.sign(*add_neighbours(world.door, 2))
+    course.sign_up(*add_neighbours(world.door, 2))
     course.draw()
     winner, waiting_sign_up = (SignUp.objects.get(state=state) for state in ("in", "waiting"))
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
@@ -79,7 +79,7 @@ def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
 
 def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worker):
     course = Class(world.gh, day=-3, leader=world.li)
-    course.sign(world.wang)
+    course.sign_up(world.wang)
     sign_ups_url = f"/desk/activities/{course.number}/sign-ups/"
 
     assert worker.get(sign_ups_url, {"save": "csv"}).text.splitlines()[1].startswith("王桂芳,")
@@ -94,7 +94,7 @@ def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worke
 
 def test_a_session_that_is_over_leads_straight_to_its_roll(world):
     course = Class(world.gh)
-    course.sign(world.wang)
+    course.sign_up(world.wang)
     with time_machine.travel(at_day_hour(30)):
         lottery.advance_due_lotteries(now=timezone.now())
         worker = signed_in("gh-worker", "worker", world.gh)
@@ -106,7 +106,7 @@ def test_a_session_that_is_over_leads_straight_to_its_roll(world):
 
 def test_no_page_of_an_activity_sends_a_query_per_row(world, worker):
     course = Class(world.gh, day=-3, dates=5, helpers=2)
-    course.sign(*add_neighbours(world.door, 6))
+    course.sign_up(*add_neighbours(world.door, 6))
     for path_suffix in ("", f"{course.number}/", f"{course.number}/1/", f"{course.number}/sign-ups/"):
         with no_query_per_row():
             assert worker.get(f"/desk/activities/{path_suffix}").status_code == 200

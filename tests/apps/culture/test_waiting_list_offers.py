@@ -32,87 +32,88 @@ class Outing:
             by=SYSTEM,
             now=moment("2027-02-25 09:00"),
         ).number
-        self.codes = [sign_ups.sign_up_party(party=self.people[:1], **self.at("2027-02-26 09:00"))]
+        self.codes = [sign_ups.sign_up_party(party=self.people[:1], **self.build_arguments("2027-02-26 09:00"))]
         self.codes += [
-            sign_ups.sign_up_party(party=[person], **self.at("2027-03-02 09:00")) for person in self.people[1:3]
+            sign_ups.sign_up_party(party=[person], **self.build_arguments("2027-03-02 09:00"))
+            for person in self.people[1:3]
         ]
 
     @staticmethod
     def when(day: str) -> OccasionPlan:
         return OccasionPlan(moment(f"{day} 08:00"), moment(f"{day} 12:00"), spot="东门")
 
-    def at(self, when: str) -> dict:
+    def build_arguments(self, when: str) -> dict:
         return {"number": self.number, "by": self.world.worker, "now": moment(when)}
 
-    def free(self, when: str) -> Outing:
-        sign_ups.cancel_sign_up(code=self.codes[0], **self.at(when))
+    def free_seat(self, when: str) -> Outing:
+        sign_ups.cancel_sign_up(code=self.codes[0], **self.build_arguments(when))
         return self
 
-    def states(self, when: str) -> list[str]:
+    def list_states(self, when: str) -> list[str]:
         run_minute_tick(moment(when))
         return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
 
-    def tasks(self, when: str) -> list[str]:
+    def list_task_texts(self, when: str) -> list[str]:
         return [task.text for task in tasks.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
 
 
 def test_time_to_answer_starts_with_the_phone_call_and_skips_the_weekend(world):
-    outing = Outing(world, "2027-03-25").free("2027-03-05 17:30")
+    outing = Outing(world, "2027-03-25").free_seat("2027-03-05 17:30")
     first_in_line, second_in_line = outing.people[1:3]
 
-    assert outing.states("2027-03-12 08:00") == ["offered", "waiting"]
-    assert outing.tasks("2027-03-12 08:00") == ["看梅花"]
+    assert outing.list_states("2027-03-12 08:00") == ["offered", "waiting"]
+    assert outing.list_task_texts("2027-03-12 08:00") == ["看梅花"]
     assert Notification.objects.filter(person=first_in_line).count() == 1
     assert deliver_pending_notifications(first_in_line, moment("2027-03-12 09:20")) == [
         "“看梅花”：有名额空出，已轮到您。如参加，请在3月15日（星期一）下午5点前致电社区或到窗口确认。"
     ]
-    assert outing.tasks("2027-03-12 09:30") == []
-    assert outing.states("2027-03-15 16:59") == ["offered", "waiting"]
+    assert outing.list_task_texts("2027-03-12 09:30") == []
+    assert outing.list_states("2027-03-15 16:59") == ["offered", "waiting"]
 
     with pytest.raises(Refusal, match="已超过确认时间"):
-        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
-    assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
+        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.build_arguments("2027-03-15 17:00"))
+    assert outing.list_states("2027-03-15 17:00") == ["lapsed", "offered"]
     assert "3月16日（星期二）下午5点" in list_pending_texts(second_in_line, moment("2027-03-15 17:00"))[0]
 
 
 def test_offer_ends_when_the_outing_starts_and_does_not_lapse_if_never_delivered(world):
-    outing = Outing(world, "2027-03-10").free("2027-03-09 18:00")
+    outing = Outing(world, "2027-03-10").free_seat("2027-03-09 18:00")
 
     assert "3月10日（星期三）上午8点前" in list_pending_texts(outing.people[1], moment("2027-03-09 18:05"))[0]
     assert list_pending_texts(outing.people[1], moment("2027-03-10 08:00")) == []
 
     with pytest.raises(Refusal, match="已开始、结束或取消"):
-        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
-    assert outing.states("2027-03-10 08:00") == ["waiting", "waiting"]
+        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.build_arguments("2027-03-10 08:00"))
+    assert outing.list_states("2027-03-10 08:00") == ["waiting", "waiting"]
 
 
 def test_a_place_in_a_course_is_offered_beyond_its_next_lesson(world):
-    outing = Outing(world, "2027-03-10", "2027-03-17").free("2027-03-09 18:00")
+    outing = Outing(world, "2027-03-10", "2027-03-17").free_seat("2027-03-09 18:00")
     deliver_pending_notifications(outing.people[1], moment("2027-03-09 18:00"))
-    assert outing.states("2027-03-10 17:59") == ["offered", "waiting"]
+    assert outing.list_states("2027-03-10 17:59") == ["offered", "waiting"]
 
 
 def test_offer_cannot_be_accepted_while_cancelled_and_returns_after_rescheduling(world):
-    outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
+    outing = Outing(world, "2027-03-25").free_seat("2027-03-08 09:00")
     deliver_pending_notifications(outing.people[1], moment("2027-03-08 09:00"))
-    dates.cancel_activity_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
+    dates.cancel_activity_occasion(order=1, why="下雨", **outing.build_arguments("2027-03-08 10:00"))
     with pytest.raises(Refusal, match="结束或取消"):
-        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
-    assert outing.states("2027-03-08 10:01") == ["waiting", "waiting"]
+        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.build_arguments("2027-03-08 10:00"))
+    assert outing.list_states("2027-03-08 10:01") == ["waiting", "waiting"]
 
     dates.reschedule_activity_occasion(
-        order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.at("2027-03-15 10:00")
+        order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.build_arguments("2027-03-15 10:00")
     )
-    assert outing.states("2027-03-15 10:01") == ["offered", "waiting"]
+    assert outing.list_states("2027-03-15 10:01") == ["offered", "waiting"]
 
 
 def test_shorter_deadline_is_notified_when_the_outing_is_brought_forward(world):
-    outing = Outing(world, "2027-03-25").free("2027-03-05 09:00")
+    outing = Outing(world, "2027-03-25").free_seat("2027-03-05 09:00")
     deliver_pending_notifications(outing.people[1], moment("2027-03-05 09:00"))
     dates.reschedule_activity_occasion(
-        order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00")
+        order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.build_arguments("2027-03-05 10:00")
     )
-    outing.states("2027-03-05 10:01")
+    outing.list_states("2027-03-05 10:01")
 
     assert (
         "3月6日（星期六）上午8点前致电社区或到窗口确认"
@@ -121,30 +122,30 @@ def test_shorter_deadline_is_notified_when_the_outing_is_brought_forward(world):
 
 
 def test_lost_offer_notification_is_created_again(world):
-    outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
+    outing = Outing(world, "2027-03-25").free_seat("2027-03-08 09:00")
     Notification.objects.all().delete()
 
-    assert outing.states("2027-03-09 00:00") == ["offered", "waiting"]
+    assert outing.list_states("2027-03-09 00:00") == ["offered", "waiting"]
     assert "已轮到您" in list_pending_texts(outing.people[1], moment("2027-03-09 09:00"))[0]
 
 
 def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
     outing = Outing(world, "2027-03-15", kept=3)
 
-    assert outing.states("2027-03-12 11:59") == ["waiting", "waiting"]
-    assert outing.states("2027-03-12 12:00") == ["offered", "offered"]
+    assert outing.list_states("2027-03-12 11:59") == ["waiting", "waiting"]
+    assert outing.list_states("2027-03-12 12:00") == ["offered", "offered"]
     assert Activity.objects.get().kept == 1
 
-    sign_ups.sign_up_party(party=[world.wang], kept=True, **outing.at("2027-03-12 13:00"))
+    sign_ups.sign_up_party(party=[world.wang], kept=True, **outing.build_arguments("2027-03-12 13:00"))
     assert not list(checks.run_integrity_checks())
 
 
 def test_place_reserved_at_the_last_moment_is_held_for_two_hours(world):
     outing = Outing(world, "2027-03-15")
-    lottery.change_activity_seat_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
+    lottery.change_activity_seat_counts(places=2, kept=1, **outing.build_arguments("2027-03-13 09:00"))
 
-    assert outing.states("2027-03-13 10:59") == ["waiting", "waiting"]
-    assert outing.states("2027-03-13 11:00") == ["offered", "waiting"]
+    assert outing.list_states("2027-03-13 10:59") == ["waiting", "waiting"]
+    assert outing.list_states("2027-03-13 11:00") == ["offered", "waiting"]
 
 
 @pytest.fixture

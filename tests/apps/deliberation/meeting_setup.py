@@ -35,18 +35,18 @@ class Evening:
     def address(self) -> str:
         return f"/desk/meetings/{self.number}/room/"
 
-    def page(self, query: str = "") -> str:
+    def get_page(self, query: str = "") -> str:
         response = self.keeper.get(self.address + query)
         assert response.status_code == 200
         return response.content.decode()
 
-    def does(self, what: str, **form_values: Any) -> Any:
+    def submit_form(self, what: str, **form_values: Any) -> Any:
         """Submit a form without JavaScript and return the redirect's target, or the page with the refusal."""
         response = self.keeper.post(f"{self.address}{what}/", form_values)
         assert response.status_code in {302, 422}, response.status_code
         return response["Location"] if response.status_code == 302 else response.content.decode()
 
-    def sends(self, what: str, client: Client | None = None, **form_values: Any) -> Any:
+    def post_act(self, what: str, client: Client | None = None, **form_values: Any) -> Any:
         """Post an act as the room page's script does and return the JSON response."""
         sender = client or self.keeper
         response = sender.post(

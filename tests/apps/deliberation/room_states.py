@@ -64,7 +64,7 @@ class Rules:
         self.room = Room()
         self.said = 0
 
-    def say(self, verb: str, at: float, act: str = "", late: float = 0, **facts: Any) -> str:
+    def apply_act(self, verb: str, at: float, act: str = "", late: float = 0, **facts: Any) -> str:
         self.said += 1
         act_id = act or f"act-{self.said}"
         moment = OPENED + timedelta(minutes=at)
@@ -73,38 +73,40 @@ class Rules:
         self.room = room.apply_meeting_room_entry(self.room, self.meeting, entry)
         return act_id
 
-    def seats(self, n: int, **changes: Any) -> None:
+    def update_seat(self, n: int, **changes: Any) -> None:
         seats = dict(self.meeting.seats)
         seats[make_seat_id(n)] = replace(seats[make_seat_id(n)], **changes)
         self.meeting = replace(self.meeting, seats=seats)
 
-    def leaves(self, seat_number: int, at: float) -> None:
-        self.seats(seat_number, left_at=OPENED + timedelta(minutes=at))
+    def record_leaving(self, seat_number: int, at: float) -> None:
+        self.update_seat(seat_number, left_at=OPENED + timedelta(minutes=at))
 
-    def ask(self, n: int, side: str, at: float, item: int = 1) -> str:
-        return self.say("speech_asked", at, item=item, seat=make_seat_id(n), side=side)
+    def ask_to_speak(self, n: int, side: str, at: float, item: int = 1) -> str:
+        return self.apply_act("speech_asked", at, item=item, seat=make_seat_id(n), side=side)
 
     def speak(self, n: int, side: str, at: float, speech: str = "", seconds: int = 60) -> str:
-        return self.say(
+        return self.apply_act(
             "spoken", at, item=1, seat=make_seat_id(n), side=side, seconds=seconds, speech=speech, gist=None
         )
 
     def move(self, n: int, text: str, at: float, amends: str = "", item: int = 1) -> str:
-        return self.say("motion_moved", at, item=item, text=text, mover=make_seat_id(n) if n else "", amends=amends)
+        return self.apply_act(
+            "motion_moved", at, item=item, text=text, mover=make_seat_id(n) if n else "", amends=amends
+        )
 
-    def ready(self, at: float = 1, amends: str = "") -> str:
+    def prepare_motion(self, at: float = 1, amends: str = "") -> str:
         """Move and second a motion and close its debate, so that only the count is missing."""
         motion = self.move(1, "北门装刷卡道闸", at, amends=amends)
-        self.say("motion_seconded", at, motion=motion, seat=make_seat_id(2))
-        self.say("debate_closed", at, motion=motion)
+        self.apply_act("motion_seconded", at, motion=motion, seat=make_seat_id(2))
+        self.apply_act("debate_closed", at, motion=motion)
         return motion
 
-    def count(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
+    def get_motion(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
         vote_result = vote_counts.compute_motion_vote_result(self.meeting, item, moment, counts)
         figures = vote_counts.serialize_vote_figures(vote_result) | overrides
         serialized_counts = [vote_counts.serialize_vote_count(count) for count in counts]
 
-        self.say("counted", at, motion=motion, counts=serialized_counts, **figures)
+        self.apply_act("counted", at, motion=motion, counts=serialized_counts, **figures)
         return self.room.motions[motion]

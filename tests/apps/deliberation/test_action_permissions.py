@@ -169,7 +169,7 @@ def test_a_resolution(s: Scene) -> None:
 @who_may({actions.record_paper_vote: CALLER})
 def test_a_vote_from_paper(s: Scene) -> None:
     village = Village(place=s.world.gh)
-    number = village.sit(village.write("Z02"), ago=0)["number"]
+    number = village.open_meeting(village.create_lease("Z02"), ago=0)["number"]
     roll = list(village.books.group.meetings.get().roll.values_list("uuid", flat=True))
     s.wait(days=1)
     s.do(

@@ -41,19 +41,21 @@ def evening() -> Evening:
 
 def bring_motion_to_vote(evening: Evening, text: str = "装道闸") -> Motion:
     for name in meeting_setup.NAMES:
-        evening.sends("come", who=name, at=evening.began.isoformat())
-    evening.sends("open")
-    evening.sends("move", item=1, who="1", text=text)
-    evening.sends("second", item=1, who="2")
+        evening.post_act("come", who=name, at=evening.began.isoformat())
+    evening.post_act("open")
+    evening.post_act("move", item=1, who="1", text=text)
+    evening.post_act("second", item=1, who="2")
 
-    assert "said" in evening.sends("vote", item=1)
+    assert "said" in evening.post_act("vote", item=1)
 
     return Motion.objects.get()
 
 
 def record_three_departures(evening: Evening) -> None:
     for seat_number in "456":
-        assert "said" in evening.sends("went", who=seat_number, at=(evening.began + timedelta(minutes=1)).isoformat())
+        assert "said" in evening.post_act(
+            "went", who=seat_number, at=(evening.began + timedelta(minutes=1)).isoformat()
+        )
 
 
 def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> None:
@@ -73,43 +75,43 @@ def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> No
     ]
 
     assert "均已在名单中" in paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员").content.decode()
-    assert "请核对门牌" in evening.sends("sheet", sheet="王桂芳 3-202\n李志强 3-201")["error"]
+    assert "请核对门牌" in evening.post_act("sheet", sheet="王桂芳 3-202\n李志强 3-201")["error"]
     assert list(Attendance.objects.values_list("person", "capacity")) == [(namesake.pk, "member")]
 
 
 def test_one_person_has_one_seat_however_they_sign_in(evening: Evening) -> None:
-    seat = evening.sends("come", who="陆春梅")["seat"]
+    seat = evening.post_act("come", who="陆春梅")["seat"]
 
-    assert evening.sends("come", who="陆春梅", pick="name")["seat"] == seat
+    assert evening.post_act("come", who="陆春梅", pick="name")["seat"] == seat
 
     form_values = {"who": "陆春梅", "unit": evening.town.property.uuid}
-    (choice,) = evening.sends("unit", **form_values)["choices"]
+    (choice,) = evening.post_act("unit", **form_values)["choices"]
     assert Attendance.objects.count() == 1
-    assert evening.sends("unit", pick=choice["key"], **form_values)["seat"] != seat
+    assert evening.post_act("unit", pick=choice["key"], **form_values)["seat"] != seat
 
 
 def test_count_with_missing_votes_needs_confirmation(evening: Evening) -> None:
     bring_motion_to_vote(evening)
-    question = evening.sends("count", item=1, hand_yes=4)
+    question = evening.post_act("count", item=1, hand_yes=4)
 
     assert "相差 2 票" in question["error"]
-    assert "相差 3 票" in evening.sends("count", item=1, hand_yes=3, pick=question["choices"][0]["key"])["error"]
-    assert "还有动议未表决" in evening.sends("result", item=1, text="装")["error"]
+    assert "相差 3 票" in evening.post_act("count", item=1, hand_yes=3, pick=question["choices"][0]["key"])["error"]
+    assert "还有动议未表决" in evening.post_act("result", item=1, text="装")["error"]
 
-    evening.sends("count", item=1, hand_yes=4, pick=question["choices"][0]["key"])
-    assert "另有 2 人在场未表决" in evening.page()
+    evening.post_act("count", item=1, hand_yes=4, pick=question["choices"][0]["key"])
+    assert "另有 2 人在场未表决" in evening.get_page()
     assert not list_integrity_findings()
 
 
 def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening) -> None:
     motion = bring_motion_to_vote(evening)
     second_keeper = signed_in("gh-worker", "secretary", evening.town.gh)
-    evening.sends("count", item=1, hand_yes=1, hand_no=5)
+    evening.post_act("count", item=1, hand_yes=1, hand_no=5)
 
-    assert "已登记票数" in evening.sends("count", second_keeper, motion=motion.uuid, hand_yes=6)["error"]
+    assert "已登记票数" in evening.post_act("count", second_keeper, motion=motion.uuid, hand_yes=6)["error"]
 
-    evening.sends("result", item=1, text="不装")
-    evening.sends("end")
+    evening.post_act("result", item=1, text="不装")
+    evening.post_act("end")
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
     form_values = {"reason": "填反了", "based_on": 0}
     assert "多于在场" in second_keeper.post(url, {**form_values, "hand_yes": 51}).content.decode()
@@ -128,7 +130,7 @@ def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening
 
 def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Evening) -> None:
     motion = bring_motion_to_vote(evening)
-    evening.sends("count", item=1, hand_yes=1, hand_no=5)
+    evening.post_act("count", item=1, hand_yes=1, hand_no=5)
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
     abstention = Page(evening.keeper, url)
     other_figures = Page(evening.keeper, url)
@@ -146,10 +148,10 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
 
 def test_mover_and_recused_member_cannot_record_the_count(evening: Evening) -> None:
     bring_motion_to_vote(evening)
-    evening.sends("aside", item=1, who="3")
+    evening.post_act("aside", item=1, who="3")
     for person, refused in ((0, True), (2, True), (4, False)):
         Login.objects.filter(username="gh-colleague").update(person=evening.people[person])
-        assert ("其他工作人员" in evening.sends("count", item=1, hand_yes=5).get("error", "")) == refused
+        assert ("其他工作人员" in evening.post_act("count", item=1, hand_yes=5).get("error", "")) == refused
 
     assert Motion.objects.get().state == "passed"
 
@@ -158,8 +160,8 @@ def test_candidate_cannot_record_the_count(evening: Evening) -> None:
     motion = bring_motion_to_vote(evening, "推选何小兰当楼长").uuid
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")
 
-    assert "您是本次表决的人选" in evening.sends("count", item=1, hand_yes=6)["error"]
-    assert "said" in evening.sends("count", signed_in("gh-worker", "secretary", evening.town.gh), item=1, hand_no=6)
+    assert "您是本次表决的人选" in evening.post_act("count", item=1, hand_yes=6)["error"]
+    assert "said" in evening.post_act("count", signed_in("gh-worker", "secretary", evening.town.gh), item=1, hand_no=6)
 
     correction_response = evening.keeper.post(
         f"/desk/meetings/{evening.number}/count/{motion}/", {"hand_yes": 6, "reason": "反了"}
@@ -171,11 +173,11 @@ def test_candidate_cannot_record_the_count(evening: Evening) -> None:
 def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *, counted: bool) -> None:
     motion = bring_motion_to_vote(evening).uuid
     if counted:
-        evening.sends("count", item=1, hand_yes=6)
+        evening.post_act("count", item=1, hand_yes=6)
 
-    evening.sends("say", item=1, who="3+")
+    evening.post_act("say", item=1, who="3+")
     record_three_departures(evening)
-    evening.sends("break")
+    evening.post_act("break")
 
     assert (Motion.objects.get().state, Speech.objects.get().state) == ("moved", "waived")
 
@@ -195,9 +197,9 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
 
 def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Evening) -> None:
     motion = bring_motion_to_vote(evening).uuid
-    evening.sends("count", item=1, hand_yes=6)
-    evening.sends("result", item=1, text="装")
-    evening.sends("end")
+    evening.post_act("count", item=1, hand_yes=6)
+    evening.post_act("result", item=1, text="装")
+    evening.post_act("end")
     actions.create_resolution(number=evening.number, motion=motion, by=SYSTEM, now=timezone.now())
     url = f"/desk/meetings/{evening.number}/count/{motion}/"
 
@@ -223,7 +225,7 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
     doors = [town.wang.place.title, town.li.place.title]
 
     assert read_button_notes() == doors
-    assert [choice["note"].partition(" ")[2] for choice in evening.sends("come", who="王桂芳")["choices"]] == doors
+    assert [choice["note"].partition(" ")[2] for choice in evening.post_act("come", who="王桂芳")["choices"]] == doors
 
     record_departure(person=namesake, by=SYSTEM, now=timezone.now())
     assert read_button_notes() == [doors[0], "居民档案显示已不在此居住"]

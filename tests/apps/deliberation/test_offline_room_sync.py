@@ -27,10 +27,10 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
     def minute(minutes: int) -> str:
         return (evening.began + timedelta(minutes=minutes)).isoformat()
 
-    evening.sends("open", at=minute(0))
+    evening.post_act("open", at=minute(0))
     seat_id = uuid4()
-    first_response = evening.sends("come", act=seat_id, who="陆春梅", at=minute(1))
-    second_response = evening.sends("come", client=other_device, who="陆春梅", at=minute(2))
+    first_response = evening.post_act("come", act=seat_id, who="陆春梅", at=minute(1))
+    second_response = evening.post_act("come", client=other_device, who="陆春梅", at=minute(2))
     assert first_response["seat"] == second_response["seat"] == str(seat_id), (
         "the second device goes on with the seat she has"
     )
@@ -38,22 +38,22 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
 
     remark_act = uuid4()
     for _time in range(2):  # the answer was lost
-        evening.sends(
+        evening.post_act(
             "say", client=other_device, act=remark_act, seat=seat_id, item=1, words="灯坏了", how="remark", at=minute(9)
         )
     assert Attendance.objects.count() == Remark.objects.count() == Voice.objects.count() == 1
     assert Voice.objects.get().heard_at == evening.began + timedelta(minutes=9)
 
-    early_response = evening.sends(
+    early_response = evening.post_act(
         "say", seat=seat_id, item=1, words="还没来", usual="speech", at=evening.began.isoformat()
     )
     assert "不在会场" in early_response["error"]
 
     future_time = (timezone.now() + timedelta(hours=1)).isoformat()
-    assert evening.sends("say", seat=seat_id, item=1, words="钟快了", usual="speech", at=future_time)["said"]
+    assert evening.post_act("say", seat=seat_id, item=1, words="钟快了", usual="speech", at=future_time)["said"]
 
     responses = [
-        evening.sends("come", client=device, who="过路的周老师", pick="name")
+        evening.post_act("come", client=device, who="过路的周老师", pick="name")
         for device in (evening.keeper, other_device)
     ]
     assert responses[0]["seat"] == responses[1]["seat"], "who is no more than a name sits there once too"
@@ -63,14 +63,14 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
 def test_two_devices_send_all_they_hold_at_the_same_moment():
     evening = create_evening()
     clients = [evening.keeper, signed_in("gh-worker", "secretary", evening.town.gh)]
-    evening.sends("open")
+    evening.post_act("open")
     barrier = threading.Barrier(4)
     act_ids = [[uuid4() for _ in range(12)] for _ in clients]
 
     def send_with_retry(device: int, action: str, act: object, **form_values: object) -> dict[str, str]:
         while True:
             with suppress(OperationalError):
-                response = evening.sends(action, client=clients[device], act=act, **form_values)
+                response = evening.post_act(action, client=clients[device], act=act, **form_values)
                 assert "error" not in response, response
                 return response
 

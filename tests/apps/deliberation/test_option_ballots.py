@@ -26,8 +26,8 @@ OPTIONS_FORM = {"item": 1, "money": "八千元", "text": "长凳 5000\n路灯 40
 def evening(db: None) -> Evening:
     opened_evening = create_evening(items=1)
     for name in NAMES[:5]:
-        opened_evening.does("come", who=name)
-    opened_evening.does("open")
+        opened_evening.submit_form("come", who=name)
+    opened_evening.submit_form("open")
     return opened_evening
 
 
@@ -49,25 +49,25 @@ def test_ambiguous_ballot_is_refused(typed: str) -> None:
 
 
 def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening) -> None:
-    assert "暂无选项" in evening.does("slips", item=1, text="1")
+    assert "暂无选项" in evening.submit_form("slips", item=1, text="1")
 
-    evening.does("options", **OPTIONS_FORM)
+    evening.submit_form("options", **OPTIONS_FORM)
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
 
-    evening.does("slips", item=1, text="12\n1 2\n1、3\nx")
+    evening.submit_form("slips", item=1, text="12\n1 2\n1、3\nx")
     text = "安排 7,000 元用于：长凳（5,000 元）、坡道（2,000 元）。"
-    assert f"{text}</textarea>" in evening.page()
+    assert f"{text}</textarea>" in evening.get_page()
 
-    evening.does("move", item=1, who="1", text=text)
-    evening.does("second", item=1, who="2")
-    evening.does("vote", item=1)
-    evening.does("count", item=1, hand_yes=5)
+    evening.submit_form("move", item=1, who="1", text=text)
+    evening.submit_form("second", item=1, who="2")
+    evening.submit_form("vote", item=1)
+    evening.submit_form("count", item=1, hand_yes=5)
     assert priorities.list_budget_results(evening.number, ANONYMOUS) == []
 
-    evening.does("result", item=1, text=text)
-    assert "已登记结果" in evening.sends("slips", item=1, text="2")["error"]
+    evening.submit_form("result", item=1, text=text)
+    assert "已登记结果" in evening.post_act("slips", item=1, text="2")["error"]
 
-    evening.does("end")
+    evening.submit_form("end")
     pages = [Client().get(f"/meetings/{evening.number}/{path_suffix}").text for path_suffix in ("", "paper/result/")]
     for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
         assert all(
@@ -85,7 +85,7 @@ def read_listed_options() -> tuple[int, list[str], int]:
 
 
 def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> None:
-    evening.does("options", **OPTIONS_FORM)
+    evening.submit_form("options", **OPTIONS_FORM)
     more_money = Page(evening.keeper, evening.address)
     other_list = Page(evening.keeper, evening.address)
     Page(evening.keeper, evening.address).submit("options/", text="长凳 5000\n花坛 3000")
@@ -102,24 +102,26 @@ def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> No
 
 
 def test_mistakes_in_options_and_ballots_are_refused_or_corrected(evening: Evening) -> None:
-    assert "路灯 800-900</textarea>" in evening.does("options", **OPTIONS_FORM | {"text": "长凳 5000\n路灯 800-900"})
+    assert "路灯 800-900</textarea>" in evening.submit_form(
+        "options", **OPTIONS_FORM | {"text": "长凳 5000\n路灯 800-900"}
+    )
 
-    evening.does("options", **OPTIONS_FORM)
-    assert "超过 2 项" in evening.does("slips", item=1, text="1\n123")
-    assert "重复的序号" in evening.does("slips", item=1, text="11")
+    evening.submit_form("options", **OPTIONS_FORM)
+    assert "超过 2 项" in evening.submit_form("slips", item=1, text="1\n123")
+    assert "重复的序号" in evening.submit_form("slips", item=1, text="11")
 
     act = uuid4()
     for _again in range(2):
-        assert evening.sends("slips", act=act, item=1, text="1\n1\n1\n2\n2")["said"] == "第 5 张：2"
-    assert "多于有表决权的 5 人" in evening.does("slips", item=1, text="3")
-    assert "第 6 张不存在" in evening.does("slip", item=1, slip=6, text="1")
+        assert evening.post_act("slips", act=act, item=1, text="1\n1\n1\n2\n2")["said"] == "第 5 张：2"
+    assert "多于有表决权的 5 人" in evening.submit_form("slips", item=1, text="3")
+    assert "第 6 张不存在" in evening.submit_form("slip", item=1, slip=6, text="1")
 
-    evening.does("slip", item=1, slip=3, text="删")
-    assert "“长凳”、“路灯”票数相同" in evening.page()
-    assert evening.sends("slips", item=1, text="2")["said"] == "第 6 张：2"
-    assert "重新勾" in evening.sends("options", **OPTIONS_FORM)["error"]
+    evening.submit_form("slip", item=1, slip=3, text="删")
+    assert "“长凳”、“路灯”票数相同" in evening.get_page()
+    assert evening.post_act("slips", item=1, text="2")["said"] == "第 6 张：2"
+    assert "重新勾" in evening.post_act("options", **OPTIONS_FORM)["error"]
 
     before_reset = timezone.now()
-    evening.does("options", **OPTIONS_FORM, anew="1")
-    assert "收回" not in evening.page()
-    assert "已重新设置" in evening.sends("slips", item=1, text="1", at=before_reset.isoformat())["error"]
+    evening.submit_form("options", **OPTIONS_FORM, anew="1")
+    assert "收回" not in evening.get_page()
+    assert "已重新设置" in evening.post_act("slips", item=1, text="1", at=before_reset.isoformat())["error"]

@@ -24,64 +24,64 @@ pytestmark = pytest.mark.django_db
 def test_whole_meeting_is_recorded_with_plain_forms():
     evening = create_evening()
 
-    assert "宣布开会" in evening.page()
+    assert "宣布开会" in evening.get_page()
     for name_query in ("lcm", "沈国", "gx", "范建平", "汤玉兰"):
-        assert evening.does("come", who=name_query).endswith("?on=come#come")
-    assert evening.does("open")
+        assert evening.submit_form("come", who=name_query).endswith("?on=come#come")
+    assert evening.submit_form("open")
 
-    page = evening.page()
+    page = evening.get_page()
     assert all(f"<dd><b>{figure}</b></dd>" in page for figure in (6, 5, 4)), "entitled, present, needed"
-    assert evening.does("say", item=1, who="2+").endswith("?item=1&on=say#say")
+    assert evening.submit_form("say", item=1, who="2+").endswith("?item=1&on=say#say")
 
-    evening.does("say", item=1, who="3-")
+    evening.submit_form("say", item=1, who="3-")
     assert "还有 2 人等待发言" in move_second_and_call_vote(evening)
 
     for seat_number in ("2", "3"):
-        evening.does("say", item=1, who=seat_number, words="说完了", usual="speech", seconds=95)
+        evening.submit_form("say", item=1, who=seat_number, words="说完了", usual="speech", seconds=95)
     assert list(Speech.objects.order_by("pk").values_list("state", "side", "seconds")) == [
         ("spoken", "for", 95),
         ("spoken", "against", 95),
     ]
 
-    evening.does("vote", item=1)
-    assert "多于在场有表决权的 5 人" in evening.does("count", item=1, hand_yes=9)
+    evening.submit_form("vote", item=1)
+    assert "多于在场有表决权的 5 人" in evening.submit_form("count", item=1, hand_yes=9)
 
-    evening.does("count", item=1, hand_yes=2, hand_no=1, secret_issued=2, secret_yes=2)
+    evening.submit_form("count", item=1, hand_yes=2, hand_no=1, secret_issued=2, secret_yes=2)
     assert Motion.objects.get().state == "passed"
-    assert "北门装道闸</textarea>" in evening.page(), "the result begins with what was voted"
+    assert "北门装道闸</textarea>" in evening.get_page(), "the result begins with what was voted"
 
-    evening.does("result", item=1, text="北门装道闸")
-    assert "尚无结果" in evening.does("end")
+    evening.submit_form("result", item=1, text="北门装道闸")
+    assert "尚无结果" in evening.submit_form("end")
 
-    evening.does("result", item=2, postponed="1")
-    evening.does("end", summary="装道闸")
+    evening.submit_form("result", item=2, postponed="1")
+    evening.submit_form("end", summary="装道闸")
     assert [meeting.state for meeting in Meeting.objects.order_by("pk")] == ["held", "wanted"]
-    assert "会议已结束" in evening.page()
+    assert "会议已结束" in evening.get_page()
     assert list(checks.run_integrity_checks()) == []
 
 
 def move_second_and_call_vote(evening) -> str:
     """Move and second a motion, try to close the debate, and return the response."""
-    assert "请选择动议人" in evening.does("move", item=1, text="北门装道闸")
+    assert "请选择动议人" in evening.submit_form("move", item=1, text="北门装道闸")
 
-    evening.does("move", item=1, who="1", text="北门装道闸")
-    assert "为自己的动议附议" in evening.does("second", item=1, who="1")
+    evening.submit_form("move", item=1, who="1", text="北门装道闸")
+    assert "为自己的动议附议" in evening.submit_form("second", item=1, who="1")
 
-    evening.does("second", item=1, who="4")
-    return evening.does("vote", item=1)
+    evening.submit_form("second", item=1, who="4")
+    return evening.submit_form("vote", item=1)
 
 
 def test_refusal_is_shown_beside_the_typed_input():
     evening = create_evening()
-    evening.does("come", who="陆春梅")
-    evening.does("open")
-    page = evening.does("say", item=2, who="9", words="车位不够", usual="speech")
+    evening.submit_form("come", who="陆春梅")
+    evening.submit_form("open")
+    page = evening.submit_form("say", item=2, who="9", words="车位不够", usual="speech")
 
     assert "“9”尚未签到" in page
     assert 'value="9"' in page
     assert ">车位不够</textarea>" in page
     assert 'name="item" value="2"' in page, "the item one was at stays open"
-    assert "陆春梅 已签到" in evening.does("come", who="陆春")
+    assert "陆春梅 已签到" in evening.submit_form("come", who="陆春")
     assert Attendance.objects.count() == 1
     assert evening.keeper.post(f"{evening.address}nothing/").status_code == 404
 
@@ -91,33 +91,33 @@ def test_refusal_is_shown_beside_the_typed_input():
 
 def test_ambiguous_input_offers_choices_and_an_unregistered_person_signs_in_by_name():
     evening = create_evening()
-    page = evening.does("come", who="3幢20")
+    page = evening.submit_form("come", who="3幢20")
 
     assert "相符，请选择" in page
     assert f'name="pick" value="person:{evening.town.wang.uuid}"' in page
 
-    evening.does("come", who="3幢20", pick=f"person:{evening.town.wang.uuid}")
-    page = evening.does("come", who="路过的人")
+    evening.submit_form("come", who="3幢20", pick=f"person:{evening.town.wang.uuid}")
+    page = evening.submit_form("come", who="路过的人")
     assert "未找到" in page
 
-    evening.does("come", who="路过的人", pick="name")
+    evening.submit_form("come", who="路过的人", pick="name")
     assert list(Attendance.objects.order_by("pk").values_list("name", "capacity")) == [
         ("王桂芳", "guest"),
         ("路过的人", "guest"),
     ], "only those on the list decide"
-    assert "请重新选择" in evening.does("come", who="王", pick="person:x")
+    assert "请重新选择" in evening.submit_form("come", who="王", pick="person:x")
 
 
 def test_scanned_or_typed_card_signs_its_holder_in():
     evening = create_evening("talk", items=1)
     now = timezone.now()
     issued_card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
-    evening.does("come", who=f"https://mulin.example/in/card/?t={issued_card.token}")
+    evening.submit_form("come", who=f"https://mulin.example/in/card/?t={issued_card.token}")
 
-    assert "已签到" in evening.does("come", who=issued_card.card.number.lower())
+    assert "已签到" in evening.submit_form("come", who=issued_card.card.number.lower())
 
     issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
-    assert "停用" in evening.does("come", who=issued_card.card.number)
+    assert "停用" in evening.submit_form("come", who=issued_card.card.number)
     assert Attendance.objects.get().person == evening.town.wang
 
 
@@ -127,7 +127,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     left_at = came_at + timedelta(minutes=20)
     sheet = f"1. 陆春梅 {came_at:%H:%M}\n沈国强，\n\n3、顾秀英 {came_at:%H:%M} {left_at:%H:%M}\n王 3-201\n外地小赵"
     for _time in range(2):
-        evening.does("sheet", sheet=sheet)
+        evening.submit_form("sheet", sheet=sheet)
 
     attendances = Attendance.objects.order_by("pk")
 
@@ -135,7 +135,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     assert {attendance.came_at for attendance in attendances} == {came_at.replace(second=0, microsecond=0)}
     assert [attendance.name for attendance in attendances if attendance.left_at] == ["顾秀英"]
 
-    page = evening.does("sheet", sheet=f"范建平\n3幢20 {came_at:%H:%M}")
+    page = evening.submit_form("sheet", sheet=f"范建平\n3幢20 {came_at:%H:%M}")
     assert "已签到 1 人" in page
     assert f">3幢20 {came_at:%H:%M}</textarea>" in page, "only what is left has to be put right"
     assert list(checks.run_integrity_checks()) == []
@@ -175,7 +175,7 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
     unclear_lines = "陆春梅、沈国强\n顾秀英 请假\n姓名 门牌 时间"
-    page = create_evening().does("sheet", sheet=f"{unclear_lines}\n阿依古丽·买买提\nLi Ming")
+    page = create_evening().submit_form("sheet", sheet=f"{unclear_lines}\n阿依古丽·买买提\nLi Ming")
 
     assert [attendance.name for attendance in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
     assert f">{unclear_lines}</textarea>" in page
@@ -185,58 +185,60 @@ def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
 def test_room_shows_when_the_quorum_was_lost_and_the_meeting_breaks_off():
     evening = create_evening()
     for name in NAMES[:4]:
-        evening.does("come", who=name)
+        evening.submit_form("come", who=name)
 
-    evening.does("open")
+    evening.submit_form("open")
 
-    assert "符合法定人数" in evening.page()
+    assert "符合法定人数" in evening.get_page()
 
-    evening.does("went", who="4")
-    page = evening.page()
+    evening.submit_form("went", who="4")
+    page = evening.get_page()
     assert f"{timezone.localtime():%H:}" in page.partition("起人数不足")[0][-20:]
     assert "应到 6 人，在场 3 人" in page
 
-    evening.does("break")
-    assert ">改期</a>" in evening.page()
+    evening.submit_form("break")
+    assert ">改期</a>" in evening.get_page()
     assert Meeting.objects.get().state == "inquorate"
 
 
 def test_talk_records_remarks():
     evening = create_evening("talk", items=1)
-    evening.does("come", who="王桂芳")
-    evening.does("open")
+    evening.submit_form("come", who="王桂芳")
+    evening.submit_form("open")
 
-    assert 'name="usual" value="remark"' in evening.page()
+    assert 'name="usual" value="remark"' in evening.get_page()
 
-    evening.does("say", item=1, who="1", words="门口没有灯", usual="remark")
-    evening.does("say", item=1, words="不知道谁说的", usual="remark")
+    evening.submit_form("say", item=1, who="1", words="门口没有灯", usual="remark")
+    evening.submit_form("say", item=1, words="不知道谁说的", usual="remark")
     assert Remark.objects.count() == 2
-    assert "门口没有灯" in evening.page()
+    assert "门口没有灯" in evening.get_page()
 
 
 def test_mediation_records_opinions_with_their_side():
     evening = create_evening("mediation", items=1)
-    evening.does("come", who="王桂芳")
-    evening.does("open")
-    evening.does("say", item=1, who="1-", words="我不同意", usual="opinion")
+    evening.submit_form("come", who="王桂芳")
+    evening.submit_form("open")
+    evening.submit_form("say", item=1, who="1-", words="我不同意", usual="opinion")
 
     assert Opinion.objects.get().side == "against"
-    assert "我不同意" in evening.page()
+    assert "我不同意" in evening.get_page()
 
 
 def test_room_page_query_count_does_not_grow_with_the_meeting():
     evening = create_evening(items=3)
     for name in NAMES:
-        evening.does("come", who=name)
+        evening.submit_form("come", who=name)
 
-    evening.does("open")
-    evening.page()  # fills the caches that all pages share
+    evening.submit_form("open")
+    evening.get_page()  # fills the caches that all pages share
     query_counts = []
     for turn in range(2):
         for index in range(10):
-            evening.sends("say", item=1 + index % 3, who=str(1 + index % 6), words=f"第{turn}{index}句", how="remark")
+            evening.post_act(
+                "say", item=1 + index % 3, who=str(1 + index % 6), words=f"第{turn}{index}句", how="remark"
+            )
         with CaptureQueriesContext(connection) as queries:
-            evening.page()
+            evening.get_page()
         query_counts.append(len(queries))
 
     assert query_counts[0] == query_counts[1]

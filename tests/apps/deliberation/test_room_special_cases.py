@@ -39,68 +39,68 @@ def photograph_qr_code(text: str) -> BytesIO:
 def create_open_evening() -> Evening:
     evening = create_evening()
     for name in NAMES:
-        evening.does("come", who=name)
-    evening.does("open")
+        evening.submit_form("come", who=name)
+    evening.submit_form("open")
     return evening
 
 
 def test_member_signed_in_by_card_photo_counts_as_a_member():
     evening = create_evening()
     card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=timezone.now())
-    evening.does("card", photo=photograph_qr_code(f"https://mulin.example/in/card/?t={card.token}"))
+    evening.submit_form("card", photo=photograph_qr_code(f"https://mulin.example/in/card/?t={card.token}"))
     seat = Attendance.objects.get()
 
     assert (seat.person, seat.capacity) == (evening.people[0], "member")
-    assert "无法识别照片中的二维码" in evening.does("card", photo=BytesIO(build_jpeg()))
+    assert "无法识别照片中的二维码" in evening.submit_form("card", photo=BytesIO(build_jpeg()))
 
 
 def test_listed_members_are_signed_in_by_their_buttons():
     evening = create_evening()
-    page = evening.page()
+    page = evening.get_page()
     picks = [f"listed:{uuid}" for uuid in Listed.objects.order_by("pk").values_list("uuid", flat=True)]
 
     assert f"还有 {len(picks)} 人未到" in page
     assert all(pick in page for pick in picks)
 
     for pick in picks:
-        evening.does("come", pick=pick)
+        evening.submit_form("come", pick=pick)
     assert list(Attendance.objects.order_by("pk").values_list("name", flat=True)) == list(NAMES)
-    assert "人未到" not in evening.page()
-    assert "请填写签到人" in evening.does("come")
+    assert "人未到" not in evening.get_page()
+    assert "请填写签到人" in evening.submit_form("come")
 
 
 def test_whoever_comes_for_a_unit_has_no_vote():
     evening = create_open_evening()
-    evening.does("unit", who="郑师傅", unit=evening.town.property.uuid)
+    evening.submit_form("unit", who="郑师傅", unit=evening.town.property.uuid)
     seat = Attendance.objects.get(name="郑师傅")
 
     assert (seat.unit, seat.capacity) == (evening.town.property, "unit")
-    assert "<dd><b>6</b></dd>" in evening.page()
-    assert "请选择所代表的单位" in evening.does("unit", who="郑师傅")
+    assert "<dd><b>6</b></dd>" in evening.get_page()
+    assert "请选择所代表的单位" in evening.submit_form("unit", who="郑师傅")
 
 
 def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     evening = create_open_evening()
-    evening.does("aside", item=1, who="6")
-    assert "有表决权 5 人" in evening.page()
+    evening.submit_form("aside", item=1, who="6")
+    assert "有表决权 5 人" in evening.get_page()
 
-    evening.does("move", item=1, who="1", text="北门装道闸")
-    evening.does("second", item=1, who="2")
+    evening.submit_form("move", item=1, who="1", text="北门装道闸")
+    evening.submit_form("second", item=1, who="2")
     main_motion = Motion.objects.get()
-    evening.does("move", item=1, who="3", text="北门、南门都装道闸", motion=main_motion.uuid)
-    assert "表决票" in evening.page()
+    evening.submit_form("move", item=1, who="3", text="北门、南门都装道闸", motion=main_motion.uuid)
+    assert "表决票" in evening.get_page()
     ballots_url = f"/meetings/{evening.number}/paper/ballots/"
     assert evening.keeper.get(ballots_url).content.decode().count("北门、南门都装道闸") == 6, "what is voted on first"
 
-    evening.does("second", item=1, who="4")
-    evening.does("vote", item=1)
-    evening.does("count", item=1, hand_yes=4, hand_no=1)
+    evening.submit_form("second", item=1, who="4")
+    evening.submit_form("vote", item=1)
+    evening.submit_form("count", item=1, hand_yes=4, hand_no=1)
     main_motion.refresh_from_db()
     assert (main_motion.text, main_motion.state) == ("北门、南门都装道闸", "moved")
 
-    evening.does("vote", item=1)
-    assert "5" in evening.does("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
-    evening.does(
+    evening.submit_form("vote", item=1)
+    assert "5" in evening.submit_form("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
+    evening.submit_form(
         "count", item=1, paper_issued=2, paper_yes=1, paper_no=1, secret_issued=3, secret_yes=2, secret_invalid=1
     )
     main_motion.refresh_from_db()
@@ -111,15 +111,15 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
 
 def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
     evening = create_evening("")
-    evening.does("come", who=NAMES[0])
-    evening.does("come", who="过路的𠮷田", pick="name")
-    evening.does("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")
-    evening.does("result", item=1, text="周日一起清")
-    evening.does("result", item=2, postponed="1")
+    evening.submit_form("come", who=NAMES[0])
+    evening.submit_form("come", who="过路的𠮷田", pick="name")
+    evening.submit_form("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")
+    evening.submit_form("result", item=1, text="周日一起清")
+    evening.submit_form("result", item=2, postponed="1")
 
-    assert "请填写会议纪要" in evening.does("end")
+    assert "请填写会议纪要" in evening.submit_form("end")
 
-    evening.does("end", summary="周日上午一起清楼道")
+    evening.submit_form("end", summary="周日上午一起清楼道")
     assert [meeting.state for meeting in Meeting.objects.order_by("pk")] == ["held", "wanted"]
 
     page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()

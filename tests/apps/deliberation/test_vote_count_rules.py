@@ -17,7 +17,7 @@ from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, count_ha
 def build_room_with_one_recusal(**options):
     """Eight of nine are there, and one of them stands aside on item 1."""
     rules = Rules(8, 9, **options)
-    rules.seats(8, conflicts=frozenset({1}))
+    rules.update_seat(8, conflicts=frozenset({1}))
     return rules
 
 
@@ -44,8 +44,8 @@ def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base
 
 def test_two_thirds_are_counted_without_those_who_stand_aside():
     rules = build_room_with_one_recusal()
-    rules.leaves(1, 5)
-    rules.leaves(2, 10)
+    rules.record_leaving(1, 5)
+    rules.record_leaving(2, 10)
 
     vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (count_hands(6),))
     assert vote.counted == 6
@@ -92,7 +92,7 @@ def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
         )
         for yes in (4, 5)
     )
-    rules.leaves(8, 0)
+    rules.record_leaving(8, 0)
 
     assert vote_counts.find_reason_vote_is_invalid(rules.meeting, narrow_motion)
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, clear_motion)
@@ -105,7 +105,7 @@ def test_a_count_keeps_its_areas_in_its_entry():
 
 def build_room_with_options(most=2):
     rules = build_room_with_one_recusal()
-    rules.say(
+    rules.apply_act(
         "options_listed",
         5,
         item=1,
@@ -118,7 +118,7 @@ def build_room_with_options(most=2):
 
 
 def type_slips(rules, *ticks, at=5):
-    rules.say("slips_typed", at, item=1, slips=list(ticks))
+    rules.apply_act("slips_typed", at, item=1, slips=list(ticks))
     return rules.room.tickings[1]
 
 
@@ -142,7 +142,7 @@ def test_a_slip_ticks_listed_options_up_to_the_most():
 
 def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
     rules = build_room_with_options()
-    rules.leaves(1, 6)
+    rules.record_leaving(1, 6)
 
     assert type_slips(rules, *[[1]] * 6, "void", at=7).returned == 7
 
@@ -157,10 +157,10 @@ def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
     type_slips(rules, [1], [2], [3])
     for number in (0, 4):
         with pytest.raises(Refusal, match=f"第 {number} 张不存在"):
-            rules.say("slip_corrected", 6, item=1, slip=number, ticks=[1])
+            rules.apply_act("slip_corrected", 6, item=1, slip=number, ticks=[1])
 
     for number, ticks in ((1, [2, 3]), (3, "struck")):
-        rules.say("slip_corrected", 6, item=1, slip=number, ticks=ticks)
+        rules.apply_act("slip_corrected", 6, item=1, slip=number, ticks=ticks)
 
     poll = option_ballots.get_spending_option_poll(rules.room, 1)
 

@@ -16,7 +16,7 @@ def world(db: None) -> World:
 @prebuilt
 def hall(world: World) -> Poll:
     """Forty-one representatives have signed in; nobody stands yet."""
-    return Poll(world.committee, by=world.clerk).representatives()
+    return Poll(world.committee, by=world.clerk).list_representatives()
 
 
 @pytest.fixture

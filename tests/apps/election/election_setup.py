@@ -76,13 +76,13 @@ class Poll:
         file = self.file
         return [file.get_candidate_name(key) for keys in file.state.seated.values() for key in keys]
 
-    def hang(self, kind, days_ago=0, **overrides):
+    def post_notice(self, kind, days_ago=0, **overrides):
         scheduling.post_election_notices(
             kind=kind, on=self.today - timedelta(days=days_ago), where="公告栏", **overrides, **self.how
         )
         return self
 
-    def representatives(self, listed=41, came=41):
+    def list_representatives(self, listed=41, came=41):
         meeting_args = self.how | {"number": self.row.meeting.thread.number}
         names = (f"代表{index:02} 不在册" for index in range(listed))  # any other name is looked up among the residents
         lines = meetings.add_to_meeting_roll(
@@ -91,7 +91,7 @@ class Poll:
         meetings.record_sign_in_sheet(
             lines=[meetings.SignInLine(listed=line.uuid) for line in lines[:came]], **meeting_args
         )
-        return self.hang("list", 20)
+        return self.post_notice("list", 20)
 
     def register(self, many=12, ground="hukou", hung=20):
         self.people = [
@@ -100,19 +100,19 @@ class Poll:
         ]
         voters.register_voters(people=self.people, ground=ground, **self.how)
         self.lines = list(self.row.voters.order_by("pk").values_list("uuid", flat=True))
-        return self if hung is None else self.hang("list", hung)
+        return self if hung is None else self.post_notice("list", hung)
 
     def nominate(self, who, post="member", **overrides):
         facts = {"woman": who in WOMEN, "proposer": "party", "checker": "选举委员会"} | overrides
         candidates.nominate_candidate(who=who, posts=post.split(), **facts, **self.how)
         return self
 
-    def seven(self, **overrides):
+    def nominate_seven(self, **overrides):
         for name, post in SEVEN.items():
             self.nominate(name, post, **overrides)
         return self
 
-    def print(self, printed=45):
+    def print_ballots(self, printed=45):
         ballot_boxes.record_ballots_printed(printed=printed, **self.how)
         return self
 
@@ -128,7 +128,7 @@ class Poll:
         )
         return self
 
-    def table(self, crew=CREW, **overrides):
+    def create_table(self, crew=CREW, **overrides):
         counting.create_counting_table(
             **dict(zip(Seat.Role.values, crew, strict=True)), declared=True, **overrides, **self.how
         )
@@ -141,18 +141,18 @@ class Poll:
         return self
 
     def count(self, papers, crew=CREW):
-        self.table(crew).type("first", papers).type("second", papers)
+        self.create_table(crew).type("first", papers).type("second", papers)
         counting.close_counting_table(seat=self.seats["scrutineer"], now=self.now)
         return self
 
     def add_up(self, sums, crew=CREW):
-        self.table(crew, on_paper=True)
+        self.create_table(crew, on_paper=True)
         for role in counting.TYPISTS:
             counting.enter_tally_sheet_totals(seat=self.seats[role], sums=sums, now=self.now)
         return self
 
     def vote(self, papers, **overrides):
-        self.print().open(len(papers)).count(papers)
+        self.print_ballots().open(len(papers)).count(papers)
         results.announce_vote_result(**overrides, **self.how)
         return self
 

@@ -36,7 +36,7 @@ def as_system(poll):
 @pytest.fixture
 def small_poll(world):
     """Three representatives have signed in, and seven stand for five seats."""
-    return Poll(world.committee).representatives(3, 3).seven()
+    return Poll(world.committee).list_representatives(3, 3).nominate_seven()
 
 
 @pytest.mark.parametrize(
@@ -162,19 +162,19 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
 def test_a_ballot_is_printed_for_every_voter(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     with expect_refusal("至少需印制 12 张"):
-        town.seven().print(11)
-    assert town.print(12).state.running.printed == 12
+        town.nominate_seven().print_ballots(11)
+    assert town.print_ballots(12).state.running.printed == 12
 
 
 def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
-    poll = Poll(world.committee).representatives(9, 7).seven()
+    poll = Poll(world.committee).list_representatives(9, 7).nominate_seven()
     with expect_refusal("至少需印制 7 张"):
-        poll.print(6)
-    assert poll.print(7).state.running.printed == 7
+        poll.print_ballots(6)
+    assert poll.print_ballots(7).state.running.printed == 7
 
 
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
-    poll = Poll(world.committee).representatives(9, 6)
+    poll = Poll(world.committee).list_representatives(9, 6)
     meeting_args = poll.how | {"number": poll.row.meeting.thread.number}
     (member,) = meetings.add_to_meeting_roll(
         lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **meeting_args
@@ -183,17 +183,17 @@ def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world)
 
     assert poll.file.headcount == (9, 6)
 
-    poll.seven().print().open(6)
+    poll.nominate_seven().print_ballots().open(6)
     ballot_boxes.begin_ballot_count(mixed=False, **poll.how)
     assert poll.state.votes[0].faults == ("too_few",)
 
     meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **meeting_args)
-    assert poll.print().open(7).state.phase == "counting"
+    assert poll.print_ballots().open(7).state.phase == "counting"
 
 
 def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    town.seven().print()
+    town.nominate_seven().print_ballots()
     for hours in (5, 2):
         ballot_boxes.record_ballot_box_custody(
             box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how
@@ -225,7 +225,7 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
 
 def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    town.seven().print()
+    town.nominate_seven().print_ballots()
 
     def hand(keepers="甲一、乙二", **offset):
         ballot_boxes.record_ballot_box_custody(
@@ -249,7 +249,7 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
 
 
 def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
-    small_poll.print().open(3).table()
+    small_poll.print_ballots().open(3).create_table()
     for first, why in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
         with expect_refusal(why):
             small_poll.type("first", [ALL_WIN], first)
@@ -284,9 +284,9 @@ def test_the_result_lists_the_elected_first_and_then_by_votes(small_poll):
 
 
 def test_a_void_votes_sheets_are_not_counted_in_the_next(small_poll):
-    small_poll.print().open(3).count(["-oooo-o"] * 3)
+    small_poll.print_ballots().open(3).count(["-oooo-o"] * 3)
     ballot_boxes.declare_running_vote_void(reason="唱错了", **small_poll.how)
-    small_poll.print().open(3).count([ALL_WIN] * 3)
+    small_poll.print_ballots().open(3).count([ALL_WIN] * 3)
     results.announce_vote_result(**small_poll.how)
 
     assert [line.yes for line in small_poll.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]

@@ -127,7 +127,7 @@ def test_voting_and_counting(s: Scene) -> None:
     do = partial(s.do, number=poll.number, by=s.secretary)
     do(ballot_boxes.record_ballots_printed, printed=3)
     do(ballot_boxes.declare_running_vote_void, reason="印错了")
-    poll.print(3)
+    poll.print_ballots(3)
     do(ballot_boxes.record_ballot_box_custody, box=1, seal="A1", keepers="老周、老严")
     do(ballot_boxes.record_ballot_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
     do(ballot_boxes.begin_ballot_count, mixed=True)

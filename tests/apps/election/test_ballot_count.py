@@ -49,7 +49,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
         group=world.committee, title="主任", holder_name="老主任", starts_on=date(2021, 1, 1), by=SYSTEM, now=hall.now
     )
     due = hall.today + timedelta(days=400)
-    hall.seven()
+    hall.nominate_seven()
     for order in (1, 2):
         candidates.update_candidate_profile(
             order=order, woman=False, pledges=[("装扶手", due), ("常走动", None)], **hall.how
@@ -99,7 +99,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
 
 
 def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
-    hall.seven().print().open(41, 42)
+    hall.nominate_seven().print_ballots().open(41, 42)
 
     assert hall.state.phase == "voting"  # a typing error can still be corrected
 
@@ -113,7 +113,7 @@ def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
 
 
 def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
-    hall.seven().print()
+    hall.nominate_seven().print_ballots()
     with pytest.raises(Refusal, match="= 44 张，与印制的 45 张不符"):
         ballot_boxes.record_ballot_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
     hall.open(42)
@@ -122,7 +122,9 @@ def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
 
 
 def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
-    hall.seven().print().open(41).table().type("first", FOUR_WIN[:40]).type("second", [*FOUR_WIN[:16], "-o-----"])
+    hall.nominate_seven().print_ballots().open(41).create_table().type("first", FOUR_WIN[:40]).type(
+        "second", [*FOUR_WIN[:16], "-o-----"]
+    )
     as_scrutineer = {"seat": hall.seats["scrutineer"], "now": hall.now}
     file = hall.file
     (sheet,) = count.list_disputed_ballots()
@@ -153,7 +155,7 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
         results.announce_vote_result(**hall.how)
 
     with pytest.raises(Refusal, match="不能公布结果"):
-        hall.hang("result")
+        hall.post_notice("result")
 
     counting.reopen_counting_table(**as_scrutineer)
     hall.type("first", ["void"], 41).type("second", ["void"], 41)
@@ -163,7 +165,9 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
 
 
 def test_a_device_that_sends_again_counts_nothing_twice(hall):
-    hall.seven().print().open(41).table().type("first", FOUR_WIN[:30]).type("second", FOUR_WIN[:30])
+    hall.nominate_seven().print_ballots().open(41).create_table().type("first", FOUR_WIN[:30]).type(
+        "second", FOUR_WIN[:30]
+    )
     hall.type("first", FOUR_WIN[25:31], 26)
 
     assert (Sheet.objects.count(), counting.get_last_typed_ballot_number(hall.seats["first"])) == (31, 31)
@@ -175,7 +179,9 @@ def test_a_device_that_sends_again_counts_nothing_twice(hall):
 
 
 def test_after_a_tie_only_the_tied_stand_again(hall):
-    hall.seven().nominate("魏八").vote(["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10)
+    hall.nominate_seven().nominate("魏八").vote(
+        ["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10
+    )
     assert [name for name, verdict in get_verdicts_by_name(hall).items() if verdict == "票数相同，须再次投票"] == [
         "陈六",
         "黄七",
@@ -184,7 +190,7 @@ def test_after_a_tie_only_the_tied_stand_again(hall):
 
 
 def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(hall):
-    hall.seven().print()
+    hall.nominate_seven().print_ballots()
     candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
 
     assert hall.state.running.ballot.struck == {"4"}
@@ -192,7 +198,7 @@ def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(
     candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
     assert (hall.state.votes[0].phase, schedule.build_election_plan(hall.file).step) == ("void", "candidates")
 
-    hall.nominate("魏八").print().open(41)
+    hall.nominate("魏八").print_ballots().open(41)
     # Once the box is open, a withdrawal no longer voids the vote.
     candidates.withdraw_candidate(order=3, reason="本人退出", **hall.how)
     hall.count(["o-oooo"] * 41)
@@ -202,7 +208,7 @@ def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(
 
 def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(hall, world):
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
-    hall.seven().nominate(world.wang).print()
+    hall.nominate_seven().nominate(world.wang).print_ballots()
     for crew, message in (
         ((CREW[0], world.li, world.li, CREW[3]), "已是第 1 桌的计票人甲"),
         ((CREW[0], world.li, "李志强", CREW[3]), "只能担任一个岗位"),
@@ -211,9 +217,9 @@ def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(ha
         (("丁一", *CREW[1:]), "丁一 是候选人"),
     ):
         with pytest.raises(Refusal, match=message):
-            hall.table(crew)
+            hall.create_table(crew)
 
-    hall.open(41).table()
+    hall.open(41).create_table()
     counting.replace_counting_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
     with pytest.raises(Http404):
         hall.type("first", ["void"])
@@ -233,13 +239,13 @@ def test_candidates_and_their_households_cannot_run_the_election(hall, world):
 
 
 def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
-    hall.seven()
+    hall.nominate_seven()
     with pytest.raises(Refusal, match="请填写“同名区分”"):
         hall.nominate("李五")
 
     hall.nominate("李五", note="东院")
     with pytest.raises(Refusal, match="两名候选人同名（李五）"):
-        hall.print()
+        hall.print_ballots()
 
     candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)
     hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
@@ -252,12 +258,12 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
 def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
     hall.nominate("冯三", "head")
     candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.how)
-    hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+    hall.nominate_seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
     assert hall.elected[0] == "冯三"
 
 
 def test_small_tables_are_published_together(hall):
-    hall.seven().print().open(41)
+    hall.nominate_seven().print_ballots().open(41)
     for table_index, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):
         hall.count(papers, [f"{name}{table_index}" for name in CREW])
     results.announce_vote_result(**hall.how)
@@ -266,7 +272,7 @@ def test_small_tables_are_published_together(hall):
 
 
 def test_relatives_and_the_womans_seat(hall):
-    hall.seven()
+    hall.nominate_seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)
     hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
 
@@ -285,7 +291,7 @@ def test_relatives_and_the_womans_seat(hall):
 )
 def test_local_rules_decide_which_ballots_are_void(world, figures, paper, votes):
     create_local_rules(world, **figures)
-    poll = Poll(world.committee).representatives()
+    poll = Poll(world.committee).list_representatives()
     poll.nominate("丁一", "head").nominate("王二", "head member")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         poll.nominate(name)
@@ -322,7 +328,7 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
 
 
 def test_verify_finds_one_changed_figure(hall):
-    hall.seven().vote(FOUR_WIN)
+    hall.nominate_seven().vote(FOUR_WIN)
     for queryset, change, expected_text in (
         (Sheet.objects.filter(number=3), {"agreed": "-oooo--"}, "第 1 桌录的票被改动过"),
         (Candidate.objects.filter(order=1), {"name": "丁二"}, "候选人、承诺或者当选的人和台账不一致"),
@@ -347,7 +353,7 @@ def test_old_result_that_treated_a_corrected_nomination_as_a_namesake_still_veri
             "build_write_in_resolver",
             lambda file, _vote: lambda name: _resolve_write_in_as_before(file, name),
         )
-        hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+        hall.nominate_seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
     assert list(checks.run_integrity_checks()) == []
 

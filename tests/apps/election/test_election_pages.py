@@ -39,7 +39,7 @@ def build_ballot_form(number, marks, **write_ins):
 
 
 def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
-    hall.seven().print().open(41).table()
+    hall.nominate_seven().print_ballots().open(41).create_table()
     first_typist, seat_url = open_seat(hall, "first")
 
     assert Client().post(seat_url, build_ballot_form(1, "o------")).status_code == 404
@@ -61,7 +61,7 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
 
 
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
-    hall.seven().print().open(41).table()
+    hall.nominate_seven().print_ballots().open(41).create_table()
     code = counting.compute_counting_seat_access_code(hall.seats["first"])
     tables_url = reverse("election:tables", args=[hall.number])
     keeper = signed_in("office-1", "office", world.street)
@@ -88,7 +88,7 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
 
 @pytest.mark.once
 def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
-    hall.seven()
+    hall.nominate_seven()
     for order in range(1, 8):
         pledges = [("给七号楼装上扶手", hall.today + timedelta(days=90))]
         candidates.update_candidate_profile(
@@ -106,9 +106,9 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     for name in ("礼堂投票站", "东院流动票箱", "西院流动票箱", "北院流动票箱"):
         ballot_boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
 
-    town.seven().nominate("魏八")
+    town.nominate_seven().nominate("魏八")
     for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
-        town.print(12)
+        town.print_ballots(12)
         for box in range(1, 5):
             ballot_boxes.record_ballot_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
             ballot_boxes.record_ballot_box_opened(
@@ -128,11 +128,11 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
 @pytest.mark.full
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
     rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
-    hall.seven().nominate("王𪚥")
+    hall.nominate_seven().nominate("王𪚥")
     for name in reversed(rare_names):
         hall.nominate(name)
 
-    hall.print()
+    hall.print_ballots()
     office = signed_in("office-1", "office", world.street)
     address = reverse("election:ballots", args=[hall.number, 45])
 
@@ -143,7 +143,9 @@ def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
 
 
 def test_running_sums_are_shown_only_to_those_in_the_hall(hall, world):
-    hall.seven().print().open(41).table().type("first", FOUR_WIN[:7]).type("second", FOUR_WIN[:7])
+    hall.nominate_seven().print_ballots().open(41).create_table().type("first", FOUR_WIN[:7]).type(
+        "second", FOUR_WIN[:7]
+    )
     wall_url = reverse("election:wall", args=[hall.number])
     insiders = (signed_in("office-1", "office", world.street), open_seat(hall, "scrutineer")[0])
     outsiders = (Client(), signed_in("gh-worker", "worker", world.gh))
@@ -154,7 +156,9 @@ def test_running_sums_are_shown_only_to_those_in_the_hall(hall, world):
 
 
 def test_the_published_sums_give_the_result_again(hall):
-    hall.seven().print().open(41).count(FOUR_WIN[:25]).count(FOUR_WIN[25:], [f"{name}乙" for name in CREW])
+    hall.nominate_seven().print_ballots().open(41).count(FOUR_WIN[:25]).count(
+        FOUR_WIN[25:], [f"{name}乙" for name in CREW]
+    )
     results.announce_vote_result(**hall.how)
     published = Client().get(reverse("election:sums", args=[hall.number])).json()
     (vote,) = published["votes"]
@@ -169,7 +173,7 @@ def test_the_published_sums_give_the_result_again(hall):
 
 
 def test_the_community_says_who_holds_which_office(hall):
-    hall.seven()
+    hall.nominate_seven()
     candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
     hall.vote(["o-oooo-"] * 41).conclude()
     page = compact_markup(Client().get(reverse("community", args=["GH"])).content.decode())
@@ -182,17 +186,17 @@ def test_the_community_says_who_holds_which_office(hall):
 @prebuilt
 def counting_town(world):
     poll = Poll(world.committee, "residents").register(hung=21)
-    poll.seven().nominate("𠮷安", note="东院")
+    poll.nominate_seven().nominate("𠮷安", note="东院")
     posted_on = poll.state.find_first_posting_date("list")
     voters.object_to_voter_list(person=world.wang, text="漏了", on=posted_on, **poll.how)
     voters.rule_on_voter_list_objection(order=1, upheld=False, text="户籍不在这里", **poll.how)
     voters.record_proxy(voter=poll.lines[0], holder=poll.lines[1], on=posted_on, **poll.how)
 
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    poll.hang("rulings").hang("proxies").print(14)
+    poll.post_notice("rulings").post_notice("proxies").print_ballots(14)
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(12, seal="7").how)
-    return poll.table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
+    return poll.create_table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
 
 
 def test_no_page_sends_a_query_per_row(counting_town, world):
@@ -269,7 +273,7 @@ def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
 
 def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatch):
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
-    hall.seven().nominate("赵八").print().open(41).table()
+    hall.nominate_seven().nominate("赵八").print_ballots().open(41).create_table()
     public_url, manage_url = (reverse(f"election:{name}", args=[hall.number]) for name in ("election", "keep"))
     clients = (signed_in("office-1", "office", world.street), Client())
 

@@ -37,7 +37,7 @@ def list_notices(person):
 
 
 def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world):
-    poll = Poll(world.committee).representatives(3, 0).nominate(world.wang)
+    poll = Poll(world.committee).list_representatives(3, 0).nominate(world.wang)
     add_person(name="王小军", place=world.door, by=SYSTEM, now=poll.now)
     meeting_args = {"number": poll.row.meeting.thread.number, "now": poll.now}
     line = poll.row.meeting.roll.last()
@@ -86,7 +86,7 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
 def test_the_room_and_the_election_lead_to_each_other(hall, world):
     office = signed_in("office-1", "office", world.street)
     meeting = hall.row.meeting.thread.number
-    day_page = office.get(reverse("election:day", args=[hall.seven().print().number])).text
+    day_page = office.get(reverse("election:day", args=[hall.nominate_seven().print_ballots().number])).text
 
     assert "代表会议尚未开始" in day_page
 
@@ -105,7 +105,7 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
 
     assert schedule.list_overdue_notices(poll.state, poll.today) == ["选举日公告", "候选人公告"]
 
-    poll.hang("day").hang("candidates")
+    poll.post_notice("day").post_notice("candidates")
     assert schedule.list_overdue_notices(poll.state, poll.today) == []
 
     poll.nominate("丁一")
@@ -128,7 +128,7 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
 
     assert {box.name: count for box, count in sizes.items()} == {"礼堂": 9, "上门": 3}
 
-    town.hang("proxies").seven().print(15)
+    town.post_notice("proxies").nominate_seven().print_ballots(15)
     ballot_boxes.record_ballot_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
     office = signed_in("office-1", "office", world.street)
     day_url = reverse("election:day", args=[town.number])
@@ -160,9 +160,9 @@ def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
 
 
 def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
-    hall.seven().nominate(world.wang, checker="")
+    hall.nominate_seven().nominate(world.wang, checker="")
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
-    ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print().how)
+    ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print_ballots().how)
 
     assert list_notices(world.wang)[1:] == [
         "经选举委员会审查，您已成为正式候选人。",
@@ -175,7 +175,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     late_nominee = add_person(name="周审", place=world.door, birth_year=1960, by=SYSTEM, now=hall.now)
     add_person(name="周审的老伴", place=world.door, by=SYSTEM, now=hall.now)
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
-    hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late_nominee)
+    hall.nominate_seven().nominate(rival, checker=f"老严、{checker}").nominate(late_nominee)
 
     assert "由他人重新审查" in list_notices(rival)[-1]
     assert [
@@ -183,10 +183,10 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     ] == ["钱八"]
 
     with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
-        hall.print()
+        hall.print_ballots()
 
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
-    assert len(hall.print().state.running.ballot.lines) == 9
+    assert len(hall.print_ballots().state.running.ballot.lines) == 9
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -198,7 +198,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     voters.register_voters(people=[write_in], ground="hukou", **poll.how)
 
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    poll.hang("list", 20).seven().print()
+    poll.post_notice("list", 20).nominate_seven().print_ballots()
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
@@ -206,7 +206,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     assert "仍是下一次投票的候选人" in list_notices(write_in)[-1]
 
     with pytest.raises(Refusal, match=f"{name} 是另选人"):
-        poll.print()
+        poll.print_ballots()
 
     office = signed_in("office-1", "office", world.street)
     candidate_url = reverse("election:candidate", args=[poll.number, 8])
@@ -216,7 +216,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     assert office.post(candidate_url, {"do": "check", "checker": "选举委员会"}).status_code == 302
 
     with pytest.raises(Refusal, match="同住"):
-        poll.print().table((son, *CREW[1:]))
+        poll.print_ballots().create_table((son, *CREW[1:]))
     assert list(checks.run_integrity_checks()) == []
 
 

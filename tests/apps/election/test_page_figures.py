@@ -42,7 +42,7 @@ def test_the_form_of_a_proxy_names_its_last_day():
 
 def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    letterhead = build_letterhead(town.seven().print(201))
+    letterhead = build_letterhead(town.nominate_seven().print_ballots(201))
 
     stubs = [
         [ballot.stub for ballot in voting.build_election_ballots(letterhead, first_number)]
@@ -56,11 +56,11 @@ def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world)
     poll = Poll(world.committee, "residents", days=30).register(3, hung=None)
     assert "共 3 人" in repr(notices.build_posted_voter_list(build_letterhead(poll)))
     assert "2026年12月25日前" in repr(notices.build_posted_voter_list(build_letterhead(poll)))
-    assert "2026年12月23日前" in repr(notices.build_posted_voter_list(build_letterhead(poll.hang("list", 2))))
+    assert "2026年12月23日前" in repr(notices.build_posted_voter_list(build_letterhead(poll.post_notice("list", 2))))
 
 
 def test_the_published_figures_of_a_vote(world):
-    poll = Poll(world.committee).representatives(9, 8).seven().print(12)
+    poll = Poll(world.committee).list_representatives(9, 8).nominate_seven().print_ballots(12)
     ballot_boxes.record_ballot_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 6 + ["void"]).how)
     (vote,) = Client().get(reverse("election:sums", args=[poll.number])).json()["votes"]
@@ -89,5 +89,7 @@ def test_the_published_figures_of_a_vote(world):
 @pytest.mark.parametrize(("returned", "is_asked"), [(10, True), (11, False)])
 def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, returned, is_asked):
     papers = ["o-ooo--"] * (returned - 1) + [Reading("o-ooo--", (("member", "赵九"),))]
-    poll = Poll(world.committee).representatives(11, 11).seven().print().open(returned).count(papers)
+    poll = (
+        Poll(world.committee).list_representatives(11, 11).nominate_seven().print_ballots().open(returned).count(papers)
+    )
     assert ("women" in AnnounceResultForm(file=poll.file, viewer=SYSTEM).fields) is is_asked

@@ -131,13 +131,13 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     ],
 )
 def test_sums_that_no_ballots_can_give_are_refused(hall, change, message):
-    hall.seven().print().open(41).table(on_paper=True)
+    hall.nominate_seven().print_ballots().open(41).create_table(on_paper=True)
     with pytest.raises(Refusal, match=message):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
 
 
 def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall):
-    hall.seven().print().open(41).add_up(replace(SUMS, papers=31, yes=[20, 10, 30, 20, 20, 10, 10]))
+    hall.nominate_seven().print_ballots().open(41).add_up(replace(SUMS, papers=31, yes=[20, 10, 30, 20, 20, 10, 10]))
     with pytest.raises(Refusal, match="只需录入合计"):
         hall.type("first", ["o------"])
 
@@ -159,7 +159,7 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 
 
 def test_reopened_table_needs_both_entries_again(hall):
-    hall.seven().print().open(41).add_up(SUMS)
+    hall.nominate_seven().print_ballots().open(41).add_up(SUMS)
     with pytest.raises(Refusal, match="已完成计票"):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
@@ -170,7 +170,7 @@ def test_reopened_table_needs_both_entries_again(hall):
 
 def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world):
     papers = [Reading("o-ooo--", (("member", name),)) for name in ["赵桂芳"] * 15 + ["赵贵方"] * 10 + ["赵桂兰"] * 16]
-    hall.seven().print().open(41).count(papers)
+    hall.nominate_seven().print_ballots().open(41).count(papers)
     office = signed_in("office-1", "office", world.street)
     url = f"/desk/elections/{hall.number}/?do=announce"
 
@@ -185,7 +185,7 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
 
 
 def test_the_wall_draws_every_vote_on_one_scale(hall):
-    vote = hall.seven().print().state.running
+    vote = hall.nominate_seven().print_ballots().state.running
     for paper_count, view_box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
         sums = count.compute_vote_totals(hall.file, vote)
         lines = [

@@ -156,7 +156,7 @@ def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin,
 
 def test_where_relatives_have_to_agree_the_offices_wait(world, office):
     post_rule_change(office, "/desk/procedures/representatives/", relatives="agree")
-    poll = Poll(world.committee).representatives(3, 3).seven()
+    poll = Poll(world.committee).list_representatives(3, 3).nominate_seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)
 
     assert {"丁一", "刘四"} < set(poll.vote(["o-oooo-"] * 3).elected)

@@ -100,7 +100,7 @@ def perform_step(poll, step, rng):
     ):
         poll.conclude(vacant=True)
     elif state.open_seats and not state.over:
-        poll.print()
+        poll.print_ballots()
         if step == "void":
             ballot_boxes.declare_running_vote_void(reason="印错了", **poll.how)
         elif step == "too few":
@@ -112,7 +112,7 @@ def perform_step(poll, step, rng):
 @pytest.mark.parametrize("seed", range(4))
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
     rng = random.Random(seed)
-    poll = Poll(world.committee).representatives(12, 12)
+    poll = Poll(world.committee).list_representatives(12, 12)
     for name, post in SEVEN.items():  # all women, so that no seat is kept
         candidates.nominate_candidate(
             who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how

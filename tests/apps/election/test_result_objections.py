@@ -32,7 +32,7 @@ def list_holder_titles(world, day):
 
 
 def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
-    hall.seven().vote(DING_WINS)
+    hall.nominate_seven().vote(DING_WINS)
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     record_url = f"/desk/elections/{hall.number}/"
     resident = Client()
@@ -89,7 +89,7 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
     old_office = appoint_to_office(
         group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term
     )
-    hall.seven().vote(DING_WINS)
+    hall.nominate_seven().vote(DING_WINS)
 
     with monkeypatch.context() as patch:
         if not listed:  # as earlier releases wrote the entry
@@ -126,7 +126,7 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
 
 
 def test_result_cannot_be_annulled_after_a_later_election(hall, world):
-    hall.seven().vote(DING_WINS).conclude()
+    hall.nominate_seven().vote(DING_WINS).conclude()
     Poll(world.committee, "residents")
     with pytest.raises(Refusal, match="此后已另行选举"):
         result_objections.annul_election(reason="查实贿选", **hall.how)
@@ -134,11 +134,11 @@ def test_result_cannot_be_annulled_after_a_later_election(hall, world):
 
 
 def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vacant(hall, world):
-    hall.seven().vote(FOUR_WIN)
+    hall.nominate_seven().vote(FOUR_WIN)
     with pytest.raises(Refusal, match="请先另行选举"):
         hall.conclude(vacant=True)
 
-    ballot_boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
+    ballot_boxes.begin_ballot_count(mixed=True, **hall.print_ballots().open(12).how)
     office = signed_in("office-1", "office", world.street)
     label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
     office.post(href, {"where": "公告栏", "vacant": "on"})
@@ -147,7 +147,7 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
 
 
 def test_personal_data_export_labels_an_objection_to_the_result(hall, world):
-    hall.seven().vote(DING_WINS)
+    hall.nominate_seven().vote(DING_WINS)
     result_objections.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
     lines = personal_data.find_personal_data_store("election").lines(world.wang)
 

@@ -36,9 +36,9 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
 
     for label, advance in (
         ("办理选民名单", lambda: poll.register(hung=21)),
-        ("确定候选人", poll.seven),
+        ("确定候选人", poll.nominate_seven),
         ("新增投票站或流动票箱", lambda: ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)),
-        ("确定选票", lambda: poll.print(12)),
+        ("确定选票", lambda: poll.print_ballots(12)),
         (
             "登记封箱或交接",
             lambda: ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how),

@@ -155,14 +155,14 @@ def nominating(world, monkeypatch):
     def begin(way):
         rules = replace(SHIPPED["representatives"], nomination=way)
         monkeypatch.setattr(scheduling, "get_rules_in_force", lambda *_where: rules)
-        return Poll(world.committee).representatives()
+        return Poll(world.committee).list_representatives()
 
     return begin
 
 
 def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating):
     poll = nominating("vote")
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.print().open(20).how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.print_ballots().open(20).how)
 
     assert poll.state.votes[0].phase == "void"
 
@@ -178,7 +178,7 @@ def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
     poll = nominating("self")
     with pytest.raises(Refusal, match="请选择提名方式"):
         poll.nominate("丁一", "head")
-    poll.nominate("丁一", "head", proposer="self").print().open(41).count(
+    poll.nominate("丁一", "head", proposer="self").print_ballots().open(41).count(
         [build_write_in_ballot("o", member="冯三")] * 41
     )
     results.announce_vote_result(women=["冯三"], **poll.how)

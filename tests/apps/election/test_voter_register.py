@@ -99,21 +99,21 @@ def test_proxy_limits_are_enforced(town):
 
 
 def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
-    poll = Poll(world.committee, "residents", days=20).register(hung=0).seven()
+    poll = Poll(world.committee, "residents", days=20).register(hung=0).nominate_seven()
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     voters.object_to_voter_list(person=world.wang, text="漏了我", **poll.how | {"by": as_resident(world.wang)})
 
     assert poll.file.row.due_on == poll.today + timedelta(days=3)
 
     with pytest.raises(Refusal, match="1 件申诉未处理"):
-        poll.print()
+        poll.print_ballots()
 
     voters.rule_on_voter_list_objection(order=1, upheld=True, text="补上", **poll.how)
     voters.register_voters(people=[world.wang], ground="hukou", **poll.how)
     with pytest.raises(Refusal, match=r"请重新张贴.*处理结果尚未张贴"):
-        poll.print()
+        poll.print_ballots()
 
-    poll.hang("rulings").hang("list", photo=build_jpeg()).print()
+    poll.post_notice("rulings").post_notice("list", photo=build_jpeg()).print_ballots()
     assert not gate.filter_visible(poll.row.thread.attachments.all(), ANONYMOUS, "read").exists()
 
     with pytest.raises(Refusal, match="尚未到选举日"):
@@ -128,7 +128,7 @@ def test_voter_names_are_visible_only_to_voters_and_election_staff(world):
 
     assert count_visible_voters(as_resident(poll.people[0])) == 1
 
-    poll.hang("list", 20)
+    poll.post_notice("list", 20)
     viewers = (as_resident(poll.people[0]), as_resident(world.li), ANONYMOUS, world.worker, world.clerk)
     assert list(map(count_visible_voters, viewers)) == [12, 0, 0, 0, 12]
 
@@ -141,7 +141,7 @@ def test_stations_and_a_mobile_box(town, world):
     voters.assign_mobile_ballot_box(voter=town.lines[5], box=3, **town.how)
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
     record_proxy(town, 0, 12)
-    town.hang("list").hang("proxies").seven().print(15)
+    town.post_notice("list").post_notice("proxies").nominate_seven().print_ballots(15)
     sheets = voting.build_voter_signature_sheets(ElectionLetterhead(town.file, "", "", town.today, ""))
 
     assert [[row[0] for row in sheet.rows] for sheet in sheets[1:]] == [["王桂芳", "选民00"], ["选民05"]]

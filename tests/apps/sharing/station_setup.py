@@ -71,15 +71,15 @@ class Town:
     def how(self) -> dict[str, Any]:
         return {"by": self.world.clerk, "now": self.now}
 
-    def after(self, **span: float) -> Town:
+    def advance_clock(self, **span: float) -> Town:
         self.now += timedelta(**span)
         return self
 
-    def at(self, when: str) -> Town:
+    def set_clock(self, when: str) -> Town:
         self.now = moment(when)
         return self
 
-    def add(
+    def add_item(
         self, title: str, station: Station | None = None, *, barcode: str = "", count: int = 1, **facts: Any
     ) -> Copy:
         details = ItemDetails(title, **facts)
@@ -88,22 +88,22 @@ class Town:
         )
 
     def add_room(self, name: str) -> Copy:
-        return self.add(name, kind="room", facility=create_facility(name, self.world.gh, "activity"))
+        return self.add_item(name, kind="room", facility=create_facility(name, self.world.gh, "activity"))
 
     def set_rule(self, starts_on: str, **figures: Any) -> None:
         defaults = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
         stations.set_lending_rule(station=self.city, starts_on=day(starts_on), **defaults | figures, **self.how)
 
-    def person(self, name: str, born: int = 1960) -> Person:
+    def add_resident(self, name: str, born: int = 1960) -> Person:
         return add_person(name=name, place=self.world.yx, birth_year=born, by=SYSTEM, now=self.now)
 
     def lend(self, copy: Copy, person: Person, **options: Any) -> lending.LendResult:
         return lending.lend_copy(copy=copy, person=person, station=copy.station, **self.how, **options)
 
-    def back(self, copy: Copy, station: Station | None = None) -> lending.ReturnResult:
+    def return_copy(self, copy: Copy, station: Station | None = None) -> lending.ReturnResult:
         return lending.return_copy(copy=copy, station=station or copy.station, **self.how)
 
-    def ask(self, copy: Copy, person: Person) -> Loan:
+    def request_book(self, copy: Copy, person: Person) -> Loan:
         return waiting_list.request_book(
             item=copy.item, person=person, station=copy.station, by=as_resident(person), now=self.now
         )
@@ -114,11 +114,11 @@ class Town:
         wish = reservations.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
         return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=as_resident(person), now=self.now)
 
-    def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
+    def reserve_and_approve(self, *args: Any, **kwargs: Any) -> list[Loan]:
         """Reserve, and have the keeper agree."""
         return reservations.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).approved
 
-    def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
+    def record_past_loans(self, copy: Copy, count: int = 1, **columns: Any) -> None:
         """Write past loans directly, for tests of sums."""
         defaults = {"state": "back", "asked_at": self.now, "due_on": self.now.date()}
         Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **defaults | columns) for _ in range(count))

@@ -37,23 +37,25 @@ def list_loan_states() -> list[tuple[str, str]]:
 
 
 def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     wang = town.world.wang
     li = town.world.li
     town.lend(book, town.keeper)
     first_request = request_book(town, book, wang)
     _second_request = request_book(town, book, li)
 
-    assert request_book(town.after(hours=1), book, wang) == first_request
+    assert request_book(town.advance_clock(hours=1), book, wang) == first_request
 
     with pytest.raises(Refusal, match="已有其他读者预约"):
-        lending.renew_loan(loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.after(days=20).now)
-    assert town.back(book).reserved_for == first_request
+        lending.renew_loan(
+            loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.advance_clock(days=20).now
+        )
+    assert town.return_copy(book).reserved_for == first_request
     assert "老街" not in Notification.objects.get(person=wang).text
     assert town.lend(book, li).objections == ["此书已为排队在前的读者预留。"]
 
     deliver_all_notifications(town.now)
-    request_expiry.expire_loan_requests(now=town.after(days=11).now)
+    request_expiry.expire_loan_requests(now=town.advance_clock(days=11).now)
     assert list_loan_states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
 
     town.lend(book, wang, override=True)
@@ -62,10 +64,10 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
 
 
 def test_lending_a_book_that_is_still_out_returns_it_first(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     town.lend(book, town.world.wang)
 
-    assert town.after(days=3).lend(book, town.world.li).was_returned_first
+    assert town.advance_clock(days=3).lend(book, town.world.li).was_returned_first
     assert list_loan_states() == [("王桂芳", "back"), ("李志强", "out")]
 
 
@@ -73,8 +75,8 @@ def test_lending_a_book_that_is_still_out_returns_it_first(town: Town) -> None:
 def test_of_two_simultaneous_borrowers_one_gets_the_book_and_the_other_waits() -> None:
     town = station_setup.town()
     people = (town.world.wang, town.world.li)
-    counter_book = town.add("甲")
-    requested_book = town.add("乙")
+    counter_book = town.add_item("甲")
+    requested_book = town.add_item("乙")
     run_concurrently(lambda turn: town.lend(counter_book, people[turn]), 2)
     run_concurrently(lambda turn: request_book(town, requested_book, people[turn]), 2)
     loan_states = sorted(Loan.objects.values_list("item__title", "state"))
@@ -83,8 +85,8 @@ def test_of_two_simultaneous_borrowers_one_gets_the_book_and_the_other_waits() -
 
 
 def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
-    book = town.add("老街").item
-    atlas = town.add("地图册").item
+    book = town.add_item("老街").item
+    atlas = town.add_item("地图册").item
     today = to_local_date(town.now)
 
     def set_rule(days: int, starts_on: date = today, **options: object) -> None:
@@ -126,16 +128,16 @@ def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> 
 
 def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(town: Town) -> None:
     first_copy, misshelved, third_copy, missing, lent_copy, lent_but_on_shelf, returned_later = (
-        town.add(f"书{index}", call_number=call_number) for index, call_number in enumerate("IRIIIII")
+        town.add_item(f"书{index}", call_number=call_number) for index, call_number in enumerate("IRIIIII")
     )
-    foreign_copy = town.add("别处的", town.village)
+    foreign_copy = town.add_item("别处的", town.village)
     for copy in (lent_copy, lent_but_on_shelf, returned_later):
         town.lend(copy, town.world.wang)
 
     stocktaking.record_stocktake_scans(
-        station=town.city, scans=[first_copy.barcode, misshelved.barcode, "4711"], **town.after(hours=1).how
+        station=town.city, scans=[first_copy.barcode, misshelved.barcode, "4711"], **town.advance_clock(hours=1).how
     )
-    town.after(days=1).back(returned_later)
+    town.advance_clock(days=1).return_copy(returned_later)
     scans = [third_copy.barcode, third_copy.barcode, foreign_copy.barcode, lent_but_on_shelf.barcode]
 
     assert stocktaking.record_stocktake_scans(station=town.city, scans=scans, **town.how) == [lent_but_on_shelf]
@@ -148,13 +150,13 @@ def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(tow
 
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert list(Copy.objects.filter(state="lost")) == [missing]
-    assert town.back(missing).was_lost
+    assert town.return_copy(missing).was_lost
     assert is_register_consistent()
 
 
 def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
     wang = town.world.wang
-    loans = [request_book(town, town.add(title), wang, to_door=True) for title in ("老街", "渡口")]
+    loans = [request_book(town, town.add_item(title), wang, to_door=True) for title in ("老街", "渡口")]
     errand = Help.objects.get()
 
     assert (errand.served, errand.state, errand.service, errand.words) == (
@@ -171,15 +173,15 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
 
 def test_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
     town.now = town.now.replace(month=3, day=1)
-    book = town.add("老街")
-    ladder = town.add("梯子", kind="tool")
-    unreturned_book = town.add("渡口")
+    book = town.add_item("老街")
+    ladder = town.add_item("梯子", kind="tool")
+    unreturned_book = town.add_item("渡口")
     request_book(town, book, town.world.wang)
     for copy in (book, ladder, unreturned_book):
         town.lend(copy, town.world.wang)
 
-    town.back(book)
-    town.back(ladder)
+    town.return_copy(book)
+    town.return_copy(ladder)
     category = retention.find_retention_category("sharing.borrowers")
 
     assert retention.delete_expired_batch(category, now=town.now + 29 * DAY) == 0
@@ -195,10 +197,10 @@ def test_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
 def test_yearly_totals_show_only_sums_of_ten_and_more(town: Town) -> None:
     town.world.yx.kind = "village"
     town.world.yx.save()
-    book = town.add("老街")
+    book = town.add_item("老街")
     for person in [town.keeper] * 10 + [town.world.wang] * 9:
         town.lend(book, person)
-        town.back(book)
+        town.return_copy(book)
 
     totals = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
 

@@ -58,8 +58,8 @@ def desk(town: Town) -> Desk:
 
 
 def test_two_scans_lend_and_one_scan_returns(town: Town, desk: Desk) -> None:
-    book = town.add("老街", town.village)
-    ladder = town.add("梯子", town.village, kind="tool")
+    book = town.add_item("老街", town.village)
+    ladder = town.add_item("梯子", town.village, kind="tool")
 
     assert "借给王桂芳" in desk.scan(get_card_number(town.world.wang))
     assert "借出：《老街》" in desk.scan(book.barcode)
@@ -78,7 +78,7 @@ def test_two_scans_lend_and_one_scan_returns(town: Town, desk: Desk) -> None:
 
 
 def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk, monkeypatch: Any) -> None:
-    book = town.add("老街", town.village)
+    book = town.add_item("老街", town.village)
     desk.scan(get_card_number(town.world.wang))
     desk.scan("没这个人 9-999")
     desk.scan(book.barcode)
@@ -102,7 +102,7 @@ def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: 
 
 def test_typed_line_and_photos_of_barcodes_lend_too(town: Town, desk: Desk) -> None:
     typed_book, photographed_book, isbn_book = (
-        town.add(title, town.village, isbn=isbn) for title, isbn in (("甲", ""), ("乙", ""), ("丙", ISBN))
+        town.add_item(title, town.village, isbn=isbn) for title, isbn in (("甲", ""), ("乙", ""), ("丙", ISBN))
     )
     desk.scan(f"{get_card_number(town.world.wang)} {typed_book.barcode}")
     desk.scan(photo=photograph_barcode(photographed_book.barcode))
@@ -112,7 +112,7 @@ def test_typed_line_and_photos_of_barcodes_lend_too(town: Town, desk: Desk) -> N
 
 
 def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town, desk: Desk) -> None:
-    books = [town.add(f"书{index}", town.village) for index in range(6)]
+    books = [town.add_item(f"书{index}", town.village) for index in range(6)]
     desk.scan(get_card_number(town.world.wang))
     page = desk.scan(" ".join(book.barcode for book in books))
 
@@ -124,9 +124,9 @@ def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town
 
 
 def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
-    town.add("甲书", town.village, barcode="0001")
-    second_book = town.add("乙书", town.village, barcode="0001")
-    town.add("别处的书", barcode="0001")
+    town.add_item("甲书", town.village, barcode="0001")
+    second_book = town.add_item("乙书", town.village, barcode="0001")
+    town.add_item("别处的书", barcode="0001")
     desk.scan(get_card_number(town.world.wang))
     page = desk.scan("0001")
 
@@ -156,7 +156,7 @@ def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: To
 
 @pytest.mark.full
 def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
-    town.add("老街" * 30, town.village, count=2, call_number="I247.5/12")
+    town.add_item("老街" * 30, town.village, count=2, call_number="I247.5/12")
     path = reverse("sharing:sheet", args=[town.village.uuid, "labels"])
     pdf = desk.client.get(path, {"since": "2020-01-01", "part": "1"}).content
     page = subprocess.run(["pdftoppm", "-r", "200", "-H", "400", "-png"], input=pdf, capture_output=True, check=True)
@@ -166,7 +166,7 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
 
 def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(town: Town, desk: Desk) -> None:
     wang = town.world.wang
-    book = town.add("老街", town.village)
+    book = town.add_item("老街", town.village)
     town.lend(book, wang)
     record_departure(person=wang, **town.how)
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])

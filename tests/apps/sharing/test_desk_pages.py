@@ -12,7 +12,7 @@ from tests.queries import no_query_per_row
 
 
 def test_a_keeper_with_a_card_gets_the_residents_frame_and_no_telephones(town: Town) -> None:
-    town.lend(town.add("老街", town.village), town.world.wang)
+    town.lend(town.add_item("老街", town.village), town.world.wang)
     address = reverse("sharing:loans", args=[town.village.uuid])
     page = sign_in_with_card(town.keeper).get(address)
     template_names = {template.name for template in page.templates}
@@ -26,7 +26,7 @@ def test_a_keeper_with_a_card_gets_the_residents_frame_and_no_telephones(town: T
 
 def test_the_export_follows_the_search_and_is_logged_for_the_borrower(town: Town) -> None:
     for title, person in (("老街", town.world.wang), ("新街", town.world.li)):
-        town.lend(town.add(title, town.village), person)
+        town.lend(town.add_item(title, town.village), person)
     address = reverse("sharing:loans", args=[town.village.uuid])
 
     assert "Content-Disposition" not in sign_in_with_card(town.keeper).get(address, {"save": "csv"})
@@ -39,7 +39,7 @@ def test_the_export_follows_the_search_and_is_logged_for_the_borrower(town: Town
 
 def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: Town) -> None:
     renewable_loan, exhausted_loan = (
-        town.lend(town.add(title, town.village), town.world.wang).loan for title in ("老街", "新街")
+        town.lend(town.add_item(title, town.village), town.world.wang).loan for title in ("老街", "新街")
     )
     Loan.objects.filter(pk=exhausted_loan.pk).update(renewals=9)
     Loan.objects.update(due_on=town.now.date(), out_at=town.now - 9 * DAY)
@@ -55,8 +55,8 @@ def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: To
 
 
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
-    book = town.add("老街")
-    unpacked_book = town.add("新街")
+    book = town.add_item("老街")
+    unpacked_book = town.add_item("新街")
     city_keeper = signed_in("gh-worker", "worker", town.world.gh)
     village_keeper = sign_in_with_card(town.keeper)
     address = city_keeper.post(
@@ -76,7 +76,7 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
 
 
 def test_a_stocktake_is_scanned_and_finished(town: Town) -> None:
-    book = town.add("老街", town.village)
+    book = town.add_item("老街", town.village)
     keeper = sign_in_with_card(town.keeper)
     address = reverse("sharing:stocktake", args=[town.village.uuid])
     keeper.post(address, {"do": "scan", "code": book.barcode})
@@ -90,7 +90,7 @@ def test_a_stocktake_is_scanned_and_finished(town: Town) -> None:
 
 def test_no_list_sends_a_query_per_row(town: Town) -> None:
     for number in range(5):
-        town.lend(town.add(f"书{number}", town.village), town.world.wang)
+        town.lend(town.add_item(f"书{number}", town.village), town.world.wang)
     keeper = sign_in_with_card(town.keeper)
     for name in ("loans", "stock"):
         with no_query_per_row():

@@ -17,19 +17,19 @@ DEFAULT_RULE_SUFFIX = "（默认规则）。"
 
 @pytest.fixture
 def town(town: Town) -> Town:
-    return town.at("2027-03-01 10:00")
+    return town.set_clock("2027-03-01 10:00")
 
 
 def try_renew(town: Town, loan: Loan, when: str, **options: bool) -> tuple[str, str, int]:
     """Try to renew; return the refusal, and the due day and number of renewals afterwards."""
-    refusal = refusal_of(lending.renew_loan, loan=loan, **town.at(when).how, **options)
+    refusal = refusal_of(lending.renew_loan, loan=loan, **town.set_clock(when).how, **options)
     return refusal, str(reload_loan(loan).due_on), reload_loan(loan).renewals
 
 
 @pytest.mark.parametrize("when", ["2027-03-01 00:00", "2027-03-01 23:59"])
 def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town, when: str) -> None:
     for kind in ("book", "tool", "vehicle"):
-        town.at(when).lend(town.add(kind, kind=kind), town.world.wang)
+        town.set_clock(when).lend(town.add_item(kind, kind=kind), town.world.wang)
 
     assert list(Loan.objects.order_by("pk").values_list("due_on", "out_at", "ends_at", "overruled")) == [
         (day("2027-03-30"), moment(when), None, False),
@@ -40,10 +40,10 @@ def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town,
 
 def test_sixth_book_is_refused_and_only_the_borrowers_open_book_loans_count(town: Town) -> None:
     wang = town.world.wang
-    books = [town.add(f"书{index}") for index in range(7)]
-    town.lend(town.add("梯子", kind="tool"), wang)
-    town.ask(town.add("等的书"), wang)
-    town.lend(town.add("书4"), town.world.li)
+    books = [town.add_item(f"书{index}") for index in range(7)]
+    town.lend(town.add_item("梯子", kind="tool"), wang)
+    town.request_book(town.add_item("等的书"), wang)
+    town.lend(town.add_item("书4"), town.world.li)
 
     assert [town.lend(book, wang).objections for book in books[:5]] == [[]] * 5
 
@@ -54,43 +54,43 @@ def test_sixth_book_is_refused_and_only_the_borrowers_open_book_loans_count(town
         False,
     )
 
-    town.back(books[0])
+    town.return_copy(books[0])
     assert town.lend(books[5], wang).loan.overruled is False
     assert town.lend(books[6], wang, override=True).loan.overruled is True
 
 
 def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
-    tricycle = town.add("三轮车", kind="vehicle")
-    underage_result = town.lend(ladder, town.person("小满", 2014))
+    ladder = town.add_item("梯子", kind="tool")
+    tricycle = town.add_item("三轮车", kind="vehicle")
+    underage_result = town.lend(ladder, town.add_resident("小满", 2014))
 
     assert (underage_result.loan, underage_result.cannot_override) == (None, False)
-    assert town.lend(ladder, town.person("小雪", 2013)).loan.state == "out"
+    assert town.lend(ladder, town.add_resident("小雪", 2013)).loan.state == "out"
 
-    underage_result = town.lend(tricycle, town.person("立夏", 2010), override=True)
+    underage_result = town.lend(tricycle, town.add_resident("立夏", 2010), override=True)
     assert (underage_result.loan, underage_result.cannot_override) == (None, True)
-    assert town.lend(tricycle, town.person("立秋", 2009)).loan.state == "out"
+    assert town.lend(tricycle, town.add_resident("立秋", 2009)).loan.state == "out"
 
 
 def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
-    book = town.add("老街")
-    ladder = town.add("梯子", kind="tool")
+    book = town.add_item("老街")
+    ladder = town.add_item("梯子", kind="tool")
     for copy in (book, ladder):
         town.lend(copy, town.world.wang)
 
-    town.at("2027-03-01 10:00:04.999")
+    town.set_clock("2027-03-01 10:00:04.999")
 
     assert town.lend(book, town.world.li).loan.state == "asked"
 
     refused_result = town.lend(ladder, town.world.li, override=True)
     assert (refused_result.objections, refused_result.cannot_override) == (["刚被他人借走。"], True)
 
-    lend_result = town.at("2027-03-01 10:00:05").lend(book, town.world.li)
+    lend_result = town.set_clock("2027-03-01 10:00:05").lend(book, town.world.li)
     assert (lend_result.was_returned_first, lend_result.loan.state) == (True, "out")
 
 
 def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
-    loan = town.lend(town.add("老街"), town.world.wang).loan
+    loan = town.lend(town.add_item("老街"), town.world.wang).loan
 
     assert try_renew(town, loan, "2027-03-01 23:59") == ("", "2027-03-30", 0)
     assert try_renew(town, loan, "2027-03-02 00:00") == ("", "2027-03-31", 1)
@@ -101,20 +101,20 @@ def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     assert try_renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
     assert reload_loan(loan).overruled
 
-    town.back(loan.copy)
+    town.return_copy(loan.copy)
     assert try_renew(town, loan, "2027-05-02 10:00") == ("当前未借出，无需续借。", "2027-05-30", 3)
 
 
 def test_scanning_a_book_for_its_borrower_renews_it(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     town.lend(book, town.world.wang)
-    lend_result = town.at("2027-03-20 10:00").lend(book, town.world.wang)
+    lend_result = town.set_clock("2027-03-20 10:00").lend(book, town.world.wang)
 
     assert (lend_result.already_borrowed, lend_result.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
 
 
 def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: Town) -> None:
-    loan = town.lend(town.add("老街"), town.world.wang).loan
+    loan = town.lend(town.add_item("老街"), town.world.wang).loan
     town.set_rule("2027-03-01", days=40)
 
     assert try_renew(town, loan, "2027-03-01 18:00") == ("", "2027-03-30", 0)
@@ -125,15 +125,15 @@ def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: 
 
 
 def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town) -> None:
-    city_copy = town.add("老街")
-    village_copy = town.add("老街", town.village)
+    city_copy = town.add_item("老街")
+    village_copy = town.add_item("老街", town.village)
     loan = town.lend(city_copy, town.world.wang).loan
     town.lend(village_copy, town.keeper)
-    town.ask(village_copy, town.world.li)
+    town.request_book(village_copy, town.world.li)
 
     assert try_renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
 
-    town.ask(city_copy, town.person("小满"))
+    town.request_book(city_copy, town.add_resident("小满"))
     assert try_renew(town, loan, "2027-03-03 10:00") == ("已有其他读者预约此书。", "2027-03-31", 1)
 
 
@@ -148,9 +148,9 @@ def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town)
 def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
     town: Town, promised: str, refusal: str, due: str, ends: str
 ) -> None:
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     loan = town.lend(ladder, town.world.wang).loan
-    town.promise(ladder, town.world.li, promised)
+    town.reserve_and_approve(ladder, town.world.li, promised)
 
     assert try_renew(town, loan, "2027-03-05 10:00")[:2] == (refusal, due)
     assert reload_loan(loan).ends_at == moment(ends)
@@ -158,10 +158,10 @@ def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
 
 def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
     def lend_before(promised: str, **options: bool) -> lending.LendResult:
-        ladder = town.add(f"梯子 {promised} {options}", kind="tool")
-        town.promise(ladder, town.person(f"邻居{Loan.objects.count()}"), promised)
+        ladder = town.add_item(f"梯子 {promised} {options}", kind="tool")
+        town.reserve_and_approve(ladder, town.add_resident(f"邻居{Loan.objects.count()}"), promised)
         lend_result = town.lend(ladder, town.world.wang, **options)
-        town.back(ladder)
+        town.return_copy(ladder)
         return lend_result
 
     due_dates = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
@@ -171,15 +171,15 @@ def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
 
 
 def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
-    (loan,) = town.promise(ladder, town.world.wang, "2027-03-10", "2027-03-11")
+    ladder = town.add_item("梯子", kind="tool")
+    (loan,) = town.reserve_and_approve(ladder, town.world.wang, "2027-03-10", "2027-03-11")
 
     for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
         assert "最早可提前一天" in refusal_of(
-            lending.hand_over_reservation, loan=loan, copy=ladder, **town.at(when).how
+            lending.hand_over_reservation, loan=loan, copy=ladder, **town.set_clock(when).how
         )
 
-    lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-09 00:00").how)
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.set_clock("2027-03-09 00:00").how)
     assert Loan.objects.values_list("state", "due_on", "starts_at", "ends_at").get() == (
         "out",
         day("2027-03-11"),
@@ -189,8 +189,8 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
 
 
 def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
-    promised_vehicle, other_vehicle = (town.add(title, kind="vehicle") for title in ("三轮车", "板车"))
-    town.promise(promised_vehicle, town.world.wang, "2027-03-01")
+    promised_vehicle, other_vehicle = (town.add_item(title, kind="vehicle") for title in ("三轮车", "板车"))
+    town.reserve_and_approve(promised_vehicle, town.world.wang, "2027-03-01")
     town.lend(other_vehicle, town.world.wang)
     loan = town.lend(promised_vehicle, town.world.wang).loan
 
@@ -202,43 +202,43 @@ def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town)
 
     assert town.lend(hall, town.world.wang, override=True).objections == ["场地须先预约，再领取钥匙。"]
 
-    (loan,) = town.promise(hall, town.world.wang, "2027-03-01", hours=(14, 16))
+    (loan,) = town.reserve_and_approve(hall, town.world.wang, "2027-03-01", hours=(14, 16))
     town.lend(hall, town.world.wang)
-    town.at("2027-03-01 13:59").back(hall)
+    town.set_clock("2027-03-01 13:59").return_copy(hall)
     assert (reload_loan(loan).state, reload_loan(loan).out_at) == ("ready", None)
 
     town.lend(hall, town.world.wang)
-    town.at("2027-03-01 14:00").back(hall)
+    town.set_clock("2027-03-01 14:00").return_copy(hall)
     assert (reload_loan(loan).state, reload_loan(loan).closed_at) == ("back", moment("2027-03-01 14:00"))
 
 
 def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
-    copies = town.add("老街"), town.add("老街")
+    copies = town.add_item("老街"), town.add_item("老街")
     wang_loan, li_loan = (
         town.lend(copy, person).loan for copy, person in zip(copies, (town.world.wang, town.world.li), strict=True)
     )
-    town.back(copies[1])
+    town.return_copy(copies[1])
 
-    assert town.back(copies[1]).loan is None
+    assert town.return_copy(copies[1]).loan is None
     assert [reload_loan(wang_loan).state, reload_loan(li_loan).state] == ["out", "back"]
 
 
 def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
-    drill = town.add("电钻", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
+    drill = town.add_item("电钻", kind="tool")
     (asked_loan,) = town.reserve(drill, town.world.li, "2027-03-01")
-    (agreed_loan,) = town.promise(ladder, town.world.wang, "2027-03-01")
+    (agreed_loan,) = town.reserve_and_approve(ladder, town.world.wang, "2027-03-01")
 
     for loan in (asked_loan, agreed_loan):
         assert refusal_of(lending.hand_over_reservation, loan=loan, copy=drill, **town.how) == "当前不能办理借出。"
 
 
 def test_return_condition_needs_a_lent_copy_and_damage_needs_a_note(town: Town) -> None:
-    held_loan = town.ask(town.add("老街"), town.world.wang)
+    held_loan = town.request_book(town.add_item("老街"), town.world.wang)
 
     assert refusal_of(lending.record_return_condition, loan=held_loan, **town.how) == "该件尚未借出。"
 
-    loan = town.lend(town.add("梯子", kind="tool"), town.world.wang).loan
+    loan = town.lend(town.add_item("梯子", kind="tool"), town.world.wang).loan
     assert "损坏情况" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
 
     lending.record_return_condition(loan=loan, **town.how)
@@ -249,15 +249,15 @@ def test_return_condition_needs_a_lent_copy_and_damage_needs_a_note(town: Town) 
 
 
 def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None:
-    book = town.add("老街")
-    ladder = town.add("梯子", kind="tool")
+    book = town.add_item("老街")
+    ladder = town.add_item("梯子", kind="tool")
 
-    assert town.back(book, town.village).copy.station == town.village
-    assert refusal_of(town.back, ladder, town.village) == "“梯子”属于桂花图书室，请到该借用点办理借还。"
+    assert town.return_copy(book, town.village).copy.station == town.village
+    assert refusal_of(town.return_copy, ladder, town.village) == "“梯子”属于桂花图书室，请到该借用点办理借还。"
 
 
 def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     departed_person = town.world.li
     departed_person.left_on = day("2027-02-01")
 
@@ -268,9 +268,9 @@ def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) 
 
 
 def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     loan = town.lend(book, town.world.wang).loan
-    lending.mark_loan_lost(loan=loan, **town.at("2027-04-10 10:00").how)
+    lending.mark_loan_lost(loan=loan, **town.set_clock("2027-04-10 10:00").how)
 
     assert (reload_loan(loan).state, reload_loan(loan).closed_at, loans.count_lendable_copies(book.item)) == (
         "lost",
@@ -278,7 +278,7 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
         0,
     )
 
-    town.back(book)
+    town.return_copy(book)
     assert (reload_loan(loan).state, Copy.objects.get().state, loans.count_lendable_copies(book.item)) == (
         "back",
         "kept",
@@ -287,16 +287,16 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
 
 
 def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
-    town.lend(town.add("老街"), town.world.wang)
-    town.at("2027-03-03 10:00").lend(town.add("渡口"), town.world.li)
+    town.lend(town.add_item("老街"), town.world.wang)
+    town.set_clock("2027-03-03 10:00").lend(town.add_item("渡口"), town.world.li)
 
     def list_late_borrowers(on: str) -> list[str]:
         return sorted(Loan.objects.filter(loans.build_overdue_filter(day(on))).values_list("person__name", flat=True))
 
     assert [list_late_borrowers("2027-03-30"), list_late_borrowers("2027-03-31")] == [[], ["王桂芳"]]
-    assert town.at("2027-03-30 23:59").due_days("sharing.late") == []
-    assert town.at("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
-    assert town.at("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]
+    assert town.set_clock("2027-03-30 23:59").due_days("sharing.late") == []
+    assert town.set_clock("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
+    assert town.set_clock("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]
 
     Person.objects.filter(name="李志强").update(left_on=day("2027-03-04"))
     assert list_late_borrowers("2027-03-04") == ["李志强"]
@@ -307,12 +307,14 @@ def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Tow
 
     town.set_rule("2027-03-01", days=20)
     town.set_rule("2027-03-05", days=10, most=4, renewals=3, least_age=6)
-    town.set_rule("2027-03-01", days=1, item=town.add("地图册").item)
+    town.set_rule("2027-03-01", days=1, item=town.add_item("地图册").item)
     days = [stations.get_terms_by_kind(town.city, day(on))["book"].days for on in ("2027-02-28", "2027-03-04")]
     terms = stations.get_terms_by_kind(town.city, day("2027-03-05"))
     assert (days, terms["tool"].days) == ([30, 20], 7)
     assert (terms["book"].most, terms["book"].days, terms["book"].renewals, terms["book"].least_age) == (4, 10, 3, 6)
-    assert town.at("2027-03-05 00:00").lend(town.add("老街"), town.world.wang).loan.due_on == day("2027-03-14")
+    assert town.set_clock("2027-03-05 00:00").lend(town.add_item("老街"), town.world.wang).loan.due_on == day(
+        "2027-03-14"
+    )
 
 
 def test_a_station_serves_on_the_last_day_of_its_facility(town: Town) -> None:

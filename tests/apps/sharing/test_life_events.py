@@ -17,7 +17,7 @@ from tests.boundary_values import day
 
 @pytest.fixture
 def town(town: Town) -> Town:
-    return town.at("2027-03-01 10:00")
+    return town.set_clock("2027-03-01 10:00")
 
 
 def list_loan_rows() -> list[tuple[object, ...]]:
@@ -26,7 +26,7 @@ def list_loan_rows() -> list[tuple[object, ...]]:
 
 def undo_and_verify(town: Town, person: Person) -> list[str]:
     messages: list[str] = []
-    undo_departure(person=person, report=messages.append, **town.after(minutes=5).how)
+    undo_departure(person=person, report=messages.append, **town.advance_clock(minutes=5).how)
 
     assert is_register_consistent()
 
@@ -34,14 +34,14 @@ def undo_and_verify(town: Town, person: Person) -> list[str]:
 
 
 def test_undone_departure_restores_held_books_and_agreed_days(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     wang = town.world.wang
-    town.ask(book, wang)
-    town.after(minutes=1).ask(book, town.world.li)
-    town.promise(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
-    town.promise(town.add("梯子", kind="tool"), wang, "2027-03-06")
+    town.request_book(book, wang)
+    town.advance_clock(minutes=1).request_book(book, town.world.li)
+    town.reserve_and_approve(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
+    town.reserve_and_approve(town.add_item("梯子", kind="tool"), wang, "2027-03-06")
     rows_before = list_loan_rows()
-    record_departure(person=wang, **town.after(minutes=5).how)
+    record_departure(person=wang, **town.advance_clock(minutes=5).how)
 
     assert Loan.objects.get(person=town.world.li).state == "ready"
     assert undo_and_verify(town, wang) == []
@@ -50,14 +50,14 @@ def test_undone_departure_restores_held_books_and_agreed_days(town: Town) -> Non
 
 
 def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
-    book = town.add("老街")
-    ladder = town.add("梯子", kind="tool")
+    book = town.add_item("老街")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
-    book_request = town.ask(book, wang)
-    (ladder_reservation,) = town.promise(ladder, wang, "2027-03-06")
-    record_departure(person=wang, **town.after(minutes=5).how)
+    book_request = town.request_book(book, wang)
+    (ladder_reservation,) = town.reserve_and_approve(ladder, wang, "2027-03-06")
+    record_departure(person=wang, **town.advance_clock(minutes=5).how)
     town.lend(book, town.world.li)
-    town.promise(ladder, town.world.li, "2027-03-06")
+    town.reserve_and_approve(ladder, town.world.li, "2027-03-06")
 
     assert undo_and_verify(town, wang) == [
         "原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。",
@@ -81,11 +81,11 @@ def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> 
 
 
 def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town) -> None:
-    book = town.add("老街", count=2)
+    book = town.add_item("老街", count=2)
     wang = town.world.wang
-    twin = town.person("王桂芳")
+    twin = town.add_resident("王桂芳")
     twin_request, wang_request, li_request = (
-        town.after(minutes=1).ask(book, person) for person in (twin, wang, town.world.li)
+        town.advance_clock(minutes=1).request_book(book, person) for person in (twin, wang, town.world.li)
     )
     merge_people(keep=wang, other=twin, **town.how)
 
@@ -97,5 +97,5 @@ def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town)
     assert reload_loan(twin_request).person == wang
     assert is_register_consistent()
 
-    unmerge_people(merge=Merge.objects.get(), **town.after(minutes=1).how)
+    unmerge_people(merge=Merge.objects.get(), **town.advance_clock(minutes=1).how)
     assert [reload_loan(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "asked", "ready"]

@@ -26,7 +26,7 @@ TWICE_A_WEEK = "We,Sa 13:00-17:00; PH off"
 
 @pytest.fixture
 def town(town: Town) -> Town:
-    return town.at("2027-03-01 10:00")
+    return town.set_clock("2027-03-01 10:00")
 
 
 def set_facility(station: Station, **columns: object) -> None:
@@ -35,7 +35,7 @@ def set_facility(station: Station, **columns: object) -> None:
 
 
 def tick_and_ring(town: Town, person, when: str = "") -> list[str]:
-    run_minute_tick(town.at(when).now if when else town.now)
+    run_minute_tick(town.set_clock(when).now if when else town.now)
     return deliver_pending_notifications(person, town.now)
 
 
@@ -50,44 +50,46 @@ def set_state(town: Town, copy: Copy, state: str) -> None:
 
 def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
-    town.at("2027-03-06 14:00")
-    book_loan, ladder_loan = (town.lend(town.add(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool"))
+    town.set_clock("2027-03-06 14:00")
+    book_loan, ladder_loan = (
+        town.lend(town.add_item(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool")
+    )
 
     assert (book_loan.due_on, ladder_loan.due_on) == (date(2027, 4, 7), date(2027, 3, 13))
-    assert lending.renew_loan(loan=ladder_loan, **town.at("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
+    assert lending.renew_loan(loan=ladder_loan, **town.set_clock("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
 
 
 def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
-    ladder = town.add("梯子", kind="tool")
-    town.promise(ladder, town.world.li, "2027-03-11")
+    ladder = town.add_item("梯子", kind="tool")
+    town.reserve_and_approve(ladder, town.world.li, "2027-03-11")
 
-    assert town.at("2027-03-06 14:00").lend(ladder, town.world.wang).loan.due_on == date(2027, 3, 10)
+    assert town.set_clock("2027-03-06 14:00").lend(ladder, town.world.wang).loan.due_on == date(2027, 3, 10)
     assert list_setback_tasks(town) == []
 
 
 def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
 
     assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
 
-    (loan,) = town.promise(ladder, wang, "2027-03-09")
+    (loan,) = town.reserve_and_approve(ladder, wang, "2027-03-09")
     assert "请于3月6日领取，3月10日归还" in deliver_pending_notifications(wang, town.now)[0]
     assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
         "missed",
         "asked",
     ]
 
-    lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-06 14:00").how)
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.set_clock("2027-03-06 14:00").how)
     assert (reload_loan(loan).state, reload_loan(loan).due_on) == ("out", date(2027, 3, 10))
 
 
 def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving(town: Town, time_machine) -> None:
     time_machine.move_to(town.now)
     set_facility(town.city, hours="Mo-Su 09:00-17:00; PH off")
-    open_loans = [town.lend(town.add(title), town.world.wang).loan for title in ("老街", "渡口")]
+    open_loans = [town.lend(town.add_item(title), town.world.wang).loan for title in ("老街", "渡口")]
     client = signed_in("office-1", "office", town.world.street)
     due = open_loans[0].due_on
     form_values = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
@@ -104,9 +106,9 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
 def test_new_hours_and_a_new_holiday_move_the_dates_and_notify_borrowers(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
-    open_loans = [town.lend(town.add(title), wang).loan for title in ("老街", "渡口")]
-    held_request = town.ask(town.add("河"), town.keeper)
-    (ladder_reservation,) = town.promise(town.add("梯子", kind="tool"), li, "2027-03-09")
+    open_loans = [town.lend(town.add_item(title), wang).loan for title in ("老街", "渡口")]
+    held_request = town.request_book(town.add_item("河"), town.keeper)
+    (ladder_reservation,) = town.reserve_and_approve(town.add_item("梯子", kind="tool"), li, "2027-03-09")
     deliver_pending_notifications(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
 
@@ -130,7 +132,7 @@ def test_new_hours_and_a_new_holiday_move_the_dates_and_notify_borrowers(town: T
 
 
 def test_task_is_raised_when_no_open_day_is_left_for_fetching(town: Town) -> None:
-    town.promise(town.add("梯子", kind="tool"), town.world.li, "2027-03-02")
+    town.reserve_and_approve(town.add_item("梯子", kind="tool"), town.world.li, "2027-03-02")
     set_facility(town.city, hours=TWICE_A_WEEK)
 
     assert list_setback_tasks(town) == ["梯子 · 交接当天借用点不开放"]
@@ -139,7 +141,7 @@ def test_task_is_raised_when_no_open_day_is_left_for_fetching(town: Town) -> Non
 
 def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_renewal(town: Town) -> None:
     wang = town.world.wang
-    book = town.add("老街")
+    book = town.add_item("老街")
     loan = town.lend(book, wang).loan
 
     assert tick_and_ring(town, wang, "2027-03-26 23:59") == []
@@ -153,26 +155,28 @@ def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_ren
     assert "已于4月28日到期，请尽快归还" in tick_and_ring(town, wang, "2027-04-29 09:00")[0]
     assert tick_and_ring(town, wang, "2027-05-12 09:00") == []
 
-    run_minute_tick(town.at("2027-05-13 09:00").now)
+    run_minute_tick(town.set_clock("2027-05-13 09:00").now)
     assert len(list_pending_texts(wang, town.now)) == 1
 
-    town.back(book)
+    town.return_copy(book)
     assert not Notification.objects.filter(done_at=None).exists()
 
-    retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=town.after(days=31).now)
+    retention.delete_expired_batch(
+        retention.find_retention_category("sharing.borrowers"), now=town.advance_clock(days=31).now
+    )
     assert not Notification.objects.exists()
 
 
 def test_held_book_waits_until_the_reader_has_been_told(town: Town) -> None:
     wang = town.world.wang
-    book = town.add("老街")
+    book = town.add_item("老街")
     town.lend(book, town.world.li)
-    loan = town.ask(book, wang)
-    town.back(book)
+    loan = town.request_book(book, wang)
+    town.return_copy(book)
 
     assert tick_and_ring(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
 
-    run_minute_tick(town.at("2027-04-22 23:59").now)
+    run_minute_tick(town.set_clock("2027-04-22 23:59").now)
     assert reload_loan(loan).state == "ready"
     assert "4月22日仍未领取，已不再保留" in tick_and_ring(town, wang, "2027-04-23 00:00")[0]
     assert reload_loan(loan).state == "dropped"
@@ -180,37 +184,37 @@ def test_held_book_waits_until_the_reader_has_been_told(town: Town) -> None:
 
 def test_undelivered_book_stays_held_and_raises_a_task(town: Town) -> None:
     wang = town.world.wang
-    book = town.add("老街")
+    book = town.add_item("老街")
     loan = waiting_list.request_book(
         item=book.item, person=wang, station=town.city, to_door=True, by=as_resident(wang), now=town.now
     )
 
-    assert list_setback_tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
+    assert list_setback_tasks(town.set_clock("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
     assert reload_loan(loan).state == "ready"
 
 
 def test_requested_book_returned_at_another_station_is_sent_back(town: Town) -> None:
     wang = town.world.wang
-    book = town.add("老街")
+    book = town.add_item("老街")
     town.lend(book, town.world.li)
-    loan = town.ask(book, wang)
+    loan = town.request_book(book, wang)
 
-    assert town.back(book, town.village).home_station_request == loan
+    assert town.return_copy(book, town.village).home_station_request == loan
     assert "您预约的书目前在银杏书屋" in deliver_pending_notifications(wang, town.now)[0]
     assert list_setback_tasks(town) == ["桂花图书室 · 图书在其他借用点，需调回"]
 
     book.refresh_from_db()
     assert town.lend(book, town.keeper).objections == ["桂花图书室有读者预约了此书，请送回。"]
-    assert town.back(book, town.city).reserved_for == loan
+    assert town.return_copy(book, town.city).reserved_for == loan
     assert tick_and_ring(town, wang) == ["您预约的书已在桂花图书室留好，请在3月11日前领取。"]
     assert (list_setback_tasks(town), is_register_consistent()) == ([], True)
 
 
 def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(town: Town) -> None:
     wang = town.world.wang
-    book = town.add("老街")
+    book = town.add_item("老街")
     open_loan = town.lend(book, town.world.li).loan
-    town.ask(book, wang)
+    town.request_book(book, wang)
 
     assert tick_and_ring(town, wang, "2027-04-02 09:00") == []
     assert "上一位读者逾期未还" in tick_and_ring(town, wang, "2027-04-03 09:00")[0]
@@ -223,9 +227,9 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
 def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mended(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
-    ladder = town.add("梯子", kind="tool", count=2)
+    ladder = town.add_item("梯子", kind="tool", count=2)
     for person in (wang, li):
-        town.after(minutes=1).promise(ladder, person, "2027-03-09", weeks=3)
+        town.advance_clock(minutes=1).reserve_and_approve(ladder, person, "2027-03-09", weeks=3)
         deliver_pending_notifications(person, town.now)
 
     set_state(town, ladder, "broken")
@@ -238,9 +242,9 @@ def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mend
 
 def test_next_borrower_is_warned_when_the_previous_one_is_late(town: Town) -> None:
     li = town.world.li
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     town.lend(ladder, town.world.wang)
-    town.promise(ladder, li, "2027-03-15")
+    town.reserve_and_approve(ladder, li, "2027-03-15")
     deliver_pending_notifications(li, town.now)
 
     assert tick_and_ring(town, li, "2027-03-10 09:00") == []
@@ -249,30 +253,30 @@ def test_next_borrower_is_warned_when_the_previous_one_is_late(town: Town) -> No
     )
     assert list_setback_tasks(town) == ["梯子 · 上一位借用人尚未归还"]
 
-    town.back(ladder)
+    town.return_copy(ladder)
     assert deliver_pending_notifications(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
 
 def test_keeper_sees_the_next_reservation_before_renewing_over_it(town: Town) -> None:
     li = town.world.li
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     loan = town.lend(ladder, town.world.wang).loan
-    town.promise(ladder, li, "2027-03-08")
+    town.reserve_and_approve(ladder, li, "2027-03-08")
     deliver_pending_notifications(li, town.now)
     client = signed_in("office-1", "office", town.world.street)
 
     assert "相关安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
 
-    lending.renew_loan(loan=loan, override=True, **town.at("2027-03-05 10:00").how)
+    lending.renew_loan(loan=loan, override=True, **town.set_clock("2027-03-05 10:00").how)
     assert "前来领取前请先" in deliver_pending_notifications(li, town.now)[0]
 
 
 def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
-    town.lend(town.add("老街"), wang)
-    book = town.add("渡口")
-    held_request = town.ask(book, li)
+    town.lend(town.add_item("老街"), wang)
+    book = town.add_item("渡口")
+    held_request = town.request_book(book, li)
     set_facility(town.city, ends_on=date(2027, 2, 28))
 
     assert "已停用" in refusal_of(town.ask, book, town.keeper)
@@ -289,7 +293,7 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
 
 
 def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) -> None:
-    town.lend(town.add("老街", town.village), town.world.wang)
+    town.lend(town.add_item("老街", town.village), town.world.wang)
     end_office_term(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
 
     assert list_setback_tasks(town) == ["银杏书屋 · 借用点没有管理员"]
@@ -311,21 +315,21 @@ def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) 
 
 def test_weekly_reservation_lapses_only_after_the_borrower_was_asked(town: Town) -> None:
     wang = town.world.wang
-    town.promise(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
+    town.reserve_and_approve(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
     deliver_pending_notifications(wang, town.now)
-    run_minute_tick(town.at("2027-05-17 09:00").now)
+    run_minute_tick(town.set_clock("2027-05-17 09:00").now)
 
     assert "请在7月19日前告知桂花图书室" in tick_and_ring(town, wang, "2027-07-05 09:00")[0]
     assert not Loan.objects.filter(why="silent").exists()
 
-    run_minute_tick(town.at("2027-07-20 00:00").now)
+    run_minute_tick(town.set_clock("2027-07-20 00:00").now)
     assert Loan.objects.filter(why="silent").count() == 10
 
 
 def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town: Town) -> None:
     wang = town.world.wang
     hall = town.add_room("活动室")
-    weekly_loans = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
+    weekly_loans = town.reserve_and_approve(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
     deliver_pending_notifications(wang, town.now)
     Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))
 
@@ -338,4 +342,6 @@ def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
     (loan,) = town.reserve(town.add_room("活动室"), town.world.wang, "2027-03-01", hours=(14, 16))
-    assert "时间已过" in refusal_of(reservations.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)
+    assert "时间已过" in refusal_of(
+        reservations.approve_reservation, loan=loan, **town.set_clock("2027-03-01 16:00").how
+    )

@@ -22,7 +22,7 @@ WEEKS_REFUSAL = "每周预约最多连续 52 周。"
 
 @pytest.fixture
 def town(town: Town) -> Town:
-    return town.at("2027-03-01 07:00")
+    return town.set_clock("2027-03-01 07:00")
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
 
 
 def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
 
     assert "每次最多借 7 天" in refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-17")
@@ -87,9 +87,9 @@ def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town)
 
 
 def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
-    town.reserve(town.add("三轮车", kind="vehicle"), wang, "2027-03-02")
+    town.reserve(town.add_item("三轮车", kind="vehicle"), wang, "2027-03-02")
     town.reserve(ladder, town.world.li, "2027-03-02")
     weekly_loans = town.reserve(ladder, wang, "2027-03-02", weeks=4)
 
@@ -104,11 +104,11 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
 
 
 def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool", count=2)
+    ladder = town.add_item("梯子", kind="tool", count=2)
     wang = town.world.wang
 
     for person in (town.keeper, town.world.li):
-        assert town.promise(ladder, person, "2027-03-10", "2027-03-11")[0].state == "ready"
+        assert town.reserve_and_approve(ladder, person, "2027-03-10", "2027-03-11")[0].state == "ready"
 
     days = ("2027-03-09", "2027-03-10", "2027-03-11", "2027-03-11", "2027-03-12")
     assert [town.reserve(ladder, wang, on)[0].state for on in days] == ["asked", "missed", "missed", "missed", "asked"]
@@ -117,7 +117,7 @@ def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: To
 
 def test_a_room_is_taken_to_the_minute(town: Town) -> None:
     hall = town.add_room("礼堂")
-    town.promise(hall, town.world.wang, "2027-03-02", hours=(14, 16))
+    town.reserve_and_approve(hall, town.world.wang, "2027-03-02", hours=(14, 16))
     town.reserve(hall, town.world.li, "2027-03-02", hours=(9, 20))
     town.reserve(hall, town.keeper, "2027-03-02", hours=(9, 14))
     times = (("09:00", "14:00"), ("09:00", "14:01"), ("15:59", "18:00"), ("16:00", "18:00"))
@@ -138,7 +138,7 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
 
     assert "届时已停用" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
 
-    reserved_loans = town.promise(hall, wang, "2027-03-02", weeks=2)
+    reserved_loans = town.reserve_and_approve(hall, wang, "2027-03-02", weeks=2)
     request_expiry.expire_loan_requests(now=town.now)
     assert [reload_loan(loan).state for loan in reserved_loans] == ["ready", "ready"]
 
@@ -152,9 +152,9 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
 
 
 def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
-    (later_request,) = town.at("2027-03-01 09:01").reserve(ladder, town.world.wang, "2027-03-10")
-    (earlier_request,) = town.at("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
+    ladder = town.add_item("梯子", kind="tool")
+    (later_request,) = town.set_clock("2027-03-01 09:01").reserve(ladder, town.world.wang, "2027-03-10")
+    (earlier_request,) = town.set_clock("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
     (next_day_request,) = town.reserve(ladder, town.keeper, "2027-03-11")
 
     assert reservations.approve_reservation(loan=later_request, **town.how) == reservations.ApprovalResult(
@@ -170,7 +170,7 @@ def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
 
 
 def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool", count=2)
+    ladder = town.add_item("梯子", kind="tool", count=2)
     people = (town.world.wang, town.world.li, town.keeper)
     Turn.objects.create(item=ladder.item, person=people[0], year=2027)
     last_in_turn, first_in_turn, second_in_turn = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
@@ -183,16 +183,16 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
 
 
 def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
     li = town.world.li
     for state in Loan.State.values:
-        town.record(ladder, person=wang, state=state, starts_at=moment("2027-06-01"))
+        town.record_past_loans(ladder, person=wang, state=state, starts_at=moment("2027-06-01"))
 
     for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
-        town.record(ladder, person=li, starts_at=moment(when))
+        town.record_past_loans(ladder, person=li, starts_at=moment(when))
 
-    town.record(ladder, person=li, group=town.world.committee, starts_at=moment("2027-06-01"))
+    town.record_past_loans(ladder, person=li, group=town.world.committee, starts_at=moment("2027-06-01"))
     Turn.objects.bulk_create(Turn(item=ladder.item, person=li, year=year) for year in (2026, 2027))
 
     assert loans.count_item_uses_per_borrower(ladder.item, 2027) == {
@@ -205,9 +205,9 @@ def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> 
 def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
     wang = town.world.wang
     reserved_loans = [
-        *town.reserve(town.add("电钻", kind="tool"), wang, "2027-03-02"),
-        *town.promise(town.add("梯子", kind="tool"), wang, "2027-03-02"),
-        *town.promise(town.add_room("礼堂"), wang, "2027-03-02", hours=(14, 16)),
+        *town.reserve(town.add_item("电钻", kind="tool"), wang, "2027-03-02"),
+        *town.reserve_and_approve(town.add_item("梯子", kind="tool"), wang, "2027-03-02"),
+        *town.reserve_and_approve(town.add_room("礼堂"), wang, "2027-03-02", hours=(14, 16)),
     ]
     request_expiry.expire_loan_requests(now=moment("2027-03-02 23:59"))
 
@@ -226,12 +226,12 @@ def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
 
 
 def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
-    book = town.add("老街")
-    town.at("2027-02-20 10:00").lend(book, town.keeper)
-    town.ask(book, town.world.wang)
-    town.at("2027-03-01 07:00").reserve(ladder, town.world.wang, "2027-03-10", weeks=3)
-    town.at("2027-03-04 07:00").reserve(ladder, town.world.li, "2027-03-11")
+    ladder = town.add_item("梯子", kind="tool")
+    book = town.add_item("老街")
+    town.set_clock("2027-02-20 10:00").lend(book, town.keeper)
+    town.request_book(book, town.world.wang)
+    town.set_clock("2027-03-01 07:00").reserve(ladder, town.world.wang, "2027-03-10", weeks=3)
+    town.set_clock("2027-03-04 07:00").reserve(ladder, town.world.li, "2027-03-11")
 
     assert town.due_days("sharing.asked") == ["2027-03-02"]
 
@@ -246,7 +246,7 @@ def count_reminders(when: str) -> int:
 
 
 def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(town: Town) -> None:
-    reserved_loans = town.promise(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
+    reserved_loans = town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
 
     assert {reload_loan(loan).confirm_by for loan in reserved_loans} == {day("2027-05-31")}
     assert [count_reminders(when) for when in ("2027-05-16 23:59", "2027-05-17 00:00")] == [0, 1]
@@ -263,16 +263,16 @@ def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(to
 
 
 def test_confirming_gives_91_days_from_that_day(town: Town) -> None:
-    reserved_loans = town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
+    reserved_loans = town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
     request_expiry.expire_loan_requests(now=moment("2027-05-17"))
 
-    assert reservations.confirm_weekly_reservation(loan=reserved_loans[0], **town.at("2027-05-20 00:30").how) == day(
-        "2027-08-19"
-    )
+    assert reservations.confirm_weekly_reservation(
+        loan=reserved_loans[0], **town.set_clock("2027-05-20 00:30").how
+    ) == day("2027-08-19")
     assert set(Loan.objects.values_list("confirm_by", "reminded")) == {(day("2027-08-19"), False)}
 
 
 def test_a_late_reminder_still_leaves_14_days(town: Town) -> None:
-    town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
+    town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
     assert count_reminders("2027-06-10 10:00") == 1
     assert set(Loan.objects.values_list("state", "confirm_by")) == {("ready", day("2027-06-24"))}

@@ -22,7 +22,7 @@ from tests.boundary_values import moment, refusal_of
 
 @pytest.fixture
 def town(town: Town) -> Town:
-    return town.at("2027-03-01 07:00")
+    return town.set_clock("2027-03-01 07:00")
 
 
 def list_box_titles(box: Box) -> list[str]:
@@ -30,47 +30,47 @@ def list_box_titles(box: Box) -> list[str]:
 
 
 def test_each_station_numbers_its_labels_from_one_without_gaps(town: Town) -> None:
-    town.add("老街", count=2)
-    town.add("有条码的", barcode="TS001")
-    town.add("渡口")
-    town.add("渡口", town.village)
+    town.add_item("老街", count=2)
+    town.add_item("有条码的", barcode="TS001")
+    town.add_item("渡口")
+    town.add_item("渡口", town.village)
     codes = list(Copy.objects.order_by("pk").values_list("barcode", flat=True))
 
     assert codes == ["1010000011", "1010000028", "TS001", "1010000035", "1020000018"]
 
 
 def test_one_to_200_copies_are_listed_at_once_and_a_barcode_is_for_one(town: Town) -> None:
-    is_refused = [bool(refusal_of(town.add, "老街", count=count)) for count in (0, 1, 200, 201)]
+    is_refused = [bool(refusal_of(town.add_item, "老街", count=count)) for count in (0, 1, 200, 201)]
     assert (is_refused, Copy.objects.count()) == ([True, False, False, True], 201)
-    assert "一个条码只能对应一件" in refusal_of(town.add, "渡口", barcode="TS001", count=2)
+    assert "一个条码只能对应一件" in refusal_of(town.add_item, "渡口", barcode="TS001", count=2)
 
 
 def test_a_main_class_ends_where_the_next_begins(town: Town) -> None:
     for call_number in ("J", "I25", "H9", "I247.5/12", "I", "I247.5/9"):
-        town.add(call_number, call_number=call_number)
+        town.add_item(call_number, call_number=call_number)
     assert [item.title for item in catalogue.search_catalogue(letter="I")] == ["I", "I247.5/9", "I247.5/12", "I25"]
 
 
 def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six(town: Town) -> None:
-    town.at("2027-03-01 00:00").add("上一期的")
+    town.set_clock("2027-03-01 00:00").add_item("上一期的")
     for number in range(1, 7):
-        town.at("2027-03-01 00:01").add(f"书{number}", count=2)
+        town.set_clock("2027-03-01 00:01").add_item(f"书{number}", count=2)
 
-    town.add("梯子", kind="tool")
-    town.add("别处的", town.village)
-    town.at("2027-04-01 00:00").add("书7")
-    town.at("2027-04-01 00:01").add("下一期的")
+    town.add_item("梯子", kind="tool")
+    town.add_item("别处的", town.village)
+    town.set_clock("2027-04-01 00:00").add_item("书7")
+    town.set_clock("2027-04-01 00:01").add_item("下一期的")
     (story,) = news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
 
     assert story.text[0] == "桂花图书室新上架13本书，有《书7》《书6》《书5》《书4》《书3》《书2》。"
 
 
 def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(town: Town) -> None:
-    town.add("那边也有", town.village)
-    town.add("那边也有")
-    town.ask(town.add("有人等", count=2), town.world.wang)
+    town.add_item("那边也有", town.village)
+    town.add_item("那边也有")
+    town.request_book(town.add_item("有人等", count=2), town.world.wang)
     for title, when in (("丙", "2027-03-04"), ("乙", "2027-03-03"), ("甲", "2027-03-02")):
-        town.at(when).add(title, count=2)
+        town.set_clock(when).add_item(title, count=2)
     filled_boxes = [
         boxes.create_book_box(station=town.city, target=town.village, fill=fill, **town.how) for fill in (0, 2)
     ]
@@ -79,9 +79,9 @@ def test_a_box_is_filled_with_the_longest_unread_titles_that_the_target_lacks(to
 
 
 def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
-    oldest = town.add("甲", count=10)
+    oldest = town.add_item("甲", count=10)
     for title in ("乙", "丙"):
-        town.after(days=1).add(title)
+        town.advance_clock(days=1).add_item(title)
     box = boxes.create_book_box(station=town.city, target=town.village, fill=2, **town.how)
 
     assert list_box_titles(box) == ["乙", "甲"]
@@ -89,9 +89,9 @@ def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
 
 
 def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Town) -> None:
-    town.add("老街", count=200)
+    town.add_item("老街", count=200)
     all_copies = list(Copy.objects.all())
-    extra_copy = town.add("渡口")
+    extra_copy = town.add_item("渡口")
     box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
 
     assert "书箱为空" in refusal_of(boxes.send_or_receive_book_box, box=box, station=town.village, **town.how)
@@ -104,28 +104,31 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
     assert town.due_days("sharing.box") == []
     assert boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)[1] == 197
     assert town.due_days("sharing.box") == ["2027-03-08"]
-    assert boxes.send_or_receive_book_box(box=box, station=town.village, **town.at("2027-03-03 10:00").how)[1] == 197
+    assert (
+        boxes.send_or_receive_book_box(box=box, station=town.village, **town.set_clock("2027-03-03 10:00").how)[1]
+        == 197
+    )
     assert (town.due_days("sharing.box"), Copy.objects.filter(seen_at=town.now).count()) == ([], 197)
 
 
 def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: Town) -> None:
-    first_copy, second_copy, _third = (town.add(title) for title in "甲乙丙")
+    first_copy, second_copy, _third = (town.add_item(title) for title in "甲乙丙")
     box = boxes.create_book_box(station=town.city, target=town.village, fill=3, **town.how)
-    town.back(first_copy, town.village)
-    town.back(second_copy)
+    town.return_copy(first_copy, town.village)
+    town.return_copy(second_copy)
 
     assert list_box_titles(box) == ["丙", "乙"]
 
     boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
-    town.back(second_copy)
+    town.return_copy(second_copy)
     assert list_box_titles(box) == ["丙"]
 
 
 def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Town) -> None:
-    scanned_copy = town.add("甲")
-    missing_copy = town.add("乙")
+    scanned_copy = town.add_item("甲")
+    missing_copy = town.add_item("乙")
     stocktaking.record_stocktake_scans(station=town.city, scans=[scanned_copy.barcode, "4711"], **town.how)
-    town.at("2027-03-01 07:01").add("丙")
+    town.set_clock("2027-03-01 07:01").add_item("丙")
 
     stocktake = stocktaking_queries.find_running_stocktake(town.city)
     assert list(stocktaking_queries.list_missing_copies(stocktake)) == [missing_copy]
@@ -136,7 +139,7 @@ def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Tow
 
 
 def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
-    town.add("甲", count=3)
+    town.add_item("甲", count=3)
     first_barcode, second_barcode, _third = Copy.objects.order_by("pk").values_list("barcode", flat=True)
     stocktaking.record_stocktake_scans(station=town.city, scans=[first_barcode], **town.how)
 
@@ -144,7 +147,7 @@ def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
         stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how
     )
 
-    town.add("乙")
+    town.add_item("乙")
     stocktaking.record_stocktake_scans(station=town.city, scans=[second_barcode], **town.how)
     finished_stocktake = stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert (finished_stocktake.seen, finished_stocktake.missing, Copy.objects.filter(state="lost").count()) == (2, 2, 2)

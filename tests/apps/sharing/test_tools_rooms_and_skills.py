@@ -44,7 +44,7 @@ def approve_reservation(town: Town, loans: list[Loan]) -> reservations.ApprovalR
 
 
 def add_hall(town: Town) -> Copy:
-    return town.add("礼堂", kind="room", facility=create_facility("礼堂", town.world.gh, "activity"))
+    return town.add_item("礼堂", kind="room", facility=create_facility("礼堂", town.world.gh, "activity"))
 
 
 def call_meeting_in_hall(town: Town, days: int, hour: int) -> None:
@@ -75,13 +75,13 @@ def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> Non
 
 
 def test_less_frequent_borrower_gets_the_tool_and_the_page_says_so(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
     li = town.world.li
     town.lend(ladder, wang)
-    town.back(ladder)
+    town.return_copy(ladder)
     wang_loans = request_reservation(town, ladder, wang, 2)
-    li_loans = request_reservation(town.after(minutes=5), ladder, li, 2)
+    li_loans = request_reservation(town.advance_clock(minutes=5), ladder, li, 2)
     page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[wang_loans[0].uuid]))
 
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
@@ -92,7 +92,7 @@ def test_less_frequent_borrower_gets_the_tool_and_the_page_says_so(town: Town) -
 
 
 def test_two_ladders_serve_two_people_and_a_reservation_shortens_a_desk_loan(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool", count=2)
+    ladder = town.add_item("梯子", kind="tool", count=2)
     reservations_of_both = [request_reservation(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
 
     assert all(approve_reservation(town, loans).approved for loans in reversed(reservations_of_both))
@@ -102,23 +102,23 @@ def test_two_ladders_serve_two_people_and_a_reservation_shortens_a_desk_loan(tow
 def test_weekly_reservation_must_be_confirmed_each_quarter(town: Town) -> None:
     loans = request_reservation(town, add_hall(town), town.world.wang, 1, 9, 11, weeks=40)
     approve_reservation(town, loans)
-    request_expiry.expire_loan_requests(now=town.after(days=80).now)
+    request_expiry.expire_loan_requests(now=town.advance_clock(days=80).now)
 
     assert Notification.objects.filter(text__contains="如需继续使用").count() == 1
 
     reservations.confirm_weekly_reservation(loan=loans[-1], by=as_resident(town.world.wang), now=town.now)
     for days in (15, 65):
-        request_expiry.expire_loan_requests(now=town.after(days=days).now)
+        request_expiry.expire_loan_requests(now=town.advance_clock(days=days).now)
         assert not Loan.objects.filter(state="dropped").exists()
 
     deliver_all_notifications(town.now)
-    request_expiry.expire_loan_requests(now=town.after(days=15).now)
+    request_expiry.expire_loan_requests(now=town.advance_clock(days=15).now)
     assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
 
 
 def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town: Town) -> None:
-    tricycle = town.add("电动三轮车", town.village, kind="vehicle")
-    child = town.person("小满", town.now.year - 15)
+    tricycle = town.add_item("电动三轮车", town.village, kind="vehicle")
+    child = town.add_resident("小满", town.now.year - 15)
     with pytest.raises(Refusal, match="年满 18 岁"):
         request_reservation(town, tricycle, child, 1)
     assert town.lend(tricycle, child, override=True).cannot_override
@@ -134,12 +134,12 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
 
 
 def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town) -> None:
-    drill = town.add("电钻", town.village, kind="tool")
+    drill = town.add_item("电钻", town.village, kind="tool")
     requested_loans = request_reservation(town, drill, town.world.wang, 1)
     (loan,) = approve_reservation(town, requested_loans).approved
     lending.hand_over_reservation(loan=loan, copy=drill, condition_note="少一个钻头", **town.how)
     lending.record_return_condition(
-        loan=loan, condition_note="线断了", photo=build_jpeg(), broken=True, **town.after(days=1).how
+        loan=loan, condition_note="线断了", photo=build_jpeg(), broken=True, **town.advance_clock(days=1).how
     )
 
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
@@ -173,7 +173,7 @@ def test_skill_is_listed_with_consent_and_requested_as_ordinary_help(town: Town)
 
 
 def test_worker_reserves_only_for_own_residents_at_any_station(town: Town) -> None:
-    path = reverse("sharing:item", args=[town.add("石臼", town.village, kind="tool").item.uuid])
+    path = reverse("sharing:item", args=[town.add_item("石臼", town.village, kind="tool").item.uuid])
     desk = signed_in("gh-worker", "worker", town.world.gh)
     day = to_local_date(town.now) + DAY
     responses = [
@@ -189,8 +189,8 @@ def read_last_notification(person: Person) -> str:
 
 
 def test_borrower_is_notified_when_a_reserved_item_is_lent_to_another(town: Town) -> None:
-    book = town.add("老街")
-    ladder = town.add("梯子", kind="tool")
+    book = town.add_item("老街")
+    ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
     waiting_list.request_book(item=book.item, person=wang, station=town.city, by=as_resident(wang), now=town.now)
     approve_reservation(town, request_reservation(town, ladder, wang, 0))
@@ -201,7 +201,7 @@ def test_borrower_is_notified_when_a_reserved_item_is_lent_to_another(town: Town
 
 
 def test_keeper_cannot_cancel_a_competing_request_and_cancelling_notifies_the_borrower(town: Town) -> None:
-    ladder = town.add("梯子", town.village, kind="tool")
+    ladder = town.add_item("梯子", town.village, kind="tool")
     wang = town.world.wang
     (wang_loan,) = request_reservation(town, ladder, wang, 2)
     (keeper_loan,) = request_reservation(town, ladder, town.keeper, 2)
@@ -233,7 +233,7 @@ def test_closed_room_is_not_lent_and_its_borrowers_are_notified(town: Town) -> N
 
 
 def test_marking_a_reserved_tool_broken_shows_who_reserved_it(town: Town) -> None:
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     approve_reservation(town, request_reservation(town, ladder, town.world.wang, 2))
     fields = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
     desk = signed_in("gh-worker", "worker", town.world.gh)

@@ -16,7 +16,7 @@ from tests.boundary_values import day, moment, refusal_of
 
 @pytest.fixture
 def town(town: Town) -> Town:
-    return town.at("2027-03-01 00:30")
+    return town.set_clock("2027-03-01 00:30")
 
 
 def read_state_and_due_date(loan: Loan) -> tuple[str, str]:
@@ -25,9 +25,9 @@ def read_state_and_due_date(loan: Loan) -> tuple[str, str]:
 
 
 def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Town) -> None:
-    book = town.add("老街")
-    first_request = town.ask(book, town.world.wang)
-    second_request = town.ask(book, town.world.li)
+    book = town.add_item("老街")
+    first_request = town.request_book(book, town.world.wang)
+    second_request = town.request_book(book, town.world.li)
     request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
 
     assert [read_state_and_due_date(first_request), read_state_and_due_date(second_request)] == [
@@ -44,10 +44,10 @@ def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Tow
 
 
 def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     town.lend(book, town.keeper)
-    loan = town.ask(book, town.world.wang)
-    town.at("2027-04-01 10:00").ask(book, town.world.wang)
+    loan = town.request_book(book, town.world.wang)
+    town.set_clock("2027-04-01 10:00").request_book(book, town.world.wang)
     request_expiry.expire_loan_requests(now=moment("2027-05-30 23:59"))
 
     assert read_state_and_due_date(loan) == ("asked", "2027-05-30")
@@ -61,9 +61,9 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
 
 
 def test_reader_whose_copy_went_to_another_gets_a_new_ninety_days(town: Town) -> None:
-    book = town.add("老街")
-    loan = town.ask(book, town.world.wang)
-    town.at("2027-03-05 10:00").lend(book, town.world.li, override=True)
+    book = town.add_item("老街")
+    loan = town.request_book(book, town.world.wang)
+    town.set_clock("2027-03-05 10:00").lend(book, town.world.li, override=True)
 
     assert (read_state_and_due_date(loan), reload_loan(loan).asked_at) == (
         ("asked", "2027-06-03"),
@@ -72,9 +72,9 @@ def test_reader_whose_copy_went_to_another_gets_a_new_ninety_days(town: Town) ->
 
 
 def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None:
-    book = town.add("老街")
-    loan = town.ask(book, town.world.wang)
-    town.at("2027-03-09 10:00").lend(book, town.world.wang)
+    book = town.add_item("老街")
+    loan = town.request_book(book, town.world.wang)
+    town.set_clock("2027-03-09 10:00").lend(book, town.world.wang)
 
     assert read_state_and_due_date(loan) == ("out", "2027-04-07")
 
@@ -83,23 +83,23 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
 
 
 def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> None:
-    city_copy = town.add("老街")
-    village_copy = town.add("老街", town.village)
+    city_copy = town.add_item("老街")
+    village_copy = town.add_item("老街", town.village)
     town.lend(city_copy, town.keeper)
-    town.lend(village_copy, town.person("小雪"))
-    second_request = town.at("2027-03-02 10:01").ask(city_copy, town.world.wang)
-    first_request = town.at("2027-03-02 10:00").ask(city_copy, town.world.li)
-    village_request = town.at("2027-03-02 10:02").ask(village_copy, town.person("小满"))
+    town.lend(village_copy, town.add_resident("小雪"))
+    second_request = town.set_clock("2027-03-02 10:01").request_book(city_copy, town.world.wang)
+    first_request = town.set_clock("2027-03-02 10:00").request_book(city_copy, town.world.li)
+    village_request = town.set_clock("2027-03-02 10:02").request_book(village_copy, town.add_resident("小满"))
 
     assert loans.compute_queue_positions([city_copy.item_id]) == {
         first_request.pk: 1,
         second_request.pk: 2,
         village_request.pk: 1,
     }
-    assert town.back(city_copy).reserved_for == first_request
+    assert town.return_copy(city_copy).reserved_for == first_request
     assert loans.compute_queue_positions([city_copy.item_id]) == {second_request.pk: 1, village_request.pk: 1}
 
-    town.add("老街", count=2)
+    town.add_item("老街", count=2)
     assert [reload_loan(loan).state for loan in (first_request, second_request, village_request)] == [
         "ready",
         "ready",
@@ -109,7 +109,7 @@ def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> No
 
 def test_reader_waits_for_at_most_five_books_unless_a_keeper_makes_the_request(town: Town) -> None:
     wang = town.world.wang
-    books = [town.add(f"书{number}") for number in range(7)]
+    books = [town.add_item(f"书{number}") for number in range(7)]
     town.lend(books[6], wang)
 
     assert [refusal_of(town.ask, book, wang) for book in books[:5]] == [""] * 5
@@ -120,27 +120,27 @@ def test_reader_waits_for_at_most_five_books_unless_a_keeper_makes_the_request(t
 
 
 def test_minimum_age_also_applies_to_the_waiting_list(town: Town) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     town.set_rule("2027-03-01", least_age=12)
 
-    assert "年满 12 岁" in refusal_of(town.ask, book, town.person("小满", 2016))
-    assert refusal_of(town.ask, book, town.person("小雪", 2015)) == ""
+    assert "年满 12 岁" in refusal_of(town.ask, book, town.add_resident("小满", 2016))
+    assert refusal_of(town.ask, book, town.add_resident("小雪", 2015)) == ""
 
 
 def mark_as_left(town: Town, person: Person) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=day("2027-03-02"))
-    request_expiry.expire_loan_requests(now=town.at("2027-03-02 10:00").now)
+    request_expiry.expire_loan_requests(now=town.set_clock("2027-03-02 10:00").now)
 
 
 def undo_leaving(town: Town, person: Person, when: str) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=None)
-    event = PersonStayed(person=str(person.uuid), left_at=moment("2027-03-02 10:00"), at=town.at(when).now)
+    event = PersonStayed(person=str(person.uuid), left_at=moment("2027-03-02 10:00"), at=town.set_clock(when).now)
     request_expiry.on_person_stayed(event)
 
 
 def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town) -> None:
     wang = town.world.wang
-    ladder = town.add("梯子", kind="tool")
+    ladder = town.add_item("梯子", kind="tool")
     requests = [town.reserve(ladder, wang, reserved_day)[0] for reserved_day in ("2027-03-04", "2027-03-05")]
     mark_as_left(town, wang)
 
@@ -154,9 +154,9 @@ def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town)
 def test_reader_wrongly_marked_as_left_waits_ninety_days_for_the_reserved_book(
     town: Town, undone: str, due: str
 ) -> None:
-    book = town.add("老街")
+    book = town.add_item("老街")
     wang = town.world.wang
-    loan = town.ask(book, wang)
+    loan = town.request_book(book, wang)
     mark_as_left(town, wang)
     town.lend(book, town.world.li)
     undo_leaving(town, wang, undone)

@@ -66,19 +66,19 @@ class Street:
         self.tried: Counter[str] = Counter()
         self.done: Counter[str] = Counter()
 
-    def number(self) -> str:
+    def choose_matter_number(self) -> str:
         return self.dice.choice([*Matter.objects.order_by("-pk").values_list("thread__number", flat=True)[:12], "GH-0"])
 
-    def voice(self) -> str:
+    def choose_voice_number(self) -> str:
         return self.dice.choice([*Voice.objects.order_by("-pk").values_list("thread__number", flat=True)[:15], "GH-0"])
 
-    def who(self) -> Viewer:
+    def choose_viewer(self) -> Viewer:
         world = self.world
         return self.dice.choice(
             [world.worker, world.colleague, world.unit, world.water_unit, world.clerk, world.callback, world.stranger]
         )
 
-    def step(self) -> bool:
+    def try_random_action(self) -> bool:
         """Try one random action and return whether it succeeded. A refused action writes nothing."""
         self.now += timedelta(minutes=self.dice.choice([1, 7, 60, 60 * 24]))
         name = self.dice.choice([name for name in dir(self) if name.startswith("do_")])
@@ -92,7 +92,9 @@ class Street:
         return True
 
     def do_hear(self) -> None:
-        speaker = self.dice.choice([Speaker(person=self.person()), Speaker(person=self.person()), *STRANGERS])
+        speaker = self.dice.choice(
+            [Speaker(person=self.choose_person()), Speaker(person=self.choose_person()), *STRANGERS]
+        )
         intake.record_voice(
             by=self.dice.choice([self.world.worker, self.world.colleague, Viewer()]),
             now=self.now,
@@ -105,7 +107,7 @@ class Street:
 
     def do_too(self) -> None:
         """我也是, on a phone that nobody knows or with a card."""
-        person = self.dice.choice([None, None, self.person()])
+        person = self.dice.choice([None, None, self.choose_person()])
         by = Viewer(ref="login:card", person=str(person.uuid)) if person else Viewer()
         speaker = Speaker(person=person) if person else self.dice.choice(STRANGERS)
 
@@ -114,25 +116,25 @@ class Street:
                 by=by, now=self.now, words="我也是", channel="web", place=self.world.door, speaker=speaker
             )
 
-        linking.record_voice_about_matter(about=self.number(), record=record, by=by, now=self.now)
+        linking.record_voice_about_matter(about=self.choose_matter_number(), record=record, by=by, now=self.now)
 
     def do_recognise(self) -> None:
         """Somebody who only followed a matter is identified, by card or at the counter."""
-        link = self.one(VoiceLink.objects.filter(undone_at=None, judges=False))
-        number = link.voice.thread.number if link else self.voice()
-        card_holder = Viewer(ref="login:card", person=str(self.person().uuid), slips=frozenset({number}))
+        link = self.choose_recent_row(VoiceLink.objects.filter(undone_at=None, judges=False))
+        number = link.voice.thread.number if link else self.choose_voice_number()
+        card_holder = Viewer(ref="login:card", person=str(self.choose_person().uuid), slips=frozenset({number}))
         speakers.promote_follower_to_evaluator(
             number=number, by=self.dice.choice([card_holder, self.world.colleague]), now=self.now
         )
 
     def do_people(self) -> None:
         """Move a person, record or undo a departure, merge or unmerge two records, or reassign a voice."""
-        person = self.person()
+        person = self.choose_person()
         worker = self.world.worker
         move = self.dice.randrange(6)
         if move == 5:
             speaker_corrections.reassign_voice_speaker(
-                number=self.voice(), person=person, by=self.world.colleague, now=self.now
+                number=self.choose_voice_number(), person=person, by=self.world.colleague, now=self.now
             )
         elif move == 0:
             moves.move_person(
@@ -143,94 +145,117 @@ class Street:
         elif move == 2:
             moves.undo_departure(person=person, by=worker, now=self.now)
         elif move == 3:
-            merging.merge_people(keep=person, other=self.person(), by=worker, now=self.now)
+            merging.merge_people(keep=person, other=self.choose_person(), by=worker, now=self.now)
         elif merge := merging.find_undoable_merge(person):
             merging.unmerge_people(merge=merge, by=worker, now=self.now)
 
-    def person(self) -> Person:
+    def choose_person(self) -> Person:
         return self.dice.choice(list(Person.objects.order_by("pk")))
 
     def do_open(self) -> None:
         matters.open_matter(
-            number=self.voice(),
+            number=self.choose_voice_number(),
             title="事",
             description="说明",
             category="shared",
             klass=self.dice.choice(["danger", "utility", "ordinary", "complex"]),
             ask=self.dice.choice([None, self.world.property, self.world.water]),
-            by=self.who(),
+            by=self.choose_viewer(),
             now=self.now,
         )
 
     def do_link(self) -> None:
-        linking.link_voice_to_matter(voice=self.voice(), matter=self.number(), by=self.who(), now=self.now)
+        linking.link_voice_to_matter(
+            voice=self.choose_voice_number(), matter=self.choose_matter_number(), by=self.choose_viewer(), now=self.now
+        )
 
-    def one(self, rows: QuerySet[Any]) -> Any:
+    def choose_recent_row(self, rows: QuerySet[Any]) -> Any:
         latest_rows = list(rows.order_by("-pk")[:10])
         return self.dice.choice(latest_rows) if latest_rows else None
 
     def do_unlink(self) -> None:
-        link = self.one(VoiceLink.objects.filter(undone_at__isnull=True, matter__voice_count__gt=1))
+        link = self.choose_recent_row(VoiceLink.objects.filter(undone_at__isnull=True, matter__voice_count__gt=1))
         if link is not None:
             voice = link.voice.thread.number
             matter = link.matter.thread.number
-            linking.unlink_voice_from_matter(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
+            linking.unlink_voice_from_matter(
+                voice=voice, matter=matter, by=self.choose_viewer(), now=self.now, reason="不是"
+            )
 
     def do_merge(self) -> None:
         matter_merging.merge_matters(
-            number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件"
+            number=self.choose_matter_number(),
+            into=self.choose_matter_number(),
+            by=self.choose_viewer(),
+            now=self.now,
+            reason="同一件",
         )
 
     def do_unmerge(self) -> None:
-        merged_matter = self.one(Matter.objects.filter(phase="merged"))
-        number = merged_matter.thread.number if merged_matter else self.number()
+        merged_matter = self.choose_recent_row(Matter.objects.filter(phase="merged"))
+        number = merged_matter.thread.number if merged_matter else self.choose_matter_number()
         matter_merging.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
 
     def do_ask(self) -> None:
         unit = self.dice.choice(list(Group.objects.order_by("pk")))
-        matters.assign_matter_to_unit(number=self.number(), unit=unit, by=self.who(), now=self.now)
+        matters.assign_matter_to_unit(
+            number=self.choose_matter_number(), unit=unit, by=self.choose_viewer(), now=self.now
+        )
 
     def do_accept(self) -> None:
-        unit_actions.accept_matter(number=self.number(), by=self.who(), now=self.now)
+        unit_actions.accept_matter(number=self.choose_matter_number(), by=self.choose_viewer(), now=self.now)
 
     def do_decline(self) -> None:
-        unit_actions.decline_matter(number=self.number(), reason="不归", by=self.who(), now=self.now)
+        unit_actions.decline_matter(
+            number=self.choose_matter_number(), reason="不归", by=self.choose_viewer(), now=self.now
+        )
 
     def do_promise(self) -> None:
         due = to_local_date(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
         promise_text = self.dice.choice(
             ["换灯", "补砖", "办"]
         )  # the same words again: another day for the same promise
-        unit_actions.make_commitment(number=self.number(), what=promise_text, due=due, by=self.who(), now=self.now)
+        unit_actions.make_commitment(
+            number=self.choose_matter_number(), what=promise_text, due=due, by=self.choose_viewer(), now=self.now
+        )
 
     def do_propose(self) -> None:
-        promised_matter = self.one(Matter.objects.filter(phase="promised"))
-        number = promised_matter.thread.number if promised_matter else self.number()
+        promised_matter = self.choose_recent_row(Matter.objects.filter(phase="promised"))
+        number = promised_matter.thread.number if promised_matter else self.choose_matter_number()
         due = to_local_date(promised_matter.due_at if promised_matter else self.now) + timedelta(
             days=self.dice.randrange(-1, 9)
         )
-        by = self.dice.choice([self.world.unit, self.who()])
+        by = self.dice.choice([self.world.unit, self.choose_viewer()])
         unit_actions.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
             self.do_agree()
 
     def do_agree(self) -> None:
-        proposing_matter = self.one(Matter.objects.filter(proposal__isnull=False))
-        number = proposing_matter.thread.number if proposing_matter else self.number()
-        matters.decide_extension_request(number=number, agreed=self.dice.random() < 0.5, by=self.who(), now=self.now)
+        proposing_matter = self.choose_recent_row(Matter.objects.filter(proposal__isnull=False))
+        number = proposing_matter.thread.number if proposing_matter else self.choose_matter_number()
+        matters.decide_extension_request(
+            number=number, agreed=self.dice.random() < 0.5, by=self.choose_viewer(), now=self.now
+        )
 
     def do_plan(self) -> None:
         due = to_local_date(self.now) + timedelta(days=30)
-        unit_actions.set_next_milestone(number=self.number(), text="下一步", due=due, by=self.who(), now=self.now)
+        unit_actions.set_next_milestone(
+            number=self.choose_matter_number(), text="下一步", due=due, by=self.choose_viewer(), now=self.now
+        )
 
     def do_pause(self) -> None:
         until = to_local_date(self.now) + timedelta(days=self.dice.randrange(-2, 10))
         deadlines.pause_matter_clock(
-            number=self.number(), reason="season", until=until, text="", by=self.who(), now=self.now
+            number=self.choose_matter_number(),
+            reason="season",
+            until=until,
+            text="",
+            by=self.choose_viewer(),
+            now=self.now,
         )
 
     def do_resume(self) -> None:
-        deadlines.resume_matter_clock(number=self.number(), by=self.who(), now=self.now)
+        deadlines.resume_matter_clock(number=self.choose_matter_number(), by=self.choose_viewer(), now=self.now)
 
     def do_deliver(self) -> None:
         for _ in range(3):
@@ -248,27 +273,27 @@ class Street:
     def do_explain(self) -> None:
         if self.dice.random() < 0.3:
             unit_actions.explain_why_matter_unsolvable(
-                number=self.number(), text="不行", ground="没钱", by=self.who(), now=self.now
+                number=self.choose_matter_number(), text="不行", ground="没钱", by=self.choose_viewer(), now=self.now
             )
 
     def do_judge(self) -> None:
         """Several at a time, so that some matters are judged by everybody."""
         for _ in range(self.dice.randrange(3)):
             with suppress(Refusal, Http404):
-                self.judge()
+                self.record_evaluation()
         with suppress(Refusal, Http404):
-            self.judge()
+            self.record_evaluation()
 
-    def judge(self) -> None:
+    def record_evaluation(self) -> None:
         waiting_voices = Voice.objects.filter(
             links__undone_at__isnull=True, links__matter__phase__in=["done", "explained"]
         )
-        voice = self.one(waiting_voices)
-        number = voice.thread.number if voice and self.dice.random() < 0.9 else self.voice()
+        voice = self.choose_recent_row(waiting_voices)
+        number = voice.thread.number if voice and self.dice.random() < 0.9 else self.choose_voice_number()
         by = Viewer(slips=frozenset({number}))
         channel = "slip"
         if self.dice.random() < 0.3:
-            by = self.who()
+            by = self.choose_viewer()
             channel = "phone"
 
         evaluations.record_evaluation(
@@ -282,19 +307,28 @@ class Street:
         )
 
     def do_say_again(self) -> None:
-        closed_voice = self.one(Voice.objects.filter(links__undone_at=None, links__matter__phase="closed"))
-        number = closed_voice.thread.number if closed_voice else self.voice()
+        closed_voice = self.choose_recent_row(
+            Voice.objects.filter(links__undone_at=None, links__matter__phase="closed")
+        )
+        number = closed_voice.thread.number if closed_voice else self.choose_voice_number()
         evaluations.reopen_closed_matter(
             voice=number, text="又坏了", by=Viewer(slips=frozenset({number})), now=self.now
         )
 
     def do_withdraw(self) -> None:
         if self.dice.random() < 0.4:
-            intake.withdraw_voice(number=self.voice(), by=self.who(), now=self.now, forget=self.dice.random() < 0.5)
+            intake.withdraw_voice(
+                number=self.choose_voice_number(),
+                by=self.choose_viewer(),
+                now=self.now,
+                forget=self.dice.random() < 0.5,
+            )
 
     def do_answer(self) -> None:
         if self.dice.random() < 0.2:
-            intake.answer_voice_directly(number=self.voice(), text="这样办", by=self.who(), now=self.now)
+            intake.answer_voice_directly(
+                number=self.choose_voice_number(), text="这样办", by=self.choose_viewer(), now=self.now
+            )
 
     def do_close(self) -> None:
         evaluations.close_evaluation_windows(now=self.now)
@@ -369,7 +403,7 @@ def simulate_street(seed: int, steps: int) -> tuple[Street, Days, People]:
     days = Days()
     people = People()
     for index in range(steps):
-        if street.step():
+        if street.try_random_action():
             days.follow(street.now)
             people.follow()
         if index % (steps // 4) == 0:

@@ -59,13 +59,13 @@ class Street:
     def __init__(self, world: World) -> None:
         self.world = world
 
-    def heard(self, now=NOON) -> str:
+    def record_voice(self, now=NOON) -> str:
         return intake.record_voice(
             by=self.world.worker, now=now, words="灯", channel="counter", place=self.world.door
         ).voice.thread.number
 
-    def opened(self, now=NOON, voices: int = 1, category: str = "shared") -> tuple[str, list[str]]:
-        numbers = [self.heard(now) for _ in range(voices)]
+    def open_matter(self, now=NOON, voices: int = 1, category: str = "shared") -> tuple[str, list[str]]:
+        numbers = [self.record_voice(now) for _ in range(voices)]
         matters.open_matter(
             number=numbers[0],
             title="灯",
@@ -81,20 +81,20 @@ class Street:
 
         return numbers[0], numbers
 
-    def promised(self, number: str, now) -> None:
+    def make_commitment(self, number: str, now) -> None:
         due = to_local_date(now) + timedelta(days=3)
         holder = Matter.objects.get(thread__number=number).holder
         by = self.world.unit if holder == self.world.property else self.world.worker
         unit_actions.make_commitment(number=number, what="修", due=due, by=by, now=now)
 
-    def done(self, number: str, now) -> None:
+    def deliver_commitment(self, number: str, now) -> None:
         promise = Commitment.objects.filter(matter__thread__number=number, delivered_at=None).get()
         by = self.world.unit if promise.owner == self.world.property else self.world.worker
         unit_actions.deliver_commitment(
             number=number, commitment=promise.uuid, text="好了", photos=[PHOTO], by=by, now=now
         )
 
-    def judged(self, voice: str, solved: object, satisfied: int, now) -> None:
+    def record_evaluation(self, voice: str, solved: object, satisfied: int, now) -> None:
         evaluations.record_evaluation(
             voice=voice,
             heard=True,
@@ -118,59 +118,59 @@ def compute_rate_counts(now, scope: RateScope = MARCH) -> list[tuple[int, int, i
 
 
 def test_a_matter_not_due_yet_counts_nowhere_and_one_overdue_counts_as_unanswered(street: Street) -> None:
-    number, _voices = street.opened()
+    number, _voices = street.open_matter()
 
     assert compute_rate_counts(NOON) == [(0, 0, 0)] * 3
 
     end = Matter.objects.get(thread__number=number).due_at
     assert compute_rate_counts(end) == [(0, 1, 1), (0, 0, 0), (0, 0, 0)]  # late from the very second
 
-    street.promised(number, later(days=20))
+    street.make_commitment(number, later(days=20))
     assert compute_rate_counts(later(days=20)) == [(0, 1, 0), (0, 0, 0), (0, 0, 0)]
 
 
 def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
-    number, _voices = street.opened()
+    number, _voices = street.open_matter()
     end = Matter.objects.get(thread__number=number).due_at
-    street.promised(number, end - timedelta(seconds=1))
+    street.make_commitment(number, end - timedelta(seconds=1))
 
     assert compute_rate_counts(later(days=1))[0] == (1, 1, 0)
 
 
 def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
-    number, _voices = street.opened()
+    number, _voices = street.open_matter()
     deadlines.pause_matter_clock(
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
 
     assert compute_rate_counts(later(days=14))[0] == (0, 0, 0)
 
-    street.promised(number, later(days=15))
+    street.make_commitment(number, later(days=15))
     assert compute_rate_counts(later(days=15))[0] == (1, 1, 0)
 
 
 def test_silence_is_non_response_and_never_solved(street: Street) -> None:
-    number, _voices = street.opened()
-    street.promised(number, later(hours=1))
-    street.done(number, later(hours=2))
+    number, _voices = street.open_matter()
+    street.make_commitment(number, later(hours=1))
+    street.deliver_commitment(number, later(hours=2))
     evaluations.close_evaluation_windows(now=later(days=9))
 
     assert compute_rate_counts(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
 
 
 def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world: World) -> None:
-    number, (first_voice, second_voice) = street.opened(voices=2)
-    street.promised(number, later(hours=1))
-    street.done(number, later(hours=2))
-    street.judged(first_voice, solved=False, satisfied=2, now=later(hours=3))
-    street.judged(second_voice, solved=False, satisfied=4, now=later(hours=4))
+    number, (first_voice, second_voice) = street.open_matter(voices=2)
+    street.make_commitment(number, later(hours=1))
+    street.deliver_commitment(number, later(hours=2))
+    street.record_evaluation(first_voice, solved=False, satisfied=2, now=later(hours=3))
+    street.record_evaluation(second_voice, solved=False, satisfied=4, now=later(hours=4))
 
     assert compute_rate_counts(later(hours=4)) == [(1, 1, 0), (0, 1, 0), (0, 1, 0)]
 
-    street.promised(number, later(days=1))
-    street.done(number, later(days=2))
-    street.judged(first_voice, solved=True, satisfied=5, now=later(days=3))
-    street.judged(second_voice, solved=True, satisfied=4, now=later(days=3))
+    street.make_commitment(number, later(days=1))
+    street.deliver_commitment(number, later(days=2))
+    street.record_evaluation(first_voice, solved=True, satisfied=5, now=later(days=3))
+    street.record_evaluation(second_voice, solved=True, satisfied=4, now=later(days=3))
     assert compute_rate_counts(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
 
     evaluations.reopen_closed_matter(voice=first_voice, text="又暗了", by=world.worker, now=later(days=10))
@@ -180,18 +180,18 @@ def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world:
 
 
 def test_accepted_explanation_counts_as_evaluated_but_not_solved(street: Street, world: World) -> None:
-    number, (voice,) = street.opened()
+    number, (voice,) = street.open_matter()
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1)
     )
-    street.judged(voice, solved=True, satisfied=4, now=later(hours=2))
+    street.record_evaluation(voice, solved=True, satisfied=4, now=later(hours=2))
 
     assert compute_rate_counts(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
 
 
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
-    number, _voices = street.opened()
-    other_number, _other_voices = street.opened()
+    number, _voices = street.open_matter()
+    other_number, _other_voices = street.open_matter()
     matter_merging.merge_matters(number=other_number, into=number, by=world.worker, now=later(hours=1), reason="同一件")
 
     assert compute_rate_counts(later(days=30))[0] == (0, 1, 1)
@@ -207,13 +207,13 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     end = later(days=27)
     for index in range(24):
         start = later(hours=index)
-        number, voices = street.opened(start, dice.choice([1, 1, 3]), dice.choice(["shared", "noise"]))
+        number, voices = street.open_matter(start, dice.choice([1, 1, 3]), dice.choice(["shared", "noise"]))
         if dice.random() < 0.85:
-            street.promised(number, start + timedelta(days=dice.choice([1, 2, 9])))
-            street.done(number, start + timedelta(days=10))
+            street.make_commitment(number, start + timedelta(days=dice.choice([1, 2, 9])))
+            street.deliver_commitment(number, start + timedelta(days=10))
             for voice in voices[: dice.choice([0, 1, 3])]:
                 if Matter.objects.get(thread__number=number).phase == "done":
-                    street.judged(voice, dice.random() < 0.7, dice.randint(1, 5), start + timedelta(days=11))
+                    street.record_evaluation(voice, dice.random() < 0.7, dice.randint(1, 5), start + timedelta(days=11))
 
     evaluations.close_evaluation_windows(now=end)
 
@@ -241,8 +241,8 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
     street = Street(world)
     now = later(days=9)
     for _ in range(3):
-        number, _voices = street.opened()
-        street.promised(number, later(hours=1))
+        number, _voices = street.open_matter()
+        street.make_commitment(number, later(hours=1))
 
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
     page = Client().get("/rates/").content.decode()

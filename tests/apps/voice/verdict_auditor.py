@@ -30,7 +30,7 @@ class Crowd:
     said: dict[str, bool] = field(default_factory=dict)  # solved or not, by voice, in the order of evaluating
     again: bool = False  # somebody said of a closed matter that it is broken again
 
-    def alone(self, voice: str) -> None:
+    def is_only_voice_of_speaker(self, voice: str) -> None:
         """The voice is of somebody who said nothing else here."""
         for person in self.people:
             person.discard(voice)
@@ -38,11 +38,11 @@ class Crowd:
 
     def with_(self, voice: str, other: str) -> None:
         """The voice is of whoever spoke the other one."""
-        self.alone(voice)
+        self.is_only_voice_of_speaker(voice)
         self.people.remove({voice})
         next(person for person in self.people if other in person).add(voice)
 
-    def count(self) -> tuple[int, int, int]:
+    def count_verdicts(self) -> tuple[int, int, int]:
         """How many say solved, how many said anything, how many have a say."""
         evaluators = [person for person in self.people if (person & self.here) - self.gone - self.follow]
 
@@ -80,7 +80,7 @@ class People:
 
     def _read(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
         if verb in NEW_ROUND:
-            share = crowd.count()
+            share = crowd.count_verdicts()
             if verb == "reopened":
                 yes_count, judged_count, _people = share
                 assert fact["share"] == [*share]
@@ -91,7 +91,7 @@ class People:
             crowd.again = True
         elif verb in {"opened", "linked"}:
             for voice in fact.get("voices", [fact.get("voice")]):
-                crowd.alone(voice)
+                crowd.is_only_voice_of_speaker(voice)
                 crowd.here.add(voice)
                 crowd.gone.discard(voice)
                 crowd.follow.discard(voice)
@@ -104,8 +104,8 @@ class People:
             )
             crowd.said[fact["voice"]] = fact["solved"]
         elif verb in {"settled", "recounted"}:
-            yes_count, judged_count, _people = crowd.count()
-            assert fact["share"] == [*crowd.count()]
+            yes_count, judged_count, _people = crowd.count_verdicts()
+            assert fact["share"] == [*crowd.count_verdicts()]
             assert fact["outcome"] != "solved" or 2 * yes_count > judged_count
             assert fact["outcome"] != "unjudged" or judged_count == 0
 
@@ -140,7 +140,7 @@ class People:
 
     @staticmethod
     def _compare(matter: Matter, crowd: Crowd) -> None:
-        share = crowd.count()
+        share = crowd.count_verdicts()
         _yes_count, judged_count, speaker_count = share
 
         assert (matter.judged_yes, matter.judged_count, matter.speaker_count) == share, matter

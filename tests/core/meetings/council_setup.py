@@ -34,13 +34,13 @@ class Hall:
     def row(self) -> Meeting:
         return Meeting.objects.select_related("thread", "convenor").get(thread__number=self.number)
 
-    def does(self, action: Callable[..., Any], moment: datetime, /, **facts: Any) -> Any:
+    def run_action(self, action: Callable[..., Any], moment: datetime, /, **facts: Any) -> Any:
         """Run an action on this meeting as the secretary, at the given moment."""
         return action(number=self.number, by=self.town.secretary, now=moment, **facts)
 
-    def come(self, *people: Person, minute: float = -5) -> None:
+    def sign_in(self, *people: Person, minute: float = -5) -> None:
         for person in people:
-            self.seats[person] = self.does(actions.sign_in_attendee, at_minute(minute), person=person).uuid
+            self.seats[person] = self.run_action(actions.sign_in_attendee, at_minute(minute), person=person).uuid
 
 
 def call_council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
@@ -52,11 +52,13 @@ def call_council(members: int = 21, procedure: str = "council", *, posted: bool 
     hall = Hall(town, meeting.thread.number, [], {})
     hall.people = [add_person(name=f"成员{index}", place=town.door, by=SYSTEM, now=NOW) for index in range(members)]
 
-    hall.does(actions.add_agenda_item, NOW, title="北门装道闸")
-    hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼")
-    hall.does(actions.add_to_meeting_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
-    hall.does(actions.publish_agenda_item_material, NOW, order=1, text="两种道闸的报价")
+    hall.run_action(actions.add_agenda_item, NOW, title="北门装道闸")
+    hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼")
+    hall.run_action(
+        actions.add_to_meeting_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people]
+    )
+    hall.run_action(actions.publish_agenda_item_material, NOW, order=1, text="两种道闸的报价")
     if posted:
-        hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门宣传栏")
+        hall.run_action(actions.record_notice_posted, NOW, posted_at=NOW, where="东门宣传栏")
 
     return hall

@@ -27,11 +27,11 @@ pytestmark = pytest.mark.django_db
 
 def test_a_long_sheet_takes_no_more_queries_than_a_short_one():
     hall = call_council(12)
-    hall.come(hall.people[0])
+    hall.sign_in(hall.people[0])
     query_counts = []
     for minute, people in enumerate((hall.people[1:2], hall.people[2:])):
         with CaptureQueriesContext(connection) as captured_queries:
-            hall.does(
+            hall.run_action(
                 actions.record_sign_in_sheet, at_minute(minute), lines=[SignInLine(person=person) for person in people]
             )
         query_counts.append(len(captured_queries))
@@ -53,7 +53,7 @@ def test_sheet_lines_see_earlier_lines_and_are_refused_individually():
         SignInLine(name="周老师", unit=hall.town.committee),
         SignInLine(person=second_person, at=at_minute(5), went=at_minute(4)),
     ]
-    arrival, return_seat, *refusals, guest, namesake, too_early = hall.does(
+    arrival, return_seat, *refusals, guest, namesake, too_early = hall.run_action(
         actions.record_sign_in_sheet, at_minute(30), lines=lines
     )
 
@@ -73,11 +73,13 @@ def test_refused_line_can_be_resent_and_a_stored_one_is_idempotent():
     hall = call_council(1)
     lines = [SignInLine(person=hall.people[0], act=uuid4())]
 
-    assert "尚未到签到时间" in str(hall.does(actions.record_sign_in_sheet, NOW, lines=lines)[0])
+    assert "尚未到签到时间" in str(hall.run_action(actions.record_sign_in_sheet, NOW, lines=lines)[0])
 
-    seats = hall.does(actions.record_sign_in_sheet, at_minute(0), lines=lines)
+    seats = hall.run_action(actions.record_sign_in_sheet, at_minute(0), lines=lines)
     entry_count = Entry.objects.count()
-    assert hall.does(actions.record_sign_in_sheet, at_minute(9), lines=lines) == seats == [Attendance.objects.get()]
+    assert (
+        hall.run_action(actions.record_sign_in_sheet, at_minute(9), lines=lines) == seats == [Attendance.objects.get()]
+    )
     assert (Entry.objects.count(), hall.row.thread.changed_at) == (entry_count, at_minute(0))
 
 
@@ -87,7 +89,9 @@ def test_batch_reads_the_meeting_once():
         CaptureQueriesContext(connection) as captured_queries,
         actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW),
     ):
-        orders = [hall.does(actions.add_agenda_item, NOW, title=title).order for title in ("路灯", "长凳", "车棚")]
+        orders = [
+            hall.run_action(actions.add_agenda_item, NOW, title=title).order for title in ("路灯", "长凳", "车棚")
+        ]
 
     assert orders == [2, 3, 4]
     assert sum('FROM "records_entry"' in query["sql"] for query in captured_queries) == 1
@@ -99,9 +103,9 @@ def test_batch_discards_the_state_of_a_rolled_back_action():
     by = hall.town.secretary
     with actions.batch_meeting_actions(hall.number, by=by, now=NOW):
         with pytest.raises(KeyError), write_to_register(by=by, now=NOW):  # noqa: PT012
-            hall.does(actions.add_agenda_item, NOW, title="路灯")
+            hall.run_action(actions.add_agenda_item, NOW, title="路灯")
             raise KeyError
-        assert hall.does(actions.add_agenda_item, NOW, title="长凳").order == 2
+        assert hall.run_action(actions.add_agenda_item, NOW, title="长凳").order == 2
 
     assert list(checks.run_integrity_checks()) == []
 
@@ -109,7 +113,7 @@ def test_batch_discards_the_state_of_a_rolled_back_action():
 def test_batched_actions_check_permissions_and_fail_together():
     hall = call_council(1)
     with pytest.raises(Http404), actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW):  # noqa: PT012
-        hall.does(actions.add_agenda_item, NOW, title="路灯")
+        hall.run_action(actions.add_agenda_item, NOW, title="路灯")
         actions.add_agenda_item(number=hall.number, title="车棚", by=ANONYMOUS, now=NOW)
 
     assert hall.row.agenda.count() == len(queries.load_meeting_state(hall.row).items) == 1

@@ -26,18 +26,18 @@ pytestmark = pytest.mark.django_db
 
 def test_item_reworded_after_the_notice_counts_as_unannounced() -> None:
     hall = call_council(3, posted=False)
-    hall.does(actions.correct_agenda_item, NOW, order=1, title="南门装道闸")
-    hall.does(actions.add_agenda_item, NOW, title="写错了")
-    hall.does(actions.remove_agenda_item, NOW, order=2, reason="写错了")
-    hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门")
+    hall.run_action(actions.correct_agenda_item, NOW, order=1, title="南门装道闸")
+    hall.run_action(actions.add_agenda_item, NOW, title="写错了")
+    hall.run_action(actions.remove_agenda_item, NOW, order=2, reason="写错了")
+    hall.run_action(actions.record_notice_posted, NOW, posted_at=NOW, where="东门")
     with pytest.raises(Refusal, match="唯一的议题"):
-        hall.does(actions.remove_agenda_item, NOW, order=1, reason="不想议")
+        hall.run_action(actions.remove_agenda_item, NOW, order=1, reason="不想议")
 
     for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
-        hall.does(actions.correct_agenda_item, at_minute(-60), order=1, title=title)
+        hall.run_action(actions.correct_agenda_item, at_minute(-60), order=1, title=title)
         assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
 
-    assert hall.does(actions.add_agenda_item, NOW, title="再一项").order == 3
+    assert hall.run_action(actions.add_agenda_item, NOW, title="再一项").order == 3
     assert not list(checks.run_integrity_checks())
 
 
@@ -45,9 +45,9 @@ def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
     hall = call_council(3)
     absentee, mover, seconder = hall.people
     absentee_seat = uuid4()
-    hall.does(actions.sign_in_attendee, at_minute(-5), person=absentee, act=absentee_seat)
-    hall.come(mover, seconder)
-    hall.does(actions.open_meeting_sitting, at_minute(0))
+    hall.run_action(actions.sign_in_attendee, at_minute(-5), person=absentee, act=absentee_seat)
+    hall.sign_in(mover, seconder)
+    hall.run_action(actions.open_meeting_sitting, at_minute(0))
 
     meeting_args = {"number": hall.number, "by": hall.town.secretary, "now": at_minute(5)}
     motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **meeting_args).uuid
@@ -56,12 +56,12 @@ def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
     room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **meeting_args)
 
     with pytest.raises(Refusal, match="已开始审议"):
-        hall.does(actions.correct_agenda_item, at_minute(6), order=1, title="别的")
+        hall.run_action(actions.correct_agenda_item, at_minute(6), order=1, title="别的")
 
     with pytest.raises(Refusal, match="已有发言、动议或评议记录"):
-        hall.does(actions.remove_sign_in, at_minute(6), seat=hall.seats[mover])
+        hall.run_action(actions.remove_sign_in, at_minute(6), seat=hall.seats[mover])
 
-    hall.does(actions.remove_sign_in, at_minute(6), seat=absentee_seat)
+    hall.run_action(actions.remove_sign_in, at_minute(6), seat=absentee_seat)
     state = queries.load_meeting_state(hall.row)
 
     assert find_reason_vote_is_invalid(state, load_meeting_room_state(hall.row).motions[str(motion)])
@@ -73,7 +73,7 @@ def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
     )
 
     with pytest.raises(Refusal, match="已删除"):
-        hall.does(actions.sign_in_attendee, at_minute(7), person=absentee, act=absentee_seat)
+        hall.run_action(actions.sign_in_attendee, at_minute(7), person=absentee, act=absentee_seat)
     assert not list(checks.run_integrity_checks())
 
 

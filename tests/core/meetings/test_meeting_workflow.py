@@ -27,39 +27,39 @@ def assert_integrity():
 
 def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall = call_council()
-    hall.come(*hall.people[:14])
-    hall.does(actions.record_meeting_chair, at_minute(-1), seat=hall.seats[hall.people[0]])
+    hall.sign_in(*hall.people[:14])
+    hall.run_action(actions.record_meeting_chair, at_minute(-1), seat=hall.seats[hall.people[0]])
 
-    assert hall.does(actions.open_meeting_sitting, at_minute(0)).phase == "open"
+    assert hall.run_action(actions.open_meeting_sitting, at_minute(0)).phase == "open"
     assert queries.list_procedure_violations(hall.row, "vote", at_minute(41), 1) == []
     with pytest.raises(Refusal, match="已达法定人数"):
-        hall.does(actions.adjourn_without_quorum, at_minute(41))
+        hall.run_action(actions.adjourn_without_quorum, at_minute(41))
 
-    hall.does(actions.sign_out_attendee, at_minute(42), seat=hall.seats[hall.people[13]])
+    hall.run_action(actions.sign_out_attendee, at_minute(42), seat=hall.seats[hall.people[13]])
     (quorum_violation,) = queries.list_procedure_violations(hall.row, "vote", at_minute(50), 1)
     assert quorum_violation.words == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
-    broken_sitting = hall.does(actions.adjourn_without_quorum, at_minute(50)).broken[0]
+    broken_sitting = hall.run_action(actions.adjourn_without_quorum, at_minute(50)).broken[0]
     assert (broken_sitting.entitled, broken_sitting.present, hall.row.state) == (21, 13, "inquorate")
     assert_integrity()
 
     with pytest.raises(Refusal, match="另定时间"):
-        hall.does(actions.sign_in_attendee, at_minute(55), person=hall.people[20])
+        hall.run_action(actions.sign_in_attendee, at_minute(55), person=hall.people[20])
 
     second_start = START + timedelta(days=7)
-    hall.does(actions.call_meeting, at_minute(60), starts_at=second_start, room="二楼")
+    hall.run_action(actions.call_meeting, at_minute(60), starts_at=second_start, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
     assert queries.load_meeting_state(hall.row).sitting == 2
     with pytest.raises(Refusal, match="未登记通知张贴情况"):
-        hall.does(actions.open_meeting_sitting, second_start)
+        hall.run_action(actions.open_meeting_sitting, second_start)
 
-    hall.does(actions.record_notice_posted, at_minute(70), posted_at=at_minute(70), where="东门宣传栏")
+    hall.run_action(actions.record_notice_posted, at_minute(70), posted_at=at_minute(70), where="东门宣传栏")
     for person in hall.people:
-        hall.does(actions.sign_in_attendee, second_start, person=person)
+        hall.run_action(actions.sign_in_attendee, second_start, person=person)
     assert compute_meeting_headcount(hall.row, second_start).words() == "应到 21 人，在场 21 人"
 
-    hall.does(actions.open_meeting_sitting, second_start)
-    hall.does(actions.record_agenda_item_result, second_start + timedelta(hours=1), order=1, text="装刷卡道闸")
-    hall.does(actions.close_meeting, second_start + timedelta(hours=1))
+    hall.run_action(actions.open_meeting_sitting, second_start)
+    hall.run_action(actions.record_agenda_item_result, second_start + timedelta(hours=1), order=1, text="装刷卡道闸")
+    hall.run_action(actions.close_meeting, second_start + timedelta(hours=1))
     assert hall.row.state == "held"
     assert hall.row.thread.due is not None  # the deadline for the minutes
     assert_integrity()
@@ -75,23 +75,23 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
 def test_late_notice_is_refused_and_a_new_date_needs_a_new_notice():
     hall = call_council(3, posted=False)
     with pytest.raises(Refusal, match="通知期还差 2 天：须提前 3 天"):
-        hall.does(
+        hall.run_action(
             actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"
         )
 
     with pytest.raises(Refusal, match="不能晚于当前时间"):
-        hall.does(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
+        hall.run_action(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
 
-    hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=build_jpeg())
+    hall.run_action(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=build_jpeg())
     (notice,) = queries.load_meeting_state(hall.row).notices
 
     assert Attachment.objects.get(role="notice", audience="public").sha256 == notice.photo
 
-    hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
+    hall.run_action(actions.call_meeting, NOW, starts_at=START, room="三楼")
     # Only the room changed, so the notice still gives the right day.
     assert len(queries.load_meeting_state(hall.row).notices) == 1
 
-    hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
+    hall.run_action(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert queries.load_meeting_state(hall.row).notices == ()
     violations = queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1))
     assert [violation.code for violation in violations if violation.blocks] == ["posted"]
@@ -101,10 +101,10 @@ def test_late_notice_is_refused_and_a_new_date_needs_a_new_notice():
 
 def test_item_added_after_the_notice_cannot_be_voted_on():
     hall = call_council(3)
-    hall.does(actions.add_agenda_item, NOW, title="再加一件")
-    hall.does(actions.publish_agenda_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
-    hall.come(*hall.people)
-    hall.does(actions.open_meeting_sitting, at_minute(0))
+    hall.run_action(actions.add_agenda_item, NOW, title="再加一件")
+    hall.run_action(actions.publish_agenda_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
+    hall.sign_in(*hall.people)
+    hall.run_action(actions.open_meeting_sitting, at_minute(0))
 
     assert queries.list_procedure_violations(hall.row, "vote", at_minute(1), 1) == []
     assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at_minute(1), 2)] == [
@@ -115,42 +115,44 @@ def test_item_added_after_the_notice_cannot_be_voted_on():
 
 def test_material_handed_out_on_paper_counts_from_that_day():
     hall = call_council(3)
-    hall.does(actions.add_agenda_item, NOW, title="再加一件")
+    hall.run_action(actions.add_agenda_item, NOW, title="再加一件")
     day_before = START - timedelta(days=1)
-    hall.does(actions.publish_agenda_item_material, day_before, order=2, text="上个月就发过", handed_at=NOW)
-    hall.come(*hall.people)
-    hall.does(actions.open_meeting_sitting, at_minute(0))
+    hall.run_action(actions.publish_agenda_item_material, day_before, order=2, text="上个月就发过", handed_at=NOW)
+    hall.sign_in(*hall.people)
+    hall.run_action(actions.open_meeting_sitting, at_minute(0))
 
     assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at_minute(1), 2)] == [
         "unannounced"
     ]
 
     with pytest.raises(Refusal, match="不能晚于当前时间"):
-        hall.does(actions.publish_agenda_item_material, at_minute(2), order=2, text="明天才发", handed_at=at_minute(60))
+        hall.run_action(
+            actions.publish_agenda_item_material, at_minute(2), order=2, text="明天才发", handed_at=at_minute(60)
+        )
 
 
 def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
     hall = call_council(3)
-    hall.come(*hall.people)
+    hall.sign_in(*hall.people)
     person = hall.people[0]
     with pytest.raises(actions.AlreadyThere, match="已签到") as refusal:
-        hall.does(actions.sign_in_attendee, at_minute(0), person=person, act=uuid4())
+        hall.run_action(actions.sign_in_attendee, at_minute(0), person=person, act=uuid4())
     assert refusal.value.seat.uuid == hall.seats[person]  # a second recorder can go on with the existing seat
 
-    hall.does(actions.open_meeting_sitting, at_minute(0))
-    hall.does(actions.sign_out_attendee, at_minute(10), seat=hall.seats[person])
-    returned_seat = hall.does(actions.sign_in_attendee, at_minute(20), person=person)
+    hall.run_action(actions.open_meeting_sitting, at_minute(0))
+    hall.run_action(actions.sign_out_attendee, at_minute(10), seat=hall.seats[person])
+    returned_seat = hall.run_action(actions.sign_in_attendee, at_minute(20), person=person)
     assert returned_seat.uuid == hall.seats[person]  # signing in again records the return
 
     state = queries.load_meeting_state(hall.row)
     assert [compute_meeting_headcount(state, at_minute(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
 
-    hall.does(actions.record_attendee_recusal, at_minute(26), seat=hall.seats[person], order=1)
+    hall.run_action(actions.record_attendee_recusal, at_minute(26), seat=hall.seats[person], order=1)
     assert compute_meeting_headcount(hall.row, at_minute(27), 1).words() == "应到 3 人，在场 3 人，其中回避 1 人"
 
     act = uuid4()
     for _attempt in range(2):
-        guest = hall.does(
+        guest = hall.run_action(
             actions.sign_in_attendee, at_minute(30), name="路过的人", capacity="guest", at=at_minute(3), act=act
         )
     assert (guest.uuid, guest.came_at) == (act, at_minute(3))
@@ -161,49 +163,51 @@ def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
 
 def test_offline_sign_ins_are_accepted_until_the_minutes_are_posted():
     hall = call_council(3)
-    hall.come(*hall.people[:2])
-    hall.does(actions.open_meeting_sitting, at_minute(0))
-    hall.does(actions.record_agenda_item_result, at_minute(50), order=1, text="留到下次", postponed=True)
-    hall.does(actions.close_meeting, at_minute(60))
-    late_seat = hall.does(actions.sign_in_attendee, at_minute(90), person=hall.people[2], at=at_minute(5))
-    hall.does(actions.sign_out_attendee, at_minute(90), seat=late_seat.uuid, at=at_minute(30))
+    hall.sign_in(*hall.people[:2])
+    hall.run_action(actions.open_meeting_sitting, at_minute(0))
+    hall.run_action(actions.record_agenda_item_result, at_minute(50), order=1, text="留到下次", postponed=True)
+    hall.run_action(actions.close_meeting, at_minute(60))
+    late_seat = hall.run_action(actions.sign_in_attendee, at_minute(90), person=hall.people[2], at=at_minute(5))
+    hall.run_action(actions.sign_out_attendee, at_minute(90), seat=late_seat.uuid, at=at_minute(30))
 
     assert compute_meeting_headcount(hall.row, at_minute(20)).present == 3
 
     with pytest.raises(Refusal, match="已结束"):
-        hall.does(actions.sign_in_attendee, at_minute(95), name="后来的人")
+        hall.run_action(actions.sign_in_attendee, at_minute(95), name="后来的人")
 
-    hall.does(actions.post_minutes, at_minute(100), text="到会三人。")
+    hall.run_action(actions.post_minutes, at_minute(100), text="到会三人。")
     with pytest.raises(Refusal, match="已结束"):
-        hall.does(actions.sign_in_attendee, at_minute(110), name="又一位", at=at_minute(6))
+        hall.run_action(actions.sign_in_attendee, at_minute(110), name="又一位", at=at_minute(6))
 
     assert_integrity()
 
 
 def test_household_assembly_counts_one_per_door_and_allows_no_proxy():
     hall = call_council(2, "household_assembly", posted=False)
-    hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
-    hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
-    hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
-    hall.come(*hall.people)
+    hall.run_action(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall.run_action(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
+    hall.sign_in(*hall.people)
 
     assert compute_meeting_headcount(hall.row, at_minute(0)).present == 1  # both live behind one door
 
     with pytest.raises(Refusal, match="不能委托他人参会"):
-        hall.does(actions.sign_in_attendee, at_minute(0), name="没来的人", proxy=hall.seats[hall.people[0]])
+        hall.run_action(actions.sign_in_attendee, at_minute(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 
 
 def test_invitees_answers_and_attendance_are_listed():
     hall = call_council(3)
-    head_invitation = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
-    bureau_invitation = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
+    head_invitation = hall.run_action(actions.invite_to_meeting, NOW, office=hall.town.head)
+    bureau_invitation = hall.run_action(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
     for invalid_target in ({"office": hall.town.head}, {}, {"office": hall.town.head, "unit": hall.town.bureau}):
         with pytest.raises(Refusal):
-            hall.does(actions.invite_to_meeting, NOW, **invalid_target)
+            hall.run_action(actions.invite_to_meeting, NOW, **invalid_target)
 
-    hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
-    hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="declines", words="那天在区里开会")
-    hall.does(actions.sign_in_attendee, START, unit=hall.town.bureau, name="城管科来的人")
+    hall.run_action(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
+    hall.run_action(
+        actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="declines", words="那天在区里开会"
+    )
+    hall.run_action(actions.sign_in_attendee, START, unit=hall.town.bureau, name="城管科来的人")
     head, bureau = queries.list_meeting_invitees(hall.row)
 
     assert (head.title, head.answer, head.words, head.came_at) == (
@@ -211,8 +215,8 @@ def test_invitees_answers_and_attendance_are_listed():
     )  # fmt: skip
     assert (bureau.row, bureau.title, bureau.answer, bureau.came_at) == (bureau_invitation, "城管科", "", START)
 
-    committee_invitation = hall.does(actions.invite_to_meeting, START, unit=hall.town.committee)
-    hall.does(actions.sign_in_attendee, START, office=hall.town.head)
+    committee_invitation = hall.run_action(actions.invite_to_meeting, START, unit=hall.town.committee)
+    hall.run_action(actions.sign_in_attendee, START, office=hall.town.head)
     arrival_by_invitation = {invitee.row: invitee.came_at for invitee in queries.list_meeting_invitees(hall.row)}
     assert arrival_by_invitation[head_invitation] == arrival_by_invitation[committee_invitation] == START, (
         "who holds an office there comes for the unit too"
@@ -225,27 +229,27 @@ def test_invitees_answers_and_attendance_are_listed():
 
 def test_new_date_clears_acceptances_but_not_refusals():
     hall = call_council(3)
-    head_invitation = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
-    bureau_invitation = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
-    hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
-    hall.does(actions.answer_invitation, NOW, invited=bureau_invitation.uuid, answer="declines")
-    hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
+    head_invitation = hall.run_action(actions.invite_to_meeting, NOW, office=hall.town.head)
+    bureau_invitation = hall.run_action(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
+    hall.run_action(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
+    hall.run_action(actions.answer_invitation, NOW, invited=bureau_invitation.uuid, answer="declines")
+    hall.run_action(actions.call_meeting, NOW, starts_at=START, room="三楼")
 
     assert [invitee.answer for invitee in queries.list_meeting_invitees(hall.row)] == ["参加", "不参加"], (
         "only the room changed"
     )
 
-    hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
+    hall.run_action(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert [invitee.answer for invitee in queries.list_meeting_invitees(hall.row)] == ["", "不参加"]
 
     assert_integrity()
 
 
 def hold_meeting(hall):
-    hall.come(*hall.people)
-    hall.does(actions.open_meeting_sitting, at_minute(0))
-    hall.does(actions.record_agenda_item_result, at_minute(30), order=1, text="装")
-    hall.does(actions.close_meeting, at_minute(40))
+    hall.sign_in(*hall.people)
+    hall.run_action(actions.open_meeting_sitting, at_minute(0))
+    hall.run_action(actions.record_agenda_item_result, at_minute(30), order=1, text="装")
+    hall.run_action(actions.close_meeting, at_minute(40))
 
 
 def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
@@ -253,32 +257,32 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
     hold_meeting(hall)
     seat = hall.seats[hall.people[0]]
     with pytest.raises(Refusal, match="纪要尚未公布"):
-        hall.does(actions.confirm_minutes, at_minute(50), version=1)
+        hall.run_action(actions.confirm_minutes, at_minute(50), version=1)
 
-    hall.does(actions.post_minutes, at_minute(50), text="定了装道闸。")
-    hall.does(actions.object_to_minutes, at_minute(60), seat=seat, text="我说的是先试三个月")
+    hall.run_action(actions.post_minutes, at_minute(50), text="定了装道闸。")
+    hall.run_action(actions.object_to_minutes, at_minute(60), seat=seat, text="我说的是先试三个月")
     with pytest.raises(Changed):
-        hall.does(actions.post_minutes, at_minute(61), text="别人改的", based_on=0)
+        hall.run_action(actions.post_minutes, at_minute(61), text="别人改的", based_on=0)
 
-    hall.does(actions.post_minutes, at_minute(62), text="定了装道闸，先试三个月。", based_on=1)
+    hall.run_action(actions.post_minutes, at_minute(62), text="定了装道闸，先试三个月。", based_on=1)
     with pytest.raises(Refusal, match="已被修改"):
-        hall.does(actions.confirm_minutes, at_minute(70), version=1)
+        hall.run_action(actions.confirm_minutes, at_minute(70), version=1)
 
     with pytest.raises(Refusal, match="尚未确认"):
-        hall.does(actions.annotate_minutes, at_minute(70), text="补一句")
+        hall.run_action(actions.annotate_minutes, at_minute(70), text="补一句")
 
-    confirmed_minutes = hall.does(actions.confirm_minutes, at_minute(70), version=2, signed=[seat]).minutes
+    confirmed_minutes = hall.run_action(actions.confirm_minutes, at_minute(70), version=2, signed=[seat]).minutes
 
     assert confirmed_minutes.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
     assert len(confirmed_minutes.objections) == 1
 
     with pytest.raises(Refusal, match="已确认，不能修改，可以补充说明"):
-        hall.does(actions.post_minutes, at_minute(80), text="偷偷改")
+        hall.run_action(actions.post_minutes, at_minute(80), text="偷偷改")
 
     with pytest.raises(Refusal, match="不能修改"):
-        hall.does(actions.object_to_minutes, at_minute(80), seat=seat, text="晚了")
+        hall.run_action(actions.object_to_minutes, at_minute(80), seat=seat, text="晚了")
 
-    state = hall.does(actions.annotate_minutes, at_minute(80), text="道闸 12 月 1 日装好。")
+    state = hall.run_action(actions.annotate_minutes, at_minute(80), text="道闸 12 月 1 日装好。")
     assert state.annotations[0].text == "道闸 12 月 1 日装好。"
     assert hall.row.state == "confirmed"
 
@@ -298,12 +302,12 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
 )
 def test_verify_finds_what_was_changed_behind_the_register(tamper):
     hall = call_council(3)
-    hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
+    hall.run_action(actions.invite_to_meeting, NOW, office=hall.town.head)
     hold_meeting(hall)
     for text in ("甲", "乙"):
-        hall.does(actions.post_minutes, at_minute(50), text=text)
+        hall.run_action(actions.post_minutes, at_minute(50), text=text)
 
-    hall.does(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="不对")
+    hall.run_action(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="不对")
     assert_integrity()
     tamper()
 
@@ -313,8 +317,8 @@ def test_verify_finds_what_was_changed_behind_the_register(tamper):
 def test_personal_data_is_erased_on_request_and_names_after_retention():
     hall = call_council(3)
     hold_meeting(hall)
-    hall.does(actions.post_minutes, at_minute(50), text="甲")
-    hall.does(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
+    hall.run_action(actions.post_minutes, at_minute(50), text="甲")
+    hall.run_action(actions.object_to_minutes, at_minute(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
     store = personal_data.find_personal_data_store("meetings")
 
     assert {line.text for line in store.lines(hall.people[0])} >= {"我没有这样说"}
@@ -355,4 +359,4 @@ def test_shipped_procedures_are_in_force_with_their_sources():
 def test_only_an_allowed_convenor_may_call_the_meeting():
     hall = call_council(3)
     with pytest.raises(Refusal, match="由居（村）委会、党支部、街道办事处召集"):
-        hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", convenor=hall.town.property)
+        hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼", convenor=hall.town.property)

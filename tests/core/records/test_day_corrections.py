@@ -146,7 +146,7 @@ def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> N
 
 
 def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> None:
-    number = Street(world).heard()
+    number = Street(world).record_voice()
     voice = Voice.objects.get(thread__number=number)
     correct_dates(voice, world.worker, heard_0=later(days=-2))
 

@@ -48,7 +48,7 @@ def directories() -> Directories:
     world = lending.world
     facility = add_shop(f"{NAME}家的菜摊", world.gh)
     Errand.objects.create(facility=facility, name="代收快递", papers=f"找{NAME}")
-    book = lending.add(f"{NAME}的菜谱")
+    book = lending.add_item(f"{NAME}的菜谱")
     skill = Skill.objects.create(
         person=world.li, called="老李", service="errands", words=f"别找{NAME}", agreed_at=lending.now
     )

@@ -158,7 +158,7 @@ def test_a_logo_keeps_a_colleagues_colour_and_names_both_where_they_differ(stree
 
 def open_roll_call_twice(street):
     course = Class(street.community, day=-5)
-    course.sign(street.people["贺敏"], street.people["高立群"])
+    course.sign_up(street.people["贺敏"], street.people["高立群"])
     url = f"/desk/activities/{course.number}/1/?do=roll"
     street.open(url).submit(rest="on")
     return street.open(url, "worker"), street.open(url, "colleague")

@@ -100,7 +100,7 @@ def test_acknowledged_voices_survive_two_hundred_kills_of_server_worker_and_data
 
         assert all(map(postgres.is_clear_answer, neighbours.end()))
 
-        street.heard = neighbours.heard()
+        street.heard = neighbours.list_register_numbers()
         record_property("acknowledged", len(street.heard))
         street.restores_everything(street.home)
 

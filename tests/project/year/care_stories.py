@@ -19,7 +19,7 @@ DAY = timedelta(days=1)
 
 def enrol(street: Street) -> None:
     """Fourteen helpers, the secretary among them, and twelve households."""
-    people = street.residents(street.world.gh)
+    people = street.list_residents(street.world.gh)
     until = street.day(360)
     for person in (people[0], *people[10:23]):
         street.do(
@@ -49,7 +49,7 @@ def match(street: Street) -> Story:
 def _answer_proposal(street: Street, pair: Pair) -> Story:
     street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HELPER, yes=True)
     yield 1
-    street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HOME, yes=street.chance(0.85))
+    street.do(pairing.answer_proposed_pair, pair=pair, side=pairing.HOME, yes=street.happens_by_chance(0.85))
 
 
 def _pick_active_pair(street: Street) -> Pair:
@@ -64,13 +64,13 @@ def visit(street: Street) -> Story:
         visits.plan_visit, pair=_pick_active_pair(street), starts_at=street.now + DAY, minutes=60, service="company"
     )
     do = partial(street.do, visit=planned_visit)
-    if street.chance(0.1):
+    if street.happens_by_chance(0.1):
         do(visits.cancel_visit)
         return
 
     yield 1
     do(visits.begin_visit, how="phone")
-    if street.chance(0.12):
+    if street.happens_by_chance(0.12):
         return
 
     street.now += HOUR / 2
@@ -78,7 +78,7 @@ def visit(street: Street) -> Story:
     do(visits.end_visit, outcome=outcome)
     yield 1
     if outcome != "nobody":
-        do(visits.confirm_or_deny_visit, happened=street.chance(0.8))
+        do(visits.confirm_or_deny_visit, happened=street.happens_by_chance(0.8))
 
     yield 1
     for follow_up in FollowUp.objects.filter(visit=planned_visit, done_at=None).order_by("pk"):
@@ -104,7 +104,7 @@ def parting(street: Street, how: str) -> Story:
     if how == "enough" or person == street.world.wang:
         street.do(pair_ending.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
     elif how == "moves":
-        street.do(moves.move_person, person=person, to=street.residents(street.world.yx)[-1].place)
+        street.do(moves.move_person, person=person, to=street.list_residents(street.world.yx)[-1].place)
     else:
         street.do(moves.record_departure, person=person)
         yield 2
@@ -114,7 +114,7 @@ def parting(street: Street, how: str) -> Story:
 
 def favour(street: Street, service: str, row: Help | None = None) -> Story:
     """Asked for, arranged, given, approved; or nobody is found, or the record is objected to."""
-    people = street.residents(street.world.gh)
+    people = street.list_residents(street.world.gh)
     row = row or street.do(
         helping.request_or_offer_help,
         person=street.dice.choice(people[50:]),
@@ -124,7 +124,7 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
     )
     do = partial(street.do, row=row)
     yield 2
-    if street.chance(0.15):
+    if street.happens_by_chance(0.15):
         do(helping.cancel_help)
         return
 
@@ -136,7 +136,7 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
     do(helping.schedule_help_session, plan=plan, place_path=street.world.gh.path)
     yield 2
     do(helping.record_help_given, began=starts_at, ended=starts_at + HOUR)
-    if street.chance(0.2):
+    if street.happens_by_chance(0.2):
         do(objections.object_to_help, objection=street.dice.choice(["no", "other"]), words="不是这样")
         yield 1
         do(objections.answer_help_objection, counts=False, why="问过两边")

@@ -33,7 +33,7 @@ CAPACITY = {
 
 
 def _open_matter(street: Street, place: Place) -> str:
-    person = street.dice.choice(street.residents(place))
+    person = street.dice.choice(street.list_residents(place))
     voice_fields = {"words": "楼道灯不亮", "channel": "counter", "speaker": intake.Speaker(person=person)}
     number = street.do(intake.record_voice, place=person.place, **voice_fields).voice.thread.number
     street.do(
@@ -50,17 +50,17 @@ def matter(street: Street) -> Story:
     by = street.dice.choice([None, street.unit_logins[unit.pk]])
     do(matters.assign_matter_to_unit, unit=unit)
     yield 1
-    if street.chance(0.15):
+    if street.happens_by_chance(0.15):
         do(unit_actions.decline_matter, by, reason="不归我们")
         return
 
     do(unit_actions.accept_matter, by)
     do(unit_actions.make_commitment, by, what="换灯", due=street.day(5))
     yield 4
-    if street.chance(0.4):
+    if street.happens_by_chance(0.4):
         do(unit_actions.propose_commitment_date, by, due=street.day(6), text="等零件")
         yield 1
-        do(matters.decide_extension_request, agreed=street.chance(0.7))
+        do(matters.decide_extension_request, agreed=street.happens_by_chance(0.7))
 
     yield from _deliver_and_evaluate(street, number, by)
 
@@ -78,12 +78,17 @@ def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Sto
 
     yield 2
     street.do(
-        evaluations.record_evaluation, voice=number, heard=True, solved=street.chance(0.7), satisfied=3, how="phone"
+        evaluations.record_evaluation,
+        voice=number,
+        heard=True,
+        solved=street.happens_by_chance(0.7),
+        satisfied=3,
+        how="phone",
     )
 
 
 def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
-    convenor = street.body("committee" if "committee" in procedure.convenes else procedure.convenes[0], place)
+    convenor = street.get_group("committee" if "committee" in procedure.convenes else procedure.convenes[0], place)
     new_meeting = street.do(
         meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
     )
@@ -99,7 +104,7 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str
         do(meetings.classify_agenda_item, order=1, subject="everyday")
 
     part = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
-    entitled = len(street.residents(place)) if procedure.eligible in {"residents", "households"} else None
+    entitled = len(street.list_residents(place)) if procedure.eligible in {"residents", "households"} else None
     details = CallDetails(part=part, women=4 if procedure.women_share else 0, area=800 if procedure.by_area else 0)
     do(
         meetings.call_meeting,
@@ -110,7 +115,7 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str
     )
 
     if capacity := CAPACITY.get(procedure.eligible):
-        people = street.dice.sample(street.residents(place)[4:], max(8, procedure.representatives_least))
+        people = street.dice.sample(street.list_residents(place)[4:], max(8, procedure.representatives_least))
         do(
             meetings.add_to_meeting_roll,
             lines=[meetings.NewRollLine(capacity, person, affected=True) for person in people],
@@ -123,7 +128,7 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str
 
 def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
     do = partial(street.do, number=number)
-    people = street.residents(place)
+    people = street.list_residents(place)
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
@@ -148,7 +153,7 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
     do = partial(street.do, number=number)
     if fickle:
         yield 1
-        if street.every(3, "cancelled"):
+        if street.is_nth_call(3, "cancelled"):
             do(cancel_meeting, reason="下大雪")
             return
         do(meetings.call_meeting, starts_at=street.now + timedelta(days=days), room="一楼")
@@ -171,7 +176,7 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         street.begin(resolution(street, number, motion, about), 1)
 
     do(meetings.record_agenda_item_result, order=1, text="照大家说的办。")
-    do(meetings.record_agenda_item_result, order=2, text="再看看。", postponed=street.chance(0.3))
+    do(meetings.record_agenda_item_result, order=2, text="再看看。", postponed=street.happens_by_chance(0.3))
     do(meetings.close_meeting)
     yield 2
     do(meetings.post_minutes, text="议了两件事。")
@@ -188,15 +193,15 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     do(room.add_resolution_duty, owner=unit, what="数一数", due=street.day(25))
     do(room.post_resolution, where="公开栏")
     yield 2
-    if street.every(6, "revoked"):
+    if street.is_nth_call(6, "revoked"):
         do(room.revoke_resolution, reason="钱不够")
         return
 
-    if street.every(3, "objected"):
-        person = street.dice.choice(street.residents(new_resolution.meeting.place))
+    if street.is_nth_call(3, "objected"):
+        person = street.dice.choice(street.list_residents(new_resolution.meeting.place))
         objection = do(objections.object_to_resolution, text="太贵", channel="counter", person=person)
         yield 2
-        upheld = street.chance(0.3)
+        upheld = street.happens_by_chance(0.3)
         do(objections.answer_objections, orders=[objection.order], upheld=upheld, reason="问过价了")
         if upheld:
             return

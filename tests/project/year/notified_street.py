@@ -59,7 +59,7 @@ class ListeningStreet(Street):
 
         self._listeners: dict[str, Listener] = {}
         self._weekly: set[str] = set()
-        self._people = [person.pk for person in self.residents(self.world.gh)[-LISTENERS:]]
+        self._people = [person.pk for person in self.list_residents(self.world.gh)[-LISTENERS:]]
         for index, (person_id, (way, pace)) in enumerate(zip(self._people, cycle(WISHES))):
             phone = f"139000000{index:02}"
             Person.objects.filter(pk=person_id).update(phone=phone)
@@ -227,10 +227,10 @@ class ListeningStreet(Street):
         recipients = list(queries.list_recipients_to_call_or_visit(worker))
         lines = queries.build_recipient_rows(recipients, worker, self.now)
         for line in sorted(lines, key=self._order_calls):
-            reached = self.clear or self.chance(0.3)
+            reached = self.clear or self.happens_by_chance(0.3)
             if reached:
                 self._listeners[line.contact.phone].hear(message.text for message in line.texts)
-                if self.meanwhile and not self.clear and self.chance(0.5):
+                if self.meanwhile and not self.clear and self.happens_by_chance(0.5):
                     with suppress(StuckError):
                         change_plan = self.dice.choice(self.meanwhile)
                         change_plan()
@@ -258,7 +258,7 @@ class ListeningStreet(Street):
     def live_a_day(self) -> None:
         """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
         is_working_day = calendar.get_cached_calendar().is_working_day(self.day())
-        self.clear = is_working_day and (self.day().weekday() == FRIDAY or self.chance(0.2))
+        self.clear = is_working_day and (self.day().weekday() == FRIDAY or self.happens_by_chance(0.2))
         self._run_clock(8, 30)
         if is_working_day:
             self.meanwhile.clear()

@@ -37,7 +37,7 @@ def _attempt_steps(*steps: Callable[[], object]) -> None:
 
 def _draw_occasion(street: Street, later: int, hours: int = 2) -> OccasionPlan:
     starts = street.at(later, street.dice.choice((9, 13, 15, 18)))
-    room = street.dice.choice(street.rooms) if street.chance(0.6) else None
+    room = street.dice.choice(street.rooms) if street.happens_by_chance(0.6) else None
     spot = "" if room else street.dice.choice(("东门", "西门"))
     return OccasionPlan(starts, starts + timedelta(hours=hours), room, spot)
 
@@ -75,7 +75,7 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
         do(dates.add_occasions_to_activity, when=[other_plan])
     elif change == "rain":
         do(dates.move_or_cancel_activity_day, day=day, why="下雨")
-    elif change == "given up" and street.chance(0.3):
+    elif change == "given up" and street.happens_by_chance(0.3):
         do(dates.move_or_cancel_activity_day, day=None, why="停办")
 
 
@@ -88,12 +88,12 @@ def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
 def _give_back_and_accept(street: Street, activity: Activity) -> None:
     all_sign_ups = SignUp.objects.filter(activity=activity).select_related("person").order_by("pk")
     placed_sign_ups = list(all_sign_ups.filter(state="in"))
-    if placed_sign_ups and street.chance(0.3):
+    if placed_sign_ups and street.happens_by_chance(0.3):
         code = street.dice.choice(placed_sign_ups).code
         _attempt_steps(partial(street.do, sign_ups.cancel_sign_up, number=activity.number, code=code))
 
     for sign_up in all_sign_ups.filter(state="offered"):
-        if activity.title in street.listener(sign_up.person).answer_by and street.chance(0.3):
+        if activity.title in street.listener(sign_up.person).answer_by and street.happens_by_chance(0.3):
             _attempt_steps(partial(street.do, sign_ups.accept_offered_seat, number=activity.number, code=sign_up.code))
 
 
@@ -142,10 +142,10 @@ def activity(street: Street, kind: str) -> Story:
     for day in range(offsets[-1].days + 8):
         if day in {3, 4, 12} and kind == "course":
             _sign_up(street, changing_activity, street.some_people(2))
-        if street.chance(0.4):
+        if street.happens_by_chance(0.4):
             _attempt_steps(*[change] * street.dice.randint(1, 4))
             street.meanwhile.append(change)
-        if kind == "course" and day == 5 and street.every(3, "course given up"):
+        if kind == "course" and day == 5 and street.is_nth_call(3, "course given up"):
             _attempt_steps(
                 partial(do, dates.move_or_cancel_activity_day, number=changing_activity.number, day=None, why="停办")
             )
@@ -179,7 +179,7 @@ def meeting(street: Street) -> Story:
         _attempt_steps(*[call] * street.dice.randint(0, 3))
         street.meanwhile.append(call)
 
-    if street.chance(0.5):
+    if street.happens_by_chance(0.5):
         do(meetings.cancel_meeting, number=thread.number, reason=street.some_reason())
 
 
@@ -187,7 +187,7 @@ def booking(street: Street) -> Story:
     """A room every week, or a tool for some days. The keeper cancels single days, and the resident asks for others."""
     (person,) = street.some_people(1)
     do = street.do
-    copy = street.add_thing(room=street.chance(0.5))
+    copy = street.add_thing(room=street.happens_by_chance(0.5))
     for days_ahead in (5, 8):
         first_day = street.day(days_ahead)
         if copy.item.facility:
@@ -201,12 +201,12 @@ def booking(street: Street) -> Story:
             yield street.dice.randint(0, 1) + 1
             _attempt_steps(partial(do, waiting_list.cancel_loan_request, loan=loan))
 
-        if street.chance(0.3):
+        if street.happens_by_chance(0.3):
             _attempt_steps(partial(do, reservations.decline_reservation, loan=loans[-1], answer="要检修"))
 
         yield 3
 
-    if copy.item.facility and street.chance(0.5):
+    if copy.item.facility and street.happens_by_chance(0.5):
         do(facilities.close_facility, SYSTEM, facility=copy.item.facility)
 
 
@@ -239,7 +239,7 @@ def gone_by_mistake(street: Street) -> Story:
     sign_up_ids = list(
         placed_sign_ups.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True)
     )
-    street.do(moves.record_departure, person=person, died=street.chance(0.5))
+    street.do(moves.record_departure, person=person, died=street.happens_by_chance(0.5))
     yield street.dice.randint(1, 5)
     street.do(moves.undo_departure, person=person)
     for sign_up in SignUp.objects.filter(pk__in=sign_up_ids, activity__thread__state="planned").exclude(state="in"):

@@ -63,11 +63,11 @@ class Street:
         for place in (base.gh, base.yx):
             for kind in ("branch", "supervisors"):
                 self._group(kind, place)
-            for kind, person in zip(("committee", *["supervisors"] * 3), self.residents(place), strict=False):
-                groups.add_group_member(group=self.body(kind, place), person=person, by=SYSTEM, now=self.now)
+            for kind, person in zip(("committee", *["supervisors"] * 3), self.list_residents(place), strict=False):
+                groups.add_group_member(group=self.get_group(kind, place), person=person, by=SYSTEM, now=self.now)
 
         self.staff = [
-            self._login("resident-secretary", "secretary", person=self.residents(base.gh)[0]),
+            self._login("resident-secretary", "secretary", person=self.list_residents(base.gh)[0]),
             *(
                 self._login(f"staff-{index}", role)
                 for index, role in enumerate(("secretary", "worker", "worker", "office"))
@@ -90,19 +90,19 @@ class Street:
             grant_role(login, role=role, place=self.world.street, by=SYSTEM, now=self.now)
         return build_login_viewer(login, today=self.day())
 
-    def body(self, kind: str, place: Place) -> Group:
+    def get_group(self, kind: str, place: Place) -> Group:
         return self.world.office if kind == "office" else Group.objects.get(kind=kind, place=place)
 
-    def residents(self, place: Place) -> list[Person]:
+    def list_residents(self, place: Place) -> list[Person]:
         return list(Person.objects.filter(place_path__startswith=place.path, left_on=None).order_by("pk"))
 
     def day(self, later: int = 0) -> date:
         return to_local_date(self.now) + timedelta(days=later)
 
-    def chance(self, odds: float) -> bool:
+    def happens_by_chance(self, odds: float) -> bool:
         return self.dice.random() < odds
 
-    def every(self, times: int, what: str) -> bool:
+    def is_nth_call(self, times: int, what: str) -> bool:
         """Return true on every `times`-th call for `what`: for events too rare to be left to chance."""
         self._turns[what] += 1
         return self._turns[what] % times == 0
@@ -136,7 +136,7 @@ class Street:
             except StuckError as error:
                 self.stuck[" ".join(error.args)] += 1
                 continue
-            if pause is not None and not self.chance(forgets):
+            if pause is not None and not self.happens_by_chance(forgets):
                 self.begin(story, pause, forgets=forgets)
 
     def live_a_day(self) -> None:
@@ -146,7 +146,7 @@ class Street:
 
         calls = Notification.objects.filter(done_at=None, way__in=["call", "visit"], person__left_on=None)
         if numbers := list(calls.values_list("number", flat=True)):
-            self.do(notifications.record_contact_attempt, numbers=numbers, reached=self.chance(0.7))
+            self.do(notifications.record_contact_attempt, numbers=numbers, reached=self.happens_by_chance(0.7))
 
         self.now = morning + timedelta(days=1)
         run_minute_tick(self.now - timedelta(minutes=1))

@@ -141,7 +141,7 @@ class Reply:
     root: str
     value: Any
 
-    def valid(self, schema: str) -> Any:
+    def get_valid_body(self, schema: str) -> Any:
         """The answer, if it is what the specification says."""
         jsonschema_rs.Draft202012Validator(SCHEMAS[schema]).validate(self.value)
         return self.value
@@ -185,7 +185,7 @@ class Client:
         query_string = f"?{urlencode(query)}" if query else ""
         return self._ask(f"{self.endpoint}/{path}.{self.form}{query_string}")
 
-    def bare(self, path: str, accept: str) -> Reply:
+    def get_without_format(self, path: str, accept: str) -> Reply:
         """GET a resource without a format in its address."""
         return self._ask(f"{self.endpoint}/{path}", headers={"Accept": accept})
 
@@ -197,6 +197,6 @@ class Client:
             f"{self.endpoint}/requests.{self.form}", urlencode(all_fields).encode(), {"Content-Type": content_type}
         )
 
-    def raw(self, body: bytes, kind: str) -> Reply:
+    def post_raw(self, body: bytes, kind: str) -> Reply:
         """POST anything at all."""
         return self._ask(f"{self.endpoint}/requests.{self.form}", body, {"Content-Type": kind})

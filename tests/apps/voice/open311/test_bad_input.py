@@ -50,7 +50,7 @@ def test_invalid_field_is_named_in_the_error(
     client_of: MakeClient, fields: dict[str, str], status: int, error_text: str
 ) -> None:
     answer = client_of(create_api_token()).post(**fields)
-    errors = answer.valid("errors")
+    errors = answer.get_valid_body("errors")
 
     assert (answer.status, {error["code"] for error in errors}) == (status, {status})
     assert any(error_text in error["description"] for error in errors), errors
@@ -59,13 +59,13 @@ def test_invalid_field_is_named_in_the_error(
 
 def test_all_errors_are_reported_at_once(client_of: MakeClient) -> None:
     answer = client_of(create_api_token()).post(service_code="utilities", lat="x", long="y")
-    assert len(answer.valid("errors")) == 2
+    assert len(answer.get_valid_body("errors")) == 2
 
 
 @pytest.mark.parametrize("api_key", ["", "wrong", "\x00", "桂花" * 500])
 def test_without_a_good_key_nothing_is_taken(client_of: MakeClient, api_key: str) -> None:
     answer = client_of(api_key).post(service_code="clean", description="x", **INSIDE)
-    assert (answer.status, answer.valid("errors")[0]["code"]) == (403, 403)
+    assert (answer.status, answer.get_valid_body("errors")[0]["code"]) == (403, 403)
     assert Voice.objects.count() == 0
 
 
@@ -89,9 +89,9 @@ def test_odd_words_are_kept_and_never_break_the_answer(client_of: MakeClient, wo
     stored_text = Voice.objects.select_related("words").get().words.text
     assert stored_text == words.replace("\x00", "").strip()
 
-    number = answer.valid("posted")[0]["service_request_id"]
-    client.get(f"requests/{number}").valid("service_requests")
-    client.get("requests").valid("service_requests")
+    number = answer.get_valid_body("posted")[0]["service_request_id"]
+    client.get(f"requests/{number}").get_valid_body("service_requests")
+    client.get("requests").get_valid_body("service_requests")
 
 
 def test_attributes_without_a_description_become_a_voice(client_of: MakeClient) -> None:
@@ -124,7 +124,7 @@ def test_attributes_without_a_description_become_a_voice(client_of: MakeClient) 
 def test_query_parameters_are_validated(client_of: MakeClient, query: dict[str, str], status: int) -> None:
     answer = client_of().get("requests", **query)
     assert answer.status == status
-    answer.valid("errors" if status >= 400 else "service_requests")
+    answer.get_valid_body("errors" if status >= 400 else "service_requests")
 
 
 @pytest.mark.parametrize(
@@ -132,7 +132,7 @@ def test_query_parameters_are_validated(client_of: MakeClient, query: dict[str, 
 )
 def test_unknown_resource_answers_404(client_of: MakeClient, path: str) -> None:
     answer = client_of().get(path)
-    assert (answer.status, answer.valid("errors")[0]["code"]) == (404, 404)
+    assert (answer.status, answer.get_valid_body("errors")[0]["code"]) == (404, 404)
 
 
 @pytest.mark.parametrize(
@@ -145,7 +145,7 @@ def test_unknown_resource_answers_404(client_of: MakeClient, path: str) -> None:
     ],
 )
 def test_a_broken_accept_gets_xml(client_of: MakeClient, accept: str, kind: str) -> None:
-    assert client_of().bare("services", accept).kind == f"{kind}; charset=utf-8"
+    assert client_of().get_without_format("services", accept).kind == f"{kind}; charset=utf-8"
 
 
 @pytest.mark.once
@@ -164,9 +164,9 @@ def test_a_broken_accept_gets_xml(client_of: MakeClient, accept: str, kind: str)
     ],
 )
 def test_body_that_is_not_a_form_is_refused(client_of: MakeClient, body: bytes, kind: str) -> None:
-    answer = client_of().raw(body, kind)
+    answer = client_of().post_raw(body, kind)
     assert answer.status in {400, 403}
-    answer.valid("errors")
+    answer.get_valid_body("errors")
 
 
 def test_only_lists_and_wechat_messages_are_read_from_xml_and_entities_never() -> None:
@@ -203,7 +203,7 @@ def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
     assert (len(accepted_numbers), len(throttled_answers)) == (12, 18)
     assert {answer.headers["Retry-After"] for answer in throttled_answers} == {"60"}
 
-    throttled_answers[0].valid("errors")
+    throttled_answers[0].get_valid_body("errors")
     assert {*Voice.objects.values_list("thread__number", flat=True)} == {*accepted_numbers}
     assert Posted.objects.count() == 12
     assert other_client.post(service_code="clean", description="我没有多递", **INSIDE).status == 201  # each key its own

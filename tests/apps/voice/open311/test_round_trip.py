@@ -31,7 +31,7 @@ WORDS = "三幢二楼的灯不亮，我妈晚上不敢下楼 🌙"
 
 
 def test_discovery_names_both_endpoints(client_of: MakeClient, live_server: LiveServer) -> None:
-    discovery = Client(f"{live_server.url}/open311", client_of().form).get("discovery").valid("discovery")
+    discovery = Client(f"{live_server.url}/open311", client_of().form).get("discovery").get_valid_body("discovery")
     assert [endpoint["type"] for endpoint in discovery["endpoints"]] == ["production", "test"]
     assert {*discovery["endpoints"][0]["formats"]} == {"text/xml", "application/json"}
     assert discovery["endpoints"][0]["url"] == f"{live_server.url}/open311/v2"
@@ -39,7 +39,7 @@ def test_discovery_names_both_endpoints(client_of: MakeClient, live_server: Live
 
 def test_services_and_their_attributes_are_listed(client_of: MakeClient) -> None:
     client = client_of()
-    services = client.get("services").valid("services")
+    services = client.get("services").get_valid_body("services")
 
     assert len(services) == 16
 
@@ -47,12 +47,12 @@ def test_services_and_their_attributes_are_listed(client_of: MakeClient) -> None
     assert codes_with_questions == {"shared", "utilities", "noise"}
 
     for code in codes_with_questions:
-        definition = client.get(f"services/{code}").valid("service_definition")
+        definition = client.get(f"services/{code}").get_valid_body("service_definition")
         assert definition["service_code"] == code
         assert [attribute["order"] for attribute in definition["attributes"]] == list(
             range(1, len(definition["attributes"]) + 1)
         )
-    assert client.get("services/clean").valid("service_definition")["attributes"] == []
+    assert client.get("services/clean").get_valid_body("service_definition")["attributes"] == []
 
 
 def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: MakeClient, town: World) -> None:
@@ -61,12 +61,14 @@ def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Ma
     create_or_reword_category(
         code="well", name="老井", name_en="Old well", words="井台 井水", order=99, by=town.clerk, now=now
     )
-    services_by_code = {service["service_code"]: service for service in client.get("services").valid("services")}
+    services_by_code = {
+        service["service_code"]: service for service in client.get("services").get_valid_body("services")
+    }
 
     assert (services_by_code["well"]["service_name"], services_by_code["well"]["keywords"]) == ("老井", "井台, 井水")
 
-    [receipt] = client.post(service_code="well", address_string="桂花新村社区").valid("posted")
-    [service_request] = client.get("requests", service_code="well").valid("service_requests")
+    [receipt] = client.post(service_code="well", address_string="桂花新村社区").get_valid_body("posted")
+    [service_request] = client.get("requests", service_code="well").get_valid_body("service_requests")
     assert service_request["service_request_id"] == receipt["service_request_id"]
 
     parameters = Browser().get("/api/openapi.json").json()["paths"]["/api/v1/matters"]["get"]["parameters"]
@@ -75,7 +77,7 @@ def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Ma
     Category.objects.filter(code="well").update(ends_on=to_local_date(now) - timedelta(days=1))
     cache.clear()
     assert client.post(service_code="well", address_string="桂花新村社区").status == 404
-    assert client.get("requests", service_code="well").valid("service_requests") == [service_request]
+    assert client.get("requests", service_code="well").get_valid_body("service_requests") == [service_request]
 
 
 def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClient, town: World) -> None:
@@ -95,7 +97,7 @@ def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClien
     )
     assert response.status == 201
 
-    [receipt] = response.valid("posted")
+    [receipt] = response.get_valid_body("posted")
     number = receipt["service_request_id"]
     voice = Voice.objects.select_related("thread", "words", "place").get(thread__number=number)
     assert voice.words.text == WORDS
@@ -106,7 +108,7 @@ def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClien
     assert (post_record.lat_e7, post_record.lon_e7) == (311050000, 1211050000)
     assert post_record.attributes == '{"parts": ["light", "stairs"]}'
 
-    [waiting_request] = client.get(f"requests/{number}").valid("service_requests")
+    [waiting_request] = client.get(f"requests/{number}").get_valid_body("service_requests")
     assert (waiting_request["status"], waiting_request["description"]) == ("open", None)
     assert (waiting_request["service_code"], waiting_request["address"], waiting_request["lat"]) == (
         "shared",
@@ -114,7 +116,7 @@ def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClien
         31.105,
     )
     assert waiting_request["expected_datetime"] is not None
-    assert client.get(f"tokens/{number}").valid("token") == [{"service_request_id": number, "token": number}]
+    assert client.get(f"tokens/{number}").get_valid_body("token") == [{"service_request_id": number, "token": number}]
 
     now = timezone.now()
     matters.open_matter(
@@ -127,7 +129,7 @@ def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClien
         by=town.worker,
         now=now,
     )
-    [assigned_request] = client.get(f"requests/{number}").valid("service_requests")
+    [assigned_request] = client.get(f"requests/{number}").get_valid_body("service_requests")
     assert assigned_request["description"] == "三幢楼道灯\n二楼到三楼不亮"
     assert assigned_request["agency_responsible"] == "桂花新村物业"
 
@@ -144,7 +146,7 @@ def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClien
     assert receipts.is_receipt_secret_valid(Voice.objects.select_related("thread").get(pk=voice.pk), secret)
     speaker = Viewer(slips=frozenset({number}))
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now)
-    [solved_request] = client.get(f"requests/{number}").valid("service_requests")
+    [solved_request] = client.get(f"requests/{number}").get_valid_body("service_requests")
     assert (solved_request["status"], solved_request["expected_datetime"]) == ("closed", None)
     assert "解决" in solved_request["status_notes"]
     assert number in {
@@ -190,16 +192,16 @@ def test_the_same_post_again_is_the_same_voice(client_of: MakeClient) -> None:
 
 def test_post_from_outside_the_street_is_kept_with_a_notice(client_of: MakeClient) -> None:
     client = client_of(create_api_token())
-    [receipt] = client.post(service_code="other", description="在外地看到的", **OUTSIDE).valid("posted")
+    [receipt] = client.post(service_code="other", description="在外地看到的", **OUTSIDE).get_valid_body("posted")
 
     assert "不在百果街道辖区内" in receipt["service_notice"]
 
     voice = Voice.objects.select_related("place", "posted").get(thread__number=receipt["service_request_id"])
     assert (voice.place.path, voice.posted.lat_e7) == ("BG/", 488566000)
 
-    [receipt] = client.post(service_code="other", description="说不清在哪", address_string="河边那棵大树下").valid(
-        "posted"
-    )
+    [receipt] = client.post(
+        service_code="other", description="说不清在哪", address_string="河边那棵大树下"
+    ).get_valid_body("posted")
     assert "无法确定所属社区" in receipt["service_notice"]
 
 
@@ -209,13 +211,13 @@ def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: MakeCl
     test_response = client_of(test_key, "test/v2").post(service_code="clean", description="试一试", **INSIDE)
 
     assert test_response.status == 201
-    assert test_response.valid("posted")[0]["service_request_id"].startswith("TEST-")
+    assert test_response.get_valid_body("posted")[0]["service_request_id"].startswith("TEST-")
     assert client_of(test_key, "test/v2").post(service_code="clean", description="", lat="x", long="y").status == 400
 
     production_response = client_of(test_key).post(service_code="clean", description="试一试", **INSIDE)
     assert production_response.status == 403
 
-    production_response.valid("errors")
+    production_response.get_valid_body("errors")
     assert (Voice.objects.count(), Entry.objects.count()) == (0, entry_count)
 
 

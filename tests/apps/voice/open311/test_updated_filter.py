@@ -21,11 +21,11 @@ def list_request_numbers(**moments: datetime) -> set[str]:
 
 def test_only_what_changed_is_listed_however_old_it_is(time_machine) -> None:
     street = Street(build_world())
-    (changed_number, _voices) = street.opened()
-    unchanged_number = street.heard()
+    (changed_number, _voices) = street.open_matter()
+    unchanged_number = street.record_voice()
     changed_at = later(days=200)
     second = timedelta(seconds=1)
-    street.promised(changed_number, changed_at)
+    street.make_commitment(changed_number, changed_at)
     time_machine.move_to(later(days=201))
 
     assert list_request_numbers() == set()
