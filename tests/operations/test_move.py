@@ -69,23 +69,23 @@ print(a.list_missing_triggers(), Sealed.objects.create(text='').pk)
 print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
 """
 # Migrating from nothing takes over a minute, so a target gets its tables ready-made and `migrate` finds nothing to do.
-FURNISHED = """
+READY_TABLES = """
 import os, sys
 from pathlib import Path
 from mulin.operations.moving import command
 from tests import schema_dump
-def furnish(url, *_):
+def create_target_tables(url, *_):
     if url.startswith("sqlite"):
-        schema_dump.furnish(Path(command.build_database_env(url)["MULIN_HOME"]))
+        schema_dump.create_home_tables(Path(command.build_database_env(url)["MULIN_HOME"]))
     else:
-        schema_dump.furnish(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
+        schema_dump.create_home_tables(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
 """
 MOVE = """
 from mulin.project import cli
 plain = command._run_command_on_target_database
 def run(url, words, failed):
     if words == command.MIGRATE:
-        furnish(url)
+        create_target_tables(url)
         if SIGNAL:
             os.kill(os.getpid(), SIGNAL)
     plain(url, words, failed)
@@ -108,7 +108,7 @@ def attempt(*target):
         command.move_database(*target, progress=lambda *_: None)
     except command.NotMoved as no:
         print(no)
-command._run_command_on_target_database = furnish
+command._run_command_on_target_database = create_target_tables
 with patch.object(copying, "copy_all_tables", copy):
     attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
 change(0)
@@ -118,7 +118,7 @@ attempt(TARGET, "street_w")
 
 def build_move_script(target: str, schema: str = "", killed_by: int = 0) -> str:
     """The script of a move; that signal ends it as soon as the target has its tables."""
-    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{FURNISHED}{MOVE}"
+    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{READY_TABLES}{MOVE}"
 
 
 @pytest.fixture(scope="module")
@@ -169,7 +169,7 @@ def test_concurrent_write_and_unstorable_text_abort_the_move_cleanly(
     """Somebody writes between the first and the last row; then a text the target cannot hold."""
     file = tmp_path / "mulin.sqlite3"
     file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
-    messages = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{FURNISHED}{HINDERED}").splitlines()
+    messages = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{READY_TABLES}{HINDERED}").splitlines()
 
     assert "原数据库有写入" in messages[0]
     assert not list(tmp_path.glob("other/*"))
