@@ -13,6 +13,7 @@ from django.test import Client
 from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
+from mulin.apps.care.models import Visit
 from mulin.apps.culture.models import Activity
 from mulin.apps.press.models import Issue
 from mulin.apps.reports.queries.overview import compute_overview
@@ -124,6 +125,14 @@ def test_a_morning_has_few_tasks_and_fewer_overdue(
 
     assert 3 <= len(tasks) <= most
     assert sum(task.due < demo.today for task in tasks) <= most_overdue
+
+
+def test_the_communities_plan_the_first_visits_of_new_pairs(demo: build.DemoInfo) -> None:
+    office_member = Login.objects.get(username="office-1")
+    planners = set(Visit.objects.filter(state=Visit.State.PLANNED).values_list("planned_by", flat=True))
+
+    assert len(planners) >= 10
+    assert not [planner for planner in planners if str(office_member.uuid) in planner]
 
 
 @pytest.mark.parametrize(("place", "percent"), [("BG/", 140), ("BG/GH/", 180)])

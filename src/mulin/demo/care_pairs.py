@@ -120,10 +120,16 @@ def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
 
 
 def _start_remaining_pairs(office: VisitScheduler, now: datetime) -> None:
-    """Record the agreement of all pairs that are still proposed, and plan their first visits."""
+    """Record the agreement of all pairs that are still proposed; each community's worker plans the first visits."""
     proposed_pairs = list(Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid"))
     accept_proposed_pairs(office, proposed_pairs, now)
-    office.arrange_visit_round(Q(pk__in=[pair.pk for pair in proposed_pairs]), now)
+
+    stage = office.stage
+    new_pairs = Q(pk__in=[pair.pk for pair in proposed_pairs])
+    for code, community in stage.ground.communities.items():
+        # The receipts are due after today, so this scheduler's queue is never run.
+        scheduler = VisitScheduler(stage, community.path, stage.cast.get_worker(code, 0))
+        scheduler.arrange_visit_round(new_pairs, now)
 
 
 class PairingSeeder(VisitScheduler):
