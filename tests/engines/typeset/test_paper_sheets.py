@@ -90,12 +90,12 @@ def test_large_print_lines_of_a_list_are_no_steps():
         "large_print", sample_documents.large_print(blocks=[Steps([Step("捐了半小时", "三月五日", "line")])])
     )
     assert "捐了半小时三月五日" in text
-    assert "已办" not in text
+    assert "已完成" not in text
 
 
 def test_large_print_says_in_words_how_far_each_step_is():
     text = read_sheet_text("large_print", sample_documents.large_print())
-    assert "登记了已办，11月20日" in text
+    assert "登记了已完成，11月20日" in text
     assert "正在换灯当前" in text
     assert "请您评一评后续" in text
 

@@ -125,7 +125,7 @@ def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
     titles = {place.path: place.title for place in list_communities()}
     debts = community_balances.list_settlement_debts(settlement, titles)
-    columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("应还社区"), 4), typeset.Column(_("时间"), 3)]
+    columns = [typeset.Column(_("应付社区"), 4), typeset.Column(_("应收社区"), 4), typeset.Column(_("时间"), 3)]
     status_text = _("已结清并入账。") if settlement.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
     signature_facts = [
         (

@@ -56,7 +56,7 @@ def build_form_header_and_footer(place: Place | None = None) -> dict[str, Any]:
         "community": place.title if place else _("睦邻"),
         "phone": choose_duty_phone(place, subdistrict),
         "english": is_english_active(),
-        "hand_in": _("社区服务窗口或您的社工"),
+        "hand_in": _("请交给社区服务窗口或您的社工"),
     }
 
 

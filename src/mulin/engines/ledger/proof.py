@@ -37,7 +37,7 @@ class HoursProof(NamedTuple):
         Period, seconds since 1970-01-01 UTC, by check-in; `until` not included.
     minutes : int
         Sum of the rows that still stand.
-    rows : tuple of Proven
+    rows : tuple of ProvenRow
         The rows themselves.
     seal : Seal
         The public anchor they are proven against.

@@ -132,7 +132,7 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
         ],
         primary=Link(_("新增网格"), reverse("grid-new"), "plus") if viewer.can_somewhere(MANAGE) else "",
         export=Export(NOBODY),
-        empty=_("暂无网格。可由书记或街道办新增，或导入含“网格”列的居民名单自动生成。"),
+        empty=_("暂无网格，可由书记或街道办新增。"),
         per_page=100,
     )
     return serve_list(request, listing)

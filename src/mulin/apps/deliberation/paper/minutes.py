@@ -56,7 +56,7 @@ def build_minutes_printout(
         phone=letterhead.phone,
         day=letterhead.day,
         link=letterhead.link,
-        scan=_("扫码查看会议详情"),
+        scan=_("扫码查看详情"),
         proof=_("本纪要校验值：%(sha256)s") % {"sha256": state.minutes.sha256[:24]} if state.minutes else "",
         english=is_english_active(),
     )

@@ -98,7 +98,7 @@ def build_meeting_notice(
         day=letterhead.day,
         phone=letterhead.phone,
         link=letterhead.link,
-        scan=_("扫码查看会议详情"),
+        scan=_("扫码查看详情"),
         day_code=letterhead.day_code,
         number=meeting.thread.number,
         paper=paper,
@@ -135,7 +135,7 @@ def build_agenda_printout(page: MeetingPage, letterhead: MeetingLetterhead) -> t
         phone=letterhead.phone,
         day=letterhead.day,
         link=letterhead.link,
-        scan=_("扫码查看会议详情"),
+        scan=_("扫码查看详情"),
         english=is_english_active(),
     )
 

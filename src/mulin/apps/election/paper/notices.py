@@ -289,9 +289,11 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     intro = [_("投票时间 %(when)s，选民共 %(n)s 人。") % {"when": frame.when, "n": len(homes_and_names)}]
     if rules.objection_days:
         deadline = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
+        ruling_rule = rules_text.get_election_rule_description(rules, "ruling_days")
         intro.append(
             _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。") % {"day": format_long_date(deadline)}
-            + rules_text.format_rule_citation(rules, "ruling_days")
+            + _("选举委员会将在 %(period)s内作出处理决定（%(ground)s）。")
+            % {"period": ruling_rule.words, "ground": ruling_rule.ground}
         )
 
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]

@@ -23,7 +23,7 @@
   })
 }
 #let english = pieces.first().english
-#let words = if english { (done: "done", now: "now", next: "later") } else { (done: "已办", now: "当前", next: "后续") }
+#let words = if english { (done: "done", now: "now", next: "later") } else { (done: "已完成", now: "当前", next: "后续") }
 
 #let step(it) = block(above: 0.9em, below: 0pt, breakable: false, grid(
   columns: (1.1em, 1fr), column-gutter: 0.6em,
