@@ -80,7 +80,7 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
     first, second = sorted(entrants, key=losses.get)[1:]
     course = Class(world.gh, day=30, seats=5)
     course.sign_up(first, second)
-    course.draw().roll([world.li], excused=[course.row.sign_ups.get(person=first)])
+    course.draw().record_attendance([world.li], excused=[course.row.sign_ups.get(person=first)])
 
     assert losses[second] > 1
     assert [sign_up_lists.count_lost_seat_lotteries([person.pk])[person.pk] for person in (first, second)] == [

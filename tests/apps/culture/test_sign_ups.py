@@ -78,7 +78,7 @@ def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world
         "in",
     ]
     assert sign_up_lists.compute_sign_up_totals(small_course) == sign_up_lists.SignUpTotals(
-        all=5, placed=2, waiting=0, kept=2
+        all=5, placed=2, waiting=0, reserved=2
     )
 
 
@@ -106,7 +106,7 @@ def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: 
     assert sign_up_new_party(course, now=CLOSES) == "waiting"
     assert list_sign_up_states(course) == ["in", "in", "in", "waiting"]
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
-        all=4, placed=3, waiting=1, kept=0
+        all=4, placed=3, waiting=1, reserved=0
     )
 
 
@@ -159,7 +159,7 @@ def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(wor
     assert list_sign_up_states(course)[3:] == ["offered", "offered", "waiting", "waiting", "offered"]
     assert sign_up_lists.count_free_seats(course) == 0
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
-        all=5, placed=3, waiting=2, kept=0
+        all=5, placed=3, waiting=2, reserved=0
     )
 
     advance_lottery(course, "2027-03-05 17:00")

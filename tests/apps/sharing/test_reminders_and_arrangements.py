@@ -279,7 +279,7 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
     held_request = town.request_book(book, li)
     set_facility(town.city, ends_on=date(2027, 2, 28))
 
-    assert "已停用" in refusal_of(town.ask, book, town.keeper)
+    assert "已停用" in refusal_of(town.request_book, book, town.keeper)
     assert list_setback_tasks(town) == ["桂花图书室 · 借用点已停用"]
     assert [len(tick_and_ring(town, person)) for person in (wang, li)] == [1, 1]
     assert tick_and_ring(town, wang, "2027-04-12 09:00") == tick_and_ring(town, li) == []

@@ -112,10 +112,10 @@ def test_reader_waits_for_at_most_five_books_unless_a_keeper_makes_the_request(t
     books = [town.add_item(f"书{number}") for number in range(7)]
     town.lend(books[6], wang)
 
-    assert [refusal_of(town.ask, book, wang) for book in books[:5]] == [""] * 5
-    assert "已借 5 件，每次限借 5 件" in refusal_of(town.ask, books[5], wang)
-    assert refusal_of(town.ask, books[0], wang) == ""
-    assert refusal_of(town.ask, books[6], wang) == "该读者已借阅此书。"
+    assert [refusal_of(town.request_book, book, wang) for book in books[:5]] == [""] * 5
+    assert "已借 5 件，每次限借 5 件" in refusal_of(town.request_book, books[5], wang)
+    assert refusal_of(town.request_book, books[0], wang) == ""
+    assert refusal_of(town.request_book, books[6], wang) == "该读者已借阅此书。"
     assert waiting_list.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
 
 
@@ -123,8 +123,8 @@ def test_minimum_age_also_applies_to_the_waiting_list(town: Town) -> None:
     book = town.add_item("老街")
     town.set_rule("2027-03-01", least_age=12)
 
-    assert "年满 12 岁" in refusal_of(town.ask, book, town.add_resident("小满", 2016))
-    assert refusal_of(town.ask, book, town.add_resident("小雪", 2015)) == ""
+    assert "年满 12 岁" in refusal_of(town.request_book, book, town.add_resident("小满", 2016))
+    assert refusal_of(town.request_book, book, town.add_resident("小雪", 2015)) == ""
 
 
 def mark_as_left(town: Town, person: Person) -> None:

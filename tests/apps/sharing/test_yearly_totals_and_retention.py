@@ -46,7 +46,7 @@ def test_loan_figure_includes_both_end_days_and_counts_at_the_lending_place(town
 
     town.record_past_loans(book, 9, from_path=VILLAGE, to_path=CITY, out_at=moment("2027-03-15"))
     counts = [
-        figures.find_quotable_figure("loans").request_book(path, day("2027-03-01"), day("2027-03-31"))
+        figures.find_quotable_figure("loans").ask(path, day("2027-03-01"), day("2027-03-31"))
         for path in ("BG/", CITY, VILLAGE)
     ]
 
