@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
+from mulin.apps.care.models import FollowUp
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit, record_stop_outcomes
 from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds, set_round_closed
@@ -59,6 +60,11 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
 
     doors = group_stops_by_door(Stop.objects.filter(round__in=rounds).select_related(*RELATED))
     del doors[::OPEN_DOOR_INTERVAL]
+
+    # Reaching a resident would close the follow-up that the worker is to find this morning.
+    followed_person_ids = set(FollowUp.objects.filter(done_at=None).values_list("pair__person", flat=True))
+    doors = [stops for stops in doors if followed_person_ids.isdisjoint(stop.person_id for stop in stops)]
+
     for turn, stops in enumerate(doors):
         visited_at = yesterday + timedelta(minutes=MINUTES_PER_DOOR * (turn + 1))
         visit = DoorVisit(time=VisitTime(visited_at, visited_at), stops=[_answer_stop(stop, turn) for stop in stops])

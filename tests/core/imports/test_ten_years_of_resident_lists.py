@@ -190,8 +190,8 @@ class Town:
         matches = list[MatchResult]()
         match_row = ResidentIndex.match_row
 
-        def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, gone: bool) -> MatchResult:
-            matches.append(match_row(residents, person_in_row, has_left=gone))
+        def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, has_left: bool) -> MatchResult:
+            matches.append(match_row(residents, person_in_row, has_left=has_left))
             return matches[-1]
 
         last_pk = max(Person.records.values_list("pk", flat=True), default=0)
