@@ -153,7 +153,8 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
         check_restore_with_current_keys(upgraded, FIRST, Home(tmp_path / "restored", url))
 
 
-@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3])
+# Each run of the migrations takes a minute. So format 2 meets them once on each database, as format 1 does.
+@pytest.mark.parametrize("commit", [pytest.param(FORMAT_2, marks=pytest.mark.postgresql), FORMAT_3])
 def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
     with load_recorded_installation(commit, tmp_path) as home:
         upgrade_and_verify(home)
@@ -162,7 +163,7 @@ def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) 
         assert [table for table in LATER_APP_TABLES if not row_counts[table]] == []
 
 
-@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3])
+@pytest.mark.parametrize("commit", [pytest.param(FORMAT_2, marks=pytest.mark.once), FORMAT_3])
 def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
     """Its later keys file was written after one survey answer was erased."""
     recorded_home = unpack_archive(commit, tmp_path)
@@ -253,6 +254,7 @@ def test_every_database_upgrades_and_every_backup_restores(commit: str, tmp_path
                 check_restore_with_current_keys(home, commit, restored)
 
 
+@pytest.mark.once
 def test_a_program_reads_api_open311_calendar_and_news(oldest_home: Home) -> None:
     with server(oldest_home.env(), threads=1) as client:
 
