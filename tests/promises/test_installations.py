@@ -153,8 +153,10 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
         check_restore_with_current_keys(upgraded, FIRST, Home(tmp_path / "restored", url))
 
 
-# Each run of the migrations takes a minute. So format 2 meets them once on each database, as format 1 does.
-@pytest.mark.parametrize("commit", [pytest.param(FORMAT_2, marks=pytest.mark.postgresql), FORMAT_3])
+# Each run of the migrations takes a minute. So PostgreSQL gets one upgrade (format 2) and one restore (format 1).
+@pytest.mark.parametrize(
+    "commit", [pytest.param(FORMAT_2, marks=pytest.mark.postgresql), pytest.param(FORMAT_3, marks=pytest.mark.once)]
+)
 def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
     with load_recorded_installation(commit, tmp_path) as home:
         upgrade_and_verify(home)
@@ -163,7 +165,8 @@ def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) 
         assert [table for table in LATER_APP_TABLES if not row_counts[table]] == []
 
 
-@pytest.mark.parametrize("commit", [pytest.param(FORMAT_2, marks=pytest.mark.once), FORMAT_3])
+@pytest.mark.once
+@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3])
 def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
     """Its later keys file was written after one survey answer was erased."""
     recorded_home = unpack_archive(commit, tmp_path)
