@@ -7,6 +7,7 @@ from mulin.core.workbench.action_pages import (
     choose_base_template,
     get_posted_action,
     render_action,
+    run_action,
     serve_action,
 )
 from mulin.core.workbench.columns import Cell, CellEditor, Column, build_due_cell, build_hours_late_cell
@@ -42,6 +43,7 @@ __all__ = [
     "redirect_for_empty_selection",
     "render_action",
     "render_record",
+    "run_action",
     "serve_action",
     "serve_button",
     "serve_list",

@@ -20,10 +20,11 @@ from mulin.core.workbench.action_pages import (
 
 
 def _get_posted_name_or_404(request: HttpRequest, actions: Mapping[str, Action], default_post: str) -> str:
-    name = get_posted_action(request) or default_post
-    if name not in actions:
-        raise Http404
-    return name
+    """Return the posted action's name; a post that names none of the actions means `default_post`."""
+    for name in (get_posted_action(request), default_post):
+        if name in actions:
+            return name
+    raise Http404
 
 
 def serve_button(
@@ -42,7 +43,7 @@ def serve_button(
 
 
 class InlineForms:
-    """The forms of a page's actions. A POST binds the one that it names; any other name answers 404."""
+    """The forms of a page's actions. A POST binds the one that it names, else that of `default_post`."""
 
     def __init__(self, request: HttpRequest, actions: Mapping[str, Action], *, default_post: str = "") -> None:
         self.request = request

@@ -136,6 +136,15 @@ def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
     assert not can_open_slip(thief, slip), "a visit that showed the old secret cannot link the new one"
 
 
+def test_unknown_button_leaves_the_link_in_place(api, card, phone):
+    phone.sign_in(api)
+
+    response = phone.browser.post("/me/wechat/", {"do": "unknown"})
+
+    assert response.url == "/me/wechat/"
+    assert is_signed_in(phone)
+
+
 @pytest.mark.parametrize("lost", [False, True])
 def test_resident_unlinks_in_wechat_or_by_card_elsewhere(api, card, phone, lost):
     phone.sign_in(api)

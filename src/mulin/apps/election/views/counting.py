@@ -162,9 +162,6 @@ def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: V
 
 def _build_scrutineer_buttons(request: Request, seat: Seat) -> dict[str, Action]:
     """Build the scrutineer's actions: pick a reading, delete a ballot, close or reopen the table, free a device."""
-    if seat.role != Seat.Role.SCRUTINEER:
-        return {}
-
     form = BallotNumberForm(request.POST)
     number = form.cleaned_data["number"] if form.is_valid() else 0
     arguments: dict[str, Any] = {"seat": seat, "now": timezone.now()}
@@ -187,6 +184,17 @@ def _build_scrutineer_buttons(request: Request, seat: Seat) -> dict[str, Action]
         "reopen": Action(_("重新开启本桌"), lambda _form: counting.reopen_counting_table(**arguments), success=""),
         "free": Action(_("允许更换设备"), release_device, success=_("请该计票人在新设备上重新输入口令。")),
     }
+
+
+def _serve_scrutineer_button(request: Request, seat: Seat) -> HttpResponse:
+    if seat.role != Seat.Role.SCRUTINEER:
+        raise Http404
+
+    seat_url = reverse("election:seat", args=[seat.uuid])
+    buttons = _build_scrutineer_buttons(request, seat)
+    if get_posted_action(request) not in buttons:
+        return redirect(seat_url)
+    return serve_button(request, buttons, seat_url)
 
 
 def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
@@ -230,7 +238,7 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
         return redirect("election:election", file.number)
 
     if button:
-        return serve_button(request, _build_scrutineer_buttons(request, seat), reverse("election:seat", args=[uuid]))
+        return _serve_scrutineer_button(request, seat)
     if "live" in request.GET:
         return render(request, "election/seat_live.html", _build_counting_page_refresh_context(seat, file, vote))
 

@@ -90,6 +90,14 @@ def _build_borrower_buttons(request: Request, loan: Loan, now: datetime) -> dict
     }
 
 
+def _serve_borrower_button(request: Request, loan: Loan, now: datetime) -> HttpResponse:
+    buttons = _build_borrower_buttons(request, loan, now)
+    if get_posted_action(request) not in buttons:
+        messages.error(request, _("请选择操作。"))
+        return redirect("sharing:mine")
+    return serve_button(request, buttons, reverse("sharing:mine"))
+
+
 def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
     """Return this and competing loan requests by precedence, each with its borrower's uses this year."""
     if loan.state != State.ASKED or loan.item.is_book:
@@ -281,7 +289,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
         Loan.objects.select_related(*loans.JOINS), viewer, "own" if from_borrower else "desk", uuid=uuid
     )
     if from_borrower:
-        return serve_button(request, _build_borrower_buttons(request, loan, now), reverse("sharing:mine"))
+        return _serve_borrower_button(request, loan, now)
 
     series: list[Loan] = []
     if not loan.item.is_book:

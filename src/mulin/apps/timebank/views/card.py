@@ -29,9 +29,10 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
-from mulin.core.workbench import Action, InlineForms
+from mulin.core.workbench import Action, InlineForms, run_action
 
 ROWS = 10
 APPLICATIONS_SHOWN = 3
@@ -148,23 +149,19 @@ def show_own_help_record(request: Request, uuid: UUID) -> HttpResponse:
     help_session = gate.get_visible_or_404(
         helps.select_help_given_or_received(viewer.person), viewer, "read", uuid=uuid
     )
-    page_forms = InlineForms(request, _build_own_help_actions(help_session, viewer), default_post="given")
-    if redirection := page_forms.submit(reverse("timebank:mine")):
-        return redirection
+    actions = _build_own_help_actions(help_session, viewer)
+    page_forms = InlineForms(request, actions, default_post="given")
+    posted_form = page_forms.posted_form
+
+    # A refusal stands at the top of the page: by then the session may be in a state that no longer shows the form.
+    with catch_refusal() as attempt:
+        if posted_form and posted_form.is_valid():
+            return run_action(request, actions[page_forms.posted_name], posted_form, reverse("timebank:mine"))
 
     side = _get_helper_or_recipient_role(help_session, person)
-    shown_forms = page_forms.get_shown_forms(
-        given=side == "helper" and help_session.state == State.PLANNED,
-        object=side == "served" and objections.can_object_to_help(help_session, timezone.now()),
-    )
-    context: dict[str, Any] = {
-        "row": help_session,
-        "side": side,
-        "form": shown_forms.get("given"),
-        "objection": shown_forms.get("object"),
-    }
-
-    # A button has no form on the page in which to show its refusal.
-    if page_forms.posted_form and page_forms.posted_name not in shown_forms:
-        context["wrong"] = " ".join(map(str, page_forms.posted_form.non_field_errors()))
+    context: dict[str, Any] = {"row": help_session, "side": side, "wrong": attempt.why}
+    if side == "helper" and help_session.state == State.PLANNED:
+        context["form"] = page_forms.get_form("given")
+    if side == "served" and objections.can_object_to_help(help_session, timezone.now()):
+        context["objection"] = page_forms.get_form("object")
     return render(request, "timebank/own_help.html", context, status=get_form_status_code(request))

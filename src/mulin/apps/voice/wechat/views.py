@@ -23,7 +23,7 @@ from mulin.core.access.models import Card
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.notifications.official_account import get_sign_in_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, serve_button
+from mulin.core.workbench import Action, get_posted_action, serve_button
 
 ASKED = "wechat.asked"  # session key: the authorisation under way
 SENDER = "wechat.sender"  # session key: the WeChat user whom it identified
@@ -151,12 +151,14 @@ def manage_wechat_links(request: Request) -> HttpResponse:
             _link_to_wechat_user(request, sender, new_card, new_receipts, now)
             messages.success(request, _("绑定成功，以后可在微信中一键登录。"))
 
-    if request.method == "POST":
-        buttons = {
-            "link": Action(_("绑定当前微信"), add_links, success=""),
-            "unlink": Action(_("解除绑定并退出"), remove_links, success=_("已解除绑定并退出。")),
-        }
+    buttons = {
+        "link": Action(_("绑定当前微信"), add_links, success=""),
+        "unlink": Action(_("解除绑定并退出"), remove_links, success=_("已解除绑定并退出。")),
+    }
+    if get_posted_action(request) in buttons:
         return serve_button(request, buttons, reverse("voice:wechat"))
+    if request.method == "POST":
+        return redirect("voice:wechat")
 
     context = {
         "recognised": bool(sender),
