@@ -52,14 +52,14 @@ class OfficeForm(forms.Form):
         max_length=actions.LONGEST_TITLE,
         help_text=gettext_lazy("如：主任、副主任、委员。姓名和职务将对外公开。"),
     )
-    starts_on = DayField(label=gettext_lazy("任期第一天"))
-    ends_on = DayField(label=gettext_lazy("任期最后一天"), required=False)
+    starts_on = DayField(label=gettext_lazy("任期开始日期"))
+    ends_on = DayField(label=gettext_lazy("任期结束日期"), required=False)
 
 
 class EndOfficeForm(forms.Form):
     """Form for the last day of a term of office."""
 
-    on = DayField(label=gettext_lazy("任期最后一天"))
+    on = DayField(label=gettext_lazy("任期结束日期"))
 
 
 def _build_term_of_office_status_cell(office: Office, today: date) -> Cell:
@@ -120,8 +120,8 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
             Column(gettext_lazy("姓名"), "holder_name", sort="holder_name"),
             Column(gettext_lazy("职务"), lambda office: _(office.title), sort="title"),
             Column(gettext_lazy("状态"), lambda office: _build_term_of_office_status_cell(office, today)),
-            Column(gettext_lazy("任期第一天"), "starts_on", sort="starts_on"),
-            Column(gettext_lazy("任期最后一天"), "ends_on", sort="ends_on"),
+            Column(gettext_lazy("任期开始日期"), "starts_on", sort="starts_on"),
+            Column(gettext_lazy("任期结束日期"), "ends_on", sort="ends_on"),
             Column(gettext_lazy("操作"), lambda office: _build_end_term_button_cell(office, today), exported=False),
             Column(gettext_lazy("更正"), _build_correct_dates_link_cell, exported=False),
         ],

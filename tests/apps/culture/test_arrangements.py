@@ -112,7 +112,7 @@ def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fi
     list_setback_tasks(world)
 
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [
-        "“手机课”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
+        "“手机课”：活动室的开放时间有调整，原定时间可能不开放。前往前请先致电社区。"
     ]
 
     list_setback_tasks(world, at_day_hour(1, 9))
@@ -120,7 +120,7 @@ def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fi
 
     change_hall(hall, 34, hours="每天 8:00-17:00")
     list_setback_tasks(world, at_day_hour(1, 11))
-    assert list_pending_texts(world.wang, at_day_hour(1, 11)) == ["“手机课”：活动室到时候开门，请按最近通知的时间来。"]
+    assert list_pending_texts(world.wang, at_day_hour(1, 11)) == ["“手机课”：活动室届时开放，请按最新通知的时间前往。"]
 
 
 def test_smaller_room_is_announced_only_when_those_with_a_place_do_not_fit(world, hall):

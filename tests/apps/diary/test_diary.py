@@ -264,9 +264,7 @@ def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
     DiaryEntry.objects.update(author=world.colleague.ref)
     check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
 
-    assert ["不是从这本日记里提出来的" in finding.what for finding in check.run() if not isinstance(finding, int)] == [
-        True
-    ]
+    assert ["并非来自此日记" in finding.what for finding in check.run() if not isinstance(finding, int)] == [True]
 
 
 def test_words_are_found_in_ones_own_diary_alone(world: World) -> None:
@@ -413,4 +411,4 @@ def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world
     assert (entry.photos.count(), list_findings()) == (0, [])
 
     DiaryEntry.objects.update(text="")
-    assert list_findings() == ["日记是空的，或者太长"]
+    assert list_findings() == ["日记内容为空或过长"]

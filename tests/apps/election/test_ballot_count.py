@@ -331,7 +331,7 @@ def test_verify_finds_one_changed_figure(hall):
     hall.nominate_seven().vote(FOUR_WIN)
     for queryset, change, expected_text in (
         (Sheet.objects.filter(number=3), {"agreed": "-oooo--"}, "第 1 桌录的票被改动过"),
-        (Candidate.objects.filter(order=1), {"name": "丁二"}, "候选人、承诺或者当选的人和台账不一致"),
+        (Candidate.objects.filter(order=1), {"name": "丁二"}, "候选人、承诺或当选人员与台账不一致"),
     ):
         original_values = queryset.values(*change).get()
         queryset.update(**change)

@@ -38,6 +38,15 @@ def build_ballot_form(number, marks, **write_ins):
     return {"number": number, **{f"m{index}": mark for index, mark in enumerate(marks)}, **write_ins}
 
 
+def test_unknown_button_leads_the_scrutineer_back_to_the_seat(hall):
+    hall.nominate_seven().print_ballots().open(41).create_table()
+    scrutineer, seat_url = open_seat(hall, "scrutineer")
+
+    response = scrutineer.post(seat_url, {"do": "unknown"})
+
+    assert response.url == seat_url
+
+
 def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     hall.nominate_seven().print_ballots().open(41).create_table()
     first_typist, seat_url = open_seat(hall, "first")
@@ -178,7 +187,7 @@ def test_the_community_says_who_holds_which_office(hall):
     hall.vote(["o-oooo-"] * 41).conclude()
     page = compact_markup(Client().get(reverse("community", args=["GH"])).content.decode())
 
-    assert all(words in page for words in ("丁一", "装扶手", f"任期到 {hall.state.begun_on.year + 5}"))
+    assert all(words in page for words in ("丁一", "装扶手", f"任期至 {hall.state.begun_on.year + 5}"))
     assert "王二" not in page
 
 

@@ -120,7 +120,7 @@ def test_verify_finds_an_altered_look(now, field):
     Look.objects.filter(pk=Look.objects.order_by("pk")[1].pk).update(**{field: altered_value})
     appendonly.install_append_only_triggers()
 
-    assert [finding.what for finding in list_findings()] == ["这一小时的查看记录被改动过"]
+    assert [finding.what for finding in list_findings()] == ["这一小时的查阅记录被改动过"]
 
 
 def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):

@@ -85,7 +85,7 @@ def test_attendees_are_told_when_the_rooms_hours_change(world, meeting):
     arrangement_checks.check_arrangements(now=at_day_hour(1, 9))
 
     assert deliver_pending_notifications(world.wang, at_day_hour(1, 9)) == [
-        "“停车”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
+        "“停车”：活动室的开放时间有调整，原定时间可能不开放。前往前请先致电社区。"
     ]
 
 

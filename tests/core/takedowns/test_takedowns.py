@@ -393,7 +393,7 @@ def test_verify_finds_a_mask_that_was_changed_or_removed(world: World) -> None:
     mask = EntryMask.objects.get(entry__verb="opened")
 
     EntryMask.objects.filter(pk=mask.pk).update(payload=mask.payload.replace("睡不着", "睡得着"))
-    assert list_findings() == [f"{number}: 第 {mask.entry.seq} 条显示的内容和隐去记录对不上"]
+    assert list_findings() == [f"{number}: 第 {mask.entry.seq} 条显示的内容与隐去记录不一致"]
 
     mask.delete()
-    assert f"#{mask.entry.seq}: 第 {mask.entry.seq} 条隐去的字又露出来了，却没有恢复的记录" in list_findings()
+    assert f"#{mask.entry.seq}: 第 {mask.entry.seq} 条隐去的文字重新显示，但没有恢复记录" in list_findings()

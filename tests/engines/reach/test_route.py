@@ -108,7 +108,7 @@ def test_legs_name_their_turns():
         (build_street({1: Spot.KERB}, (8, 8, 8)), "wheelchair", "kerb", "路缘石"),
         (build_street({2: Spot.NARROW}, (8, 8, 8)), "wheelchair", "barrier", "栏杆"),
         (build_street({2: Spot.SHUT}, (8, 8, 8)), "adult", "barrier", "栏杆"),
-        (build_street(flags=(0, int(Way.NO_WHEELS), 0)), "wheelchair", "unfit", "轮子"),
+        (build_street(flags=(0, int(Way.NO_WHEELS), 0)), "wheelchair", "unfit", "轮椅"),
         (build_street(flags=(0, 0, int(Way.CLOSED))), "adult", "works", "封闭"),
     ],
 )
@@ -142,4 +142,4 @@ def test_a_gate_that_is_closed_now_is_named():
     route = reach.explain(nearest, door, "a")
 
     assert route.obstacle.kind == "gate"
-    assert route.sentence == "10 分钟内走不到a：路上有一道门这时候关着。"
+    assert route.sentence == "10 分钟内走不到a：路上有一处出入口此时关闭。"

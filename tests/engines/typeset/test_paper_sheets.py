@@ -323,5 +323,5 @@ def test_a_chart_has_at_most_60_bars(note: str) -> None:
 
 def test_a_chart_without_bars_needs_a_note() -> None:
     Bars([], "答的人太少，不显示。")
-    with pytest.raises(BadSheet, match="不能空着"):
+    with pytest.raises(BadSheet, match="不能为空"):
         Bars([])

@@ -45,7 +45,7 @@ def _verify_meeting_proceedings() -> Iterator[int | Finding]:
 def _describe_resolution_faults(resolution: Resolution | None, entries: list[EntryData]) -> Iterator[str]:
     state = resolution_rules.compute_resolution_state(entries)
     if resolution is None or state is None:
-        yield "台账里有这个决议，决议里却没有"
+        yield "台账中有该决议，但决议记录缺失"
     else:
         yield from (
             f"决议和台账不一致：{part}" for part in resolution_transaction.list_resolution_mismatches(resolution, state)

@@ -17,22 +17,22 @@ from mulin.core.records.checks import Finding
 def _verify_diary_entries() -> Iterator[int | Finding]:
     """Check diary entries' times, lengths and deadlines, and the origin of the voices created from them."""
     for entry in DiaryEntry.objects.filter(written_at__gt=F("received_at") + EDIT_WINDOW).only("uuid"):
-        yield Finding(f"日记 {entry.uuid}", "过了一天，原来的字又改过")
+        yield Finding(f"日记 {entry.uuid}", "原文在记录当天之后被修改")
 
     for entry in DiaryEntry.objects.filter(heard_at__gt=F("received_at") + EDIT_WINDOW + CLOCK_TOLERANCE).only("uuid"):
-        yield Finding(f"日记 {entry.uuid}", "听到的时间在收到之后")
+        yield Finding(f"日记 {entry.uuid}", "记录时间晚于接收时间")
 
     for issue in DiaryThing.objects.filter(way__in=WITH_DAY, due_on=None).select_related("entry"):
         yield Finding(f"日记 {issue.entry.uuid}", "限期督办没有期限")
 
     for link in DiaryVoice.objects.select_related("entry", "voice__thread").iterator():
         if link.voice.channel != Channel.DIARY or link.voice.recorded_by != link.entry.author:
-            yield Finding(link.voice.thread.number, "这条民声不是从这本日记里提出来的")
+            yield Finding(link.voice.thread.number, "该诉求并非来自此日记")
 
     entries = DiaryEntry.objects.annotate(has_photos=Exists(DiaryPhoto.objects.filter(entry=OuterRef("pk"))))
     for uuid, text, has_photos in entries.values_list("uuid", "text", "has_photos").iterator():
         if not (text or has_photos) or len(text) > MAX_TEXT_LENGTH:
-            yield Finding(f"日记 {uuid}", "日记是空的，或者太长")
+            yield Finding(f"日记 {uuid}", "日记内容为空或过长")
         yield 1
 
 

@@ -36,14 +36,14 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
     if not changed_orders and any(
         count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles
     ):
-        yield f"第 {vote.number} 次投票重新合计，和公布的票数不一样"
+        yield f"第 {vote.number} 次投票重新合计，与公布的票数不一致"
 
 
 def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
     election = file.row
     state = file.state
     if any(getattr(election, name) != value for name, value in build_election_column_values(state).items()):
-        yield "选举的日子或者进度和台账不一致"
+        yield "选举日期或进度与台账不一致"
     if election.listed_on and not state.rules.by_meeting and election.voters.count() != state.listed:
         yield "选民的人数和台账不一致"
     if election.voters.exclude(holder=None).count() != state.proxies:
@@ -58,7 +58,7 @@ def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
     if stored_candidates != recorded_candidates or any(
         candidate.office and key not in seated_keys for key, candidate in file.candidates.items()
     ):
-        yield "候选人、承诺或者当选的人和台账不一致"
+        yield "候选人、承诺或当选人员与台账不一致"
         return
 
     for vote in state.votes:
@@ -69,10 +69,10 @@ def _verify_elections() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="election"):
         election = Election.objects.select_related(*ELECTION_RELATIONS).filter(thread=thread).first()
         try:
-            faults = _describe_election_faults(load_election_with_state(election)) if election else ["选举不见了"]
+            faults = _describe_election_faults(load_election_with_state(election)) if election else ["选举记录缺失"]
             yield from (checks.Finding(thread.number, fault) for fault in faults)
         except (Refusal, LookupError, TypeError, ValueError) as error:  # a changed entry may be malformed in any way
-            yield checks.Finding(thread.number, f"台账里有不合规矩的一步：{error}")
+            yield checks.Finding(thread.number, f"台账中有不符合规则的操作：{error}")
 
         yield 1
 

@@ -64,7 +64,7 @@ class StepForm(TokenForm):
 class PartyConsentForm(StepForm):
     """A form for a party to give or withdraw consent to mediation."""
 
-    party = forms.TypedChoiceField(label=_("哪一方"), coerce=int, widget=forms.RadioSelect)
+    party = forms.TypedChoiceField(label=_("当事方"), coerce=int, widget=forms.RadioSelect)
     answer = forms.ChoiceField(
         label=_("是否同意由该调解员调解"), choices=list(ANSWERS.items()), widget=forms.RadioSelect
     )

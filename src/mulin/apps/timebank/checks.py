@@ -69,4 +69,4 @@ def _count_ledger_rows() -> int:
 def register_checks() -> None:
     checks.register(checks.Check("时间账本", _count_ledger_rows, _verify_ledger))
     checks.register(checks.Check("时间银行的规则", RuleSet.objects.count, _verify_each_day_has_rules))
-    checks.register(checks.Check("记进卡里的时间", _select_credited_or_held_help().count, _verify_credited_help))
+    checks.register(checks.Check("已入账时长", _select_credited_or_held_help().count, _verify_credited_help))

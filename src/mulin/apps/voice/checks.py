@@ -19,7 +19,7 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterator[str]:
     state = rules.compute_matter_state_from_entries(entries)
     if state is None:
-        yield "事项在台账里没有立项的条目"
+        yield "台账中缺少该事项的受理记录"
     else:
         for mismatch in (
             *find_projection_mismatches(matter, state),
@@ -48,21 +48,21 @@ def _verify_voices() -> Iterator[int | Finding]:
     heard_entries = Entry.objects.filter(verb="heard").count()
     count_by_state = dict(Voice.objects.values_list("state").annotate(n=Count("pk")).order_by())
     if heard_entries != sum(count_by_state.values()):
-        yield Finding("民声", f"台账记下 {heard_entries} 条民声，现有 {sum(count_by_state.values())} 条")
+        yield Finding("民声", f"台账记录 {heard_entries} 条诉求，现有 {sum(count_by_state.values())} 条")
 
     unknown = set(count_by_state) - set(Voice.State.values)
     if unknown:
-        yield Finding("民声", f"有不认识的状态：{'、'.join(sorted(unknown))}")
+        yield Finding("民声", f"存在无法识别的状态：{'、'.join(sorted(unknown))}")
 
     mistaken = count_by_state.get(Voice.State.MISTAKE, 0)
     mistake_entries = Entry.objects.filter(verb="entered_by_mistake").count()
     if mistaken != mistake_entries:
-        yield Finding("民声", f"台账记下 {mistake_entries} 条录入有误，现有 {mistaken} 条")
+        yield Finding("民声", f"台账记录 {mistake_entries} 条录入有误，现有 {mistaken} 条")
 
     linked = set(Voice.objects.filter(links__undone_at__isnull=True, links__isnull=False).values_list("pk", flat=True))
     for voice in Voice.objects.select_related("thread").only("pk", "state", "thread__number").iterator():
         if (voice.state == Voice.State.LINKED) != (voice.pk in linked) and voice.state != Voice.State.WITHDRAWN:
-            yield Finding(voice.thread.number, "民声的状态和它关联的事项不一致")
+            yield Finding(voice.thread.number, "诉求状态与关联事项不一致")
         yield 1
 
     yield from recordings.verify_recording_hashes()

@@ -47,10 +47,10 @@ COLUMNS = (
     ),
     _build_ticket_export_column("asked", _("回访日期"), "回访时间 回访日期", optional=True),
     _build_ticket_export_column(
-        "solved", _("是否解决（来电人说的）"), "是否解决 问题是否解决 诉求是否解决", optional=True
+        "solved", _("是否解决（来电人评价）"), "是否解决 问题是否解决 诉求是否解决", optional=True
     ),
     _build_ticket_export_column(
-        "satisfaction", _("是否满意（来电人说的）"), "是否满意 满意度 群众满意度 市民满意度 满意情况 评价结果"
+        "satisfaction", _("是否满意（来电人评价）"), "是否满意 满意度 群众满意度 市民满意度 满意情况 评价结果"
     ),
 )
 

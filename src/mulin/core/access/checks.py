@@ -23,10 +23,10 @@ def _verify_access_log() -> Iterator[int | Finding]:
     heads_by_seq = {0: canon.GENESIS}
     deletion_times = _load_access_log_deletion_times()
     for seal in LookSeal.objects.select_related("tombstone").order_by("seq").iterator():
-        location = f"查看记录 {seal.hour:%Y-%m-%d %H}"
+        location = f"查阅记录 {seal.hour:%Y-%m-%d %H}"
         seq += 1
         if seal.seq != seq or seal.previous != head:
-            yield Finding(location, f"第 {seal.seq} 次封存接不上前一次")
+            yield Finding(location, f"第 {seal.seq} 次封存与前一次不连续")
             seq = seal.seq
 
         sealed_looks = Look.objects.filter(pk__gt=last_id, pk__lte=seal.last_id).order_by("pk")
@@ -43,9 +43,9 @@ def _verify_access_log() -> Iterator[int | Finding]:
             seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks_hash
         )
         if count != seal.count:
-            yield Finding(location, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
+            yield Finding(location, f"这一小时封存时有 {seal.count} 条查阅记录，现在有 {count} 条")
         elif canon.compute_chain_hash(seal.previous, hash_input) != seal.hash:
-            yield Finding(location, "这一小时的查看记录被改动过")
+            yield Finding(location, "这一小时的查阅记录被改动过")
 
         head = seal.hash
         last_id = seal.last_id
@@ -55,12 +55,12 @@ def _verify_access_log() -> Iterator[int | Finding]:
     chain = Chain.objects.filter(name=CHAIN).first()
     stored_end = (chain.seq, chain.head) if chain else (0, canon.GENESIS)
     if stored_end != (seq, head):
-        yield Finding("查看记录", "查看记录的末尾不对，可能被截短")
+        yield Finding("查阅记录", "查阅记录的末尾不对，可能被截短")
 
     for day in Day.objects.order_by("date"):
         sealed_head = json.loads(day.heads).get(CHAIN)
         if sealed_head and heads_by_seq.get(sealed_head["seq"]) != sealed_head["head"]:
-            yield Finding(day.date.isoformat(), f"{day.date} 封存的查看记录，如今已不是原样")
+            yield Finding(day.date.isoformat(), f"{day.date} 封存的查阅记录，已被改动")
 
 
 def _verify_access_log_tombstone(
@@ -68,11 +68,11 @@ def _verify_access_log_tombstone(
 ) -> Iterator[Finding]:
     """Yield a finding if access log rows marked as deleted still exist, or went unrecorded or too early."""
     if remaining_count:
-        yield Finding(location, "这一小时的查看记录已声明到期删除，却还在")
+        yield Finding(location, "这一小时的查阅记录已登记到期删除，但仍存在")
     if deleted_at is None:
-        yield Finding(location, "这一小时的查看记录不在了，台账里没有到期删除的记录")
+        yield Finding(location, "这一小时的查阅记录缺失，台账中没有到期删除的记录")
     elif deleted_at < seal.hour + MINIMUM_RETENTION:
-        yield Finding(location, "这一小时的查看记录没有留够六个月就删了")
+        yield Finding(location, "这一小时的查阅记录未满六个月即被删除")
 
 
 def _load_access_log_deletion_times() -> dict[int, datetime]:
@@ -103,16 +103,16 @@ def _verify_role_grants() -> Iterator[int | Finding]:
         if recorded_grant is None:
             yield Finding(location, "这项授权在台账里没有记录")
         elif recorded_grant != build_grant_payload(grant):
-            yield Finding(location, "这项授权和台账里记的不一样")
+            yield Finding(location, "该授权与台账不一致")
         elif (grant.ended_at is not None) != (str(grant.uuid) in ended_uuids):
-            yield Finding(location, "这项授权是否结束，和台账里记的不一样")
+            yield Finding(location, "该授权的终止状态与台账不一致")
 
         yield 1
 
     for grant_uuid in recorded_grants:
-        yield Finding(grant_uuid, "台账里有这项授权，表里却没有了")
+        yield Finding(grant_uuid, "台账中有该授权，但授权记录缺失")
 
 
 def register_checks() -> None:
-    register(Check("查看记录链", Look.objects.count, _verify_access_log))
+    register(Check("查阅记录链", Look.objects.count, _verify_access_log))
     register(Check("授权", RoleGrant.objects.count, _verify_role_grants))

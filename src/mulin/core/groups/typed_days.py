@@ -25,7 +25,7 @@ from mulin.core.refusals import require
 
 
 def _list_office_term_dates(office: Office) -> list[CorrectableDate]:
-    days = list_column_dates(office, starts_on=_("任期第一天"), ends_on=_("任期最后一天"))
+    days = list_column_dates(office, starts_on=_("任期开始日期"), ends_on=_("任期结束日期"))
     return [replace(day, planned=True) for day in days]
 
 

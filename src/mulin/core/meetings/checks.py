@@ -16,7 +16,7 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 def _describe_meeting_mismatches(meeting: Meeting | None, entries: list[EntryData]) -> Iterator[str]:
     state = rules.replay_meeting_entries(entries)
     if meeting is None or state is None:
-        yield "台账里有这个会，会议里却没有"
+        yield "台账中有该会议，但会议记录缺失"
     else:
         yield from (f"会议和台账不一致：{mismatch}" for mismatch in list_meeting_register_mismatches(meeting, state))
 
@@ -44,7 +44,7 @@ def _verify_meetings() -> Iterator[int | Finding]:
 
     empty_threads = Thread.objects.filter(kind="meeting", meeting__isnull=True, entries__isnull=True)
     for number in empty_threads.values_list("number", flat=True):
-        yield Finding(number, "有台账号，却没有会议")
+        yield Finding(number, "有编号，但会议记录缺失")
 
 
 def register_checks() -> None:

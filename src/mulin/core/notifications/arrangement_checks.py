@@ -141,16 +141,14 @@ def format_setback_reference(key: str) -> str:
 
 def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
     """Return the obstacle that a room is closed at the booked time; its warning has no date, so is sent once."""
-    text = f"“{title}”：{room}的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
-    return Obstacle(
-        Cause.ROOM_HOURS, MessageWording(text, ShortMessage("场地可能不开门，去以前请先打电话", title=title))
-    )
+    text = f"“{title}”：{room}的开放时间有调整，原定时间可能不开放。前往前请先致电社区。"
+    return Obstacle(Cause.ROOM_HOURS, MessageWording(text, ShortMessage("场地可能不开放，请先致电社区", title=title)))
 
 
 def build_opening_hours_all_clear(title: str, room: str) -> dict[str, MessageWording]:
     """Return the message that lifts an opening-hours warning; it avoids "as usual", as the date may have moved."""
-    text = f"“{title}”：{room}到时候开门，请按最近通知的时间来。"
-    return {Cause.ROOM_HOURS: MessageWording(text, ShortMessage("场地开门，请按最近通知的时间来", title=title))}
+    text = f"“{title}”：{room}届时开放，请按最新通知的时间前往。"
+    return {Cause.ROOM_HOURS: MessageWording(text, ShortMessage("场地开放，请按最新通知前往", title=title))}
 
 
 def list_all_arrangements(now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:

@@ -115,7 +115,7 @@ def list_buildings(request: Request) -> HttpResponse:
                 numeric=True,
             ),
             Column(
-                gettext_lazy("有人登记"),
+                gettext_lazy("已登记住户"),
                 lambda row: _build_count_cell(ngettext("住户 %(n)s 户", "住户 %(n)s 户", row.occupied), row.occupied),
                 numeric=True,
             ),

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 from mulin.core.places.models import Need
 
 SINCE = date(2000, 1, 1)
-STANDARD = "《城市居住区规划设计标准》GB 50180-2018 附录B（没有对过原文）；选哪十样是本地定的"
-LOCAL = "本地添的"
+STANDARD = "《城市居住区规划设计标准》GB 50180-2018 附录B（未核对原文）；十类设施由本地选定"
+LOCAL = "本地新增"
 
 
 class DefaultNeed(NamedTuple):

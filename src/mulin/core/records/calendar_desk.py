@@ -34,9 +34,7 @@ WORKDAY_WORDS = {"上班": True, "补班": True, "work": True, "放假": False, 
 CELL_SEPARATOR = re.compile(r"[,，;；\t]+")
 COLUMNS = (
     Column(gettext_lazy("日期"), lambda row: Cell(row.day, note=dateformat.format(row.day, "l"))),
-    Column(
-        gettext_lazy("放假还是上班"), lambda row: Cell(_("上班"), style="tag tag--gold") if row.works else _("放假")
-    ),
+    Column(gettext_lazy("放假或上班"), lambda row: Cell(_("上班"), style="tag tag--gold") if row.works else _("放假")),
     Column(gettext_lazy("名称"), lambda row: _(row.name) if row.name else ""),
     Column(gettext_lazy("依据"), "source", wraps=True),
 )

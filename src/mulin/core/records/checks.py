@@ -81,7 +81,7 @@ def report_thread_differences(where: str, differences: Iterator[str], *, part: s
         for difference in differences:
             yield Finding(where, difference)
     except Refusal as refusal:
-        yield Finding(where, f"{part}台账里有不合规矩的一步：{refusal}")
+        yield Finding(where, f"{part}台账中有不符合规则的操作：{refusal}")
     yield 1
 
 
@@ -99,7 +99,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
             yield Finding(f"#{seq}", f"台账缺第 {seq} 条，下一条是第 {row.seq} 条")
             seq = row.seq
         if row.previous != head:
-            yield Finding(f"#{row.seq}", f"第 {row.seq} 条（{row.thread__number}）接不上前一条")
+            yield Finding(f"#{row.seq}", f"第 {row.seq} 条（{row.thread__number}）与前一条不连续")
 
         text = build_entry_hash_input(
             seq=row.seq,
@@ -118,7 +118,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
     chain = Chain.objects.filter(name=REGISTER).first()
     stored = (chain.seq, chain.head) if chain else (0, canon.GENESIS)
     if stored != (seq, head):
-        yield Finding("台账", f"台账末尾不对：记着 {stored[0]} 条，数出 {seq} 条；可能被截短")
+        yield Finding("台账", f"台账末尾异常：应有 {stored[0]} 条，实有 {seq} 条；可能被截短")
 
 
 def _verify_daily_checksums() -> Iterator[int | Finding]:
@@ -130,10 +130,10 @@ def _verify_daily_checksums() -> Iterator[int | Finding]:
 
     for day, head in heads.items():
         if canon.compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code)) != day.code:
-            yield Finding(day.date.isoformat(), f"{day.date} 的校验码和当日记录对不上")
+            yield Finding(day.date.isoformat(), f"{day.date} 的校验码与当日记录不一致")
         previous_code = day.code
         if head and head["seq"] and hashes.get(head["seq"]) != head["head"]:
-            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {head['seq']} 条，如今已不是原样")
+            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {head['seq']} 条，已被改动")
         yield 1
 
 
@@ -154,9 +154,9 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
             name = value["sealed"]
             if name in redacted:
                 if name in keys or texts.get(name):
-                    yield Finding(row.thread__number, f"第 {row.seq} 条的原话已声明删除，却还在")
+                    yield Finding(row.thread__number, f"第 {row.seq} 条的原话已登记删除，但仍存在")
             elif name not in keys or name not in texts:
-                yield Finding(row.thread__number, f"第 {row.seq} 条的原话不见了，又没有删除的记录")
+                yield Finding(row.thread__number, f"第 {row.seq} 条的原话缺失，且没有删除记录")
             elif compute_text_mac(keys[name], texts[name]) != value["mac"]:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话被改动过")
         yield 1
@@ -179,5 +179,5 @@ def register_checks() -> None:
     register(Check("台账链", Entry.objects.count, _verify_hash_chain))
     register(Check("每日校验码", Day.objects.count, _verify_daily_checksums))
     register(Check("密封的原话", Entry.objects.filter(payload__contains='"sealed":"').count, _verify_sealed_texts))
-    register(Check("只增不改的锁", lambda: 1, _verify_append_only_triggers))
+    register(Check("台账保护锁", lambda: 1, _verify_append_only_triggers))
     register(Check("台账号", lambda: 1, _verify_threads_have_entries))

@@ -373,7 +373,7 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
                 sentence = "有台阶，没有坡道"
             elif flags & Way.NO_WHEELS and cost.walker.kerb_ms is None:
                 kind = "unfit"
-                sentence = "有一段路轮子走不了"
+                sentence = "有一段轮椅、婴儿车无法通行"
             elif flags & Way.CLOSED or cost.ahead[seg] == cost.back[seg]:
                 kind = "works"
                 sentence = "有一段路封闭了"
@@ -390,10 +390,10 @@ def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | N
             sentence = "有过不去的栏杆"
             if spot & Spot.GATE:
                 kind = "gate"
-                sentence = "有一道门这时候关着"
+                sentence = "有一处出入口此时关闭"
             elif spot & Spot.KERB:
                 kind = "kerb"
-                sentence = "有没放低的路缘石"
+                sentence = "有一处路缘石没有坡道"
 
             return Obstacle(kind, sentence, int(raw.lon7[far_point]), int(raw.lat7[far_point]))
 

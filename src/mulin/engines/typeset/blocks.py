@@ -29,7 +29,7 @@ class Facts:
 
     def __post_init__(self) -> None:
         if not self.rows:
-            raise BadSheet("名目", "不能空着")
+            raise BadSheet("名目", "不能为空")
         for name, value in self.rows:
             document.validate_text("名目", name, 40)
             document.validate_text(name, value, 2_000, needed=False)
@@ -55,7 +55,7 @@ class Points:
 
     def __post_init__(self) -> None:
         if not self.points:
-            raise BadSheet("条目", "不能空着")
+            raise BadSheet("条目", "不能为空")
 
 
 @dataclass(frozen=True)
@@ -71,7 +71,7 @@ class Table:
 
     def __post_init__(self) -> None:
         if not self.rows:
-            raise BadSheet("行", "不能一行也没有")
+            raise BadSheet("行", "至少需要一行")
         validate_table_columns_and_rows(self.columns, self.rows)
         if not 0 <= self.row_mm <= HIGHEST_MM:
             raise BadSheet("行高", f"要在 0 到 {HIGHEST_MM} 毫米之间")
@@ -87,7 +87,7 @@ class Bars:
     def __post_init__(self) -> None:
         document.validate_text("图的说明", self.note, 400, needed=False)
         if not self.rows and not self.note:
-            raise BadSheet("图", "不能空着")
+            raise BadSheet("图", "不能为空")
         if len(self.rows) > MOST_BARS:
             raise BadSheet("图", f"最多 {MOST_BARS} 条，现在有 {len(self.rows)} 条")
 
@@ -145,7 +145,7 @@ class Faces:
 
     def __post_init__(self) -> None:
         if not self.people:
-            raise BadSheet("人", "不能空着")
+            raise BadSheet("人", "不能为空")
 
 
 @dataclass(frozen=True)

@@ -60,13 +60,13 @@ def validate_text(field: str, text: str, most: int = 120, *, needed: bool = True
     >>> validate_text("姓名", "")
     Traceback (most recent call last):
     ...
-    mulin.engines.typeset.document.BadSheet: 姓名：不能空着。
+    mulin.engines.typeset.document.BadSheet: 姓名：不能为空。
 
     """
     if not isinstance(text, str):
         raise BadSheet(field, "要是一段文字")
     if needed and is_blank(text):
-        raise BadSheet(field, "不能空着")
+        raise BadSheet(field, "不能为空")
     if len(text) > most:
         raise BadSheet(field, f"最多 {most} 个字，现在有 {len(text)} 个")
 
@@ -78,7 +78,7 @@ def validate_text_list(
     if isinstance(texts, str) or not isinstance(texts, Sequence):
         raise BadSheet(field, "要是一列文字")
     if needed and not texts:
-        raise BadSheet(field, "不能空着")
+        raise BadSheet(field, "不能为空")
     if len(texts) > at_most:
         raise BadSheet(field, f"最多 {at_most} 条，现在有 {len(texts)} 条")
     for text in texts:

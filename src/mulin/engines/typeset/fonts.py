@@ -79,7 +79,9 @@ class FontBook:
         serif = self._find_installed_font_family(SERIF)
         sans = self._find_installed_font_family(SANS)
         if not (serif or sans):
-            raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装宋体、微软雅黑或 fonts-noto-cjk，再试一次。")
+            raise NoFont(
+                "本机未安装中文字体，无法生成打印文件。请让管理员安装宋体、微软雅黑或 fonts-noto-cjk，再试一次。"
+            )
 
         main_families = [name for name in (serif, sans) if name]
         fallback_families = [name for name in FALLBACK_FAMILIES if name in self._faces]

@@ -113,7 +113,7 @@ class LargePrint:
         if not LEAST_POINTS <= self.points <= MOST_POINTS:
             raise BadSheet("字号", f"要在 {LEAST_POINTS} 到 {MOST_POINTS} 磅之间")
         if not self.blocks:
-            raise BadSheet("正文", "不能空着")
+            raise BadSheet("正文", "不能为空")
 
         for block in self.blocks:
             _validate_large_print_block(block)

@@ -43,7 +43,7 @@ def validate_table_columns_and_rows(columns: Sequence[Column], rows: Sequence[Se
         document.validate_text("列名", column.title, 40)
         document.validate_choice("列的对齐", column.align, ("left", "center", "right"))
         if not 1 <= column.share <= 100:
-            raise BadSheet("列宽", "要是 1 到 100 的份数")
+            raise BadSheet("列宽", "须为 1 至 100 份")
 
     for row in rows:
         document.validate_text_list("行", row, 2_000)
@@ -110,9 +110,9 @@ class ListSheet:
         total_rows = [self.total] if self.total else []
         validate_table_columns_and_rows(self.columns, [*self.rows, *total_rows])
         if len(self.rows) > 20_000 or not 0 <= self.blank_rows <= 1_000:
-            raise BadSheet("行", "太多了，请分成几份")
+            raise BadSheet("行", "内容过多，请分批打印")
         if not self.rows and not self.blank_rows:
-            raise BadSheet("行", "不能一行也没有")
+            raise BadSheet("行", "至少需要一行")
         if self.link:
             document.validate_url_for_qr_code(self.link)
 

@@ -69,7 +69,7 @@ class Notice:
         document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_choice("纸张", self.paper, ("A4", "A3"))
         if not split_paragraphs(self.paragraphs):
-            raise BadSheet("正文", "不能空着")
+            raise BadSheet("正文", "不能为空")
 
     @property
     def heading(self) -> str:

@@ -44,7 +44,7 @@ LISTS = {
     pairs.LATE: gettext_lazy("走访逾期"),
     pairs.LONG: gettext_lazy("逾期一周以上"),
     pairs.SOON: gettext_lazy("即将到期"),
-    pairs.ALONE: gettext_lazy("未配对"),
+    pairs.ALONE: gettext_lazy("未结对"),
     pairs.ASKED: gettext_lazy("待双方确认"),
     pairs.FOUND: gettext_lazy("走访有异常"),
     pairs.FAR: gettext_lazy("距离过远"),

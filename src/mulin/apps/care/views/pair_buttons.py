@@ -80,7 +80,7 @@ def build_pair_buttons(request: Request, pair: Pair, now: datetime) -> dict[str,
         "stop": Action(_("结束结对"), end_pair, success=_("结对已结束。")),
         "back": Action(_("恢复结对"), undo_pair_end, success=""),
         "allow": Action(
-            _("允许再次配对"),
+            _("允许再次结对"),
             lambda _form: pair_ending.allow_pairing_again(**arguments),
             success=_("已保存。下一步：生成结对方案。"),
         ),

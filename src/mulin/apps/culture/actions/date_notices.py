@@ -120,7 +120,7 @@ def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occ
 
 def format_leader_vacancy_message(title: str) -> str:
     """Return the message that tells an activity's participants that its leader has left."""
-    return f"“{title}”：老师或带队人不能再来了，社区正在找人接替。时间地点有变会另行通知。"
+    return f"“{title}”：老师或带队人无法继续带班，社区正在安排接替人员。时间地点有变会另行通知。"
 
 
 def notify_leader_changed(locked: ActivityTransaction, former_title: str) -> None:

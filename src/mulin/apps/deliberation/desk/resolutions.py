@@ -144,7 +144,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             TokenOnlyForm,
             offered=_is_posting_period_over(resolution) and not objection_choices,
             note=_("生效后不再接受异议，各项分工进入承办单位的待办。"),
-            paper=_("公示期间交来的异议条"),
+            paper=_("公示期间收到的书面异议"),
             success=_("决议已生效。"),
             icon="flag",
         ),

@@ -79,7 +79,7 @@ def _build_committee_terms_listing(request: Request, own_election_ids: set[int],
         rows=groups.annotate(until=Min("offices__ends_on", filter=is_current_office)).order_by("place_path", "pk"),
         columns=[
             Column(_("组织名称"), "title", sort="place_path"),
-            Column(_("任期到"), lambda group: group.until or _("未登记"), sort="until"),
+            Column(_("任期至"), lambda group: group.until or _("未登记"), sort="until"),
             Column(_("最近的选举"), build_latest_election_cell),
             Column(_("状态"), lambda group: _build_election_phase_cell(latest_by_group.get(group.pk))),
         ],

@@ -20,7 +20,7 @@ STYLE = DateWordingStyle(
     "loan",
     new=Phrase("{place}已同意您的预约：{when}，{title}。", "{when}预约成功，{place}", "预约成功"),
     moved=Phrase("您预约的{title}，原定{was}，改在{when}，{place}。", "{was}改在{when}，{place}", "已改期"),
-    off=Phrase("您在{old_place}预约的{title}（{was}）已取消。", "{was}的已取消", "已取消"),
+    off=Phrase("您在{old_place}预约的{title}（{was}）已取消。", "{was}的预约已取消", "已取消"),
     agreed=True,
 )
 PARTLY = "部分日期未约上，请查看“我的借用”或来电咨询。"

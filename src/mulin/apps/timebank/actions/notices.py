@@ -30,7 +30,7 @@ TO_RECIPIENT = DateWordingStyle(
     "help.served",
     new=Phrase("{place}将于{when}来帮您。", "{when}{place}来帮您"),
     moved=Phrase("原定{was}的服务已改期，{place}将于{when}来帮您。", "{was}改为{when}{place}来"),
-    off=Phrase("原定{was}的服务已取消，卡内时长未扣除。", "{was}的取消了"),
+    off=Phrase("原定{was}的服务已取消，卡内时长未扣除。", "{was}的服务已取消"),
     agreed=True,
     digits=True,
 )

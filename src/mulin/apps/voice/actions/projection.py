@@ -134,7 +134,7 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
     for name, value in build_matter_db_values(state).items():
         stored = getattr(matter, name)
         if stored != value:
-            yield f"{name} 记着 {stored!s}，台账算出 {value!s}"
+            yield f"{name} 保存值为 {stored!s}，按台账计算为 {value!s}"
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
 
@@ -144,7 +144,7 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
         _round_row_matches_replayed_state(stored_rounds[number], round_state)
         for number, round_state in round_states.items()
     ):
-        yield "各轮的答复、评议或日子"
+        yield "各轮的答复、评价或日期"
 
     current = (commitment for commitment in matter.commitments.all() if commitment.round == state.round)
     current = (
@@ -164,7 +164,7 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
         (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
     }
     if stored_promises != replayed_promises:
-        yield "承诺的条数、日子或办完的记录"
+        yield "承诺的条数、日期或办结记录"
 
     assisting = {str(assistance.unit.uuid): assistance.done for assistance in matter.assistance.all()}
     if assisting != {unit: part.done for unit, part in state.assistants.items()}:

@@ -111,4 +111,4 @@ def find_evaluator_flag_mismatches(matter: Matter, state: rules.MatterState) -> 
     }
     expected = {} if state.phase is rules.Phase.MERGED else speakers.compute_evaluator_flags(state)
     if stored != {voice: mark for voice, mark in expected.items() if voice in state.voices}:
-        yield "哪几条民声是一个人说的，或者谁参加评议"
+        yield "诉求与反映人的对应关系，或参加评价的人员"

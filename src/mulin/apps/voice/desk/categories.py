@@ -104,12 +104,12 @@ def list_matter_categories(request: Request) -> HttpResponse:
                 sort="name",
             ),
             Column(
-                gettext_lazy("认对的"),
+                gettext_lazy("准确率"),
                 lambda accuracy: f"{accuracy.right} / {accuracy.of}" if accuracy.of else _("未测试"),
                 numeric=True,
             ),
             Column(
-                gettext_lazy("常用的词"),
+                gettext_lazy("关键词"),
                 lambda accuracy: Cell(Truncator(accuracy.row.words).chars(60), value=accuracy.row.words),
             ),
         ],

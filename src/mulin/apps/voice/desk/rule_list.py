@@ -59,7 +59,9 @@ def _list_columns() -> list[Column]:
         escalation,
         Column(
             _("生效日期"),
-            lambda response_class: _("一开始") if response_class.starts_on == FIRST_RULES else response_class.starts_on,
+            lambda response_class: (
+                _("初始版本") if response_class.starts_on == FIRST_RULES else response_class.starts_on
+            ),
         ),
         Column(
             _("依据"),

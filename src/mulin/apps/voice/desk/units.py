@@ -94,7 +94,7 @@ def show_unit_home(request: Request) -> HttpResponse:
             build_category_filter(request),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
-        links=[Link(_("本单位提诉求"), reverse("voice:unit_say"), "message-circle-heart")],
+        links=[Link(_("提交本单位诉求"), reverse("voice:unit_say"), "message-circle-heart")],
         export=build_matter_export(request, matters),
         empty=_("暂无在办事项"),
     )
@@ -157,6 +157,6 @@ def submit_unit_voice(request: Request) -> HttpResponse:
     )
     note = _("与居民诉求一样编号、计时并答复。")
     action = Action(
-        _("本单位提诉求"), record_unit_voice, build_form, note=note, success="", button=_("提交"), draft="unit-say"
+        _("提交本单位诉求"), record_unit_voice, build_form, note=note, success="", button=_("提交"), draft="unit-say"
     )
     return serve_action(request, subject, action)

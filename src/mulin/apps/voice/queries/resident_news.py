@@ -87,7 +87,7 @@ def _tell_extension(payload: Payload, _unit: str) -> ResidentNews:
 def _tell_plan(payload: Payload, unit: str) -> ResidentNews:
     day = _format_day(payload["due"])
     if "until" not in payload:
-        return ResidentNews(f"{unit}已列入计划，{day}前完成下一步", f"已列入计划，下一步{day}前", payload["text"])
+        return ResidentNews(f"{unit}已列入计划，{day}前完成下一步", f"已列入计划，{day}前完成下一步", payload["text"])
 
     sentence = f"{unit}申请延到{day}，社区还没同意；期限仍是{_format_day(payload['until'])}"
     return ResidentNews(sentence, f"申请延到{day}，社区还没同意", _add_label("下一步", payload["text"]))

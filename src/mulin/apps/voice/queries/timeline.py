@@ -140,7 +140,7 @@ def _build_supervision_params(payload: dict[str, Any]) -> dict[str, str]:
 
 _LEVELS: dict[int, Callable[[], str]] = {
     1: lambda: _("已交社区"),
-    2: lambda: _("由社区继续办理或转交有关部门") if is_community_alone() else _("已上交街道"),
+    2: lambda: _("由社区继续办理或转交有关部门") if is_community_alone() else _("已提级至街道"),
     3: lambda: _("提交会议讨论"),
 }
 

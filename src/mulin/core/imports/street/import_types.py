@@ -38,8 +38,8 @@ def _build_login_import_column_hints() -> Hints:
     return {
         "role": format_choices_hint(get_role_labels().values(), several=True),
         "community": _("社区或村的名称、代号；街道一级的不用写"),
-        "username": _("空着就用姓名"),
-        "group": _("只有单位人员要写"),
+        "username": _("留空则使用姓名"),
+        "group": _("仅单位人员填写"),
     }
 
 

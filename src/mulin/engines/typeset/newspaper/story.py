@@ -138,7 +138,7 @@ class Story:
         if not 1 <= self.priority <= 10:
             raise BadSheet("权重", "要在 1 到 10 之间")
         if not any(isinstance(block, Paragraph) and not document.is_blank(block.text) for block in self.text):
-            raise BadSheet("正文", "不能空着")
+            raise BadSheet("正文", "不能为空")
 
         for block in self.text:
             document.validate_text("正文", block.text, LONGEST, needed=False)
