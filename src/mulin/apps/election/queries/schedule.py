@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date, timedelta
+from itertools import product
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -26,7 +27,7 @@ STEPS = {
 }
 # These periods are customary; no national law sets them.
 COMMITTEE_DAYS = 15
-EARLIER = 10
+EARLIER = 10  # days by which the notice of election day precedes the voter list
 CANDIDATES_DAYS = 5
 VOTING_DAYS = 3
 
@@ -44,14 +45,12 @@ def describe_ambiguous_names(file: ElectionFile) -> list[str]:
     """Return a warning for each name that two candidates on the next ballot share without distinguishing notes."""
     ballot_keys = {key for _post, key in ballots.build_next_ballot(file.state).lines}
     candidates = [file.candidates[key] for key in ballot_keys]
-    ambiguous_names = {
-        candidate.name
-        for candidate in candidates
-        for other in candidates
-        if candidate != other
-        and build_name_key(candidate.name) == build_name_key(other.name)
-        and candidate.note in {"", other.note}
-    }
+    ambiguous_names = set()
+    for candidate, other in product(candidates, repeat=2):
+        is_namesake = candidate != other and build_name_key(candidate.name) == build_name_key(other.name)
+        if is_namesake and candidate.note in {"", other.note}:
+            ambiguous_names.add(candidate.name)
+
     return sorted(
         {_("有两名候选人同名（%(name)s），请分别填写不同的“同名区分”。") % {"name": name} for name in ambiguous_names}
     )
@@ -79,7 +78,7 @@ def _compute_next_running_vote_step(file: ElectionFile, vote: Vote) -> tuple[str
     obstacle = voting.describe_obstacle_to_announcing_result(vote)
     if not obstacle:
         return "result", []
-    return "count", [obstacle] if vote.tables else []
+    return "count", ([obstacle] if vote.tables else [])
 
 
 def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
@@ -97,19 +96,24 @@ def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
         return "list", obstacles
 
     obstacles = [*ballots.list_candidate_problems_blocking_vote(state), *list_ballot_candidate_name_problems(file)]
-    return "candidates" if obstacles else "ballots", obstacles
+    if obstacles:
+        return "candidates", obstacles
+    return "ballots", []
 
 
 def build_election_plan(file: ElectionFile) -> ElectionPlan:
     """Return an election's next step with its obstacles and the progress bar."""
     step, obstacles = _compute_next_election_step(file)
-    current_index = [*STEPS, ""].index(step)
+    # An election that is over has no next step, so every step counts as done.
+    current_index = list(STEPS).index(step) if step else len(STEPS)
     marks = []
     for index in range(len(STEPS)):
         if index < current_index:
             marks.append("done")
+        elif index == current_index:
+            marks.append("now")
         else:
-            marks.append("now" if index == current_index else "todo")
+            marks.append("todo")
 
     titles: dict[str, object] = dict(STEPS)
     if file.state.recommending:
@@ -120,9 +124,8 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
         }
         titles["offices"] = _("正式选举")
 
-    return ElectionPlan(
-        step, obstacles, [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
-    )
+    steps = [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
+    return ElectionPlan(step=step, against=obstacles, steps=steps)
 
 
 @dataclass(frozen=True)
@@ -141,6 +144,16 @@ class ElectionCalendarRow:
         return bool(self.notice) and self.notice not in WRITTEN_ELSEWHERE
 
 
+def _build_notice_row(state: ElectionState, kind: str, day: date) -> ElectionCalendarRow:
+    return ElectionCalendarRow(
+        day=day,
+        title=str(NOTICES[kind]),
+        notice=kind,
+        hung=state.find_first_posting_date(kind),
+        stale=kind in state.stale,
+    )
+
+
 def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     """Return an election's deadlines and notice dates, in order."""
     rules = state.rules
@@ -149,36 +162,28 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     objection_deadline = state.objections_until or list_day + timedelta(days=rules.objection_days)
     has_proxy_notice = state.proxies or state.find_first_posting_date("proxies")
 
-    notice_days = {
-        "committee": None if rules.party else list_day - timedelta(days=COMMITTEE_DAYS),
-        "day": list_day - timedelta(days=EARLIER),
-        "list": list_day,
-        "rulings": objection_deadline + timedelta(days=rules.ruling_days) if state.list_objections else None,
-        "audit": day - timedelta(days=CANDIDATES_DAYS),
-        "candidates": day - timedelta(days=CANDIDATES_DAYS),
-        "meeting": day - timedelta(days=CANDIDATES_DAYS),
-        "proxies": day - timedelta(days=min(1, rules.proxy_days)) if has_proxy_notice else None,
-        "voting": day - timedelta(days=VOTING_DAYS),
-    }
+    notice_days = {}
+    if not rules.party:
+        notice_days["committee"] = list_day - timedelta(days=COMMITTEE_DAYS)
+    notice_days["day"] = list_day - timedelta(days=EARLIER)
+    notice_days["list"] = list_day
+    if state.list_objections:
+        notice_days["rulings"] = objection_deadline + timedelta(days=rules.ruling_days)
+    for kind in ("audit", "candidates", "meeting"):
+        notice_days[kind] = day - timedelta(days=CANDIDATES_DAYS)
+    if has_proxy_notice:
+        # The eve of the election, or the day itself where proxies may still be given on it.
+        notice_days["proxies"] = day - timedelta(days=min(1, rules.proxy_days))
+    notice_days["voting"] = day - timedelta(days=VOTING_DAYS)
 
-    rows = [
-        ElectionCalendarRow(
-            notice_day, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale
-        )
-        for kind, notice_day in notice_days.items()
-        if notice_day
-    ]
+    rows = [_build_notice_row(state, kind, notice_day) for kind, notice_day in notice_days.items()]
     if rules.objection_days:
         rows.append(ElectionCalendarRow(objection_deadline, _("选民名单申诉截止")))
     if rules.proxies:
         rows.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
 
     rows.append(ElectionCalendarRow(day, _("投票并当场计票")))
-    rows.append(
-        ElectionCalendarRow(
-            day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale
-        )
-    )
+    rows.append(_build_notice_row(state, "result", day))
     if rules.handover_days:
         rows.append(
             ElectionCalendarRow(day + timedelta(days=rules.handover_days), _("工作移交截止"), hung=state.handed_on)
@@ -191,8 +196,16 @@ def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
     """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
     if state.over or state.decided or (state.running and state.running.boxes):
         return []
-    notices = (notice for notice in list_election_dates(state) if notice.notice in {"day", "candidates", "voting"})
-    return [notice.title for notice in notices if notice.stale or (notice.day <= today and not notice.hung)]
+
+    titles = []
+    for row in list_election_dates(state):
+        if row.notice not in {"day", "candidates", "voting"}:
+            continue
+        is_overdue = row.day <= today and not row.hung
+        if row.stale or is_overdue:
+            titles.append(row.title)
+
+    return titles
 
 
 @dataclass(frozen=True)

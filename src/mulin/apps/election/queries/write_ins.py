@@ -26,10 +26,12 @@ class SpellingMerge:
 def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
     """Return the only voter with this name or, if no voter has it, the community's only resident with it."""
     voters = file.row.voters.filter(Q(person__name_key=build_name_key(name)) | Q(name=name)).select_related("person")
-    people = [voter.person for voter in voters[:2]]
+    people = [voter.person for voter in voters[:2]]  # two rows are enough to tell that a name is not unique
     if not people:
         residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=file.row.place.path)
-        people = [*residents.filter(left_on=None)[:2]] or [*residents[:2]]
+        people = list(residents.filter(left_on=None)[:2])
+        if not people:
+            people = list(residents[:2])
     return people[0] if len(people) == 1 else None
 
 
@@ -43,11 +45,16 @@ def suggest_write_in_spelling_merges(file: ElectionFile, sums: tally.Sums) -> li
         key: file.get_candidate_name(key) if key.startswith(WRITE_IN_PREFIX) else file.candidates[key].name
         for key in votes
     }
-    return [
-        SpellingMerge(build_name_key(name), votes[key], other_key)
-        for key, name in names.items()
-        if key.startswith(WRITE_IN_PREFIX) or not file.candidates[key].stands
-        for other_key in names
-        if build_name_key(name) != build_name_key(names[other_key])
-        and names_sound_alike(build_name_key(name), build_name_key(names[other_key]))
-    ]
+    merges = []
+    for key, name in names.items():
+        is_write_in = key.startswith(WRITE_IN_PREFIX) or not file.candidates[key].stands
+        if not is_write_in:
+            continue
+
+        spelling = build_name_key(name)
+        for other_key, other_name in names.items():
+            other_spelling = build_name_key(other_name)
+            if spelling != other_spelling and names_sound_alike(spelling, other_spelling):
+                merges.append(SpellingMerge(name=spelling, votes=votes[key], target=other_key))
+
+    return merges

@@ -24,6 +24,10 @@ def _list_active_candidates_for_post(state: ElectionState, post: str, since: int
     ]
 
 
+def _find_names_for_post(ballot: tally.Ballot, post: str) -> tuple[str, ...]:
+    return next((ballot_post.names for ballot_post in ballot.posts if ballot_post.key == post), ())
+
+
 def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, seats: int) -> list[str]:
     """Return a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
 
@@ -32,23 +36,22 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
     """
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
     second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
-    chosen_keys = (
-        next((ballot_post.names for ballot_post in second_ballot.posts if ballot_post.key == post), ())
-        if second_ballot
-        else ()
-    )
+    chosen_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
     names = [key for key in chosen_keys if not state.runners[key].withdrawn]
 
     seated_keys = {key for keys in state.seated.values() for key in keys}
     barred_keys = set(seated_keys)
     if state.rules.relatives == "post":
-        barred_keys |= {key for pair in state.relatives if seated_keys & set(pair) for key in pair}
+        for pair in state.relatives:
+            if seated_keys.intersection(pair):
+                barred_keys.update(pair)
 
     reserves = [
         key
         for key, runner in state.runners.items()
         if runner.checked and not runner.withdrawn and key not in {*barred_keys, *names}
     ]
+    # A seat that is kept for a woman belongs to the lowest post, which is the last on the ballot.
     if last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key:
         reserves = [key for key in reserves if key in state.women]
 
@@ -56,11 +59,12 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
     outcomes = sorted(last_vote.result.outcomes, key=lambda outcome: outcome.post == post)
     votes = {outcome.name: outcome.votes for outcome in outcomes}
     ranks = {key: (post in state.runners[key].posts, votes.get(key, 0)) for key in reserves}
+    # Reserves of equal rank join together, until there are more candidates than seats.
     for rank in sorted(set(ranks.values()), reverse=True):
         if len(names) <= seats:
             names += [key for key in reserves if ranks[key] == rank]
 
-    later_nominees = _list_active_candidates_for_post(state, post, len(state.decided))
+    later_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided))
     return [*names, *(key for key in later_nominees if key not in names)]
 
 
@@ -83,19 +87,23 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
 
 def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> Iterator[str]:
     """Yield the reasons why a ballot's remaining candidates are too few."""
-    if (state.recommending and state.blank_lines) or (state.rules.nomination == "self" and ballot.vote == 1):
+    is_first_vote = ballot.vote == 1
+    if state.recommending and state.blank_lines:
+        return
+    if state.rules.nomination == "self" and is_first_vote:
         return
 
     rules = state.rules
     seats = sum(post.seats for post in ballot.posts)
     standing_keys = {key for _post, key in ballot.lines} - ballot.struck
-    minimum = tally.fewest_standing(seats, rules.surplus if ballot.vote == 1 else None)
+    surplus = rules.surplus if is_first_vote else None
+    minimum = tally.fewest_standing(seats, surplus)
     if len(standing_keys) < minimum:
         counts = {"seats": seats, "least": minimum, "have": len(standing_keys)}
         yield _("应选 %(seats)s 名，候选人至少需 %(least)s 名，现有 %(have)s 名。") % counts
 
     for post in ballot.posts:
-        minimum = post.seats + (rules.margin == "each")
+        minimum = post.seats + 1 if rules.margin == "each" else post.seats
         candidate_count = len(standing_keys.intersection(post.names))
         if post.seats and candidate_count < minimum:
             message = _("%(post)s候选人至少需 %(least)s 名，现有 %(have)s 名。")
@@ -105,7 +113,7 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
                 "have": candidate_count,
             }
 
-    if ballot.vote == 1 and rules.woman == "reserved" and not standing_keys & state.women:
+    if is_first_vote and rules.woman == "reserved" and standing_keys.isdisjoint(state.women):
         yield _("成员中应当有妇女，目前尚无妇女候选人。")
 
 
@@ -125,11 +133,10 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
 
     shortages = list(describe_candidate_shortages(state, build_next_ballot(state)))
     if shortages and unchecked_count and any(vote.recommending and vote.piles for vote in state.votes):
-        yield (
-            _("被推荐人尚不是正式候选人。经上级党委确定后，请点击姓名登记。")
-            if state.rules.party
-            else _("被提名人尚不是正式候选人，请按得票顺序审查确定。")
-        )
+        if state.rules.party:
+            yield _("被推荐人尚不是正式候选人。经上级党委确定后，请点击姓名登记。")
+        else:
+            yield _("被提名人尚不是正式候选人，请按得票顺序审查确定。")
 
     yield from shortages
 

@@ -128,11 +128,14 @@ def parse_election_rules(facts: Mapping[str, Any], sources: Mapping[str, str] | 
     return ElectionRules(**values)
 
 
-_BOTH = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling_days"}
-_COUNT = "turnout majority second proxies"
+# The rules that each article sets. These articles have the same numbers in the residents' and the villagers' law.
+_SHARED_ARTICLES = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling_days"}
+_COUNTING_RULES = "turnout majority second proxies"
 RESIDENTS = ElectionRules(
     "residents",
-    sources=build_citations_by_rule("residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}),
+    sources=build_citations_by_rule(
+        "residents", {**_SHARED_ARTICLES, 18: "proposers surplus", 19: _COUNTING_RULES, 25: "handover_days"}
+    ),
 )
 SHIPPED = {
     rules.code: rules
@@ -147,7 +150,7 @@ SHIPPED = {
             most_seats=7,
             proposers=1,
             sources=build_citations_by_rule(
-                "villagers", {**_BOTH, 18: f"proposers surplus {_COUNT}", 24: "handover_days"}
+                "villagers", {**_SHARED_ARTICLES, 18: f"proposers surplus {_COUNTING_RULES}", 24: "handover_days"}
             ),
         ),
         ElectionRules(
@@ -167,7 +170,7 @@ SHIPPED = {
             handover_days=0,
             mobile_keepers=0,
             woman="free",
-            sources=dict.fromkeys(f"code seats term_years proposers surplus {_COUNT}".split(), UNVERIFIED),
+            sources=dict.fromkeys(f"code seats term_years proposers surplus {_COUNTING_RULES}".split(), UNVERIFIED),
         ),
     )
 }

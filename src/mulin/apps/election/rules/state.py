@@ -136,7 +136,10 @@ class Vote:
         """Return the ballot figures of all boxes added together."""
         boxes = self.boxes.values()
         return BallotFigures(
-            *(sum(getattr(figures, name) for figures in boxes) for name in ("issued", "spoiled", "left", "returned"))
+            issued=sum(box.issued for box in boxes),
+            spoiled=sum(box.spoiled for box in boxes),
+            left=sum(box.left for box in boxes),
+            returned=sum(box.returned for box in boxes),
         )
 
     @property
@@ -190,7 +193,9 @@ class ElectionState:
     @property
     def running(self) -> Vote | None:
         """Return the vote that is in its voting or counting phase, or None."""
-        return self.votes[-1] if self.votes and self.votes[-1].phase in {"voting", "counting"} else None
+        if self.votes and self.votes[-1].phase in {"voting", "counting"}:
+            return self.votes[-1]
+        return None
 
     @property
     def decided(self) -> list[Vote]:
@@ -227,8 +232,13 @@ class ElectionState:
     def may_leave_vacant(self) -> bool:
         """Return whether seats may stay vacant, because a further vote was counted or failed for low turnout."""
         decided_votes = self.decided
-        later_votes = self.votes[decided_votes[-1].number :] if decided_votes else ()
-        return len(decided_votes) > 1 or any(tally.Fault.TOO_FEW in vote.faults for vote in later_votes)
+        if not decided_votes:
+            return False
+        if len(decided_votes) > 1:
+            return True
+
+        later_votes = self.votes[decided_votes[-1].number :]  # votes are numbered from 1
+        return any(tally.Fault.TOO_FEW in vote.faults for vote in later_votes)
 
     @property
     def awaits_handover(self) -> bool:
@@ -243,10 +253,13 @@ class ElectionState:
     @property
     def seated(self) -> dict[str, tuple[str, ...]]:
         """Return the keys of the candidates elected so far, by post."""
-        winners = next((vote.result.seated for vote in reversed(self.decided) if vote.result), {})
-        return {
-            post: tuple(key for key in winners.get(post, ()) if not self.runners[key].withdrawn) for post in self.seats
-        }
+        results = [vote.result for vote in self.decided if vote.result]
+        winners = results[-1].seated if results else {}
+
+        keys_by_post = {}
+        for post in self.seats:
+            keys_by_post[post] = tuple(key for key in winners.get(post, ()) if not self.runners[key].withdrawn)
+        return keys_by_post
 
     @property
     def open_seats(self) -> int:
@@ -271,9 +284,9 @@ class ElectionState:
     def objections_until(self) -> date | None:
         """Return the last day for objections to the voter list, once the list is posted."""
         posted_on = self.find_first_posting_date("list")
-        return (
-            posted_on + timedelta(days=self.rules.objection_days) if posted_on and self.rules.objection_days else None
-        )
+        if not posted_on or not self.rules.objection_days:
+            return None
+        return posted_on + timedelta(days=self.rules.objection_days)
 
     @property
     def phase(self) -> str:

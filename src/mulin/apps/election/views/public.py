@@ -43,6 +43,8 @@ from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import Action, InlineForms
 
 NAMES_PER_PAGE = 100
+_MAX_QUERY_LENGTH = 60
+_MAX_DISPUTED_SHOWN = 5
 
 
 @declare_page_access(everybody=True)
@@ -60,6 +62,7 @@ def _render_public_election_content(election: Election, *, runs: bool) -> SafeSt
         attachments = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
         photos = {attachment.sha256: attachment for attachment in attachments}
 
+    may_be_contested = state.counted and not state.cancelled
     context = {
         "file": file,
         "seats": schedule.describe_election_seats(state),
@@ -70,7 +73,7 @@ def _render_public_election_content(election: Election, *, runs: bool) -> SafeSt
         "reports": count.list_vote_reports_valid_first(file),
         "figures": list(rules_text.list_election_rule_descriptions(state.rules)),
         "rulings": count.describe_result_objection_rulings(file),
-        "objecting": rules_text.describe_how_to_object(state.rules) if state.counted and not state.cancelled else "",
+        "objecting": rules_text.describe_how_to_object(state.rules) if may_be_contested else "",
         "honest": result_text.describe_what_ballot_count_proves(),
         "runs": runs,
     }
@@ -140,12 +143,14 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
     vote = file.state.running
     context: dict[str, object] = {"file": file, "vote": vote, "tabs": ""}
     if vote is None:
-        context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_winners_by_office(file)}
+        last_reports = count.list_vote_reports(file)[-1:]
+        context |= {"reports": last_reports, "elected": schedule.list_winners_by_office(file)}
     else:
         may_run = by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
         is_in_hall = may_run or has_counting_seat(request, file)
         tables = count.list_counting_table_progress(file, vote)
-        sums = count.compute_vote_totals(file, vote, None if is_in_hall else [])
+        revealed_tables: list[int] | None = None if is_in_hall else []  # None stands for all tables
+        sums = count.compute_vote_totals(file, vote, revealed_tables)
         disputed_sheets = count.list_disputed_ballots(table__election=file.row, table__vote=vote.number)
         context |= {
             "title": result_text.format_vote_title(state, vote),
@@ -154,7 +159,7 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
             "counted": sum(table.settled for table in tables),
             "void": sums.void,
             "posts": count.build_vote_results_per_office(file, vote, sums),
-            "disputed": disputed_sheets.values_list("table__order", "number")[:5],
+            "disputed": disputed_sheets.values_list("table__order", "number")[:_MAX_DISPUTED_SHOWN],
         }
 
     return render(request, "election/wall_live.html" if "live" in request.GET else "election/wall.html", context)
@@ -184,7 +189,7 @@ def _build_objection_actions(request: Request, file: ElectionFile, person: Perso
 def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
     by = request.viewer
-    query = collapse_whitespace(request.GET.get("q", ""))[:60]
+    query = collapse_whitespace(request.GET.get("q", ""))[:_MAX_QUERY_LENGTH]
     file = get_election_file_or_404(number, by)
     own_records = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
     person = own_records.first()
@@ -208,12 +213,15 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     )
 
     shown_forms = page_forms.get_shown_forms(objection=may_object, contest=may_contest)
-    box = voter_register.StationAssigner(file).find_voter_box(voter) if voter and not voter.holder else None
-    own_objections = (
-        file.row.objections.filter(person=person).select_related("text", "ruling")
-        if person and state.objections
-        else []
-    )
+
+    box = None
+    if voter and not voter.holder:
+        box = voter_register.StationAssigner(file).find_voter_box(voter)
+
+    own_objections = file.row.objections.none()
+    if person and state.objections:
+        own_objections = file.row.objections.filter(person=person).select_related("text", "ruling")
+
     context = {
         "file": file,
         "contest": shown_forms.get("contest"),

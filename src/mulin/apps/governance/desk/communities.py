@@ -170,7 +170,9 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
     paths = {grant.path for grant in viewer.grants if grant.verb in STAFF_PERMISSIONS}
     in_own_scope = reduce(or_, (Q(path__startswith=path) for path in paths))
     places = gate.filter_visible(list_communities(), viewer, "list").filter(in_own_scope)
-    demands = gate.filter_visible(Demand.objects.filter(place__in=places).exclude(topic="", reason=""), viewer, "list")
+    # A demand with neither topic nor reason was closed because it lost its last signature.
+    listed_demands = Demand.objects.filter(place__in=places).exclude(topic="", reason="")
+    demands = gate.filter_visible(listed_demands, viewer, "list")
 
     if request.GET.get("list") == "demands":
         listing_options = _build_demands_listing(demands)
@@ -178,17 +180,21 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
         listing_options = _build_regular_meetings_listing(places, timezone.localdate())
 
     only_place = places[0] if len(places) == 1 else None
+    start_link: Link | str = ""
+    links = []
     if only_place is None:
         choices = [(place.path, place.title) for place in places]
         listing_options["filters"].append(ChoiceFilter("place", _("社区"), choices, "place__path"))
+    else:
+        links.append(Link(_("授权与评议"), build_community_link(only_place).href, "scale"))
+        if viewer.can("voice.record", only_place.path):
+            start_link = _build_start_demand_link(only_place)
 
     listing = Listing(
         title=TITLE,
         views=[ListTab(_("例会")), ListTab(_("联名"), "?list=demands", demands.count())],
-        primary=_build_start_demand_link(only_place)
-        if only_place and viewer.can("voice.record", only_place.path)
-        else "",
-        links=[Link(_("授权与评议"), build_community_link(only_place).href, "scale")] if only_place else [],
+        primary=start_link,
+        links=links,
         export=Export(NOBODY),
         **listing_options,
     )

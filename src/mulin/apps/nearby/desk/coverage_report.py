@@ -34,10 +34,13 @@ def show_coverage_report(request: Request) -> HttpResponse:
 
     places = list(list_communities())
     paths = [place.path for place in places]
-    residents_by_age = population.count_residents_by_building(walking_map, now)
+    residents_by_age = population.count_residents_by_building(walking_map, now)  # rows: buildings; columns: ages
     age = request.GET.get("age", "")
-    age_index = int(age) if age.isdecimal() and int(age) < len(AGE_GROUPS) else None
-    residents = residents_by_age.sum(axis=1) if age_index is None else residents_by_age[:, age_index]
+    if age.isdecimal() and int(age) < len(AGE_GROUPS):
+        residents = residents_by_age[:, int(age)]
+    else:
+        age = ""
+        residents = residents_by_age.sum(axis=1)
 
     # These three lists follow COMPARED_PACES.
     times_by_pace = [walking_times.compute_walking_times(walking_map, pace) for pace in COMPARED_PACES]
@@ -70,7 +73,7 @@ def show_coverage_report(request: Request) -> HttpResponse:
         "paces": [PACES[pace] for pace in COMPARED_PACES],
         "counted": sum(need.counts for need in walking_map.needs),
         "ages": [(str(number), name) for number, (_youngest, name) in enumerate(AGE_GROUPS)],
-        "age": age if age_index is not None else "",
+        "age": age,
         "rows": community_rows,
         "whole": [compute_walking_coverage(service_counts, residents) for service_counts in service_counts_by_pace],
         "by_age": age_rows,

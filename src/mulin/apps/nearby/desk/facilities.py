@@ -35,6 +35,8 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
+_MAX_HALF_WIDTH_METRES = 3000
+
 
 def list_facility_category_choices() -> list[tuple[str, str]]:
     """Return today's categories of facility as form choices."""
@@ -50,12 +52,15 @@ def serve_clickable_map(request: Request) -> HttpResponse:
     centres = parse_map_points(request.GET.get("at", ""))
     half_width = request.GET.get("half", "")
     points = parse_map_points(request.GET.get("points", ""))
-    if not centres or points is None or not half_width.isdecimal() or not 0 < int(half_width) <= 3000:
+    if not centres or points is None:
+        raise Http404
+    if not half_width.isdecimal() or not 0 < int(half_width) <= _MAX_HALF_WIDTH_METRES:
         raise Http404
     if walking_map is None:
         return HttpResponse(map_svg.draw_map_placeholder(_("暂无地图")), content_type="image/svg+xml")
 
-    frame = Frame(*map_svg.project_to_metres(walking_map, *centres[0]), int(half_width))
+    x, y = map_svg.project_to_metres(walking_map, *centres[0])
+    frame = Frame(x, y, half=int(half_width))
     svg = map_svg.draw_picker_map(walking_map, frame, points, label=_("地图"))
     return HttpResponse(svg, content_type="image/svg+xml")
 
@@ -88,13 +93,17 @@ def list_staff_facilities(request: Request) -> HttpResponse:
     has_map = has_walking_network()
 
     def build_name_cell(facility: Any) -> Cell:
-        tags: tuple[tuple[str, str], ...] = ((_("待核实"), "gold"),) if facility.reported else ()
-        tags += ((_("未定位"), ""),) if has_map and not facility.point else ()
+        tags = []
+        if facility.reported:
+            tags.append((_("待核实"), "gold"))
+        if has_map and not facility.point:
+            tags.append((_("未定位"), ""))
+
         return Cell(
             facility.title,
-            reverse("nearby:keep", args=[facility.uuid]),
-            get_community_title(facility.place_path),
-            tags=tags,
+            href=reverse("nearby:keep", args=[facility.uuid]),
+            note=get_community_title(facility.place_path),
+            tags=tuple(tags),
         )
 
     listing = Listing(
@@ -135,13 +144,9 @@ def build_facility_map_picker(
     """Build the map picker around a facility, or its community if it has no position; None without a map."""
     if walking_map is None:
         return None
-    points = [facility.point] if facility and facility.point else []
-    return build_map_picker(
-        walking_map,
-        request.POST,
-        start=points[0] if points else compute_map_centre(walking_map, community),
-        points=points,
-    )
+    if facility and facility.point:
+        return build_map_picker(walking_map, request.POST, start=facility.point, points=[facility.point])
+    return build_map_picker(walking_map, request.POST, start=compute_map_centre(walking_map, community), points=[])
 
 
 def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
@@ -166,9 +171,14 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
 def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
     """Replace the addresses typed into a form by map points; return the error message, if any."""
     field_name = "community" if "community" in form.fields else "place"
-    place = form.fields[field_name].queryset.filter(code=form.data.get(field_name, "").replace("\x00", "")).first()
+    place_code = form.data.get(field_name, "").replace("\x00", "")
+    place = form.fields[field_name].queryset.filter(code=place_code).first()
+    if not place:
+        return ""
+
+    typed_points = form.data.get("points", "").replace("\x00", "")
     try:
-        if place and picker.resolve_typed_addresses(form.data.get("points", "").replace("\x00", ""), place.path):
+        if picker.resolve_typed_addresses(typed_points, place.path):
             form.data["points"] = picker.text
     except Refusal as refusal:
         picker.points = []
@@ -220,7 +230,8 @@ def show_new_facility_form(request: Request) -> HttpResponse:
     )
 
     status = 200
-    if not handle_map_click(request, form, picker) and request.method == "POST":
+    was_map_click = handle_map_click(request, form, picker)
+    if request.method == "POST" and not was_map_click:
         status = INVALID_FORM_STATUS
         if form.is_valid():
             with refusal_as_form_error(form):

@@ -53,6 +53,7 @@ from mulin.core.workbench import (
 
 MAP_EDIT_PERMISSION = "map.edit"
 NO_POSITIONS_MESSAGE = gettext_lazy("暂无法计算：有人居住的楼栋均未定位，请社工补充位置。")
+_MAX_REPORTS_SHOWN = 8
 
 
 def list_editable_place_paths(viewer: Viewer) -> list[str]:
@@ -62,7 +63,9 @@ def list_editable_place_paths(viewer: Viewer) -> list[str]:
 
 def _find_walking_times(request: Request, now: datetime) -> WalkingTimes | None:
     walking_map = load_walking_map(now)
-    return walking_times.compute_walking_times(walking_map, parse_walk_options(request).pace) if walking_map else None
+    if not walking_map:
+        return None
+    return walking_times.compute_walking_times(walking_map, parse_walk_options(request).pace)
 
 
 def _list_map_data_problems(walking_map: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
@@ -112,7 +115,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "bars": render_bar_list(bars, lambda count: npgettext("数字后面", "人", "人", count)),
         "office": viewer.can_somewhere("office.see"),
         "total": shortfalls[0].total if shortfalls else 0,
-        "reports": open_reports.order_by("at")[:8],
+        "reports": open_reports.order_by("at")[:_MAX_REPORTS_SHOWN],
         "reported": open_reports.values("facility").distinct().count(),
         "facilities": own_facilities.filter(build_in_force_filter(today)).count(),
         "unconnected": len(_list_map_data_problems(times.ground, viewer)) if times else 0,
@@ -156,8 +159,10 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         )
 
     def build_straight_distance_cell(gap: ServiceGap) -> Cell:
-        text = _("%(m)s 米") % {"m": gap.straight_m} if gap.straight_m >= 0 else "—"
-        return Cell(text, tags=((_("需绕行"), "gold"),) if gap.walled else ())
+        has_distance = gap.straight_m >= 0  # -1 if the map has no facility of this kind
+        text = _("%(m)s 米") % {"m": gap.straight_m} if has_distance else "—"
+        tags = ((_("需绕行"), "gold"),) if gap.walled else ()
+        return Cell(text, tags=tags)
 
     community_titles = {get_community_path(gap.part): get_community_title(gap.part) for gap in gaps}
     unserved_count = sum(gap.people for gap in gaps)
@@ -224,6 +229,12 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         label = _("未覆盖的楼栋和最近的设施")
         svg = map_svg.draw_service_gap(times.ground, gap.buildings, times.numbers[need], new_gate, label=label)
 
+    gate_building = None
+    gate_facility = None
+    if new_gate:
+        gate_building = buildings.filter(path=times.ground.buildings[new_gate.building]).first()
+        gate_facility = times.ground.facilities[new_gate.facility]
+
     context = {
         "want": parse_walk_options(request),
         "need": category,
@@ -232,8 +243,8 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         "uncounted": "" if has_placed_residents else NO_POSITIONS_MESSAGE,
         "buildings": buildings.order_by("pk"),
         "gate": new_gate,
-        "from": buildings.filter(path=times.ground.buildings[new_gate.building]).first() if new_gate else None,
-        "to": times.ground.facilities[new_gate.facility] if new_gate else None,
+        "from": gate_building,
+        "to": gate_facility,
         "map": svg,
         "credit": times.ground.credit,
     }
@@ -260,9 +271,11 @@ def _build_facility_link_cell(facility: Facility) -> Cell:
 
 
 def _build_missing_details_cell(facility: Facility) -> Cell:
-    missing_labels = [
-        label for label, value in ((_("开放时间"), facility.hours), (_("无障碍"), facility.step_free)) if not value
-    ]
+    missing_labels = []
+    if not facility.hours:
+        missing_labels.append(_("开放时间"))
+    if not facility.step_free:
+        missing_labels.append(_("无障碍"))
     return Cell(_("、").join(missing_labels))
 
 
@@ -281,9 +294,8 @@ def show_map_quality(request: Request) -> HttpResponse:
     unplaced_facilities = map_quality.list_facilities_without_coordinates(viewer, today)
     unplaced_buildings = map_quality.list_buildings_without_coordinates(viewer)
     facilities_to_check = map_quality.list_facilities_to_check(viewer, today)
-    places = {
-        place.path: place for place in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])
-    }
+    fault_paths = [fault.path for fault in faults if fault.path]
+    places = {place.path: place for place in Place.objects.filter(path__in=fault_paths)}
 
     def build_place_cell(place: Place) -> Cell:
         return Cell(place.title, note=f"{get_community_title(place.path)} · {place.path}")
