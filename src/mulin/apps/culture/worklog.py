@@ -29,7 +29,7 @@ LECTURE_WORDS = re.compile("讲座|课堂|培训|宣讲")
 
 def _build_event(occasion: Occasion) -> Event:
     activity = occasion.activity
-    is_planned = activity.thread.public
+    is_planned = activity.thread.public  # an activity that was only recorded afterwards has no public page
     return Event(
         source=SOURCE,
         thread=activity.thread,
@@ -103,7 +103,8 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
     )
     number = event.thread.number if event else ""
     order = event.order if event else 1
-    return recording.record_past_activity(past=past, number=number, order=order, by=by, now=now).thread, order
+    activity = recording.record_past_activity(past=past, number=number, order=order, by=by, now=now)
+    return activity.thread, order
 
 
 def _withdraw_event(event: Event, by: Viewer, now: datetime) -> None:

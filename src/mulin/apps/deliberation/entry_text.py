@@ -19,7 +19,10 @@ Fact = dict[str, Any]
 
 
 def _describe_vote_count(fact: Fact) -> tuple[str, str]:
-    vote_totals = {name: sum(count[name] for count in fact["counts"]) for name in ("yes", "no", "abstain")}
+    vote_totals = {}
+    for choice in ("yes", "no", "abstain"):
+        vote_totals[choice] = sum(count[choice] for count in fact["counts"])
+
     headcounts = {"entitled": fact["entitled"], "present": fact["present"] - fact["conflicted"]}
     verdict = _("通过") if fact["passed"] else pgettext("vote", "未通过")
     template = _(
@@ -34,13 +37,25 @@ def _describe_duty_postponed(fact: Fact) -> tuple[str, str]:
     return _("原定时限 %(was)s 早于决议生效日，顺延至 %(due)s") % days, fact["what"]
 
 
-_ANSWERED = {
+def _describe_objection_answered(fact: Fact) -> tuple[str, str]:
+    headline = _("第 %(order)s 条异议成立") if fact["upheld"] else _("已答复第 %(order)s 条异议，维持决议")
+    return headline % fact, fact["reason"]
+
+
+def _describe_options_listed(fact: Fact) -> tuple[str, str]:
+    headline = _("已列出备选项目，总额 %(money)s") % {"money": amounts.format_amount(fact["money"])}
+    options = [f"{name} {amounts.format_amount(cost)}" for name, cost in fact["options"]]
+    return headline, _("；").join(options)
+
+
+_ANSWER_HEADLINES = {
     "adopted": lambda: _("1 条意见已采纳"),
     "partly": lambda: _("1 条意见部分采纳"),
     "refused": lambda: _("1 条意见未采纳"),
 }
 
-_ROOM: dict[str, Callable[[Fact], tuple[str, str]]] = {
+# By the entry's verb, the function that turns its payload into a headline and a text.
+_ROOM_DESCRIBERS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "speech_asked": lambda _fact: (_("1 人申请发言"), ""),
     "speech_waived": lambda _fact: (_("1 人取消发言"), ""),
     "spoken": lambda _fact: (_("1 人发言"), ""),
@@ -52,21 +67,18 @@ _ROOM: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "counted": _describe_vote_count,
     "count_corrected": lambda fact: (_("票数已更正：%(reason)s") % fact, " ".join(_describe_vote_count(fact))),
     "motion_reopened": lambda _fact: (_("人数不足时表决的动议已重新审议"), ""),
-    "options_listed": lambda fact: (
-        _("已列出备选项目，总额 %(money)s") % {"money": amounts.format_amount(fact["money"])},
-        _("；").join(f"{name} {amounts.format_amount(cost)}" for name, cost in fact["options"]),
-    ),
+    "options_listed": _describe_options_listed,
     "slips_typed": lambda _fact: (_("已录入勾选票"), ""),
     "slip_corrected": lambda fact: (_("第 %(slip)s 张勾选票已更正") % fact, ""),
     "queue_cleared": lambda _fact: (_("会议中止，发言队列已清空"), ""),
     "opinion_given": lambda _fact: (_("1 人提出意见"), ""),
-    "opinion_answered": lambda fact: (_ANSWERED[fact["answer"]](), fact["reason"]),
+    "opinion_answered": lambda fact: (_ANSWER_HEADLINES[fact["answer"]](), fact["reason"]),
     "appraised": lambda fact: (_("1 人评议：已解决") if fact["solved"] else _("1 人评议：未解决"), ""),
     "remark_noted": lambda fact: (_("会上反映的问题已登记"), fact["voice"]),
     "series_joined": lambda _fact: (_("已列入三会系列"), ""),
 }
 
-_RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
+_RESOLUTION_DESCRIBERS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "resolution_passed": lambda fact: (_("决议已通过"), fact["text"]),
     "duty_set": lambda fact: (_("已确定分工和时限"), fact["what"]),
     "duty_struck": lambda fact: (_("张贴前删除了有误的分工"), fact["what"]),
@@ -76,10 +88,7 @@ _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "duty_done": lambda fact: (_("1 项分工已办结"), fact["text"]),
     "duty_detached": lambda fact: (_("关联事项已不在办理中，该项分工单独办理"), fact["what"]),
     "objection_raised": lambda fact: (_("收到第 %(order)s 条异议") % fact, ""),
-    "objection_answered": lambda fact: (
-        (_("第 %(order)s 条异议成立") if fact["upheld"] else _("已答复第 %(order)s 条异议，维持决议")) % fact,
-        fact["reason"],
-    ),
+    "objection_answered": _describe_objection_answered,
     "duty_kept": lambda _fact: (_("决议的 1 项分工已办结"), ""),
     "matter_delivered": lambda fact: (_("决议的 1 个关联事项已办结"), fact["number"]),
     "delivery_taken_back": lambda fact: (_("更正：决议的 1 个关联事项尚未办结"), fact["number"]),
@@ -88,7 +97,7 @@ _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "matter_reopened": lambda fact: (_("决议的 1 个关联事项未解决，重新办理"), fact["number"]),
     "resolution_revoked": lambda fact: (_("决议已撤销"), fact["reason"]),
 }
-DESCRIBERS = {**_ROOM, **_RESOLUTION}
+DESCRIBERS = {**_ROOM_DESCRIBERS, **_RESOLUTION_DESCRIBERS}
 
 
 def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import datetime
 
 from django.utils.translation import gettext as _
@@ -20,11 +20,15 @@ from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
 
 
+def _join_and_shorten(lines: Iterable[str]) -> str:
+    return shorten_text("\n".join(lines))
+
+
 def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield a chat group post: the invitation to an upcoming meeting, or else its state and votes."""
     meeting = Meeting.objects.select_related("thread", "place", "convenor").get(thread=thread)
     page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=now)
-    topics = shorten_text("\n".join(translate_stored_text(topic.item.title) for topic in page.topics))
+    topics = _join_and_shorten(translate_stored_text(topic.item.title) for topic in page.topics)
     if meeting.state == Meeting.State.NOTICED and meeting.starts_at and meeting.starts_at > now:
         text = meeting.notice
         facts = [
@@ -35,17 +39,17 @@ def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
         ]
     else:
         text = ""
-        votes = [vote for topic in page.topics for vote in topic.votes if not vote.amends]
+        time_text = "" if meeting.state == Meeting.State.CANCELLED else format_meeting_time(meeting.starts_at)
+        votes = [vote for topic in page.topics for vote in topic.votes]
+        main_votes = [vote for vote in votes if not vote.amends]
+        revoked_resolutions = meeting.resolutions.filter(state="revoked")
         facts = [
             (_("当前进度"), str(meeting.get_state_display())),
-            (_("时间"), format_meeting_time(meeting.starts_at) if meeting.state != Meeting.State.CANCELLED else ""),
+            (_("时间"), time_text),
             (_("会议议题"), topics),
-            (_("表决通过"), shorten_text("\n".join(vote.text for vote in votes if vote.passed))),
-            (_("表决未通过"), shorten_text("\n".join(vote.text for vote in votes if not vote.passed))),
-            (
-                _("事后撤销"),
-                shorten_text("\n".join(resolution.text for resolution in meeting.resolutions.filter(state="revoked"))),
-            ),
+            (_("表决通过"), _join_and_shorten(vote.text for vote in main_votes if vote.passed)),
+            (_("表决未通过"), _join_and_shorten(vote.text for vote in main_votes if not vote.passed)),
+            (_("事后撤销"), _join_and_shorten(resolution.text for resolution in revoked_resolutions)),
         ]
 
     yield GroupPost(
@@ -70,7 +74,7 @@ def build_resolution_posts(thread: Thread, _now: datetime) -> Iterator[GroupPost
             )
         duties = resolution.duties.select_related("owner").order_by("due_on", "pk")
         lines = [f"{format_short_date(duty.due_on)} {duty.owner.title}{_('：')}{duty.what}" for duty in duties]
-        facts.append((_("承办单位"), shorten_text("\n".join(lines))))
+        facts.append((_("承办单位"), _join_and_shorten(lines)))
 
     yield GroupPost(
         kind=_("决议"),

@@ -35,6 +35,8 @@ MAX_MEETING_STORIES = 24
 MAX_UPCOMING_MEETINGS = 8
 MAX_QUOTED_GISTS = 3  # of each side
 SPEAKER_PREFIX_LENGTH = 14  # a gist names its speaker, if at all, within this many characters
+_BASE_STORY_WEIGHT = 6  # on the newspaper's scale of 1 to 10
+_LARGE_ATTENDANCE = 20
 
 
 def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
@@ -56,17 +58,26 @@ def _build_meeting_story(page: MeetingPage) -> Story:
     kind = str(meeting.get_kind_display())
     photos = Attachment.objects.filter(thread=meeting.thread, audience=Attachment.PUBLIC).exclude(caption="")
     photo = photos.order_by("-pk").values_list("uuid", flat=True).first()
-    has_votes = any(topic.votes for topic in page.topics)
+
+    weight = _BASE_STORY_WEIGHT
+    if any(topic.votes for topic in page.topics):
+        weight += 2
+    if page.total >= _LARGE_ATTENDANCE:
+        weight += 1
+    if photo:
+        weight += 1
+
+    paragraphs = [_write_meeting_story_opening(page, day_text, kind)]
+    for topic in page.topics:
+        paragraphs.extend(_describe_agenda_item(number, topic))
+
     return Story(
         key=f"meeting:{number}",
         section=TALKS,
         title=meeting.title,
         deck=f"{day_text}，{meeting.room or meeting.place.name}",
-        text=(
-            _write_meeting_story_opening(page, day_text, kind),
-            *(part for topic in page.topics for part in _describe_agenda_item(number, topic)),
-        ),
-        weight=6 + 2 * has_votes + (page.total >= 20) + bool(photo),
+        text=tuple(paragraphs),
+        weight=weight,
         place_path=meeting.place_path,
         number=number,
         link=reverse("deliberation:meeting", args=[number]),
@@ -98,13 +109,17 @@ def _write_meeting_story_opening(page: MeetingPage, day_text: str, kind: str) ->
 def _quote_speeches_for_or_against(side: str, texts: list[str]) -> str:
     """Quote the summaries of the speeches for or against, naming the side where a summary names no speaker."""
     sentences = []
-    quoted_count = 0
+    is_side_named = False
     for text in map(ensure_full_stop, texts[:MAX_QUOTED_GISTS]):
-        if "说" in text[:SPEAKER_PREFIX_LENGTH] or "问" in text[:SPEAKER_PREFIX_LENGTH]:
+        opening = text[:SPEAKER_PREFIX_LENGTH]
+        names_speaker = "说" in opening or "问" in opening
+        if names_speaker:
             sentences.append(text)
+        elif is_side_named:
+            sentences.append(f"也有人说：“{text}”")
         else:
-            sentences.append(f"也有人说：“{text}”" if quoted_count else f"{side}：“{text}”")
-            quoted_count += 1
+            sentences.append(f"{side}：“{text}”")
+            is_side_named = True
 
     return "".join(sentences)
 
@@ -151,7 +166,7 @@ def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
             section=TALKS,
             title="近期会议，欢迎参加" if len(lines) > 1 else "下次会议，欢迎参加",
             text=("欢迎居民到会发言。行动不便的，可以打电话请工作人员转达意见。", *lines),
-            weight=6,
+            weight=_BASE_STORY_WEIGHT,
             must=True,
             link=reverse("calendar"),
         )

@@ -118,6 +118,7 @@ def save_meeting_room_rows(
                 row = model.objects.create(uuid=UUID(uuid), meeting=meeting, **values)
 
             saved_rows[uuid] = row
+            # A reopened motion has no vote, only earlier ones, and its old counts must go too.
             if isinstance(new_value, state.Motion) and (new_value.vote or new_value.earlier):
                 row.counts.all().delete()
                 counts = new_value.vote.counts if new_value.vote else ()
@@ -174,11 +175,12 @@ def list_meeting_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: 
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
         for row in rows_by_meeting[Count, meeting.pk]
     }
-    expected_counts = {
-        (uuid, count.channel): (count.issued, count.yes, count.no, count.abstain, count.invalid)
-        for uuid, motion in room.motions.items()
-        for count in (motion.vote.counts if motion.vote else ())
-    }
+    expected_counts = {}
+    for uuid, motion in room.motions.items():
+        if motion.vote:
+            for count in motion.vote.counts:
+                expected_counts[uuid, count.channel] = (count.issued, count.yes, count.no, count.abstain, count.invalid)
+
     if stored_counts != expected_counts:
         yield "票数"
 

@@ -43,6 +43,7 @@ from mulin.engines.sample.lottery import SCRIPT
 ROWS = 20
 MOST_DATES = 60
 MOST_CODES = 300
+_MAX_ECHOED_CODE_LENGTH = 40
 
 
 def _build_list_context(request: Request) -> dict[str, Any]:
@@ -54,13 +55,17 @@ def _build_list_context(request: Request) -> dict[str, Any]:
     )
 
     place = next((community for community in places if community.path == query.get("place")), None)
-    kind = query.get("kind", "") if query.get("kind") in kinds.KINDS else ""
     if place:
-        visible_activities = visible_activities.filter(place_path__in=[place.path, place.path.partition("/")[0] + "/"])
+        street_path = place.path.split("/")[0] + "/"
+        visible_activities = visible_activities.filter(place_path__in=[place.path, street_path])
 
-    visible_activities = (
-        visible_activities.filter(kind=kind) if kind else visible_activities.filter(parent=None)
-    )  # a stall is found under its festival
+    kind = query.get("kind", "")
+    if kind in kinds.KINDS:
+        visible_activities = visible_activities.filter(kind=kind)
+    else:
+        kind = ""
+        visible_activities = visible_activities.filter(parent=None)  # a stall is found under its festival
+
     page = Paginator(visible_activities, ROWS).get_page(query.get("page"))
     return {"page": page, "places": places, "place": place, "kinds": kinds.list_activity_kind_choices(), "kind": kind}
 
@@ -89,11 +94,8 @@ def _build_lottery_context(activity: Activity) -> dict[str, Any]:
         return {}
 
     tickets = sign_up_lists.list_lottery_tickets(activity)
-    lots = (
-        sign_up_lists.compute_lottery_result(activity, tickets)
-        if activity.day_code and len(tickets) <= MOST_CODES
-        else []
-    )
+    lists_codes = activity.day_code and len(tickets) <= MOST_CODES
+    lots = sign_up_lists.compute_lottery_result(activity, tickets) if lists_codes else []
     return {
         "hash": sample.list_hash(tickets),
         "people": sum(ticket.people for ticket in tickets),
@@ -102,20 +104,20 @@ def _build_lottery_context(activity: Activity) -> dict[str, Any]:
     }
 
 
-def _render_activity_sidebar(file: ActivityDetails) -> SafeString:
-    activity = file.row
+def _render_activity_sidebar(details: ActivityDetails) -> SafeString:
+    activity = details.row
     # Filtered as for an anonymous visitor, because this HTML is cached and shown to everybody.
     lessons = gate.filter_visible(
         activity.lessons.select_related("thread").defer("text", "captions"), ANONYMOUS, "list"
     )
     context = {
-        "file": file,
+        "file": details,
         "row": activity,
-        "days": group_programme_by_day(file.coming[:MOST_DATES]),
-        "past": group_programme_by_day(file.past[-MOST_DATES:]),
+        "days": group_programme_by_day(details.coming[:MOST_DATES]),
+        "past": group_programme_by_day(details.past[-MOST_DATES:]),
         "lessons": lessons.order_by("published_at") if activity.traits.learning else [],
-        "real": money.build_money_table(file.money, MONEY_KINDS),
-        "planned": money.build_money_table(file.money, MONEY_KINDS, planned=True),
+        "real": money.build_money_table(details.money, MONEY_KINDS),
+        "planned": money.build_money_table(details.money, MONEY_KINDS, planned=True),
     }
     return render_to_string("culture/activity_beside.html", context)
 
@@ -124,6 +126,15 @@ def _can_request_certificate(details: ActivityDetails, viewer: Viewer) -> bool:
     if not (viewer.person and details.row.traits.learning and not details.open):
         return False
     return Presence.objects.filter(occasion__activity=details.row, person__uuid=viewer.person, helped=False).exists()
+
+
+def _has_own_sign_up(parties: list[sign_up_lists.SignUpParty], viewer: Viewer) -> bool:
+    """Return whether the viewer is signed up for the activity itself, rather than for one of its dates."""
+    for party in parties:
+        for sign_up in party.active:
+            if sign_up.occasion is None and sign_up.person and str(sign_up.person.uuid) == viewer.person:
+                return True
+    return False
 
 
 @declare_page_access(everybody=True, post=True)
@@ -152,19 +163,18 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     typed_code = "" if page_forms.posted_name else request.GET.get("code", "").strip()
     code = parse_sign_up_code(typed_code)
     parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code)
-    is_signed_up = any(
-        sign_up.occasion is None and sign_up.person and str(sign_up.person.uuid) == viewer.person
-        for party in parties
-        for sign_up in party.active
-    )
+    is_code_unknown = typed_code and not any(party.head.code == code for party in parties)
+    is_signed_up = _has_own_sign_up(parties, viewer)
 
-    with pin_latest_register_hash(vars(activity)["head"]):
+    register_hash = vars(activity)["head"]  # annotated by `get_activity_or_404`
+    with pin_latest_register_hash(register_hash):
         sidebar_html = get_cached_fragment(
             f"activity.{number}.{to_local_date(now)}.{details.open}.{details.next is None}",
             partial(_render_activity_sidebar, details),
         )
 
-    may_join = may_sign_up and activity.traits.signs_up and details.open and (may_sign_up_others or not is_signed_up)
+    takes_sign_ups = activity.traits.signs_up and details.open
+    may_join = may_sign_up and takes_sign_ups and (may_sign_up_others or not is_signed_up)
     may_help = may_sign_up and details.gaps
     context = {
         "file": details,
@@ -175,10 +185,10 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "beside": sidebar_html,
         "room_closed": has_closed_room(details),
         "parties": parties,
-        "asked": typed_code[:40],
-        "unknown": typed_code and not any(party.head.code == code for party in parties),
+        "asked": typed_code[:_MAX_ECHOED_CODE_LENGTH],
+        "unknown": is_code_unknown,
         "forms": page_forms.get_shown_forms(come=may_join, help=may_help),
-        "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up and details.open else None,
+        "sums": sign_up_lists.compute_sign_up_totals(activity) if takes_sign_ups else None,
         "draw": _build_lottery_context(activity),
         "rule": formatting.describe_lottery_rules(),
         "method": formatting.describe_lottery_algorithm(),
@@ -187,8 +197,10 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
     if not may_sign_up:
         context["takes_names"] = details.open and (activity.traits.signs_up or details.wants_helpers)
-        context["join"] = context["sums"] and cardless.build_cardless_form_context(request, details, helping=False)
-        context["join_shift"] = details.gaps and cardless.build_cardless_form_context(request, details, helping=True)
+        if context["sums"]:
+            context["join"] = cardless.build_cardless_form_context(request, details, helping=False)
+        if details.gaps:
+            context["join_shift"] = cardless.build_cardless_form_context(request, details, helping=True)
 
     return render(request, "culture/activity.html", context, status=get_form_status_code(request))
 

@@ -68,8 +68,8 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
     resolution = locked.row
     state = locked.state
     writer = locked.writer
-    for duty_uuid in COLUMNS:
-        setattr(resolution, duty_uuid, getattr(state, duty_uuid))
+    for column in COLUMNS:
+        setattr(resolution, column, getattr(state, column))
 
     resolution.revoked_why = state.why
     resolution.save(update_fields=[*COLUMNS, "revoked_why"])
@@ -83,7 +83,7 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
         resolution.duties.exclude(uuid__in=state.duties).delete()
 
     for duty_uuid, duty in state.duties.items():
-        stored_duty, _new = Duty.objects.update_or_create(
+        stored_duty, _created = Duty.objects.update_or_create(
             uuid=duty_uuid,
             defaults={
                 "resolution": resolution,
@@ -94,7 +94,8 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
                 "budget": duty.budget,
             },
         )
-        if (stored_duty.done_at is not None) != duty.done:
+        is_stored_as_done = stored_duty.done_at is not None
+        if is_stored_as_done != duty.done:
             stored_duty.done_at = writer.now if duty.done else None
             stored_duty.save(update_fields=["done_at"])
 
@@ -105,15 +106,16 @@ def save_resolution_rows(locked: ResolutionTransaction) -> None:
             answer=objection.answer, reason=objection.reason, answered_at=objection.answered_at
         )
 
-    open_duties = sorted(state.left, key=lambda duty: duty.due)
-    next_owner = owners[open_duties[0].owner] if open_duties else None
-    writer.update_thread(
-        resolution.thread,
-        state=state.state,
-        holder=next_owner.name if next_owner else "",
-        holder_ref=str(next_owner.uuid) if next_owner else "",
-        due=end_of_day(open_duties[0].due) if open_duties and state.state == "in_force" else None,
-    )
+    holder = holder_ref = ""
+    due = None
+    if state.left:
+        next_duty = min(state.left, key=lambda duty: duty.due)
+        next_owner = owners[next_duty.owner]
+        holder = next_owner.name
+        holder_ref = str(next_owner.uuid)
+        if state.state == "in_force":
+            due = end_of_day(next_duty.due)
+    writer.update_thread(resolution.thread, state=state.state, holder=holder, holder_ref=holder_ref, due=due)
 
 
 def list_resolution_mismatches(resolution: Resolution, state: rules.Resolution) -> Iterator[str]:
@@ -128,7 +130,12 @@ def list_resolution_mismatches(resolution: Resolution, state: rules.Resolution) 
 
     duties = {
         str(duty.uuid): rules.Duty(
-            str(duty.owner.uuid), duty.number, duty.what, duty.due_on, duty.budget, duty.done_at is not None
+            owner=str(duty.owner.uuid),
+            number=duty.number,
+            what=duty.what,
+            due=duty.due_on,
+            budget=duty.budget,
+            done=duty.done_at is not None,
         )
         for duty in resolution.duties.all()
     }

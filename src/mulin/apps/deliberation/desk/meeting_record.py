@@ -43,6 +43,7 @@ from mulin.core.workbench import Action, Link, serve_action
 NEXT_MEETING_KIND = {"talk": "council", "hearing": "council", "council": "appraisal"}
 NEXT_MEETING_NAME = {"talk": "恳谈会", "council": "议事会", "appraisal": "评议会"}
 MEETING_NAME = re.compile("恳谈会|听证会|议事会|评议会")
+_MOTION_LABEL_LENGTH = 120
 HEADINGS: dict[str, Heading] = {
     "motion_moved": ("", "megaphone"),
     "motion_withdrawn": (pgettext_lazy("history", "撤回动议"), "undo-2"),
@@ -61,11 +62,17 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
     is_unconfirmed = follow_up.minutes is not None and not follow_up.confirmed
 
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
-        return MinutesForm(data, files, initial={"text": follow_up.text() if data is None else "", "based_on": version})
+        text = follow_up.text() if data is None else ""
+        return MinutesForm(data, files, initial={"text": text, "based_on": version})
+
+    def build_confirmation_form(*form_args: Any) -> ConfirmMinutesForm:
+        attended_seats = [seat for seat in follow_up.seats if str(seat.uuid) in follow_up.state.attendees]
+        return ConfirmMinutesForm(*form_args, seats=attended_seats, initial={"version": version})
 
     def save_confirmation(form: ConfirmMinutesForm) -> None:
         data = form.cleaned_data
-        data |= {name: [UUID(seat_uuid) for seat_uuid in data[name]] for name in ("signed", "refused")}
+        for field in ("signed", "refused"):
+            data[field] = [UUID(seat_uuid) for seat_uuid in data[field]]
         meetings.confirm_minutes(number=number, by=by, now=follow_up.now, **data)
 
     def record_objection(form: MinutesObjectionForm) -> None:
@@ -93,11 +100,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
         "confirm": Action(
             _("确认纪要"),
             save_confirmation,
-            lambda *form_args: ConfirmMinutesForm(
-                *form_args,
-                seats=[seat for seat in follow_up.seats if str(seat.uuid) in follow_up.state.attendees],
-                initial={"version": version},
-            ),
+            build_confirmation_form,
             offered=is_unconfirmed,
             note=_("请先打印纪要，由到会人员签字。确认后不能再修改，只能补充说明。"),
             paper=_("表决票、评议票和对纪要的异议"),
@@ -135,14 +138,15 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
 
 def _propose_follow_up(meeting: Meeting) -> dict[str, str]:
     """Return the next step of the three meetings, for residents or for a branch, on the same subject and room."""
-    procedure = NEXT_MEETING_KIND.get(meeting.kind, "talk")
+    next_kind = NEXT_MEETING_KIND.get(meeting.kind, "talk")
     if meeting.procedure:
         is_party_work = meeting.procedure.startswith("party_")
     else:
         is_party_work = meeting.convenor is not None and meeting.convenor.kind == GroupKind.BRANCH
 
-    title = MEETING_NAME.sub(NEXT_MEETING_NAME[procedure], meeting.title)
-    return {"procedure": f"party_{procedure}" if is_party_work else procedure, "title": title, "room": meeting.room}
+    procedure = f"party_{next_kind}" if is_party_work else next_kind
+    title = MEETING_NAME.sub(NEXT_MEETING_NAME[next_kind], meeting.title)
+    return {"procedure": procedure, "title": title, "room": meeting.room}
 
 
 def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
@@ -160,14 +164,12 @@ def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[
         )
         return reverse("meetings:keep", args=[next_meeting.thread.number])
 
+    motion_choices = [(str(motion.uuid), motion.text[:_MOTION_LABEL_LENGTH]) for motion in follow_up.open_motions]
     return _build_minutes_actions(follow_up, by) | {
         "resolve": Action(
             _("形成决议"),
             create_resolution_from_form,
-            partial(
-                CreateResolutionForm,
-                motions=[(str(motion.uuid), motion.text[:120]) for motion in follow_up.open_motions],
-            ),
+            partial(CreateResolutionForm, motions=motion_choices),
             offered=bool(follow_up.open_motions),
             note=_("决议有自己的编号和公开页面。下一步明确承办单位和办理时限。"),
             success=_("已形成决议。"),
@@ -195,30 +197,29 @@ def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
     state = follow_up.state
     is_upcoming = not follow_up.over and follow_up.meeting.state != Meeting.State.CANCELLED and state.items
     will_vote = is_upcoming and state.procedure and state.procedure.majority
-    papers = (
-        (is_upcoming and state.starts_at, _("通知"), "notice", ""),
-        (is_upcoming and state.starts_at, _("大幅通知（A3）"), "notice", "?paper=A3"),
-        (is_upcoming, _("议程和材料"), "agenda", ""),
-        (is_upcoming, _("签到表"), "sign-in", ""),
-        (is_upcoming, _("发言条"), "slips", ""),
-        (will_vote, _("表决票"), "ballots", ""),
-        (will_vote, _("计票单"), "tally", ""),
-        (follow_up.minutes, _("会议纪要"), "minutes", ""),
-        (follow_up.over, _("会议结果"), "result", ""),
-        (follow_up.over, _("承诺落实情况"), "promises", ""),
-    )
     number = follow_up.meeting.thread.number
-    return [
-        Link(
-            label,
-            reverse("deliberation:paper_pdf", args=[number, name]) + query,
-            "printer",
-            _("打印"),
-            frequent=name in {"sign-in", "minutes"},
-        )
-        for is_ready, label, name, query in papers
-        if is_ready
-    ]
+
+    def build_link(label: str, paper: str, *, query: str = "", frequent: bool = False) -> Link:
+        url = reverse("deliberation:paper_pdf", args=[number, paper]) + query
+        return Link(label, url, "printer", _("打印"), frequent=frequent)
+
+    links = []
+    if is_upcoming and state.starts_at:
+        links.append(build_link(_("通知"), "notice"))
+        links.append(build_link(_("大幅通知（A3）"), "notice", query="?paper=A3"))
+    if is_upcoming:
+        links.append(build_link(_("议程和材料"), "agenda"))
+        links.append(build_link(_("签到表"), "sign-in", frequent=True))
+        links.append(build_link(_("发言条"), "slips"))
+    if will_vote:
+        links.append(build_link(_("表决票"), "ballots"))
+        links.append(build_link(_("计票单"), "tally"))
+    if follow_up.minutes:
+        links.append(build_link(_("会议纪要"), "minutes", frequent=True))
+    if follow_up.over:
+        links.append(build_link(_("会议结果"), "result"))
+        links.append(build_link(_("承诺落实情况"), "promises"))
+    return links
 
 
 def _find_post_meeting_step(follow_up: MeetingFollowUp, opinions_link: Link) -> MeetingNextStep | None:
@@ -255,7 +256,8 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
 
     next_step = _find_post_meeting_step(follow_up, opinions_link) if follow_up.over else None
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
-    if decides_drafts and vote_actions and vote_actions["vote"].offered and not follow_up.record.room_state.undecided:
+    offers_vote = vote_actions and vote_actions["vote"].offered
+    if decides_drafts and offers_vote and not follow_up.record.room_state.undecided:
         next_step = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 
     ratings = build_ratings_action(meeting, follow_up.state, request.viewer, follow_up.now)
@@ -266,9 +268,10 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
     if not meeting.thread.public:  # minutes are published, and a record that was entered afterwards is not
         later_actions = {name: action for name, action in later_actions.items() if name == "carry"}
 
+    opinion_links = [opinions_link] if follow_up.opinions else []
     return MeetingRecordExtension(
         actions={**vote_actions, "ratings": ratings, **later_actions},
-        links=[*([opinions_link] if follow_up.opinions else []), *_list_printout_links(follow_up)],
+        links=opinion_links + _list_printout_links(follow_up),
         turn=next_step,
         template="deliberation/results.html",
         context={"held": follow_up},

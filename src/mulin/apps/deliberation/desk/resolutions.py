@@ -40,6 +40,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
 State = Resolution.State
+_MATTER_LABEL_LENGTH = 80
 HEADINGS: dict[str, Heading] = {
     "resolution_passed": (pgettext_lazy("history", "形成决议"), "scale"),
     "duty_set": (pgettext_lazy("history", "新增分工"), "clipboard-list"),
@@ -69,9 +70,16 @@ def _list_unanswered_objections(page: ResolutionPage) -> list[tuple[str, str]]:
     """Return unanswered objections as form choices, each with its text and its author."""
     choices = []
     for objection in page.objectors:
-        if not objection.answer:
-            author = objection.person.name if objection.person else objection.name or _("匿名")
-            choices.append((str(objection.order), f"{objection.order}. {objection.text.text} — {author}"))
+        if objection.answer:
+            continue
+
+        if objection.person:
+            author = objection.person.name
+        elif objection.name:
+            author = objection.name
+        else:
+            author = _("匿名")
+        choices.append((str(objection.order), f"{objection.order}. {objection.text.text} — {author}"))
     return choices
 
 
@@ -93,12 +101,19 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
     duty_choices = [
         (str(duty.uuid), f"{duty.what} · {duty.owner.title} · {format_short_date(duty.due_on)}") for duty in duties
     ]
-    matter_choices = [(thread.number, f"{thread.number} {thread.title}"[:80]) for thread in page.matters]
+    matter_choices = [
+        (thread.number, f"{thread.number} {thread.title}"[:_MATTER_LABEL_LENGTH]) for thread in page.matters
+    ]
     build_action = partial(Action, group=_("办理"))
 
     def save_posting(form: PostResolutionForm) -> None:
         photo = form.cleaned_data.pop("photo")
-        actions.post_resolution(photo=photo.read() if photo else None, **arguments, **form.cleaned_data)
+        photo_content = photo.read() if photo else None
+        actions.post_resolution(photo=photo_content, **arguments, **form.cleaned_data)
+
+    def save_duty_done(form: DutyDoneForm) -> None:
+        data = form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
+        actions.record_duty_done(**arguments, **data)
 
     return {
         "duty": build_action(
@@ -150,9 +165,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
         ),
         "done": build_action(
             _("登记办结"),
-            lambda form: actions.record_duty_done(
-                **arguments, **form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
-            ),
+            save_duty_done,
             partial(DutyDoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable_duties]),
             offered=resolution.state == State.IN_FORCE and bool(reportable_duties),
             note=_("办理情况会公开。关联了事项的分工，请在该事项里办结。"),
@@ -205,17 +218,17 @@ def _find_next_resolution_step(
     if resolution.state == State.POSTED and resolution.posted_until:
         text = _("公示至%(day)s，收到异议请及时登记。") % {"day": format_short_date(resolution.posted_until)}
         return MeetingNextStep(links["object"], text, waits=True)
-    if resolution.state == State.IN_FORCE and (
-        step := drafts.find_draft_next_step(resolution.meeting.kind, resolution.thread.number)
-    ):
-        return MeetingNextStep(Link(step.label, step.href, "check"), step.text)
+
     if resolution.state == State.IN_FORCE:
-        owing_units = dict.fromkeys(
+        draft_step = drafts.find_draft_next_step(resolution.meeting.kind, resolution.thread.number)
+        if draft_step:
+            return MeetingNextStep(Link(draft_step.label, draft_step.href, "check"), draft_step.text)
+
+        owing_units = [
             progress.duty.owner.title for progress in page.duties if progress.standing in {"now", "late", "again"}
-        )
-        return MeetingNextStep(
-            "done", _("等待承办单位办结：%(units)s。") % {"units": _("、").join(owing_units)}, waits=True
-        )
+        ]
+        unit_names = _("、").join(dict.fromkeys(owing_units))  # each unit once, in order
+        return MeetingNextStep("done", _("等待承办单位办结：%(units)s。") % {"units": unit_names}, waits=True)
 
     if resolution.state == State.DELIVERED:
         return MeetingNextStep("", _("各项分工都已有结果，等待居民评议。"), waits=True)
@@ -251,9 +264,8 @@ def manage_resolution(request: Request, number: str, what: str = "") -> HttpResp
     if what and request.method != "POST":
         return redirect(f"{url}?do={what}" if what in page_actions else url)
 
-    next_step = _find_next_resolution_step(
-        page, {name for name, action in page_actions.items() if action.offered}, links
-    )
+    offered_actions = {name for name, action in page_actions.items() if action.offered}
+    next_step = _find_next_resolution_step(page, offered_actions, links)
     record = Record(
         title=Truncator(resolution.text).chars(40),
         url=url,

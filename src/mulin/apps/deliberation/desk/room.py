@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import uuid4
 
 from django.contrib import messages
@@ -35,13 +35,20 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS
 
 LONGEST_SITTING = timedelta(hours=8)
+_MAX_ITEM_NUMBER_DIGITS = 3
 SHELL = OfflineShell(
-    "room",
-    "deliberation:room_shell",
-    "^/desk/meetings/[^/]+/room/$",
-    ("js/desk.js", "deliberation/room.css", "deliberation/room.js", "deliberation/floor.js"),
-    ("deliberation/room_shell.html",),
+    name="room",
+    address="deliberation:room_shell",
+    pages="^/desk/meetings/[^/]+/room/$",
+    files=("js/desk.js", "deliberation/room.css", "deliberation/room.js", "deliberation/floor.js"),
+    templates=("deliberation/room_shell.html",),
 )
+
+
+class _CountField(NamedTuple):
+    name: str
+    label: Any
+    typed_value: str
 
 
 class FreshUuid:
@@ -62,28 +69,34 @@ def _get_managed_meeting_and_viewer(request: Request, number: str) -> tuple[Meet
 def _get_default_speaking_kind(room: RoomPage) -> str:
     """Return the default kind of contribution: opinion at a hearing, speech in a debate, otherwise remark."""
     procedure = room.state.procedure
-    if procedure is not None and procedure.answer_opinions:
+    if procedure is None:
+        return "remark"
+    if procedure.answer_opinions:
         return "opinion"
-    return "speech" if procedure is not None and procedure.majority is not None else "remark"
+    return "remark" if procedure.majority is None else "speech"
 
 
-def _list_ballot_fields(typed_values: dict[str, str]) -> list[tuple[str, list[tuple[str, Any, str]]]]:
+def _list_ballot_fields(typed_values: dict[str, str]) -> list[tuple[str, list[_CountField]]]:
     """Return the count fields for paper and secret ballots, with the values typed so far."""
     ballots = []
     for channel, channel_label in Count.Channel.choices:
         if channel == Count.Channel.HAND:
             continue
 
-        fields: list[tuple[str, Any, str]] = []
+        fields = []
         for part, label in COUNT_FIELD_LABELS.items():
             name = f"{channel}_{part}"
-            fields.append((name, label, typed_values.get(name, "")))
+            fields.append(_CountField(name, label, typed_values.get(name, "")))
         ballots.append((str(channel_label), fields))
     return ballots
 
 
 def _parse_agenda_item_number(text: str | None) -> int:
-    return int(text) if text and text.isascii() and text.isdigit() and len(text) < 4 else 0
+    """Return the agenda item's number, or 0 if the text is not one."""
+    if not text or len(text) > _MAX_ITEM_NUMBER_DIGITS:
+        return 0
+    is_number = text.isascii() and text.isdigit()
+    return int(text) if is_number else 0
 
 
 def _render_meeting_room_page(
@@ -94,30 +107,32 @@ def _render_meeting_room_page(
     refused_input = refused_input or {}
     room = build_meeting_room_page(meeting, viewer, now, item=item)
 
-    agenda_numbers = [
-        agenda_item.about
-        for agenda_item in room.state.items.values()
-        if agenda_item.about and meeting.procedure.startswith("delegates@")
-    ]
+    agenda_numbers = []
+    if meeting.procedure.startswith("delegates@"):
+        agenda_numbers = [agenda_item.about for agenda_item in room.state.items.values() if agenda_item.about]
+
+    is_before_or_open = room.phase in {"before", "open"}
+    ticked_options = room.now.ticked if room.now else None
     context = {
         "room": room,
         "elections": Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True),
         "meeting": meeting,
         "procedure": room.state.procedure,
         "left_out": describe_voter_roll_shortfall(room.state) if room.phase == "before" else "",
-        "sent": pre_meeting_input.list_pre_meeting_input(meeting, viewer) if room.phase in {"before", "open"} else [],
+        "sent": pre_meeting_input.list_pre_meeting_input(meeting, viewer) if is_before_or_open else [],
         "usual": _get_default_speaking_kind(room),
         "typed": refused_input,
         "here": reverse("deliberation:room", args=[meeting.thread.number]),
         "fresh": FreshUuid(),
-        "options_snapshot": build_options_snapshot(room.now.ticked if room.now else None),
+        "options_snapshot": build_options_snapshot(ticked_options),
         "sides": Side.choices,
         "ballots": _list_ballot_fields(refused_input.get("count", {})),
-        "units": list_units_for_place(meeting.place_path) if room.phase in {"before", "open"} else (),
+        "units": list_units_for_place(meeting.place_path) if is_before_or_open else (),
         "owner": viewer.ref.removeprefix("login:"),
         "on": request.GET.get("on", ""),
     }
-    return render(request, "deliberation/room.html", context, status=INVALID_FORM_STATUS if refused_input else 200)
+    status = INVALID_FORM_STATUS if refused_input else 200
+    return render(request, "deliberation/room.html", context, status=status)
 
 
 @declare_page_access(verb="meeting.call")
@@ -211,9 +226,8 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
         return redirect(reverse("deliberation:room", args=[number]) + query)
 
     refused_input = {**request.POST.dict(), **result.get("rest", {}), **result}
-    return _render_meeting_room_page(
-        request, meeting, viewer, item, {_get_submitted_form_name(request, what): refused_input}
-    )
+    form_name = _get_submitted_form_name(request, what)
+    return _render_meeting_room_page(request, meeting, viewer, item, {form_name: refused_input})
 
 
 def _get_submitted_form_name(request: Request, action_name: str) -> str:
