@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from functools import partial
 
@@ -50,12 +51,16 @@ from mulin.portal.todo.rows import (
 )
 
 
+def _is_whole_subdistrict(path: str) -> bool:
+    return len(list_path_prefixes(path)) == 1  # it has no ancestors
+
+
 def works_in_several_communities(viewer: Viewer) -> bool:
     """Return whether the viewer works in more than one community."""
     if is_community_alone():
         return False
     paths = {get_community_path(grant.path) for grant in viewer.grants}
-    return len(paths) > 1 or any(len(list_path_prefixes(path)) == 1 for path in paths)
+    return len(paths) > 1 or any(_is_whole_subdistrict(path) for path in paths)
 
 
 def get_all_tasks_tab_label(viewer: Viewer) -> str:
@@ -64,7 +69,7 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
         return _("本单位")
     if is_community_alone():
         return _("本社区")
-    if any(len(list_path_prefixes(grant.path)) == 1 for grant in viewer.grants):
+    if any(_is_whole_subdistrict(grant.path) for grant in viewer.grants):
         return _("全街道")
     return _("全部") if works_in_several_communities(viewer) else _("本社区")
 
@@ -75,7 +80,8 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
     post = request.POST
     taking = "leave" not in post
     view = post.get("view", "")
-    tokens = [post.get("take" if taking else "leave", "")]
+    button = "take" if taking else "leave"
+    tokens = [post.get(button, "")]
     if "pile" in post:
         view_items = filter_tasks_by_named_preset(list_task_items(viewer, now), view)
         pile = (item for item in view_items if item.task.kind.name == post["pile"])
@@ -91,7 +97,8 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
             messages.success(request, _("已取消认领，同事可接手。"))
 
     if post.get("back") == "today":
-        return redirect(reverse("desk", query={"view": view} if view in TASK_VIEW_FILTERS else None))
+        query = {"view": view} if view in TASK_VIEW_FILTERS else None
+        return redirect(reverse("desk", query=query))
 
     return redirect(request.get_full_path())
 
@@ -120,8 +127,15 @@ def _build_assignee_cell(item: TaskItem) -> Cell:
     if hand.grid:
         return Cell(hand.name, note=_("网格员，未认领"))
     if hand.head:
-        return Cell(_("未认领"), note=_("%(name)s负责") % {"name": hand.name} if hand.name else "")
-    return Cell(hand.name, note="" if hand.taken else _("上一步经办"))
+        head_note = _("%(name)s负责") % {"name": hand.name} if hand.name else ""
+        return Cell(_("未认领"), note=head_note)
+    if hand.taken:
+        return Cell(hand.name, note="")
+    return Cell(hand.name, note=_("上一步经办"))
+
+
+def _filter_by_any_view(items: Iterable[TaskItem], views: Sequence[str]) -> list[TaskItem]:
+    return [item for item in items if any(TASK_VIEW_FILTERS[view](item) for view in views)]
 
 
 def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
@@ -135,12 +149,7 @@ def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Fi
             [(kind.name, kind.title) for kind in tasks.list_task_types() if kind.name in kind_names],
             "task__kind__name",
         ),
-        ChoiceFilter(
-            "view",
-            _("范围"),
-            views.items(),
-            apply=lambda rows, ticked: [item for item in rows if any(TASK_VIEW_FILTERS[view](item) for view in ticked)],
-        ),
+        ChoiceFilter("view", _("范围"), views.items(), apply=_filter_by_any_view),
         DateFilter(_("时限"), "task__due"),
     ]
     if works_in_several_communities(request.viewer):
@@ -170,7 +179,8 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
         return shown
 
     def build_task_link_cell(item: TaskItem) -> Cell:
-        return Cell(item.label, href=item.task.url, tags=((_("紧急"), "urgent"),) if item.task.kind.urgent else ())
+        tags = ((_("紧急"), "urgent"),) if item.task.kind.urgent else ()
+        return Cell(item.label, href=item.task.url, tags=tags)
 
     def build_assign_cell(item: TaskItem) -> Cell:
         url = build_assignment_url(item, viewer)
@@ -185,16 +195,18 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
 
     tabs = {"?view=mine": _("我的")} if is_staff else {}
     tabs |= {"?": get_all_tasks_tab_label(viewer), "?view=late": _("逾期")}
+    list_tabs = []
+    for href, label in tabs.items():
+        _parameter, _equals, view = href.partition("=")
+        list_tabs.append(ListTab(label, href, len(filter_tasks_by_named_preset(items, view))))
+
     listing = Listing(
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
         links=[Link(_("请假代岗"), reverse("access:away"))] if is_staff else [],
         rows=items,
         prepare=add_details_to_shown_tasks,
-        views=[
-            ListTab(label, href, len(filter_tasks_by_named_preset(items, href.partition("=")[2])))
-            for href, label in tabs.items()
-        ],
+        views=list_tabs,
         filters=[*_build_task_list_filters(request, items), grids.build_filter()],
         columns=[
             Column(_("待办"), build_task_link_cell),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
@@ -69,9 +69,10 @@ def _measure_word_in_text(word: str, text: str) -> float:
         return 1
     if word.isascii():
         return 0
-    covered_positions = {
-        start + offset for start in range(len(word) - 1) if word[start : start + 2] in text for offset in (0, 1)
-    }
+    covered_positions: set[int] = set()
+    for start in range(len(word) - 1):
+        if word[start : start + 2] in text:
+            covered_positions.update((start, start + 1))
     return len(covered_positions) / len(word)
 
 
@@ -100,14 +101,28 @@ def _measure_fit(question: Reading, listing: Listing) -> float:
 def _is_about_more(question: Reading, listing: Listing) -> bool:
     """Return whether a listing is mainly about something else, as 菜场公厕 is to a question about the 菜场."""
     if listing.category:
-        return bool(question.subjects) and not question.subjects & parse_listed_name(listing.category).subjects
-    return bool(listing.subjects) and not any(
-        reading.subjects <= question.subjects for reading in listing.readings if reading.subjects
-    )
+        if not question.subjects:
+            return False
+        return question.subjects.isdisjoint(parse_listed_name(listing.category).subjects)
+
+    if not listing.subjects:
+        return False
+    subjects_of_each_name = (reading.subjects for reading in listing.readings if reading.subjects)
+    return not any(subjects <= question.subjects for subjects in subjects_of_each_name)
 
 
-def _prefer(listings: Sequence[Listing], preferred: Sequence[Listing]) -> list[Listing]:
-    return list(preferred or listings)
+def _prefer(listings: Sequence[Listing], is_preferred: Callable[[Listing], bool]) -> list[Listing]:
+    """Return the preferred listings, or all of them if none is preferred."""
+    preferred = [listing for listing in listings if is_preferred(listing)]
+    return preferred or list(listings)
+
+
+def _shares_a_step(question: Reading, listing: Listing) -> bool:
+    return any(question.steps & reading.steps for reading in listing.readings)
+
+
+def _has_keyword_in_title(question: Reading, listing: Listing) -> bool:
+    return any(word in listing.title for word in question.keywords)
 
 
 def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple[list[Listing], bool]:
@@ -117,34 +132,28 @@ def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple
 
     fits = [(_measure_fit(question, listing), listing) for listing in listings]
     best_fit = max((fit for fit, _listing in fits), default=0)
-    if best_fit < LEAST_FIT or (best_fit == LEAST_FIT and not question.subjects):
+    fits_enough = best_fit >= LEAST_FIT if question.subjects else best_fit > LEAST_FIT
+    if not fits_enough:
         return [], False
 
     best_listings = [listing for fit, listing in fits if fit == best_fit]
-    best_listings = _prefer(
-        best_listings, [listing for listing in best_listings if not _is_about_more(question, listing)]
-    )
+    best_listings = _prefer(best_listings, lambda listing: not _is_about_more(question, listing))
     if question.intents & {Intent.PHONE, Intent.HOURS}:
-        best_listings = _prefer(
-            best_listings, [listing for listing in best_listings if listing.section != Section.ERRANDS]
-        )
+        best_listings = _prefer(best_listings, lambda listing: listing.section != Section.ERRANDS)
         helpful_headings = {listing.heading for listing in best_listings if _has_what_was_asked(question, listing)}
-        best_listings = _prefer(
-            best_listings, [listing for listing in best_listings if listing.heading in helpful_headings]
-        )
+        best_listings = _prefer(best_listings, lambda listing: listing.heading in helpful_headings)
     if question.steps:
-        same_step = [
-            listing for listing in best_listings if any(question.steps & reading.steps for reading in listing.readings)
-        ]
-        best_listings = _prefer(best_listings, same_step)
+        best_listings = _prefer(best_listings, lambda listing: _shares_a_step(question, listing))
 
-    best_listings.sort(key=lambda listing: not any(word in listing.title for word in question.keywords))
+    # Titles with a keyword come first.
+    best_listings.sort(key=lambda listing: not _has_keyword_in_title(question, listing))
     if question.subjects:
         return best_listings, question.subjects <= best_listings[0].subjects
     return best_listings, best_fit == 1
 
 
 def _serves(listing: Listing, path: str) -> bool:
+    """Return whether a listing's place contains the place at a path, or lies within it."""
     return path.startswith(listing.path) or listing.path.startswith(path)
 
 
@@ -152,7 +161,7 @@ def _choose_category(question: Reading, text: str) -> str:
     """Return the code of the category of reports whose published keywords a question has most of, or ""."""
     scores: dict[str, int] = {}
     for category in get_all_categories().values():
-        if category.now:
+        if category.now:  # current, not former
             # A keyword scores once if it is in the text, and once more if it shares a subject with the question.
             scores[category.code] = sum(
                 (word in text) + bool(parse_listed_name(word).subjects & question.subjects)
@@ -196,37 +205,49 @@ def _list_whom_to_ask(
     responsible_bodies = _list_by_subject(handlers, listings)
 
     # A route covers a whole category, and would send a question about gas to the waterworks.
-    if handlers <= {PROPERTY} and (category := _choose_category(question, text)):
-        responsible_bodies = list(
-            dict.fromkeys([*_list_routed_bodies(category, paths, listings, now), *responsible_bodies])
-        )
+    category = _choose_category(question, text) if handlers <= {PROPERTY} else ""
+    if category:
+        routed_bodies = _list_routed_bodies(category, paths, listings, now)
+        responsible_bodies = list(dict.fromkeys([*routed_bodies, *responsible_bodies]))
 
     unserved_paths = [path for path in paths if not any(_serves(listing, path) for listing in responsible_bodies)]
+    unserved_communities = {get_community_path(path) for path in unserved_paths}
     committees = _list_by_subject({COMMITTEE}, listings)
-    responsible_bodies += [listing for listing in committees if listing.path in map(get_community_path, unserved_paths)]
+    responsible_bodies += [listing for listing in committees if listing.path in unserved_communities]
     return responsible_bodies or _list_by_subject({OFFICE}, listings)
 
 
+def _lies_in_a_community(listing: Listing) -> bool:
+    """Return whether a listing's place is below the sub-district: "BG/GH/" is, "BG/" is not."""
+    return listing.path.count("/") > 1
+
+
 def _build_row(listing: Listing) -> AnswerRow:
-    is_local = listing.path.count("/") > 1
-    community = get_community_title(listing.path) if is_local else ""
-    return AnswerRow(listing, "" if community[:2] in listing.title else community)
+    community = get_community_title(listing.path) if _lies_in_a_community(listing) else ""
+    short_name = community[:2]  # 榆树 of 榆树社区
+    if short_name in listing.title:
+        community = ""
+    return AnswerRow(listing, community)
 
 
 def _build_card(heading: str, detail: str, listings: Sequence[Listing], home: str) -> AnswerCard:
     home_listings = [listing for listing in listings if home and _serves(listing, home)]
-    ordered_listings = [*home_listings, *(listing for listing in listings if listing not in home_listings)]
+    other_listings = [listing for listing in listings if listing not in home_listings]
+    ordered_listings = home_listings + other_listings
     rows = [_build_row(listing) for listing in ordered_listings[:MOST_ROWS]]
-    shown_count = min(len(home_listings) or SHOWN_ROWS, SHOWN_ROWS)
+    shown_count = min(len(home_listings), SHOWN_ROWS) if home_listings else SHOWN_ROWS
     return AnswerCard(heading, detail, rows[:shown_count], rows[shown_count:])
 
 
 def _build_cards(listings: Sequence[Listing], home: str) -> list[AnswerCard]:
     """Return a card for each heading: those with something at home first, and errands before places."""
+
+    def rank_listing(listing: Listing) -> tuple[bool, int]:
+        is_elsewhere = not _serves(listing, home)
+        return is_elsewhere, list(Section).index(listing.section)
+
     groups: dict[tuple[str, str], list[Listing]] = {}
-    for listing in sorted(
-        listings, key=lambda listing: (not _serves(listing, home), list(Section).index(listing.section))
-    ):
+    for listing in sorted(listings, key=rank_listing):
         groups.setdefault((listing.heading, listing.detail), []).append(listing)
     return [_build_card(heading, detail, group, home) for (heading, detail), group in groups.items()]
 
@@ -252,6 +273,14 @@ def _has_what_was_asked(question: Reading, listing: Listing) -> bool:
     return not (lacks_phone or lacks_hours)
 
 
+def _list_covered_sections(question: Reading, listings: Sequence[Listing], *, is_referral: bool) -> frozenset[str]:
+    """Return the codes of the search sections that would only repeat an answer that shows all these listings."""
+    sections = set() if is_referral else {listing.section for listing in listings}
+    if question.is_question:  # the other listings with the question's words were considered and fitted less well
+        sections |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
+    return frozenset(section.value for section in sections)
+
+
 def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> Answer:
     """Answer a question from public data; `home` is the visitor's community, unless the question names a place."""
     place_names = PlaceNames()
@@ -270,9 +299,8 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
 
     best_listings, is_direct = _find_best_listings(question, listings)
     if COMMITTEE in question.subjects and not any(_has_what_was_asked(question, listing) for listing in best_listings):
-        best_listings += [
-            listing for listing in _list_by_subject({COUNTER}, listings) if _has_what_was_asked(question, listing)
-        ]
+        counters = _list_by_subject({COUNTER}, listings)
+        best_listings += [listing for listing in counters if _has_what_was_asked(question, listing)]
 
     is_referral = not best_listings
     if best_listings:
@@ -286,16 +314,17 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
     else:
         return Answer(question)
 
+    covered: frozenset[str] = frozenset()
     is_complete = len(cards) <= MOST_CARDS and len(best_listings) <= MOST_ROWS
-    communities = {get_community_path(listing.path) for listing in best_listings if listing.path.count("/") > 1}
-    covered_sections = {listing.section for listing in best_listings if not is_referral}
-    if question.is_question:  # the other listings with the question's words were considered and fitted less well
-        covered_sections |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
+    if cards and is_complete:
+        covered = _list_covered_sections(question, best_listings, is_referral=is_referral)
+
+    communities = {get_community_path(listing.path) for listing in best_listings if _lies_in_a_community(listing)}
     return Answer(
         question,
-        cards[:MOST_CARDS],
-        is_direct,
-        is_referral,
-        frozenset(section.value for section in covered_sections if cards and is_complete),
+        cards=cards[:MOST_CARDS],
+        is_direct=is_direct,
+        is_referral=is_referral,
+        covered=covered,
         depends_on_community=len(communities) > 1 and not named_place,
     )

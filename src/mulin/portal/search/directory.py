@@ -39,7 +39,7 @@ _SUBJECT_OF_ROLE: dict[str, str] = {
     Contact.Role.GRID: "网格员",
     Contact.Role.STAIR: "楼组长",
 }
-_PLACE_SUFFIX = re.compile("(?<=..)(?:社区|小区|村)$")
+_PLACE_SUFFIX = re.compile("(?<=..)(?:社区|小区|村)$")  # only where at least two characters remain
 
 
 class Section(Enum):
@@ -93,8 +93,8 @@ class Listing:
             return reverse("nearby:facility", args=[self.key])
         if self.section == Section.HOME_SERVICES:
             return reverse("nearby:where")
-        codes = self.path.split("/")[1:-1]
-        return reverse("community", args=[codes[0]]) if codes else reverse("home")
+        codes_below_street = self.path.split("/")[1:-1]  # "BG/GH/3/" gives GH, the community, and 3
+        return reverse("community", args=[codes_below_street[0]]) if codes_below_street else reverse("home")
 
     @property
     def hours_text(self) -> str:
@@ -120,16 +120,21 @@ class PlaceNames:
             if place.kind == Kind.STREET:
                 continue
             spellings = {place.name, _PLACE_SUFFIX.sub("", place.name), place.name_en}
-            if place.kind in COMMUNITIES and not parse_listed_name(place.name[:2]).subjects:
-                spellings.add(place.name[:2])
+            # A community also goes by its first two characters, unless those are a word for a subject.
+            abbreviation = place.name[:2]
+            if place.kind in COMMUNITIES and not parse_listed_name(abbreviation).subjects:
+                spellings.add(abbreviation)
             for spelling in filter(None, spellings):
                 paths_by_spelling.setdefault(normal(spelling), set()).add(place.path)
 
-        return {
-            spelling: min(spelling_paths, key=len)
-            for spelling, spelling_paths in paths_by_spelling.items()
-            if len(spelling) > 1 and len({get_community_path(path) for path in spelling_paths}) == 1
-        }
+        path_by_spelling = {}
+        for spelling, paths in paths_by_spelling.items():
+            if len(spelling) < 2:
+                continue
+            communities = {get_community_path(path) for path in paths}
+            if len(communities) == 1:
+                path_by_spelling[spelling] = min(paths, key=len)
+        return path_by_spelling
 
     def split_off_place(self, question: str) -> tuple[str, str]:
         """Return the path of the place that a question names, or "", and the question without that name."""
@@ -147,23 +152,26 @@ class PlaceNames:
         return name.replace(short_name, " ") if short_name else name
 
 
+def _build_body_listing(group: Group, place_names: PlaceNames) -> Listing:
+    heading = str(group.get_kind_display()) if group.kind in _SUBJECT_OF_KIND else group.title
+    return Listing(
+        section=Section.UNITS,
+        heading=heading,
+        title=group.title,
+        path=group.place_path,
+        names=(place_names.remove_community_name(group.name, group.place_path), group.name_en),
+        category=_SUBJECT_OF_KIND.get(group.kind, ""),
+        phone=group.phone,
+        hours=group.hours,
+        key=str(group.uuid),
+    )
+
+
 def list_bodies(place_names: PlaceNames) -> list[Listing]:
     """Return the organisations that the public may ring; a duty telephone stands in for a committee's own."""
     groups = Group.objects.filter(ended_on=None).exclude(kind=GroupKind.ASSOCIATION).exclude(answers=False, phone="")
-    listings = [
-        Listing(
-            section=Section.UNITS,
-            heading=str(group.get_kind_display()) if group.kind in _SUBJECT_OF_KIND else group.title,
-            title=group.title,
-            path=group.place_path,
-            names=(place_names.remove_community_name(group.name, group.place_path), group.name_en),
-            category=_SUBJECT_OF_KIND.get(group.kind, ""),
-            phone=group.phone,
-            hours=group.hours,
-            key=str(group.uuid),
-        )
-        for group in gate.filter_visible(groups, ANONYMOUS, "search").order_by("place_path", "pk")
-    ]
+    public_groups = gate.filter_visible(groups, ANONYMOUS, "search").order_by("place_path", "pk")
+    listings = [_build_body_listing(group, place_names) for group in public_groups]
 
     for place in place_names.places:
         if place.kind not in (Kind.STREET, *COMMUNITIES):
@@ -175,7 +183,8 @@ def list_bodies(place_names: PlaceNames) -> list[Listing]:
             position for position, body in enumerate(listings) if (body.path, body.category) == (place.path, subject)
         ]
         for position in own_positions:
-            listings[position] = replace(listings[position], phone=listings[position].phone or place.phone)
+            if not listings[position].phone:
+                listings[position] = replace(listings[position], phone=place.phone)
 
         if place.phone and not own_positions:
             listings.append(
@@ -220,15 +229,21 @@ def list_places_and_errands(place_names: PlaceNames, now: datetime) -> Iterator[
     yield from places.values()
 
     for errand in Errand.objects.filter(facility__in=facilities).order_by("facility__place_path", "order", "pk"):
-        if place := places.get(errand.facility_id):
-            yield replace(
-                place,
-                section=Section.ERRANDS,
-                heading=errand.title,
-                names=(errand.name, errand.name_en, *errand.list_other_names()),
-                category="",
-                detail=_("所需材料：%(papers)s") % {"papers": _("、").join(errand.to_bring)} if errand.to_bring else "",
-            )
+        place = places.get(errand.facility_id)
+        if not place:
+            continue
+
+        detail = ""
+        if errand.to_bring:
+            detail = _("所需材料：%(papers)s") % {"papers": _("、").join(errand.to_bring)}
+        yield replace(
+            place,
+            section=Section.ERRANDS,
+            heading=errand.title,
+            names=(errand.name, errand.name_en, *errand.list_other_names()),
+            category="",
+            detail=detail,
+        )
 
 
 def list_home_services(now: datetime) -> Iterator[Listing]:

@@ -53,8 +53,10 @@ class Reading:
 
 def _parse_table(table: str, usual_handlers: tuple[str, ...] = ()) -> Iterator[Subject]:
     for line in table.strip().splitlines():
-        words, _arrow, handlers = line.partition(">")
-        yield Subject(words.split()[0], tuple(words.split()), tuple(handlers.split()) or usual_handlers)
+        words_text, _arrow, handlers_text = line.partition(">")
+        words = tuple(words_text.split())
+        handlers = tuple(handlers_text.split())
+        yield Subject(name=words[0], words=words, handlers=handlers or usual_handlers)
 
 
 SUBJECTS = {
@@ -66,8 +68,10 @@ SUBJECTS = {
         *_parse_table(everyday_words.TROUBLES),
     )
 }
-_SUBJECT_OF = {word: subject.name for subject in SUBJECTS.values() for word in subject.words if "+" not in word}
-_PAIRS = [(word.split("+"), subject.name) for subject in SUBJECTS.values() for word in subject.words if "+" in word]
+_SUBJECT_WORDS = [(word, subject.name) for subject in SUBJECTS.values() for word in subject.words]
+_SUBJECT_OF = {word: subject for word, subject in _SUBJECT_WORDS if "+" not in word}
+# The word "A+B" means both parts anywhere in the text.
+_PAIRS = [(word.split("+"), subject) for word, subject in _SUBJECT_WORDS if "+" in word]
 _STEP_OF = {word: step.name for step in _parse_table(everyday_words.STEPS) for word in step.words}
 _INTENT_OF = {
     word: intent
@@ -82,7 +86,7 @@ _INTENT_OF = {
 }
 _VOCABULARY = {*_SUBJECT_OF, *_STEP_OF, *_INTENT_OF, *everyday_words.FILLER_WORDS.split()}
 _LONGEST_WORD = max(len(word) for word in _VOCABULARY if not word.isascii())
-_RUN = re.compile(r"[a-z0-9][a-z0-9-]*|[^\Wa-z0-9_]+")
+_LATIN_WORD_OR_CHINESE_RUN = re.compile(r"[a-z0-9][a-z0-9-]*|[^\Wa-z0-9_]+")
 
 
 def _find_word_at(run: str, start: int) -> str:
@@ -96,7 +100,7 @@ def _find_word_at(run: str, start: int) -> str:
 
 def _split_into_words(text: str) -> Iterator[str]:
     """Yield a text's known words, the longest first at each position, and the runs between them."""
-    for run in _RUN.findall(text):
+    for run in _LATIN_WORD_OR_CHINESE_RUN.findall(text):
         if run.isascii():
             yield run
             continue
@@ -105,17 +109,20 @@ def _split_into_words(text: str) -> Iterator[str]:
         while position < len(run):
             word = _find_word_at(run, position)
             # In 找谁修车 the subject 修车 counts for more than a lesser word that would take its first character.
-            if (
-                len(word) > 1
-                and word not in _SUBJECT_OF
-                and _find_word_at(run, position + len(word) - 1) in _SUBJECT_OF
-            ):
+            is_lesser_word = len(word) > 1 and word not in _SUBJECT_OF
+            last_position = position + len(word) - 1
+            if is_lesser_word and _find_word_at(run, last_position) in _SUBJECT_OF:
                 word = ""
 
-            if word:
-                yield from filter(None, (run[unknown_from:position], word))
-                unknown_from = position + len(word)
-            position += len(word) or 1
+            if not word:
+                position += 1
+                continue
+
+            if unknown_from < position:
+                yield run[unknown_from:position]
+            yield word
+            position += len(word)
+            unknown_from = position
 
         if unknown_from < len(run):
             yield run[unknown_from:]
@@ -147,8 +154,9 @@ def parse_everyday_words(text: str) -> Reading:
             # Together the parts mean something else than each alone: 公交卡 is not about bus stops.
             words = [word for word in words if _is_step_or_intent(word) or not any(part in word for part in parts)]
 
+    single_word_subjects = {_SUBJECT_OF[word] for word in words if word in _SUBJECT_OF}
     return Reading(
-        subjects=frozenset({*paired_subjects, *(_SUBJECT_OF[word] for word in words if word in _SUBJECT_OF)}),
+        subjects=frozenset(paired_subjects | single_word_subjects),
         steps=frozenset(_STEP_OF[word] for word in words if word in _STEP_OF),
         intents=frozenset(_INTENT_OF[word] for word in words if word in _INTENT_OF),
         unknown=tuple(word for word in words if _is_unknown(word)),

@@ -60,8 +60,19 @@ def _make_result_url_builder(url_name: str) -> Callable[[Cells], str]:
 
 def _build_community_url(row: Cells) -> str:
     """Return the URL of a result's community page, which lists contacts, or else of the home page."""
-    codes = row["path"].split("/")[1:-1]
-    return reverse("community", args=[codes[0]]) if codes else reverse("home")
+    codes_below_street = row["path"].split("/")[1:-1]  # "BG/GH/3/" gives GH, the community, and 3
+    return reverse("community", args=[codes_below_street[0]]) if codes_below_street else reverse("home")
+
+
+def _build_thread_page_url(row: Cells) -> str:
+    """Return the URL of a thread's public page; the row's label is the thread's kind."""
+    url_name, _title = PAGES[row["label"]]
+    return reverse(url_name, args=[row["key"]])
+
+
+def _build_held_matter_url(row: Cells) -> str:
+    url_name = "voice:matter_desk" if row["own"] else "voice:thread"
+    return reverse(url_name, args=[row["key"]])
 
 
 def _extract_article_text(written: str) -> str:
@@ -97,7 +108,7 @@ SURVEYS = SearchSource(
     make_column_search_function(Survey.objects.all, "title", "purpose", NUMBER),
     _make_result_url_builder("surveys:survey"),
     _SURVEY,
-    dict(Survey.State.choices),
+    labels=dict(Survey.State.choices),
 )
 FOR_ALL = (
     SearchSource(
@@ -149,7 +160,7 @@ FOR_ALL = (
         search_contacts,
         _build_community_url,
         {"head": "name", "path": "place_path", "phone": "phone", "label": "role"},
-        dict(Contact.Role.choices),
+        labels=dict(Contact.Role.choices),
         near=True,
     ),
     SearchSource(
@@ -175,7 +186,7 @@ FOR_ALL = (
         lambda _viewer, words: index.filter_by_search(list_published_articles("", timezone.now()), ARTICLE, words),
         _make_result_url_builder("press:article"),
         {**_ARTICLE, "day": "publish_at", "label": "kind"},
-        dict(ArticleKind.choices),
+        labels=dict(ArticleKind.choices),
         read=_extract_article_text,
     ),
     SearchSource(
@@ -184,7 +195,7 @@ FOR_ALL = (
         make_column_search_function(Activity.objects.all, "title", "text", NUMBER),
         _make_result_url_builder("culture:activity"),
         {**_TITLED, "text": "text", "label": "kind"},
-        {code: kind.title for code, kind in KINDS.items()},
+        labels={code: kind.title for code, kind in KINDS.items()},
     ),
     SearchSource(
         "meetings",
@@ -192,7 +203,7 @@ FOR_ALL = (
         make_column_search_function(Meeting.objects.all, "title", "notice", NUMBER),
         _make_result_url_builder("deliberation:meeting"),
         {**_TITLED, "text": "notice", "day": "starts_at", "label": "state"},
-        dict(Meeting.State.choices),
+        labels=dict(Meeting.State.choices),
         order=("-starts_at", "-pk"),
     ),
     SURVEYS,
@@ -211,17 +222,22 @@ FOR_ALL = (
         "others",
         _("决议、建议及其他"),
         make_column_search_function(list_threads_without_own_search, "title", "number"),
-        lambda row: reverse(PAGES[row["label"]][0], args=[row["key"]]),
+        _build_thread_page_url,
         {**_TITLED, "key": "number", "day": "opened_at", "label": "kind"},
-        {kind: title for kind, (_page, title) in PAGES.items()},
+        labels={kind: title for kind, (_page, title) in PAGES.items()},
     ),
     SearchSource(
         "clubs",
         _("社团"),
         lambda viewer, words: associations.list_visible_associations(viewer, "search", words=words),
         _make_result_url_builder("culture:association"),
-        {"key": NUMBER, "head": "group__name", "head_en": "group__name_en", "text": "purpose"}
-        | {"path": "group__place_path"},
+        {
+            "key": NUMBER,
+            "head": "group__name",
+            "head_en": "group__name_en",
+            "text": "purpose",
+            "path": "group__place_path",
+        },
         order=("group__place_path", "kind", "pk"),
     ),
     SearchSource(
@@ -256,7 +272,7 @@ FOR_STAFF = (
     replace(
         HELD,
         title=_("该单位承办的事项"),
-        url=lambda row: reverse("voice:matter_desk" if row["own"] else "voice:thread", args=[row["key"]]),
+        url=_build_held_matter_url,
         columns={**HELD.columns, "own": "own"},
     ),
     *(source for source in FOR_ALL if source not in (MATTERS, UNITS, HELD)),
@@ -276,19 +292,21 @@ FOR_STAFF = (
         ),
         _make_result_url_builder("surveys:desk"),
         _SURVEY,
-        SURVEYS.labels,
+        labels=SURVEYS.labels,
     ),
     SearchSource(
         "drafts",
         _("未发布的稿件"),
         make_column_search_function(
             lambda: Article.objects.filter(state__in=[State.DRAFT, State.REVIEW]),
-            *("title", "blocks", NUMBER),
+            "title",
+            "blocks",
+            NUMBER,
             purpose="desk",
         ),
         _make_result_url_builder("press:write"),
         {**_ARTICLE, "day": "made_at", "label": "state"},
-        dict(State.choices),
+        labels=dict(State.choices),
         read=_extract_article_text,
         verb="press.write",
     ),

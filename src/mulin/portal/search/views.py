@@ -51,6 +51,8 @@ from mulin.portal.templatetags.mulin import day
 RESULTS_PER_SECTION = 5
 RESULTS_PER_PAGE = 20
 MAX_PAGES = 50
+_MAX_PAGE_DIGITS = 3
+_MAX_QUERY_LENGTH = 60
 STRAY_PUNCTUATION = " \t\r\n\u3000。，、；？！“”"  # what a dictation or a copied sentence leaves around the words
 PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number, with its running number
 EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业电话"), _("灯坏了找谁"), _("居住证怎么办"))
@@ -144,10 +146,9 @@ def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
 
 def _build_person_search_hit(person: Person, words: Sequence[str]) -> SearchHit:
     return SearchHit(
-        reverse("people:person", args=[person.uuid]),
-        build_search_excerpt(person.name, words),
-        (),
-        (str(person.place.title),),
+        url=reverse("people:person", args=[person.uuid]),
+        head=build_search_excerpt(person.name, words),
+        beside=(str(person.place.title),),
         person=person,
     )
 
@@ -168,18 +169,18 @@ class SectionResults:
     more: bool
 
 
-def _find_url_for_register_number(words: str, viewer: Viewer, *, works: bool) -> str:
+def _find_url_for_register_number(words: str, viewer: Viewer, *, is_staff: bool) -> str:
     """Return the URL for a query that is a register number; "" if it is none or the viewer may not see it."""
     try:
         number = parse_register_number(words)
     except BadNumber:
         return ""
 
-    if works and Matter.objects.filter(viewer.build_scope_filter("voice.read"), thread__number=number).exists():
+    if is_staff and Matter.objects.filter(viewer.build_scope_filter("voice.read"), thread__number=number).exists():
         return reverse("voice:matter_desk", args=[number])
-    if works and gate.filter_visible(Voice.objects.filter(thread__number=number), viewer, "search").exists():
+    if is_staff and gate.filter_visible(Voice.objects.filter(thread__number=number), viewer, "search").exists():
         return reverse("voice:voice_desk", args=[number])
-    if works and gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "desk").exists():
+    if is_staff and gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "desk").exists():
         return reverse("surveys:desk", args=[number])
 
     thread = Thread.objects.filter(number=number).first()
@@ -196,7 +197,8 @@ def _run_staff_search_for_section(
     # One extra row shows whether there are more, without a count query.
     rows = list(section.find(viewer, words)[start : start + count + 1])
     spellings = _list_search_word_spellings(words)
-    return SectionResults(section, [section.show(row, spellings) for row in rows[:count]], len(rows) > count)
+    hits = [section.show(row, spellings) for row in rows[:count]]
+    return SectionResults(section, hits, more=len(rows) > count)
 
 
 def _get_visitor_community_path(request: Request) -> str:
@@ -213,12 +215,14 @@ def _get_visitor_community_path(request: Request) -> str:
 def _search_sources_into_result_sections(
     sources: Sequence[SearchSource], request: Request, words: str, start: int, count: int
 ) -> list[SectionResults]:
+    # One extra result shows whether there are more.
     results_by_code = search_all_sources(
         sources, request.viewer, words, most=start + count + 1, home=_get_visitor_community_path(request)
     )
     spellings = _list_search_word_spellings(words)
+    source_by_code = {source.code: source for source in sources}  # sources with the same code share a section
     sections = []
-    for code, source in {source.code: source for source in sources}.items():
+    for code, source in source_by_code.items():
         results = results_by_code.get(code, [])[start:]
         hits = [
             SearchHit(
@@ -230,7 +234,7 @@ def _search_sources_into_result_sections(
             )
             for result in results[:count]
         ]
-        sections.append(SectionResults(source, hits, len(results) > count))
+        sections.append(SectionResults(source, hits, more=len(results) > count))
 
     return sections
 
@@ -239,19 +243,25 @@ def _search_all_sections(
     sections: Sequence[StaffSearchSection], sources: Sequence[SearchSource], request: Request, words: str
 ) -> list[SectionResults]:
     staff_results = [
-        _run_staff_search_for_section(section, request.viewer, words, 0, RESULTS_PER_SECTION) for section in sections
+        _run_staff_search_for_section(section, request.viewer, words, start=0, count=RESULTS_PER_SECTION)
+        for section in sections
     ]
-    source_results = _search_sources_into_result_sections(sources, request, words, 0, RESULTS_PER_SECTION)
+    source_results = _search_sources_into_result_sections(sources, request, words, start=0, count=RESULTS_PER_SECTION)
     return [results for results in (*staff_results, *source_results) if results.hits]
 
 
 def _keep_hits_about_the_words(all_results: Sequence[SectionResults]) -> list[SectionResults]:
     """Keep the hits that have a search word in their heading; a long text may contain any word by chance."""
-    narrowed_results = [
-        replace(results, hits=[hit for hit in results.hits if any(part.found for part in hit.head)])
-        for results in all_results
-    ]
-    return [results for results in narrowed_results if results.hits]
+    narrowed_results = []
+    for results in all_results:
+        hits = [hit for hit in results.hits if any(part.found for part in hit.head)]
+        if hits:
+            narrowed_results.append(replace(results, hits=hits))
+    return narrowed_results
+
+
+def _is_same_search(words: str, other_words: str) -> bool:
+    return parse_search_question(words) == parse_search_question(other_words)
 
 
 def _search_with_retries(
@@ -267,9 +277,9 @@ def _search_with_retries(
 
     is_question = bool(question.keywords) and question.is_question
     looser_words = " ".join(question.keywords) if is_question else broaden_search_question(words)
-    if parse_search_question(looser_words) == parse_search_question(words):
+    if _is_same_search(looser_words, words):  # the keywords may be all that was typed
         looser_words = broaden_search_question(words)
-    if parse_search_question(looser_words) == parse_search_question(words):
+    if _is_same_search(looser_words, words):
         return [], words
 
     results = _search_all_sections(sections, sources, request, looser_words)
@@ -294,8 +304,11 @@ def _fit_results_to_answer(
 
     all_results = [results for results in all_results if results.section.code not in excluded_codes]
 
-    if question.subjects and not any(results.section.code == NOTICES_BY_SUBJECT.code for results in all_results):
-        (notices,) = _search_sources_into_result_sections([NOTICES_BY_SUBJECT], request, words, 0, RESULTS_PER_SECTION)
+    has_notices = any(results.section.code == NOTICES_BY_SUBJECT.code for results in all_results)
+    if question.subjects and not has_notices:
+        (notices,) = _search_sources_into_result_sections(
+            [NOTICES_BY_SUBJECT], request, words, start=0, count=RESULTS_PER_SECTION
+        )
         if notices.hits:
             all_results.insert(0, replace(notices, more=False))
     return all_results
@@ -308,16 +321,48 @@ def _find_danger_advice(words: str, home: str) -> DangerAdvice | None:
         return None
 
     street = find_subdistrict()
-    return build_danger_advice(danger, home or (street.path if street else ""))
+    street_path = street.path if street else ""
+    return build_danger_advice(danger, home or street_path)
+
+
+def _parse_page_number(text: str) -> int:
+    """Return the number of the page asked for, from 1 to `MAX_PAGES`; 1 if the text is not a short number."""
+    if not text.isdecimal() or len(text) > _MAX_PAGE_DIGITS:
+        return 1
+    return min(max(int(text), 1), MAX_PAGES)
+
+
+def _find_answer(
+    viewer: Viewer, words: str, question: Reading, *, home: str, is_staff: bool, has_results: bool
+) -> Answer | None:
+    """Return the directory's answer to show with the search results, or None if there is no call for one."""
+    # Staff mostly look for a person or a record, and get an answer only when they ask a question.
+    is_subject_not_found = question.subjects and not has_results
+    if is_staff and not (question.intents or is_subject_not_found):
+        return None
+
+    answer = answer_question(words, viewer=viewer, home=home, now=timezone.now())
+    asks_about_subject = question.subjects and question.is_question
+    if answer.is_referral and has_results and not asks_about_subject:
+        return Answer(question)  # the visitor looked up a word or a name, and found it
+    return answer
+
+
+def _offers_choice_of_community(request: Request, answer: Answer | None) -> bool:
+    if answer is None:
+        return False
+    if answer.depends_on_community:
+        return True
+    return bool(answer.cards) and "community" in request.GET
 
 
 @declare_page_access(everybody=True)
 def show_search_results(request: Request) -> HttpResponse:
     """Show search results: the first few of each kind, or a page of one kind."""
     viewer = request.viewer
-    words = request.GET.get("q", "").replace("\x00", "").strip(STRAY_PUNCTUATION)[:60]
+    words = request.GET.get("q", "").replace("\x00", "").strip(STRAY_PUNCTUATION)[:_MAX_QUERY_LENGTH]
     is_staff = viewer.can_somewhere("voice.read")
-    direct_url = _find_url_for_register_number(words, viewer, works=is_staff) if words else ""
+    direct_url = _find_url_for_register_number(words, viewer, is_staff=is_staff) if words else ""
     if direct_url:
         return redirect(direct_url)
 
@@ -326,11 +371,10 @@ def show_search_results(request: Request) -> HttpResponse:
     if phones.parse_phone_search(words):  # probably an incoming call, so residents come first
         sections = sorted(sections, key=lambda section: section.code != "people")
 
-    staff_section = next((section for section in sections if section.code == request.GET.get("kind")), None)
-    chosen_sources = [source for source in sources if source.code == request.GET.get("kind")]
-    page_text = request.GET.get("page", "")
-    is_page_number = page_text.isdecimal() and len(page_text) < 4
-    page_number = min(max(int(page_text), 1), MAX_PAGES) if is_page_number else 1
+    kind = request.GET.get("kind")
+    staff_section = next((section for section in sections if section.code == kind), None)
+    chosen_sources = [source for source in sources if source.code == kind]
+    page_number = _parse_page_number(request.GET.get("page", ""))
     start = (page_number - 1) * RESULTS_PER_PAGE
 
     searched_words = words
@@ -346,25 +390,25 @@ def show_search_results(request: Request) -> HttpResponse:
     else:
         question = parse_everyday_words(words)
         results, searched_words = _search_with_retries(sections, sources, request, words, question)
-        # Staff mostly look for a person or a record, and get an answer only when they ask a question.
-        if not is_staff or question.intents or (question.subjects and not results):
-            answer = answer_question(words, viewer=viewer, home=community.path if community else "", now=timezone.now())
-        if answer and answer.is_referral and results and not (question.subjects and question.is_question):
-            answer = Answer(question)  # the visitor looked up a word or a name, and found it
+        community_path = community.path if community else ""
+        answer = _find_answer(
+            viewer, words, question, home=community_path, is_staff=is_staff, has_results=bool(results)
+        )
         if answer and not is_staff:
             results = _fit_results_to_answer(results, answer, request, words)
 
     has_answer = bool(answer and answer.cards)
-    may_choose_community = answer and (answer.depends_on_community or (has_answer and "community" in request.GET))
+    found_nothing = normal(words) and not (results or has_answer)
+    may_choose_community = not is_staff and _offers_choice_of_community(request, answer)
     context = {
         "words": words,
         "meant": searched_words,
-        "none": normal(words) and not (results or has_answer),
+        "none": found_nothing,
         "answer": answer,
         "advice": None if is_staff else _find_danger_advice(words, home),
         "home": home,
         "community_code": community.code if community else "",
-        "communities": list_cached_communities() if may_choose_community and not is_staff else [],
+        "communities": list_cached_communities() if may_choose_community else [],
         "examples": EXAMPLE_QUESTIONS,
         "shown": results,
         "chosen": bool(staff_section or chosen_sources),

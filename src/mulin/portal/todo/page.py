@@ -101,6 +101,9 @@ def show_todo_page(request: Request) -> HttpResponse:
 
     may_read_voices = viewer.can_somewhere("voice.read")
     appointments = agenda.list_todays_appointments(viewer, items, now)
+    next_appointment = next((appointment for appointment in appointments if appointment.at >= now), None)
+    has_buttons = viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows)
+    hidden_rows = all_rows[len(rows) :]
     context = {
         "greeting": _format_greeting(viewer, now),
         "now": now,
@@ -110,12 +113,12 @@ def show_todo_page(request: Request) -> HttpResponse:
         "rows": [(row, _get_task_row_url(row, view)) for row in rows],
         "new_assignments": assigning.describe_new_assignments(items),
         "absences": assigning.describe_own_absences(viewer, to_local_date(now)) if viewer.grants else [],
-        "has_buttons": viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows),
-        "rows_left": sum(len(row.items) for row in all_rows[len(rows) :]),
+        "has_buttons": has_buttons,
+        "rows_left": sum(len(row.items) for row in hidden_rows),
         "by_community": works_in_several_communities(viewer),
         "grids": _count_tasks_by_grid(request, filter_tasks_by_named_preset(items, view), view),
         "appointments": appointments,
-        "next_appointment": next((appointment for appointment in appointments if appointment.at >= now), None),
+        "next_appointment": next_appointment,
         "reads": may_read_voices,
         "topics": agenda.list_repeatedly_reported_matters(viewer, now) if may_read_voices else [],
         "topic_days": agenda.TOPIC_DAYS,

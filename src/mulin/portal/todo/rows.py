@@ -78,7 +78,8 @@ class TaskItem:
             return ""
 
         text = of_place(retold(self.task.text))
-        return truncatechars(text, LONGEST_ENGLISH_TEXT if text.isascii() else LONGEST_TEXT)
+        max_length = LONGEST_ENGLISH_TEXT if text.isascii() else LONGEST_TEXT
+        return truncatechars(text, max_length)
 
     @property
     def label(self) -> str:
@@ -147,7 +148,8 @@ class TaskItem:
 
         day_text = {0: _("今天"), 1: _("明天")}.get(days_left) or format_short_date(task.due, self.today)
         text = f"{day_text} {to_local_time(task.at):%H:%M}" if task.at else day_text
-        return Cell(text, style="" if days_left else "soon")
+        style = "soon" if days_left == 0 else ""
+        return Cell(text, style=style)
 
 
 TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
@@ -175,13 +177,18 @@ def add_place_and_resident_to_tasks(
     items: Sequence[TaskItem], viewer: Viewer, now: datetime, *, named: Sequence[TaskItem]
 ) -> None:
     """Add the place and community to task items, and the resident to those that are `named`."""
-    paths = {path for item in items if item.task.place for path in list_path_prefixes(item.task.place)}
+    paths: set[str] = set()
+    for item in items:
+        if item.task.place:
+            paths.update(list_path_prefixes(item.task.place))
+
     # A door identifies a person, so it is shown only beside a name.
     places = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).defer("shape")
     titles = name_places(places)
     for item in items:
         enclosing_paths = list_path_prefixes(item.task.place) if item.task.place else []
-        item.where = next((titles[path] for path in reversed(enclosing_paths) if path in titles), "")
+        titles_outside_in = [titles[path] for path in enclosing_paths if path in titles]
+        item.where = titles_outside_in[-1] if titles_outside_in else ""
         item.community = titles.get(item.community_path, "")
 
     _add_task_residents_and_log_access([item for item in named if item.task.person], viewer, now)
@@ -203,7 +210,9 @@ def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer
 
 
 def _format_first_item_with_count(first: str, count: int, template: str) -> str:
-    return template % {"first": first, "n": count} if first and count > 1 else first
+    if first and count > 1:
+        return template % {"first": first, "n": count}
+    return first
 
 
 @dataclass(frozen=True)
@@ -232,7 +241,8 @@ class TaskRow:
         """Return the icon for the row's task type or app."""
         if self.kind.urgent:
             return "triangle-alert"
-        return self.kind.icon or ICONS.get(self.kind.name.partition(".")[0], "list-checks")
+        app, _dot, _rest = self.kind.name.partition(".")
+        return self.kind.icon or ICONS.get(app, "list-checks")
 
     @property
     def whom(self) -> str:
@@ -270,7 +280,9 @@ class TaskRow:
     def handler(self) -> str:
         """Return who is working on the row's tasks, or "" if nobody is yet."""
         names = [item.hand.name for item in self.items if item.has_handler]
-        return _format_first_item_with_count(names[0], len(set(names)), _("%(first)s等 %(n)s 人")) if names else ""
+        if not names:
+            return ""
+        return _format_first_item_with_count(names[0], len(set(names)), _("%(first)s等 %(n)s 人"))
 
     @property
     def is_begun(self) -> bool:
@@ -296,11 +308,13 @@ def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:
     piles: dict[str, TaskRow] = {}
     for item in items:
         kind = item.task.kind
-        if kind.urgent or (item.task.at and item.task.due == item.today):
+        is_appointment_today = item.task.at and item.task.due == item.today
+        if kind.urgent or is_appointment_today:
             rows.append(TaskRow([item]))
         elif kind.name in piles:
             piles[kind.name].items.append(item)
         else:
-            rows.append(piles.setdefault(kind.name, TaskRow([item])))
+            piles[kind.name] = TaskRow([item])
+            rows.append(piles[kind.name])
 
     return rows
