@@ -14,17 +14,29 @@ from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
 
+
+def _describe_pairs_proposed(fact: Fact) -> tuple[str, str]:
+    sentence = _("已为 %(households)s 户生成结对方案") % fact if fact["households"] else _("已生成结对方案")
+    detail = _("经计算验证为最优方案") if fact["proven"] else ""
+    return sentence, detail
+
+
+def _describe_pairs_adopted(fact: Fact) -> tuple[str, str]:
+    if fact["asked"]:
+        return _("方案已审核，开始向 %(asked)s 对结对双方征求意见") % fact, ""
+    return _("方案已审核，开始征求双方意见"), ""
+
+
+def _describe_redaction(fact: Fact) -> tuple[str, str]:
+    if fact.get("files"):
+        return _("已删除一张照片"), ""
+    return _("已删除一条保密理由"), ""
+
+
+# For each verb, a function that returns the sentence and its detail text.
 SENTENCES: dict[str, Callable[[Fact], tuple[str, str]]] = {
-    "pairs_proposed": lambda fact: (
-        _("已为 %(households)s 户生成结对方案") % fact if fact["households"] else _("已生成结对方案"),
-        _("经计算验证为最优方案") if fact["proven"] else "",
-    ),
-    "pairs_adopted": lambda fact: (
-        _("方案已审核，开始向 %(asked)s 对结对双方征求意见") % fact
-        if fact["asked"]
-        else _("方案已审核，开始征求双方意见"),
-        "",
-    ),
+    "pairs_proposed": _describe_pairs_proposed,
+    "pairs_adopted": _describe_pairs_adopted,
     "pairs_dropped": lambda _fact: (_("该结对方案未采用"), ""),
     "kept_apart": lambda _fact: (_("已为两人设置回避，理由保密"), ""),
     "glass_broken": lambda fact: (
@@ -32,7 +44,7 @@ SENTENCES: dict[str, Callable[[Fact], tuple[str, str]]] = {
         _("调阅有效期一天，须由所在社区书记复核"),
     ),
     "face_shown": lambda _fact: (_("“有事找谁”新增一张照片"), ""),
-    "redacted": lambda fact: (_("已删除一张照片") if fact.get("files") else _("已删除一条保密理由"), ""),
+    "redacted": _describe_redaction,
 }
 
 

@@ -48,11 +48,18 @@ def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -
     if assessment and assessment.paused_until:
         next_visit_cell = Cell(_("暂停走访"), note=format_short_date(assessment.paused_until, to_local_date(now)))
 
+    glances: list[tuple[codes.Text, Cell]] = [(_("下次走访"), next_visit_cell)] if next_visit_cell else []
+
+    carers: list[tuple[Person, codes.Text]] = []
+    for pair in pairs:
+        role = _("替班帮扶人") if pair.covers_id else _("帮扶人")
+        carers.append((pair.helper.person, role))
+
     tip_codes = codes.split_codes(assessment.tips) if assessment else []
     return profile.ProfileSection(
-        glances=[(_("下次走访"), next_visit_cell)] if next_visit_cell else [],
+        glances=glances,
         links=[Link(_("结对帮扶"), reverse("care:person", args=[person.uuid]), "hand-heart", _("服务"))],
-        carers=[(pair.helper.person, _("替班帮扶人") if pair.covers_id else _("帮扶人")) for pair in pairs],
+        carers=carers,
         tips=[codes.TIPS[code] for code in tip_codes if code in codes.TIPS],
     )
 

@@ -71,12 +71,16 @@ def list_household_contacts(request: Request) -> HttpResponse:
             name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}
         }
         photo = contact_fields.pop("photo")
-        actions.appoint_contact(
-            place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **contact_fields
-        )
+        photo_bytes = photo.read() if photo else b""
+        actions.appoint_contact(place=form.place, photo=photo_bytes, by=viewer, now=now, **contact_fields)
 
     def build_removal_cell(contact: Contact, label: str, **query: str) -> Cell:
         return Cell(label, href=reverse("care:end_contact", args=[contact.uuid], query=query))
+
+    def build_photo_cell(contact: Contact) -> Cell | str:
+        if not contact.photo_id:
+            return ""
+        return build_removal_cell(contact, _("删除照片"), only="photo")
 
     action = Action(
         _("新增联系人"),
@@ -101,10 +105,7 @@ def list_household_contacts(request: Request) -> HttpResponse:
             Column(_("职务"), lambda contact: contact.get_role_display(), sort="role"),
             Column(_("范围"), "place", sort="place_path"),
             Column(_("电话"), lambda contact: Cell(contact.phone, note=contact.hours)),
-            Column(
-                _("照片"),
-                lambda contact: build_removal_cell(contact, _("删除照片"), only="photo") if contact.photo_id else "",
-            ),
+            Column(_("照片"), build_photo_cell),
             Column(_("操作"), lambda contact: build_removal_cell(contact, _("取消公示"))),
         ],
         actions={"add": action},
@@ -126,15 +127,15 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
 
     if "photo" in {request.POST.get("only"), request.GET.get("only")}:
         label = _("删除照片")
-        run = actions.delete_contact_photo
+        remove = actions.delete_contact_photo
         note = _("照片将被永久删除，无法恢复。")
     else:
         label = _("取消公示")
-        run = actions.end_contact_appointment
+        remove = actions.end_contact_appointment
         note = _("该联系人将不再公示，照片一并删除。此操作不可撤销。")
 
     url = reverse("care:contacts")
-    action = Action(label, lambda _form: run(contact=contact, by=by, now=now), note=note)
+    action = Action(label, lambda _form: remove(contact=contact, by=by, now=now), note=note)
     return serve_action(request, ActionSubject(title=contact.name, url=url, parent=Link(CONTACTS, url)), action)
 
 

@@ -67,12 +67,11 @@ def _build_visit_due_cell(line: OverviewRow, tab: str, today: date) -> Cell:
 
     due_cell = build_due_cell(pair.next_due, today)
     reasons = list_soon_overdue_reasons(pair, today) if tab == pairs.SOON else ()
-    return Cell(
-        due_cell.text, note=due_cell.note, style=due_cell.style, tags=tuple((reason, "gold") for reason in reasons)
-    )
+    tags = tuple((reason, "gold") for reason in reasons)
+    return Cell(due_cell.text, note=due_cell.note, style=due_cell.style, tags=tags)
 
 
-def _build_overview_columns(tab: str, today: date) -> list[Column]:
+def _build_overview_columns(tab: str, today: date, grids: GridListing) -> list[Column]:
     def build_name_cell(line: OverviewRow) -> Cell:
         if tab == pairs.ALONE:
             url = reverse("care:person", args=[line.row.person.uuid])
@@ -83,6 +82,7 @@ def _build_overview_columns(tab: str, today: date) -> list[Column]:
     columns = [
         Column(_("帮扶对象"), build_name_cell, sort="person__name"),
         Column(_("门牌"), "row__person__place", sort="person__place_path"),
+        grids.build_column(lambda line: line.row.person.place_path),
         Column(_("关注等级"), lambda line: line.stands.risk_label if line.stands else ""),
     ]
     if tab == pairs.ALONE:
@@ -114,6 +114,26 @@ def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -
     ]
 
 
+def _build_overview_tabs(current_tab: str, counts: pairs.PairCounts) -> list[ListTab]:
+    count_by_tab = {
+        pairs.ALL: counts.active,
+        pairs.LATE: counts.late,
+        pairs.ASKED: counts.asked,
+        pairs.FOUND: counts.found,
+        pairs.FAR: counts.far,
+    }
+    hidden_when_empty = {pairs.FOUND, pairs.FAR} - {current_tab}
+
+    tabs = []
+    for name, label in LISTS.items():
+        count = count_by_tab.get(name)
+        if name in hidden_when_empty and not count:
+            continue
+        href = "?" if name == pairs.ALL else f"?show={name}"
+        tabs.append(ListTab(label, href, count))
+    return tabs
+
+
 @declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
 def show_care_overview(request: Request) -> HttpResponse:
     """Show one of the staff lists of pairs, logging access to each listed resident's needs."""
@@ -130,13 +150,6 @@ def show_care_overview(request: Request) -> HttpResponse:
         tab = pairs.ALL
 
     counts = pairs.count_managed_pairs(viewer, today)
-    count_by_tab = {
-        pairs.ALL: counts.active,
-        pairs.LATE: counts.late,
-        pairs.ASKED: counts.asked,
-        pairs.FOUND: counts.found,
-        pairs.FAR: counts.far,
-    }
 
     def build_overview_rows(rows: list[Any]) -> list[OverviewRow]:
         log_care_access((row.person for row in rows), viewer)
@@ -152,23 +165,18 @@ def show_care_overview(request: Request) -> HttpResponse:
         search_fields.append("helper__person__name")
 
     grids = GridListing(request, pairs.CARE_PERMISSION, "person__place_path")
-    columns = _build_overview_columns(tab, today)
     listing = Listing(
         title=gettext_lazy("结对帮扶"),
         rows=rows,
         prepare=build_overview_rows,
-        views=[
-            ListTab(label, "?" if name == pairs.ALL else f"?show={name}", count_by_tab.get(name))
-            for name, label in LISTS.items()
-            if count_by_tab.get(name) or name not in {pairs.FOUND, pairs.FAR} or name == tab
-        ],
+        views=_build_overview_tabs(tab, counts),
         filters=[
             SearchFilter(_("姓名或门牌"), search_fields),
             ChoiceFilter("risk", _("关注等级"), RISK_LABELS.items(), apply=_filter_by_risk),
             *lists.build_place_filters(viewer, "person__place_path"),
             grids.build_filter(),
         ],
-        columns=[*columns[:2], grids.build_column(lambda line: line.row.person.place_path), *columns[2:]],
+        columns=_build_overview_columns(tab, today, grids),
         export=Export(_build_export_disclosure, export_household_rows),
         links=[Link(_("帮扶人名单"), reverse("care:helpers")), Link(_("走访记录"), reverse("care:visits"))],
         actions={"pair": build_existing_pair_action(request)},

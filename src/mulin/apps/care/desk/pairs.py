@@ -90,6 +90,7 @@ def _list_pair_history(pair: Pair, past_visits: Iterable[Visit], follow_ups: Ite
         )
 
     timeline += [TimelineItem(at, title, icon="handshake") for at, title in steps if at]
+    # Every item has a time here; the fallback is for the type, in which `at` is optional.
     return sorted(timeline, key=lambda item: item.at or pair.made_at, reverse=True)
 
 
@@ -101,11 +102,10 @@ def _build_pair_actions(
     is_proposed = pair.state == Pair.State.PROPOSED
     is_active = pair.state == Pair.State.ACTIVE
     sides = {HOME: pair.person.name, HELPER: pair.helper.person.name}
-    unanswered_sides = {
-        side: sides[side]
-        for side, agreed_at in ((HOME, pair.home_yes_at), (HELPER, pair.helper_yes_at))
-        if not agreed_at
-    }
+    agreed_at = {HOME: pair.home_yes_at, HELPER: pair.helper_yes_at}
+    unanswered_sides = {side: name for side, name in sides.items() if not agreed_at[side]}
+    is_paused = bool(assessment and assessment.paused_until)
+    needs = assessment.needs if assessment else ""
 
     def save_planned_visit(form: PlanVisitForm) -> None:
         visits.plan_visit(pair=pair, by=by, now=now, **form.cleaned_data)
@@ -117,8 +117,8 @@ def _build_pair_actions(
     plan_action = Action(
         _("安排走访"),
         save_planned_visit,
-        partial(PlanVisitForm, needs=assessment.needs if assessment else ""),
-        offered=is_active and not (assessment and assessment.paused_until),
+        partial(PlanVisitForm, needs=needs),
+        offered=is_active and not is_paused,
         note=_("双方都会收到通知。"),
         success="",
         icon="calendar-days",
@@ -169,16 +169,16 @@ def _build_visit_actions(request: Request, pair: Pair, now: datetime) -> dict[st
 
 
 def _list_pair_links(pair: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
-    def build_pair_link(label: str, name: str, icon: str = "") -> Link:
-        return Link(label, reverse(f"care:{name}", args=[pair.uuid]), icon, _("打印") if icon else "")
+    def build_url(view_name: str) -> str:
+        return reverse(f"care:{view_name}", args=[pair.uuid])
 
     if needs_stand_in:
-        yield build_pair_link(_("安排替班"), "stand_in")
+        yield Link(_("安排替班"), build_url("stand_in"))
     if pair.state != Pair.State.ENDED:
-        yield build_pair_link(_("设置回避"), "apart")
-        yield build_pair_link(_("打印征求意见信"), "letters", "printer")
+        yield Link(_("设置回避"), build_url("apart"))
+        yield Link(_("打印征求意见信"), build_url("letters"), icon="printer", group=_("打印"))
     if pair.state == Pair.State.ACTIVE:
-        yield build_pair_link(pgettext("button", "打印走访回条"), "slip", "printer")
+        yield Link(pgettext("button", "打印走访回条"), build_url("slip"), icon="printer", group=_("打印"))
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -190,7 +190,8 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     today = to_local_date(now)
 
     assessment = load_current_assessments([pair.person_id]).get(pair.person_id)
-    follow_ups = list(pair.follow_ups.select_related("owner").order_by(F("done_at").desc(nulls_first=True))[:VISITS])
+    open_first = F("done_at").desc(nulls_first=True)
+    follow_ups = list(pair.follow_ups.select_related("owner").order_by(open_first)[:VISITS])
     latest_visits = list(pair.visits.order_by("-starts_at", "-pk")[:VISITS])
     open_follow_up = next((follow_up for follow_up in follow_ups if follow_up.done_at is None), None)
     begun_visit = next((visit for visit in latest_visits if visit.state == Visit.State.BEGUN), None)
@@ -199,20 +200,25 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     def build_context() -> dict[str, Any]:
         log_care_access([pair.person, pair.helper.person], viewer)
         is_responsible = filter_pairs_responsible_for_visit(Pair.objects.filter(pk=pair.pk), today).exists()
+        due_cell = build_due_cell(pair.next_due, today) if is_responsible else None
+        needs = list_code_labels(assessment.needs, NEEDS) if assessment else []
+        tips = list_code_labels(assessment.tips, TIPS) if assessment else []
+
+        running_visits = [visit for visit in reversed(latest_visits) if visit.state in RUNNING]
+        past_visits = [visit for visit in latest_visits if visit.state not in RUNNING]
+        ended_visits = [visit for visit in latest_visits if visit.ended_at]
         return {
             "pair": pair,
             "today": today,
-            "due": build_due_cell(pair.next_due, today) if is_responsible else None,
+            "due": due_cell,
             "stands": assessment,
-            "needs": list_code_labels(assessment.needs, NEEDS) if assessment else [],
-            "tips": list_code_labels(assessment.tips, TIPS) if assessment else [],
+            "needs": needs,
+            "tips": tips,
             "waiting": open_follow_up,
-            "running": [visit for visit in latest_visits[::-1] if visit.state in RUNNING],
-            "ended": [visit for visit in latest_visits if visit.ended_at],
+            "running": running_visits,
+            "ended": ended_visits,
             "visit": chosen_visit,
-            "history": _list_pair_history(
-                pair, (visit for visit in latest_visits if visit.state not in RUNNING), follow_ups
-            ),
+            "history": _list_pair_history(pair, past_visits, follow_ups),
         }
 
     record = Record(
@@ -230,18 +236,22 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     if pair.state == Pair.State.ACTIVE:
         actions |= build_visit_pause_actions(request, pair.person, assessment)
 
-    next_step: str | Link = "yes" if pair.state == Pair.State.PROPOSED else "plan"
+    next_step: str | Link
     if open_follow_up:
         next_step = Link(_("去跟进"), reverse("care:follow_up", args=[open_follow_up.uuid]), "arrow-right")
     elif begun_visit:
         next_step = Link(_("登记走访结果"), f"{request.path}?do=end&visit={begun_visit.uuid}", "check")
     elif assessment and assessment.paused_until:
         next_step = "resume"
+    elif pair.state == Pair.State.PROPOSED:
+        next_step = "yes"
+    else:
+        next_step = "plan"
 
-    needs_stand_in = pair.state == Pair.State.ACTIVE and pair.helper.away_until is not None and pair.last_on is None
-    return serve_record(
-        request, record, actions, next_step=next_step, links=_list_pair_links(pair, needs_stand_in=needs_stand_in)
-    )
+    is_regular_pair = pair.last_on is None  # a stand-in's pair has a last day
+    needs_stand_in = pair.state == Pair.State.ACTIVE and pair.helper.away_until is not None and is_regular_pair
+    links = _list_pair_links(pair, needs_stand_in=needs_stand_in)
+    return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=CARE_PERMISSION, get=False, post=True)

@@ -49,13 +49,14 @@ def build_visit_pause_actions(request: Request, person: Person, assessment: Asse
     """Build the staff actions that pause and resume a resident's visits during an absence from home."""
     by = request.viewer
     now = timezone.now()
-    is_paused = bool(assessment and assessment.paused_until) and person.left_on is None
+    is_registered = person.left_on is None
+    is_paused = is_registered and bool(assessment and assessment.paused_until)
     return {
         "pause": Action(
             _("延长暂停") if is_paused else _("暂停走访"),
             lambda form: follow_up_outcomes.pause_visits(person=person, by=by, now=now, **form.cleaned_data),
             partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
-            offered=assessment is not None and person.left_on is None,
+            offered=assessment is not None and is_registered,
             note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。"),
         ),
         "resume": Action(
@@ -114,11 +115,16 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
 
     def retire_and_redirect(_form: object) -> str:
         current_helper = gate.get_visible_or_404(Helper.objects.all(), by, "read", person=person)
-        run = pair_ending.retire_helper(helper=current_helper, by=by, now=now)
-        messages.success(request, _("已退出帮扶，以下为接替方案。") if run else _("已保存。"))
-        return reverse("care:run", args=[run.uuid]) if run else ""
+        replacement_run = pair_ending.retire_helper(helper=current_helper, by=by, now=now)
+        if not replacement_run:
+            messages.success(request, _("已保存。"))
+            return ""
+
+        messages.success(request, _("已退出帮扶，以下为接替方案。"))
+        return reverse("care:run", args=[replacement_run.uuid])
 
     initial = build_form_initial(helper, ("skills", "dialects", "slots")) if helper else {}
+    absence_actions = build_absence_actions(request, helper) if helper else {}
     return {
         "enlist": Action(
             _("编辑帮扶人") if helper else _("登记为帮扶人"),
@@ -132,7 +138,7 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
             group=_("帮扶人"),
             edits=True,
         ),
-        **(build_absence_actions(request, helper) if helper else {}),
+        **absence_actions,
         "leave": Action(
             _("退出帮扶"),
             retire_and_redirect,
@@ -166,7 +172,8 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     today = to_local_date(timezone.now())
     assessment = Assessment.objects.filter(person=person, ended_at=None).first()
     helper_record: Helper | None = getattr(person, "helper", None)
-    helper = helper_record if helper_record and helper_record.left_at is None else None
+    has_retired = helper_record is not None and helper_record.left_at is not None
+    helper = None if has_retired else helper_record
 
     def build_context() -> dict[str, Any]:
         log_care_access([person], viewer)
@@ -208,8 +215,9 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
         raise Http404
     if action:
         back_url = request.GET.get("back", "")  # set by the round of candidates, so that the worker can go on there
-        is_local = back_url.startswith("/desk/") and back_url.isprintable()
-        return serve_action(request, replace(record, url=back_url) if is_local else record, actions[action])
+        if back_url.startswith("/desk/") and back_url.isprintable():
+            record = replace(record, url=back_url)
+        return serve_action(request, record, actions[action])
 
     if assessment and assessment.paused_until:
         next_step = "resume"

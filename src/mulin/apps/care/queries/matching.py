@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
 from mulin.apps.care.queries.walking_times import compute_walk_seconds, get_building_path, list_unmapped_buildings
@@ -55,8 +55,10 @@ def _list_same_household_pairings(
 ) -> frozenset[tuple[str, str]]:
     """Return the helpers and households (by uuid) that are the same person or live together."""
 
-    def get_household_key(person: Person) -> tuple[int | None, int | None]:
-        return (None, person.pk) if person.household_id is None else (person.household_id, None)
+    def get_household_key(person: Person) -> tuple[str, int]:
+        if person.household_id is None:
+            return "person", person.pk
+        return "household", person.household_id
 
     helpers_by_household = defaultdict(list)
     for helper in helpers:
@@ -66,6 +68,18 @@ def _list_same_household_pairings(
         for assessment in assessments
         for helper_uuid in helpers_by_household[get_household_key(assessment.person)]
     )
+
+
+def _list_absent_helper_pairings(
+    helpers: Iterable[Helper], homes: Collection[str], present_helpers: dict[str, str], today: date
+) -> set[tuple[str, str]]:
+    """Return the pairings ruled out by an absence: the helper keeps the present households but gets no new one."""
+    pairings: set[tuple[str, str]] = set()
+    for helper in helpers:
+        if helper.away_from and helper.away_until and helper.away_from <= today <= helper.away_until:
+            helper_uuid = str(helper.uuid)
+            pairings.update((helper_uuid, home) for home in homes if present_helpers.get(home) != helper_uuid)
+    return pairings
 
 
 def build_pairing_input(path: str, now: datetime) -> PairingInput:
@@ -106,28 +120,18 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     )
 
     home_by_person = {assessment.person_id: str(assessment.uuid) for assessment in assessments}
-    present_helpers = {
-        home_by_person[person_id]: str(helper_uuid)
-        for person_id, helper_uuid in Pair.objects.filter(state__in=OPEN, person__in=home_by_person, last_on=None)
-        .order_by("state", "pk")  # a proposed helper counts as the present one
+    present_pair_rows = (
+        Pair.objects.filter(state__in=OPEN, person__in=home_by_person, last_on=None)
+        .order_by("state", "pk")  # "proposed" sorts after "active", so a proposed helper counts as the present one
         .values_list("person", "helper__uuid")
-    }
-
-    absent_helpers = [
-        str(helper.uuid)
-        for helper in helpers
-        if helper.away_from and helper.away_until and helper.away_from <= today <= helper.away_until
-    ]
-    bans = frozenset(
-        [(helper_uuid, home_by_person[person_id]) for helper_uuid, person_id in list_barred_pairings(home_by_person)]
-        # An absent helper keeps the present households but is offered no new one.
-        + [
-            (helper_uuid, home)
-            for helper_uuid in absent_helpers
-            for home in home_by_person.values()
-            if present_helpers.get(home) != helper_uuid
-        ]
     )
+    present_helpers = {home_by_person[person_id]: str(helper_uuid) for person_id, helper_uuid in present_pair_rows}
+
+    bans = frozenset(
+        (helper_uuid, home_by_person[person_id]) for helper_uuid, person_id in list_barred_pairings(home_by_person)
+    )
+    bans |= _list_absent_helper_pairings(helpers, home_by_person.values(), present_helpers, today)
+    bans |= _list_same_household_pairings(helpers, assessments)
 
     people = [assessment.person for assessment in assessments] + [helper.person for helper in helpers]
     buildings = tuple(dict.fromkeys(get_building_path(person.place) for person in people))
@@ -163,9 +167,7 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
         for helper in helpers
     ]
 
-    candidates = pairing.candidates(
-        offers, households, walk_table, day=today, bans=bans | _list_same_household_pairings(helpers, assessments)
-    )
+    candidates = pairing.candidates(offers, households, walk_table, day=today, bans=bans)
     problem = candidates.problem
 
     walk_seconds = walk_table.tolist()
@@ -205,7 +207,8 @@ def compute_pairing_proposal(
     return _build_pairing_proposal(pairing_input, problem, plan, leaving_uuid, alive)
 
 
-def _compute_mean_walking_time(walks: list[int]) -> int:
+def _compute_mean_walking_time(helper_by_home: dict[str, str], walk_by_edge: dict[tuple[str, str], int]) -> int:
+    walks = [walk_by_edge[pair] for pair in helper_by_home.items() if pair in walk_by_edge]
     return sum(walks) // max(1, len(walks))
 
 
@@ -214,7 +217,17 @@ def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
 
     The solver then reports the price of displacing another household, which is not a walking time.
     """
-    return DISPLACES_OTHERS if seconds > int(problem.cost.max()) + problem.load_cost[-1] else seconds
+    highest_ordinary_cost = int(problem.cost.max()) + problem.load_cost[-1]
+    return DISPLACES_OTHERS if seconds > highest_ordinary_cost else seconds
+
+
+def _count_cover_by_risk(risks: dict[str, int], pairings: Iterable[dict[str, str]]) -> tuple[tuple[int, ...], ...]:
+    """Return a row for each risk: the risk, all its households, and how many of them each pairing covers."""
+    totals_by_risk = Counter(risks.values())
+    proposed, present, nearest_first = (
+        count_paired_households_by_risk(risks, helper_by_home) for helper_by_home in pairings
+    )
+    return tuple((risk, totals_by_risk[risk], proposed[risk], present[risk], nearest_first[risk]) for risk in proposed)
 
 
 def _build_pairing_proposal(
@@ -252,44 +265,44 @@ def _build_pairing_proposal(
 
         explanation = pairing.explain(problem, plan, home, most=1)
         if home not in planned_helpers:
-            unpaired_households.append(
-                UnpairedHousehold(home, risk, explanation.reason, dict(pairing_input.candidates.counts.get(home, {})))
-            )
+            obstacle_counts = dict(pairing_input.candidates.counts.get(home, {}))
+            unpaired_households.append(UnpairedHousehold(home, risk, explanation.reason, obstacle_counts))
             continue
 
-        next_best = explanation.others[0] if explanation.others else None
+        next_best_helper = ""
+        extra_seconds = 0
+        if explanation.others:
+            next_best = explanation.others[0]
+            next_best_helper = next_best.helper
+            extra_seconds = _clamp_extra_walking_seconds(next_best.more, problem)
+
+        helper = planned_helpers[home]
         lines.append(
             ProposedPair(
                 home=home,
-                helper=planned_helpers[home],
+                helper=helper,
                 risk=risk,
-                walk=pairing_input.walk[home, planned_helpers[home]],
-                stays=present_helpers.get(home) == planned_helpers[home],
-                other=next_best.helper if next_best else "",
-                more=_clamp_extra_walking_seconds(next_best.more, problem) if next_best else 0,
-                guessed=not pairing_input.unmeasured.isdisjoint((home, planned_helpers[home])),
+                walk=pairing_input.walk[home, helper],
+                stays=present_helpers.get(home) == helper,
+                other=next_best_helper,
+                more=extra_seconds,
+                guessed=home in pairing_input.unmeasured or helper in pairing_input.unmeasured,
             )
         )
 
     pairings = (proposed_helpers, present_helpers, nearest_first_helpers)
-    counts_by_risk = [count_paired_households_by_risk(risks, helper_by_home) for helper_by_home in pairings]
     proof = pairing.verify(problem, plan)
-    prices = pairing.shadow_prices(problem, plan) if proof.optimal and problem.households else {}
+
+    # A building's shadow price is the walking time that one more helper living there would save.
+    has_prices = proof.optimal and bool(problem.households)
+    prices = pairing.shadow_prices(problem, plan) if has_prices else {}
     best_nodes = sorted(prices, key=lambda node: (-prices[node], node))[:MAX_RECRUITING_PLACES]
-    totals_by_risk = Counter(risks.values())
 
     return PairingProposal(
         lines=tuple(lines),
         alone=tuple(unpaired_households),
-        cover=tuple(
-            (risk, totals_by_risk[risk], *(counts[risk] for counts in counts_by_risk)) for risk in counts_by_risk[0]
-        ),
-        walks=tuple(
-            _compute_mean_walking_time(
-                [pairing_input.walk[pair] for pair in helper_by_home.items() if pair in pairing_input.walk]
-            )
-            for helper_by_home in pairings
-        ),
+        cover=_count_cover_by_risk(risks, pairings),
+        walks=tuple(_compute_mean_walking_time(helper_by_home, pairing_input.walk) for helper_by_home in pairings),
         chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(present_helpers, proposed_helpers)),
         proven=proof.optimal,
         gap=proof.gap,

@@ -55,9 +55,8 @@ def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHouse
     assessments = load_current_assessments(pair.person_id for pair in pairs)
     visits_by_pair: dict[int, list[Visit]] = {}
     running_visits = Visit.objects.filter(pair__in=pairs, state__in=RUNNING)
-    for visit in running_visits.filter(Q(state=Visit.State.BEGUN) | Q(starts_at__gte=start_of_day(day))).order_by(
-        "starts_at"
-    ):
+    begun_or_coming = Q(state=Visit.State.BEGUN) | Q(starts_at__gte=start_of_day(day))
+    for visit in running_visits.filter(begun_or_coming).order_by("starts_at"):
         visits_by_pair.setdefault(visit.pair_id, []).append(visit)
 
     households = []
@@ -137,9 +136,10 @@ def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:
 def find_visit_for_day(pair: Pair, day: date) -> Visit | None:
     """Return a pair's visit that is in progress or planned for a day, or None."""
     visits = pair.visits.filter(state__in=RUNNING).order_by("state", "starts_at")  # "begun" before "planned"
-    return next(
-        (visit for visit in visits if visit.state == Visit.State.BEGUN or to_local_date(visit.starts_at) == day), None
-    )
+    for visit in visits:
+        if visit.state == Visit.State.BEGUN or to_local_date(visit.starts_at) == day:
+            return visit
+    return None
 
 
 def list_current_helpers(person: Person) -> list[Helper]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
@@ -45,7 +46,7 @@ GONE = gettext_lazy("（已删除）")
 
 def round_up_to_minutes(seconds: int) -> int:
     """Convert seconds to whole minutes, rounding up to at least one."""
-    return max(1, -(-seconds // 60))
+    return max(1, math.ceil(seconds / 60))
 
 
 @dataclass(frozen=True)
@@ -61,11 +62,12 @@ class ProposedPairRow:
 
 def _load_assessments_and_helpers(proposal: PairingProposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
     home_uuids = {line.home for line in proposal.lines} | {household.home for household in proposal.alone}
-    helper_uuids = {uuid for line in proposal.lines for uuid in (line.helper, line.other) if uuid}
+    helper_uuids = {line.helper for line in proposal.lines} | {line.other for line in proposal.lines}
     for chain in proposal.chains:
         for home, old_helper, new_helper in chain:
             home_uuids.add(home)
-            helper_uuids.update(uuid for uuid in (old_helper, new_helper) if uuid)
+            helper_uuids.update((old_helper, new_helper))
+    helper_uuids.discard("")  # stands for "no helper"
 
     assessments = Assessment.objects.filter(uuid__in=home_uuids).select_related("person__place")
     helpers = Helper.objects.filter(uuid__in=helper_uuids).select_related("person")
@@ -116,7 +118,10 @@ def _describe_next_best_helper(line: ProposedPair, helpers: dict[str, Helper], *
 
 
 def _describe_why_unpaired(household: UnpairedHousehold, *, guessed: bool) -> str:
-    labels = OBSTACLE_LABELS | ({"too_far": _("距离过远或不在同一社区")} if guessed else {})
+    labels = dict(OBSTACLE_LABELS)
+    if guessed:
+        labels["too_far"] = _("距离过远或不在同一社区")
+
     counts = [f"{labels[code]} {number}" for code, number in household.counts.items() if code in labels and number]
     reason = str(UNPAIRED_REASONS.get(household.reason, UNPAIRED_REASONS["no_candidates"]))
     if counts and household.reason == "no_candidates":
@@ -124,12 +129,18 @@ def _describe_why_unpaired(household: UnpairedHousehold, *, guessed: bool) -> st
     return reason
 
 
+def _round_mean_walk(seconds: int, pair_count: int, *, guessed: bool) -> int | None:
+    if guessed or not pair_count:
+        return None
+    return round_up_to_minutes(seconds)
+
+
 def _compute_mean_walk_minutes(proposal: PairingProposal) -> list[int | None]:
     """Return the mean walks in minutes; None where walks were guessed, or there are no pairs to take a mean of."""
     # Columns 2 to 4 of `cover` count the pairs as proposed, at present and nearest-first, in the order of `walks`.
     pair_counts = [sum(row[column] for row in proposal.cover) for column in (2, 3, 4)]
     return [
-        round_up_to_minutes(walk) if pair_count and not proposal.guessed else None
+        _round_mean_walk(walk, pair_count, guessed=proposal.guessed)
         for walk, pair_count in zip(proposal.walks, pair_counts, strict=True)
     ]
 
@@ -145,14 +156,16 @@ def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int
 
     proposal = parse_pairing_proposal(json.loads(previous_run.found))
     cover_by_risk = {risk: f"{paired_count}/{total}" for risk, total, paired_count, *_rest in proposal.cover}
-    return previous_run.made_at, cover_by_risk, _compute_mean_walk_minutes(proposal)[0]
+    proposed_walk, _present_walk, _nearest_first_walk = _compute_mean_walk_minutes(proposal)
+    return previous_run.made_at, cover_by_risk, proposed_walk
 
 
 def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, Any]:
     """Build the template context of a pairing run's page."""
     previous_made_at, previous_cover, previous_walk = _summarise_previous_pairing_run(run)
     assessments, helpers = _load_assessments_and_helpers(proposal)
-    places = {place.path: place for place in Place.objects.filter(path__in=[path for path, _saved in proposal.wanted])}
+    wanted_paths = [path for path, _saved in proposal.wanted]
+    places = {place.path: place for place in Place.objects.filter(path__in=wanted_paths)}
 
     rows = []
     for line in proposal.lines:
@@ -172,6 +185,16 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
     replacing_chains = [
         chain for chain in proposal.chains if any(old_helper for _home, old_helper, _new_helper in chain)
     ]
+    named_chains = [[name_change(*change) for change in chain] for chain in replacing_chains]
+
+    unpaired_rows = [
+        (assessments.get(household.home), _describe_why_unpaired(household, guessed=proposal.guessed))
+        for household in proposal.alone
+    ]
+    cover_rows = [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in proposal.cover]
+    refusal_rows = [(REFUSED[code], number) for code, number in proposal.refused.items() if code in REFUSED]
+    wanted_places = [places[path] for path in wanted_paths if path in places]
+
     proposed_walk, present_walk, nearest_first_walk = _compute_mean_walk_minutes(proposal)
     new_rows = [row for row in rows if not row.line.stays]
     helped_count = sum(covered for _risk, _all, covered, *_rest in proposal.cover)
@@ -181,16 +204,13 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
         "new": new_rows,
         "stays": helped_count - len(new_rows),
         "lapsed": helped_count - len(rows),
-        "alone": [
-            (assessments.get(household.home), _describe_why_unpaired(household, guessed=proposal.guessed))
-            for household in proposal.alone
-        ],
+        "alone": unpaired_rows,
         "last": previous_made_at,
-        "cover": [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in proposal.cover],
+        "cover": cover_rows,
         "walks": {"after": proposed_walk, "today": present_walk, "hand": nearest_first_walk, "then": previous_walk},
-        "chains": [[name_change(*change) for change in chain] for chain in replacing_chains],
-        "refused": [(REFUSED[code], number) for code, number in proposal.refused.items() if code in REFUSED],
-        "wanted": [places[path] for path, _saved in proposal.wanted if path in places],
+        "chains": named_chains,
+        "refused": refusal_rows,
+        "wanted": wanted_places,
     }
 
 

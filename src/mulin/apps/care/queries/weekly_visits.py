@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from django.db.models import Count, Q, QuerySet
 
-from mulin.apps.care.models import Helper, Pair, Visit
+from mulin.apps.care.models import Assessment, Helper, Pair, Visit
 from mulin.apps.care.queries.pairs import (
     PAIR_RELATIONS,
     RUNNING,
@@ -76,21 +76,50 @@ class _VisitTime(NamedTuple):
     starts_at: datetime
 
 
+def _list_slot_codes(day: date) -> list[str]:
+    """Return the codes of `SLOTS` that occur on a day; evenings occur on every day."""
+    if day.weekday() >= SATURDAY:
+        return [code for code in SLOTS if code in {"weekend", "evening"}]
+    return [code for code in SLOTS if code != "weekend"]
+
+
 def _build_coming_week_visit_times(today: date) -> dict[str, _VisitTime]:
     """Return the visiting hours of the seven days from tomorrow, each with its time-of-week code."""
     visit_times = {}
     for day_number in range(1, WEEK + 1):
         day = today + timedelta(days=day_number)
-        is_weekend = day.weekday() >= SATURDAY
-        for code in SLOTS:
-            if (code == "weekend") == is_weekend or code == "evening":
-                for hour in HOURS[code]:
-                    name = f"{day_number}-{hour}"
-                    starts_at = datetime.combine(day, time(hour), ZONE)
-                    slot = Slot(name, day_number, hour * 60, hour * 60 + MINUTES)
-                    visit_times[name] = _VisitTime(slot, code, starts_at)
+        for code in _list_slot_codes(day):
+            for hour in HOURS[code]:
+                name = f"{day_number}-{hour}"
+                starts_at = datetime.combine(day, time(hour), ZONE)
+                slot = Slot(name, day_number, begin=hour * 60, end=hour * 60 + MINUTES)
+                visit_times[name] = _VisitTime(slot, code, starts_at)
 
     return visit_times
+
+
+def _list_suitable_slots(
+    pair: Pair,
+    assessment: Assessment,
+    visit_times: dict[str, _VisitTime],
+    busy_periods: Collection[availability.BusyPeriod],
+) -> list[str]:
+    """Return the names of the visit times that suit both sides, within the pair's term, when the helper is free."""
+    # A side that named no times is free at any.
+    resident_codes = set(split_codes(assessment.slots) or SLOTS)
+    helper_codes = set(split_codes(pair.helper.slots) or SLOTS)
+    shared_codes = resident_codes & helper_codes
+
+    slot_names = []
+    for slot_name, (_slot, code, starts_at) in visit_times.items():
+        if code not in shared_codes or not pair.covers_day(to_local_date(starts_at)):
+            continue
+
+        ends_at = starts_at + timedelta(minutes=MINUTES)
+        is_busy = any(period.starts < ends_at and starts_at < period.ends for period in busy_periods)
+        if not is_busy:
+            slot_names.append(slot_name)
+    return slot_names
 
 
 def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
@@ -111,21 +140,15 @@ def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     wishes = []
     for pair_uuid, pair in pairs_by_uuid.items():
         assessment = assessments[pair.person_id]
-        resident_codes = set(split_codes(assessment.slots))
-        helper_codes = set(split_codes(pair.helper.slots))
-        suitable_slots = [
-            slot_name
-            for slot_name, (_slot, code, at) in visit_times.items()
-            if (not resident_codes or code in resident_codes)
-            and (not helper_codes or code in helper_codes)
-            and pair.covers_day(to_local_date(at))
-            and not any(span.starts < at + hour and at < span.ends for span in busy_periods[pair.helper.person_id])
-        ]
+        suitable_slots = _list_suitable_slots(pair, assessment, visit_times, busy_periods[pair.helper.person_id])
 
-        last_day = max(pair.next_due or today, today + timedelta(days=2))
+        # A visit within the next two days counts as on time, however overdue the pair is.
+        due_on = pair.next_due or today
+        last_day = max(due_on, today + timedelta(days=2))
         timely_slots = [name for name in suitable_slots if to_local_date(visit_times[name].starts_at) <= last_day]
+        slots = frozenset(timely_slots or suitable_slots)
         wishes.append(
-            Wish(str(pair.helper_id), pair_uuid, 1, frozenset(timely_slots or suitable_slots), risk=assessment.risk)
+            Wish(helper=str(pair.helper_id), household=pair_uuid, visits=1, slots=slots, risk=assessment.risk)
         )
 
     suggestions = []
@@ -156,9 +179,10 @@ def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
     unconfirmed_ids = select_visits_to_confirm(viewer).values("pk")
     unreported_ids = select_visits_awaiting_paper_reports(viewer, now).values("pk")
     counts = Visit.objects.filter(state__in=[Visit.State.PLANNED, Visit.State.ENDED]).aggregate(
-        asked=Count("pk", filter=Q(pk__in=unconfirmed_ids)), out=Count("pk", filter=Q(pk__in=unreported_ids))
+        unconfirmed=Count("pk", filter=Q(pk__in=unconfirmed_ids)),
+        unreported=Count("pk", filter=Q(pk__in=unreported_ids)),
     )
-    return counts["asked"], counts["out"]
+    return counts["unconfirmed"], counts["unreported"]
 
 
 def select_upcoming_visits(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
