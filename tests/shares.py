@@ -56,7 +56,7 @@ LONGEST = (
 
 def get_share(nodeid: str) -> str:
     """Return the share (the group run by one worker) that a test belongs to."""
-    file = nodeid.partition("::")[0]
+    file, _separator, _test = nodeid.partition("::")
     if file in ALONE:
         return nodeid
     return next((name for prefix, name in TOGETHER.items() if file.startswith(prefix)), file)
@@ -76,7 +76,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> None:
     """Free the syntax trees after the last scan of the source."""
-    if get_share(item.nodeid) == "the source" and not (nextitem and get_share(nextitem.nodeid) == "the source"):
+    next_share = get_share(nextitem.nodeid) if nextitem else None
+    if get_share(item.nodeid) == "the source" and next_share != "the source":
         from tests.source_code import list_nodes  # only where it is used
 
         list_nodes.cache_clear()

@@ -181,7 +181,8 @@ def list_own_models() -> list[type[Model]]:
 
 
 def get_layer(model: type[Model]) -> str:
-    return model.__module__.split(".")[1]
+    _mulin, layer, *_below = model.__module__.split(".")
+    return layer
 
 
 def list_foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
@@ -194,16 +195,15 @@ def list_foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
 
 
 def list_source_files(*suffixes: str) -> list[Path]:
-    return [
-        path
-        for path in sorted(SOURCE.rglob("*"))
-        if path.suffix in suffixes and not {"vendor", "__pycache__", "migrations"} & set(path.parts)
-    ]
+    skipped_folders = {"vendor", "__pycache__", "migrations"}
+    paths = sorted(SOURCE.rglob("*"))
+    return [path for path in paths if path.suffix in suffixes and skipped_folders.isdisjoint(path.parts)]
 
 
 def test_layers_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
-    assert lint_imports(no_cache=True) == 0
+    exit_code = lint_imports(no_cache=True)
+    assert exit_code == 0
 
 
 def test_no_modules_import_each_other_in_a_circle() -> None:
@@ -217,19 +217,17 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
 
 
 def test_foreign_key_of_an_app_goes_only_to_itself_or_core_or_voice() -> None:
-    keys = list(list_foreign_keys())
+    app_keys = [(model, target, name) for model, target, name in list_foreign_keys() if get_layer(model) == "apps"]
 
-    assert any(get_layer(model) == "apps" and get_layer(target) == "core" for model, target, _name in keys), (
-        "nothing was seen"
-    )
+    assert any(get_layer(target) == "core" for _model, target, _name in app_keys), "nothing was seen"
 
-    stray_keys = [
-        name
-        for model, target, name in keys
-        if get_layer(model) == "apps"
-        and not (model._meta.app_label == target._meta.app_label or target.__module__.startswith("mulin.core."))
-        and not (model._meta.app_label in ON_VOICE and target._meta.app_label == "voice")
-    ]
+    stray_keys = []
+    for model, target, name in app_keys:
+        goes_to_itself = model._meta.app_label == target._meta.app_label
+        goes_to_core = target.__module__.startswith("mulin.core.")
+        goes_to_voice_by_right = model._meta.app_label in ON_VOICE and target._meta.app_label == "voice"
+        if not (goes_to_itself or goes_to_core or goes_to_voice_by_right):
+            stray_keys.append(name)
     assert not stray_keys
 
 
@@ -238,11 +236,12 @@ def test_foreign_keys_inside_core_go_down() -> None:
 
     assert {model._meta.app_label for model, _target, _name in keys} >= {"people", "groups", "access", "meetings"}
 
-    stray_keys = [
-        name
-        for model, target, name in keys
-        if target._meta.app_label not in CORE or CORE.index(target._meta.app_label) > CORE.index(model._meta.app_label)
-    ]
+    stray_keys = []
+    for model, target, name in keys:
+        own_app = model._meta.app_label
+        target_app = target._meta.app_label
+        if target_app not in CORE or CORE.index(target_app) > CORE.index(own_app):
+            stray_keys.append(name)
     assert not stray_keys
 
 
@@ -265,8 +264,10 @@ def test_what_a_link_declares_can_be_undone_and_verified() -> None:
         ends = OnDeparture.ENDS in (link.left, link.died)
         assert link.why, link.key
         assert (link.back is OnUndo.RESTORED) == ends, link.key
-        assert link.running or not (ends or link.once), link.key
-        assert link.died is OnDeparture.ENDS or not ends, link.key
+        if ends or link.once:
+            assert link.running, link.key  # `mulin verify` checks both on the running rows
+        if ends:
+            assert link.died is OnDeparture.ENDS, link.key
         assert (link.merged is OnMerge.STAYS) == (link.key in staying_keys), link.key
 
 
@@ -300,9 +301,13 @@ def list_app_views(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[st
 
 
 def test_every_app_keeps_its_staff_pages_in_desk() -> None:
-    staff_views = [(address, module) for address, module in list_app_views(get_resolver()) if address[:5] == "desk/"]
+    staff_views = [
+        (address, module) for address, module in list_app_views(get_resolver()) if address.startswith("desk/")
+    ]
     assert len(staff_views) > 200
-    assert [(address, module) for address, module in staff_views if module.split(".")[3] != "desk"] == []
+
+    desk_module = re.compile(r"mulin\.apps\.\w+\.desk(\.|$)")
+    assert [(address, module) for address, module in staff_views if not desk_module.match(module)] == []
 
 
 def test_no_template_carries_a_style_attribute() -> None:
@@ -335,9 +340,11 @@ def test_every_model_has_a_policy_or_a_reason() -> None:
 
 
 def list_file_links(page: Path) -> Iterator[str]:
+    """Yield the file that each link outside code blocks leads to, without its anchor."""
     text = re.sub(r"```.*?```", "", page.read_text(encoding="utf-8"), flags=re.DOTALL)
     for target in re.findall(r"\]\(([^)\s]+)\)", text):
-        if not re.match(r"[a-z]+:|#", target):
+        is_url_or_anchor = re.match(r"[a-z]+:|#", target)
+        if not is_url_or_anchor:
             yield unquote(target.partition("#")[0])
 
 
@@ -345,9 +352,9 @@ def list_prose_pages() -> list[Path]:
     return sorted([*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md")])
 
 
-@pytest.mark.parametrize("text", list_prose_pages(), ids=lambda text: str(text.relative_to(ROOT)))
-def test_every_link_of_the_prose_leads_to_a_file(text: Path) -> None:
-    assert not [target for target in list_file_links(text) if not (text.parent / target).exists()]
+@pytest.mark.parametrize("page", list_prose_pages(), ids=lambda page: str(page.relative_to(ROOT)))
+def test_every_link_of_the_prose_leads_to_a_file(page: Path) -> None:
+    assert not [target for target in list_file_links(page) if not (page.parent / target).exists()]
 
 
 def test_every_module_that_the_prose_names_is_there() -> None:
@@ -372,11 +379,12 @@ def test_both_readmes_link_to_the_main_documents() -> None:
 
 def test_architecture_shows_the_picture_that_is_enforced() -> None:
     text = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
-    picture = re.search(r"```text\n(.*?)```", text, re.DOTALL)
+    match = re.search(r"```text\n(.*?)```", text, re.DOTALL)
 
-    assert picture
+    assert match
 
-    layers = [line.split()[0] for line in picture[1].splitlines() if re.match(r"   [a-z]", line)]
+    picture = match[1]
+    layers = [line.split()[0] for line in picture.splitlines() if re.match(r"   [a-z]", line)]
     assert layers == [
         "project",
         "bench",
@@ -394,7 +402,7 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
     assert order in text
 
     packages = {path.parent.name for path in (SOURCE / "core").glob("*/__init__.py")}
-    assert not packages - set(re.findall(r"\w+", picture[1])), "a package of core is missing from the picture"
+    assert not packages - set(re.findall(r"\w+", picture)), "a package of core is missing from the picture"
 
     pyproject = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
     core_order = [
@@ -429,23 +437,20 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
         *brief_entry_text.ENTRY_DESCRIBERS,
         *meetings_entry_text._ENTRY_DESCRIBERS,
         *access_entry_text._SENTENCES,
-    }
-    verbs |= {
         *deliberation_entry_text.DESCRIBERS,
         *nearby_entry_text.ENTRY_TEXTS,
         *care_entry_text.SENTENCES,
         *press_entry_text.ENTRY_TEXTS,
-    }
-    verbs |= press_working_methods.ENTRY_TEXTS.keys()
-    verbs |= sharing_entry_text.ENTRY_TEXTS.keys()
-    verbs |= {*associations.ENTRY_TEXTS, *lessons.ENTRY_TEXTS}
-    verbs |= culture_entry_text.ENTRY_TEXTS.keys()
-    verbs |= {
+        *press_working_methods.ENTRY_TEXTS,
+        *sharing_entry_text.ENTRY_TEXTS,
+        *associations.ENTRY_TEXTS,
+        *lessons.ENTRY_TEXTS,
+        *culture_entry_text.ENTRY_TEXTS,
         *governance_entry_text.ENTRY_SENTENCES,
         *mediation_entry_text.ENTRY_TITLES,
         *election_entry_text.ENTRY_SENTENCES,
+        *collective_entry_text.ENTRY_TITLES,
     }
-    verbs |= collective_entry_text.ENTRY_TITLES.keys()
 
     assert len(verbs) > 40
     assert not [verb for verb in sorted(verbs) if f"| `{verb}` |" not in text]
@@ -455,10 +460,12 @@ def test_every_action_that_is_labelled_as_an_edit_merges_concurrent_ones() -> No
     unmerged_actions = []
     for path in list_source_files(".py"):
         for node in list_nodes(path.read_text(encoding="utf-8")):
-            is_action = isinstance(node, ast.Call) and len(node.args) > 2 and not ast.unparse(node.func).endswith("ink")
-            if is_action and ast.unparse(node.args[0]).startswith("_('编辑"):
-                options = {keyword.arg for keyword in node.keywords}
-                if "edits" not in options:
-                    unmerged_actions.append(f"{path.name}:{node.lineno}")
+            if not isinstance(node, ast.Call) or len(node.args) <= 2:
+                continue
+            is_link = ast.unparse(node.func).endswith("ink")  # `Link` and `build_action_link` take such labels too
+            is_labelled_as_edit = ast.unparse(node.args[0]).startswith("_('编辑")
+            options = {keyword.arg for keyword in node.keywords}
+            if is_labelled_as_edit and not is_link and "edits" not in options:
+                unmerged_actions.append(f"{path.name}:{node.lineno}")
 
     assert unmerged_actions == []

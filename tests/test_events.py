@@ -45,8 +45,9 @@ class Line(NamedTuple):
 
 
 def read_table_lines() -> list[Line]:
-    cells = [[cell.strip() for cell in row.strip("|\n").split("|")] for row in TABLE.open() if row.startswith("| ")]
-    return [Line(*row) for row in cells[1:]]
+    rows = [row.strip("|\n").split("|") for row in TABLE.open() if row.startswith("| ")]
+    _heading, *lines = [Line(*map(str.strip, cells)) for cells in rows]
+    return lines
 
 
 def import_handler(line: Line) -> Callable[[Any], None]:

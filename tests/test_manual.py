@@ -63,7 +63,9 @@ def test_the_sample_number_has_the_right_check_digit() -> None:
     numbers = {match[0] for text in texts for match in numbering.PATTERN.finditer(text)}
 
     assert "GH-2026-000123-4" in numbers
-    assert not [number for number in numbers if numbering.compute_check_digit(number[:-2]) != number[-1]]
+    for number in numbers:
+        stem, _dash, check_digit = number.rpartition("-")
+        assert numbering.compute_check_digit(stem) == check_digit, number
 
 
 def test_names_are_found_in_backticks_and_python_blocks() -> None:
@@ -84,6 +86,7 @@ def test_the_guides_name_every_menu_entry() -> None:
 
 def test_every_make_target_in_the_manual_exists() -> None:
     text = "".join(page.read_text(encoding="utf-8") for page in list_prose_pages())
+    # `make x` in backticks or on a line of its own, where a comment may follow it.
     named_targets = set(re.findall(r"(?m)(?:^|`)make ([\w-]+)(?=`| +#|$)", text))
 
     makefile = (ROOT / "Makefile").read_text(encoding="utf-8")
@@ -97,7 +100,9 @@ def test_unreleased_changes_have_a_version_of_their_own() -> None:
     assert pyproject["project"]["version"] == __version__
 
     is_released = f"## {__version__} " in (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
-    assert not (is_released and list((ROOT / "changelog.d").glob("*.md")))
+    if is_released:
+        unreleased_changes = list((ROOT / "changelog.d").glob("*.md"))
+        assert not unreleased_changes
 
 
 def read_figures(benchmark: str) -> dict[str, float]:
@@ -109,10 +114,12 @@ def read_figures(benchmark: str) -> dict[str, float]:
 def test_the_headline_figures_are_those_of_the_benchmarks(readme: str, unit: str) -> None:
     pages = read_figures("pages")
     backup = read_figures("backup")
-    expected = [f"{pages[f'{name}.anew_ms'] / 1000:.2f}" for name in ("desk", "search", "intake_post")]
+    page_seconds = [pages[f"{name}.anew_ms"] / 1000 for name in ("desk", "search", "intake_post")]
+    expected = [f"{seconds:.2f}" for seconds in page_seconds]
     expected += [f"{backup['backup.s']:.0f}", f"{backup['restore.s']:.0f}"]
 
-    assert re.findall(rf"([\d.]+) {unit}\b", (ROOT / readme).read_text(encoding="utf-8")) == expected
+    stated_seconds = re.findall(rf"([\d.]+) {unit}\b", (ROOT / readme).read_text(encoding="utf-8"))
+    assert stated_seconds == expected
 
 
 def test_every_link_to_a_heading_finds_it() -> None:
@@ -120,11 +127,12 @@ def test_every_link_to_a_heading_finds_it() -> None:
         headings = re.findall(r"(?m)^#+ (.*)", page.read_text(encoding="utf-8"))
         return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
-    heading_links = [
-        (page.parent / file if file else page, unquote(anchor))
-        for page in list_prose_pages()
-        for file, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", page.read_text(encoding="utf-8"))
-    ]
+    heading_links = []
+    for page in list_prose_pages():
+        for file, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", page.read_text(encoding="utf-8")):
+            target = page.parent / file if file else page
+            heading_links.append((target, unquote(anchor)))
+
     assert heading_links
     assert not [(page.name, anchor) for page, anchor in heading_links if anchor not in list_anchors(page)]
 
@@ -133,5 +141,6 @@ def test_every_screenshot_is_shown_with_alt_text_and_all_stay_small() -> None:
     guides = "".join(page.read_text(encoding="utf-8") for page in (DOCS / "guide").glob("*.md"))
     files = list((DOCS / "images" / "guide").iterdir())
 
-    assert set(re.findall(r"!\[[^\]]+\]\(\.\./images/guide/([^)]+)\)", guides)) == {file.name for file in files}
+    shown_with_alt_text = set(re.findall(r"!\[[^\]]+\]\(\.\./images/guide/([^)]+)\)", guides))
+    assert shown_with_alt_text == {file.name for file in files}
     assert 0 < sum(file.stat().st_size for file in files) < 1_200_000

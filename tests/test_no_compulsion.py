@@ -24,20 +24,25 @@ NEEDED = {
 
 
 def is_required_upload(node: ast.AST) -> bool:
-    if not isinstance(node, ast.Call) or ast.unparse(node.func).rpartition(".")[2] not in UPLOADS:
+    if not isinstance(node, ast.Call):
         return False
-    return not any(keyword.arg == "required" and ast.unparse(keyword.value) == "False" for keyword in node.keywords)
+    called_name = ast.unparse(node.func).split(".")[-1]
+    if called_name not in UPLOADS:
+        return False
+
+    options = {keyword.arg: ast.unparse(keyword.value) for keyword in node.keywords}
+    return options.get("required") != "False"
 
 
 def test_a_form_insists_on_a_file_only_for_a_reason() -> None:
-    texts = {path: path.read_text(encoding="utf-8") for path in SOURCE.glob("[ac]*/**/*.py")}
-    files_with_required_uploads = {
-        path.relative_to(SOURCE).as_posix()
-        for path, text in texts.items()
-        if "migrations" not in path.parts
-        and any(name in text for name in UPLOADS)
-        and any(map(is_required_upload, list_nodes(text)))
-    }
+    files_with_required_uploads = set()
+    for path in SOURCE.glob("[ac]*/**/*.py"):  # apps, checklist and core
+        if "migrations" in path.parts:
+            continue
+        text = path.read_text(encoding="utf-8")
+        mentions_upload = any(name in text for name in UPLOADS)
+        if mentions_upload and any(map(is_required_upload, list_nodes(text))):
+            files_with_required_uploads.add(path.relative_to(SOURCE).as_posix())
 
     assert files_with_required_uploads == set(NEEDED)
 

@@ -35,14 +35,16 @@ def _attempt_steps(*steps: Callable[[], object]) -> None:
             step()
 
 
-def _draw_occasion(street: Street, later: int, hours: int = 2) -> OccasionPlan:
-    starts = street.at(later, street.dice.choice((9, 13, 15, 18)))
+def _draw_occasion(street: Street, days_ahead: int, hours: int = 2) -> OccasionPlan:
+    start_hour = street.dice.choice((9, 13, 15, 18))
+    starts = street.at(days_ahead, start_hour)
     room = street.dice.choice(street.rooms) if street.happens_by_chance(0.6) else None
     spot = "" if room else street.dice.choice(("东门", "西门"))
     return OccasionPlan(starts, starts + timedelta(hours=hours), room, spot)
 
 
-def _change_a_date(street: Street, activity: Activity, first: dict[int, OccasionPlan]) -> None:
+def _change_a_date(street: Street, activity: Activity, original_plans: dict[int, OccasionPlan]) -> None:
+    """Make one random change to a coming date. `original_plans` keeps each date's first plan, to put it back."""
     occasions = list(activity.occasions.filter(starts_at__gt=street.now).select_related("room").order_by("order"))
     if not occasions:
         return
@@ -51,8 +53,9 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
     do = partial(street.do, number=activity.number)
     current_plan = OccasionPlan(occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
     day = to_local_date(occasion.starts_at)
-    other_plan = _draw_occasion(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
-    first.setdefault(occasion.order, current_plan)
+    days_ahead = (day - street.day()).days + street.dice.choice((0, 0, 1, 2))
+    other_plan = _draw_occasion(street, days_ahead)
+    original_plans.setdefault(occasion.order, current_plan)
 
     taken_starts = set(
         activity.occasions.filter(cancelled=False).exclude(pk=occasion.pk).values_list("starts_at", flat=True)
@@ -63,9 +66,10 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
             occasion.starts_at, occasion.starts_at + timedelta(minutes=30), occasion.room, occasion.spot
         ),
         "another room": OccasionPlan(occasion.starts_at, occasion.ends_at, other_plan.room, other_plan.spot),
-        "put back": first[occasion.order],
+        "put back": original_plans[occasion.order],
     }
 
+    # A change that is listed twice is drawn twice as often.
     change = street.dice.choice([*new_plans, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
     if change in new_plans and new_plans[change].starts not in taken_starts:
         do(dates.reschedule_activity_occasion, order=occasion.order, to=new_plans[change], why=street.some_reason())
@@ -93,65 +97,74 @@ def _give_back_and_accept(street: Street, activity: Activity) -> None:
         _attempt_steps(partial(street.do, sign_ups.cancel_sign_up, number=activity.number, code=code))
 
     for sign_up in all_sign_ups.filter(state="offered"):
-        if activity.title in street.listener(sign_up.person).answer_by and street.happens_by_chance(0.3):
+        knows_of_offer = activity.title in street.listener(sign_up.person).answer_by
+        if knows_of_offer and street.happens_by_chance(0.3):
             _attempt_steps(partial(street.do, sign_ups.accept_offered_seat, number=activity.number, code=sign_up.code))
+
+
+def _announce_course(street: Street, title: str, plans: list[OccasionPlan]) -> Activity:
+    seats = planning.PlaceSettings(places=3, closes_at=street.at(2, hour=17))
+    announce = partial(street.do, planning.announce_activity, place=street.world.gh)
+    return announce(kind="course", words=planning.ActivityDescription(title), when=plans, seats=seats)
+
+
+def _announce_festival(street: Street, title: str, plans: list[OccasionPlan]) -> tuple[Activity, Activity]:
+    """Return a new festival and its stall."""
+    announce = partial(street.do, planning.announce_activity, place=street.world.gh)
+    leader, stall_leader, _unused = street.some_people(3)  # drawing fewer would change every later draw
+    with street.shown_to(leader, title):
+        festival = announce(kind="festival", words=planning.ActivityDescription(title), when=plans, leader=leader)
+
+    stall_plans = [OccasionPlan(plan.starts, plan.ends, spot="草坪") for plan in plans]
+    stall_title = street.name("摊")
+    with street.shown_to(stall_leader, stall_title):
+        stall = announce(
+            kind="stall",
+            words=planning.ActivityDescription(stall_title),
+            when=stall_plans,
+            parent=festival,
+            leader=stall_leader,
+        )
+    return festival, stall
 
 
 def activity(street: Street, kind: str) -> Story:
     """A course with fewer places than pupils, or a festival of three days with a stall that wants helpers."""
     title = street.name("课" if kind == "course" else "节")
-    do = street.do
-    first_plan = _draw_occasion(street, 8)
-    offsets = (
-        [timedelta(days=7 * index) for index in range(5)]
-        if kind == "course"
-        else [timedelta(days=index) for index in range(3)]
-    )
-    room = first_plan.room if kind == "course" else None
-    occasion_plans = [
-        OccasionPlan(first_plan.starts + offset, first_plan.ends + offset, room, "" if room else "广场")
-        for offset in offsets
-    ]
-
-    announce = partial(do, planning.announce_activity, place=street.world.gh)
+    first_plan = _draw_occasion(street, days_ahead=8)
     if kind == "course":
-        seats = planning.PlaceSettings(places=3, closes_at=street.at(2, 17))
-        changing_activity = announce(
-            kind=kind, words=planning.ActivityDescription(title), when=occasion_plans, seats=seats
-        )
+        offsets = [timedelta(weeks=index) for index in range(5)]
+        room = first_plan.room
+    else:
+        offsets = [timedelta(days=index) for index in range(3)]
+        room = None
+    spot = "" if room else "广场"
+    plans = [OccasionPlan(first_plan.starts + offset, first_plan.ends + offset, room, spot) for offset in offsets]
+
+    if kind == "course":
+        changing_activity = _announce_course(street, title, plans)
         _sign_up(street, changing_activity, street.some_people(3))
     else:
-        leader, *helpers = street.some_people(3)
-        with street.shown_to(leader, title):
-            festival = announce(
-                kind=kind, words=planning.ActivityDescription(title), when=occasion_plans, leader=leader
-            )
-        stall_plans = [OccasionPlan(occasion.starts, occasion.ends, spot="草坪") for occasion in occasion_plans]
-        stall_title = street.name("摊")
-        with street.shown_to(helpers[0], stall_title):
-            changing_activity = announce(
-                kind="stall",
-                words=planning.ActivityDescription(stall_title),
-                when=stall_plans,
-                parent=festival,
-                leader=helpers[0],
-            )
+        festival, changing_activity = _announce_festival(street, title, plans)
 
     original_plans: dict[int, OccasionPlan] = {}
     change = partial(_change_a_date, street, changing_activity, original_plans)
-    for day in range(offsets[-1].days + 8):
+    move_or_cancel = partial(street.do, dates.move_or_cancel_activity_day)
+    days_until_last_date = 8 + offsets[-1].days
+    for day in range(days_until_last_date):
         if day in {3, 4, 12} and kind == "course":
             _sign_up(street, changing_activity, street.some_people(2))
         if street.happens_by_chance(0.4):
-            _attempt_steps(*[change] * street.dice.randint(1, 4))
+            changes = [change] * street.dice.randint(1, 4)
+            _attempt_steps(*changes)
             street.meanwhile.append(change)
         if kind == "course" and day == 5 and street.is_nth_call(3, "course given up"):
-            _attempt_steps(
-                partial(do, dates.move_or_cancel_activity_day, number=changing_activity.number, day=None, why="停办")
-            )
+            _attempt_steps(partial(move_or_cancel, number=changing_activity.number, day=None, why="停办"))
         if kind == "festival" and day in {4, 7}:
-            rain = {"day": to_local_date(occasion_plans[day % 3].starts), "to": street.day(14) if day == 4 else None}
-            _attempt_steps(partial(do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", **rain))
+            # Rain is expected on the festival's second day: the first time it is put off, the second time cancelled.
+            rainy_day = to_local_date(plans[1].starts)
+            new_day = street.day(14) if day == 4 else None
+            _attempt_steps(partial(move_or_cancel, number=festival.number, why="下雨", day=rainy_day, to=new_day))
 
         _give_back_and_accept(street, changing_activity)
         yield 1
@@ -162,7 +175,7 @@ def meeting(street: Street) -> Story:
     do = street.do
     thread = do(meetings.create_meeting, kind="talk", title=title, place=street.world.gh).thread
     room_names = [*(room.name for room in street.rooms), "二楼"]
-    options = [(street.at(9 + offset, 19), street.dice.choice(room_names)) for offset in range(3)]
+    options = [(street.at(days_ahead, hour=19), street.dice.choice(room_names)) for days_ahead in (9, 10, 11)]
 
     def call() -> None:
         starts, room = street.dice.choice(options)
@@ -176,7 +189,8 @@ def meeting(street: Street) -> Story:
 
     for _day in range(4):
         yield 2
-        _attempt_steps(*[call] * street.dice.randint(0, 3))
+        calls = [call] * street.dice.randint(0, 3)
+        _attempt_steps(*calls)
         street.meanwhile.append(call)
 
     if street.happens_by_chance(0.5):
@@ -191,13 +205,14 @@ def booking(street: Street) -> Story:
     for days_ahead in (5, 8):
         first_day = street.day(days_ahead)
         if copy.item.facility:
-            wish = reservations.RequestedPeriod(first_day, first_day, time(9), time(11), 5)  # weekly, five times
+            wish = reservations.RequestedPeriod(first_day, first_day, begins=time(9), ends=time(11), weeks=5)
         else:
             wish = reservations.RequestedPeriod(first_day, street.day(days_ahead + 1))
 
         loans = do(reservations.reserve_item, item=copy.item, person=person, wish=wish)
         do(reservations.approve_reservation, loan=loans[0])
-        for loan in street.dice.sample(loans, min(len(loans), street.dice.randint(0, 2))):
+        cancelled_count = min(len(loans), street.dice.randint(0, 2))
+        for loan in street.dice.sample(loans, cancelled_count):
             yield street.dice.randint(0, 1) + 1
             _attempt_steps(partial(do, waiting_list.cancel_loan_request, loan=loan))
 
@@ -212,10 +227,10 @@ def booking(street: Street) -> Story:
 
 def book(street: Street, copy: Copy) -> Story:
     """A book that three wait for. Not everybody comes for it."""
-    reader, *others = street.some_people(4)
+    reader, *waiting_people = street.some_people(4)
     if not Loan.objects.filter(item=copy.item, state__in=("asked", "ready", "out")).exists():
         street.do(lending.lend_copy, copy=copy, person=reader, station=copy.station)
-        for person in others:
+        for person in waiting_people:
             _attempt_steps(
                 partial(street.do, waiting_list.request_book, item=copy.item, person=person, station=copy.station)
             )
@@ -234,7 +249,7 @@ def gone_by_mistake(street: Street) -> Story:
     """A resident is recorded as gone by mistake; she gets her places back, or is told why not."""
     (person,) = street.some_people(1, busy=True)
     placed_sign_ups = SignUp.objects.filter(
-        person=person, activity__occasions__starts_at__gt=street.at(8, 0), state="in"
+        person=person, activity__occasions__starts_at__gt=street.at(8, hour=0), state="in"
     )
     sign_up_ids = list(
         placed_sign_ups.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True)

@@ -51,28 +51,23 @@ class Street:
             for family in "赵钱孙周吴郑冯陈蒋沈"
             for given in "春夏秋冬梅兰竹菊金玉文武国家永福秀美德明"
         ]
-        for index, name in enumerate(names[Person.objects.count() :]):
+        existing_count = Person.objects.count()
+        for index, name in enumerate(names[existing_count:]):
             town.add_neighbour(base, name, community="YX" if index < VILLAGERS else "GH")
 
-        self.units = [
-            base.property,
-            base.water,
-            *(self._group("unit", base.street, index) for index in range(UNITS - 2)),
-        ]
-        self.unit_logins = {unit.pk: self._login(unit.key, "", group=unit) for unit in self.units}
+        further_units = [self._group("unit", base.street, index) for index in range(UNITS - 2)]
+        self.units = [base.property, base.water, *further_units]
+        self.unit_logins = {unit.pk: self._login(unit.key, role="", group=unit) for unit in self.units}
         for place in (base.gh, base.yx):
             for kind in ("branch", "supervisors"):
                 self._group(kind, place)
-            for kind, person in zip(("committee", *["supervisors"] * 3), self.list_residents(place), strict=False):
+            seats = ("committee", "supervisors", "supervisors", "supervisors")  # for the first four residents
+            for kind, person in zip(seats, self.list_residents(place), strict=False):
                 groups.add_group_member(group=self.get_group(kind, place), person=person, by=SYSTEM, now=self.now)
 
-        self.staff = [
-            self._login("resident-secretary", "secretary", person=self.list_residents(base.gh)[0]),
-            *(
-                self._login(f"staff-{index}", role)
-                for index, role in enumerate(("secretary", "worker", "worker", "office"))
-            ),
-        ]
+        self.staff = [self._login("resident-secretary", "secretary", person=self.list_residents(base.gh)[0])]
+        for index, role in enumerate(("secretary", "worker", "worker", "office")):
+            self.staff.append(self._login(f"staff-{index}", role))
 
         self.done: Counter[str] = Counter()
         self.stuck: Counter[str] = Counter()
@@ -110,7 +105,8 @@ class Street:
     def do(self, action: Callable[..., Any], by: Viewer | None = None, **facts: Any) -> Any:
         """Staff always try in the same order, so one person takes every step unless a safeguard stops her."""
         self.now += timedelta(seconds=1)
-        name = f"{action.__module__.rpartition('.')[2]}.{action.__name__}"
+        module_name = action.__module__.split(".")[-1]
+        name = f"{module_name}.{action.__name__}"
         reasons = []
         viewers = [by] if by else self.staff
         for viewer in viewers:
@@ -122,7 +118,8 @@ class Street:
                 self.done[name] += 1
                 return result
 
-        raise StuckError(name, *dict.fromkeys(reasons))
+        distinct_reasons = dict.fromkeys(reasons)
+        raise StuckError(name, *distinct_reasons)
 
     def begin(self, story: Story, later: int = 0, *, forgets: float = 0.06) -> None:
         """Start a story. At each pause the people in it may forget it for good."""

@@ -90,15 +90,17 @@ def _list_news() -> Iterator[tuple[str, datetime | None, list[int]]]:
         roll = list(meeting.roll.values_list("person", flat=True))
         reporters = [speakers[item.about] for item in rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)]
         entries = rows("records.Entry", thread=meeting.thread_id).order_by("seq")
-        for index, call in enumerate(entries.filter(verb__in=["called", "cancelled"])):
-            yield call.verb, call.at, reporters + (roll if index else [])
+        for index, entry in enumerate(entries.filter(verb__in=["called", "cancelled"])):
+            is_first_call = index == 0
+            concerned = reporters if is_first_call else reporters + roll
+            yield entry.verb, entry.at, concerned
 
-        for entry in entries.filter(verb="enlisted").reverse()[:1]:
+        if last_enlisting := entries.filter(verb="enlisted").last():
             invited = meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters))
-            yield "invitation", entry.at, list(invited.values_list("person", flat=True))
+            yield "invitation", last_enlisting.at, list(invited.values_list("person", flat=True))
 
-        for entry in entries.filter(verb="disposed")[:1]:
-            yield "decision", entry.at, reporters + roll
+        if first_decision := entries.filter(verb="disposed").first():
+            yield "decision", first_decision.at, reporters + roll
 
         for resolution in rows("deliberation.Resolution", meeting=meeting):
             yield "posting", resolution.posted_at, reporters + roll
@@ -152,16 +154,17 @@ def on_both_sides() -> Iterator[str]:
 
 
 def _list_checks() -> Iterator[tuple[str, str, Iterable[object]]]:
-    for model, columns in (
-        ("care.Visit", ("confirmer", "recorder", "began_by", "pair__helper__person__uuid")),
-        ("timebank.Help", ("approver", "arranger", "recorder", "confirmer", "helper__uuid", "served__uuid")),
-        ("timebank.Help", ("confirmer", "recorder", "helper__uuid")),
-        ("timebank.Application", ("decided_by", "entered_by", "person__uuid")),
-        ("press.Review", ("by", "article__made_by")),
+    """Yield each check as its name, who made it, and the parties who may not have made it."""
+    for model, checker_column, party_columns in (
+        ("care.Visit", "confirmer", ["recorder", "began_by", "pair__helper__person__uuid"]),
+        ("timebank.Help", "approver", ["arranger", "recorder", "confirmer", "helper__uuid", "served__uuid"]),
+        ("timebank.Help", "confirmer", ["recorder", "helper__uuid"]),
+        ("timebank.Application", "decided_by", ["entered_by", "person__uuid"]),
+        ("press.Review", "by", ["article__made_by"]),
     ):
         condition = ~Q(state="denied") if model == "care.Visit" else Q()  # anybody may write down that she said no
-        for checker, *parties in rows(model, condition).values_list(*columns):
-            yield f"{model}.{columns[0]}", checker, parties
+        for checker, *parties in rows(model, condition).values_list(checker_column, *party_columns):
+            yield f"{model}.{checker_column}", checker, parties
 
     for verb, earlier_verbs in (("judged", ["accepted", "delivered"]), ("date_agreed", ["date_proposed"])):
         for entry in rows("records.Entry", verb=verb):

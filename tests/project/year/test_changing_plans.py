@@ -51,19 +51,20 @@ def simulate_days(seed: int, days: int) -> ListeningStreet:
 
 @pytest.mark.once
 def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
-    street = simulate_days(1, days=68)  # over Qingming and the first of May
+    street = simulate_days(seed=1, days=68)  # over Qingming and the first of May
 
-    assert set(street.understood) >= {*notified_resident.SENTENCES, "room closed", "room open", "offer", "book"}, (
-        street.stuck
-    )
+    kinds_of_message = {*notified_resident.SENTENCES, "room closed", "room open", "offer", "book"}
+    assert set(street.understood) >= kinds_of_message, street.stuck
     assert set(street.fates) == {"works", "refused", "lost", "unconfirmed"}
     assert set(street.count_lost_turns()) == {"place", "book"}
-    assert [name for name in ("moves.undo_departure", "merging.merge_people") if street.done[name] < 3] == []
+    assert street.done["moves.undo_departure"] >= 3
+    assert street.done["merging.merge_people"] >= 3
 
     # The reader does find a change that nobody was told of.
     faults_before = list(street.find_faults())
     rows("culture.Occasion").update(ends_at=F("ends_at") + timedelta(minutes=5))
-    assert len(list(street.find_faults())) > len(faults_before)
+    faults_after = list(street.find_faults())
+    assert len(faults_after) > len(faults_before)
 
 
 @pytest.mark.soak

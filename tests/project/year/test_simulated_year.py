@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
-from itertools import cycle
+from itertools import cycle, product
 
 import pytest
 from django.db.models import F
@@ -36,7 +36,8 @@ pytestmark = pytest.mark.django_db
 def schedule_stories(street: Street, days: int) -> None:
     care_stories.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
-        street.begin(matter_stories.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
+        start_day = index * (days - 45) // len(PROCEDURES)  # evenly spread, none in the last 45 days
+        street.begin(matter_stories.meeting(street, procedure), start_day, forgets=0)
 
     services = cycle(Service.values)
     kinds = cycle(["story", "notice", "letter"])
@@ -62,13 +63,15 @@ def list_task_keys(street: Street) -> list[str]:
 
 
 def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
+    """Return the street, and the people who counted as dead or gone with the days on which they did."""
     street = Street(seed)
     absent = set()
     schedule_stories(street, days)
     for day in range(1, days + 1):
         street.live_a_day()
         departed_ids = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
-        absent |= {(person, street.day(shift)) for person in departed_ids for shift in (-1, 0)}
+        yesterday_and_today = (street.day(-1), street.day())
+        absent.update(product(departed_ids, yesterday_and_today))
         if day % 90 == 0:
             faults = [
                 *table_auditor.without_owner(list_task_keys(street), street.now),
@@ -83,21 +86,22 @@ def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
 
 @pytest.mark.once
 def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
-    street, absent = simulate_days(20, days=180)
+    street, absent = simulate_days(seed=20, days=180)
 
     held_procedures = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
-    assert {code.partition("@")[0] for code in held_procedures} == {procedure.code for procedure in PROCEDURES}, (
-        street.stuck
-    )
+    held_codes = {code.partition("@")[0] for code in held_procedures}  # without the version after "@"
+    assert held_codes == {procedure.code for procedure in PROCEDURES}, street.stuck
     assert set(rows("care.Visit").values_list("outcome", flat=True)) >= {"well", "thing", "worse", "danger", "nobody"}
     assert set(rows("timebank.Help").values_list("service", flat=True)) == set(Service.values)
     assert len(table_auditor.kinds_of_news()) == 17, table_auditor.kinds_of_news()
     assert [name for name in RARE if not street.done[name]] == [], street.stuck
 
     # The reader does find each kind of fault.
-    assert list(table_auditor.without_owner([], street.now))
+    assert list(table_auditor.without_owner(tasks=[], now=street.now))
+
     rows("notifications.Notification", about__startswith="BF-").delete()
     assert list(table_auditor.untold(absent))
+
     rows("timebank.Help", state="credited").update(arranger=F("approver"))
     assert list(table_auditor.on_both_sides())
 
