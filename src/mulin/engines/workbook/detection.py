@@ -22,7 +22,7 @@ from mulin.engines.workbook.headers import (
     find_table_header,
 )
 from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields, list_labelled_texts
-from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Row, TableKind
+from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Part, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
 from mulin.engines.workbook.word import WordFile
 from mulin.engines.workbook.word_detection import asks_for_one_name, is_table_of_rows
@@ -30,30 +30,43 @@ from mulin.engines.workbook.word_sheets import build_workbook_of_tables, list_wo
 from mulin.engines.workbook.word_tables import is_word_document
 
 _AUXILIARY_SHEET_NAME = re.compile(r"说明|须知|字典|代码|编码|选项|码表|数据源|[示样范]例|样表|封面|目录")
-_IDENTIFYING = re.compile(r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$")
-_STAFF = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表]|书记|主任")
-_PERSONAL = re.compile(r"姓名|性别|民族|出生.*|身份证.*|.*住址")
+_IDENTIFYING_HEADING = re.compile(
+    r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$"
+)
+_STAFF_HEADING = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表]|书记|主任")
+_PERSONAL_DETAIL_LABEL = re.compile(r"姓名|性别|民族|出生.*|身份证.*|.*住址")
 # How to name rows that are labelled only by a number, by the heading of the label column.
-_NUMBERED = {"网格": "第{}网格", "网格号": "第{}网格", "楼栋": "{}幢", "年龄": "{}岁"}
+_NUMBERED_ROW_FORMATS = {"网格": "第{}网格", "网格号": "第{}网格", "楼栋": "{}幢", "年龄": "{}岁"}
 _SUBTOTAL_PREFIX = re.compile(r"^(?:其中\s*:?|#|[内含]:)")
+_ATTACHMENT_PREFIX = re.compile(r"^附[件表]?\s*[\d一二三四五六七八九十-]*\s*[:：]?\s*")
+_SPACE_BETWEEN_CHINESE = re.compile(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])")
+_MAX_TITLE_LENGTH = 60
+_MAX_INSTRUCTION_ROW = 100
 LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 
 def _find_form_title(fields: Sequence[FormCell]) -> str:
     texts = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
-    texts = [re.sub(r"^附[件表]?\s*[\d一二三四五六七八九十-]*\s*[:：]?\s*", "", text) for text in texts]
-    candidates = [text for text in texts if text and len(text) <= 60 and not re.search("[:：。]", text)]
+    texts = [_ATTACHMENT_PREFIX.sub("", text) for text in texts]
+    candidates = [text for text in texts if 0 < len(text) <= _MAX_TITLE_LENGTH and not re.search("[:：。]", text)]
 
     first_candidate = candidates[0] if candidates else ""
     title = next((text for text in candidates if re.search("表|册|单|账|书", text)), first_candidate)
-    return re.sub(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])", "", title)
+    return _SPACE_BETWEEN_CHINESE.sub("", title)
 
 
 def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Document:
     blanks = tuple(location.blank for location in find_fillable_form_fields(fields))
     title = _find_form_title(fields)
     notes = tuple(cell.text.strip() for cell in fields if "。" in cell.text)
-    return Document(title, blanks, notes, hints.find_form_as_of_date(notes), sheet, tuple(list_labelled_texts(fields)))
+    return Document(
+        title=title,
+        blanks=blanks,
+        notes=notes,
+        day=hints.find_form_as_of_date(notes),
+        sheet=sheet,
+        entries=tuple(list_labelled_texts(fields)),
+    )
 
 
 def list_single_person_form_cells(grid: SheetView) -> list[FormCell]:
@@ -66,9 +79,12 @@ def _read_single_person_sheet(book: Workbook, grid: SheetView) -> Document:
     cells = list_single_person_form_cells(grid)
     blanks = []
     for location in find_fillable_form_fields(cells):
+        blank = location.blank
         cell = location.fields[0]
-        choices = () if cell.text.strip() else book.list_choices(grid.sheet, cell.area.top, cell.area.left)
-        blanks.append(replace(location.blank, choices=tuple(choices)) if choices else location.blank)
+        is_empty = not cell.text.strip()
+        if is_empty and (choices := book.list_choices(grid.sheet, cell.area.top, cell.area.left)):
+            blank = replace(blank, choices=tuple(choices))
+        blanks.append(blank)
     return replace(_build_single_person_form(cells, grid.sheet.name), blanks=tuple(blanks))
 
 
@@ -81,14 +97,18 @@ def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
         if not location.blank.line and location.fields[0].framed and len(location.blank.heads) == 1
     ]
     personal_areas = [
-        location.fields[0].area for location in framed_blanks if _PERSONAL.fullmatch(location.blank.heading)
+        location.fields[0].area
+        for location in framed_blanks
+        if _PERSONAL_DETAIL_LABEL.fullmatch(location.blank.heading)
     ]
     if heads is None:
         return len(locations) > 1
 
     areas = [location.fields[0].area for location in framed_blanks]
     count_in_header_row = sum(area.top == heads.top for area in areas)
-    if count_in_header_row == len(grid.list_texts(heads.top)) > 1 and len({area.top for area in areas}) > 1:
+    has_blank_for_each_heading = count_in_header_row == len(grid.list_texts(heads.top))
+    has_blanks_in_several_rows = len({area.top for area in areas}) > 1
+    if has_blank_for_each_heading and count_in_header_row > 1 and has_blanks_in_several_rows:
         return True  # what looks like a header is a row of labels, each with its own cell
 
     labelled_areas = [area for area in personal_areas if area.left > 1 and grid.read_text(area.top, area.left - 1)]
@@ -121,7 +141,7 @@ def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Colum
                 continued_columns.append(column.number)
         elif grid.sheet.has_formula(number, column.number):
             results[column.number] = grid.sheet.read_cell(number, column.number).value
-        elif area[:2] == (number, column.number) and not column.reserved:
+        elif area.top == number and area.left == column.number and not column.reserved:
             empty_columns.append(column.number)
 
     open_columns = tuple(column_number for column_number in empty_columns if not grid.is_locked(number, column_number))
@@ -139,10 +159,10 @@ def _find_row_label_columns(
         column = by_number.get(number)
         texts = [hints.remove_spaces_nfkc(text) for row in body.entries if (text := grid.read_text(row, number))]
         has_words = any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts)
-        is_numbered_label = texts and column and column.heading in _NUMBERED and not label_columns
+        is_numbered_label = texts and column and column.heading in _NUMBERED_ROW_FORMATS and not label_columns
         if texts and all(UNIT.fullmatch(text) for text in texts):
             unit_column = number
-        elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF.pattern}", column.heading)):
+        elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF_HEADING.pattern}", column.heading)):
             continue
         elif has_words or is_numbered_label:
             label_columns.append(number)
@@ -168,9 +188,10 @@ def _label_statistics_table_rows(
         first_column = next((column for column in labels if grid.read_text(row.number, column)), 0)
         says_of_which = bool(names and _SUBTOTAL_PREFIX.match(names[0]))
         leading_spaces = len(texts[0]) - len(texts[0].lstrip()) if texts else 0
-        is_indented = bool(first_column) and (
-            leading_spaces or grid.sheet.read_style(row.number, first_column).indent or first_column != labels[0]
-        )
+        is_indented = False
+        if first_column:
+            has_indent = leading_spaces or grid.sheet.read_style(row.number, first_column).indent
+            is_indented = bool(has_indent) or first_column != labels[0]
         if says_of_which or is_indented:
             heads = (*parent_heads, *own_heads)
         else:
@@ -219,11 +240,14 @@ def _read_statistics_table(
     last_label_column = max([*labels, unit])
     offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, labels, last_label_column)
     ends = [*(columns[0].number + offset for offset in offsets[1:]), columns[-1].number + 1]
-    label_format = next((_NUMBERED.get(column.heading) for column in columns if column.number == labels[0]), None)
+    label_format = next(
+        (_NUMBERED_ROW_FORMATS.get(column.heading) for column in columns if column.number == labels[0]), None
+    )
 
     entry_numbers = body.entries
     total_numbers = body.totals
-    if len(offsets) > 1:
+    has_halves = len(offsets) > 1
+    if has_halves:
         # A row may be a total in only one of the halves, so total rows are labelled like any other.
         entry_numbers = sorted([*body.entries, *body.totals])
         total_numbers = []
@@ -235,8 +259,11 @@ def _read_statistics_table(
         half_rows = [parts.copy_row_with_selected_columns(row, range(start, end)) for row in whole_rows]
         half_rows = _treat_all_zero_table_as_empty(grid, half_rows, max(labels))
         label_columns = [label + offset for label in labels]
-        half_rows = _label_statistics_table_rows(grid, body, half_rows, label_columns, unit + offset if unit else 0)
-        rows += [row for row in half_rows if len(offsets) == 1 or grid.read_text(row.number, label_columns[0])]
+        unit_column = unit + offset if unit else 0
+        half_rows = _label_statistics_table_rows(grid, body, half_rows, label_columns, unit_column)
+        if has_halves:
+            half_rows = [row for row in half_rows if grid.read_text(row.number, label_columns[0])]
+        rows += half_rows
 
     if label_format:
         rows = [
@@ -275,18 +302,26 @@ def _read_table_layout(
     label_columns, unit_column = _find_row_label_columns(grid, heads, body, header_columns)
     full_headings = ["".join(column.heads) for column in header_columns]
     identifies_people = any(
-        _IDENTIFYING.search(heading) and not _STAFF.search(heading) and not re.search("[数量率]$", heading)
+        _IDENTIFYING_HEADING.search(heading)
+        and not _STAFF_HEADING.search(heading)
+        and not re.search("[数量率]$", heading)
         for heading in full_headings
     )
     guessed_kind = "rows" if identifies_people else "counts"
+    wanted_kind = kind or guessed_kind
 
     if not rows:
         kind = "blank"
-    elif not label_columns or (kind or guessed_kind) != "counts":
+    elif not label_columns or wanted_kind != "counts":
         kind = "rows"
     else:
         kind = "counts"
         rows, totals, header_columns = _read_statistics_table(grid, body, header_columns, label_columns, unit_column)
+
+    panels = (0,) if rows else parts.find_repeated_column_group_offsets(header_columns)
+    table_parts: tuple[Part, ...] = ()
+    if kind != "counts":
+        table_parts = side_by_side_lists or parts.find_table_sections(body)
 
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
@@ -305,20 +340,19 @@ def _read_table_layout(
         label_columns=tuple(label_columns) if kind == "counts" else (),
         protected=grid.sheet.protected,
         open_ended=body.open_ended,
-        panels=(0,) if rows else parts.find_repeated_column_group_offsets(header_columns),
-        parts=() if kind == "counts" else side_by_side_lists or parts.find_table_sections(body),
+        panels=panels,
+        parts=table_parts,
         doubts=tuple(doubt for doubt, applies in doubts.items() if applies),
     )
 
     outer_cells = grid.list_fields(_list_rows_outside_table(grid, layout))
-    title = _find_form_title([heading for heading in outer_cells if heading.area.top < heads.top])
-    texts = [heading.text.strip() for heading in outer_cells if heading.area.top not in body.repeated_heads]
+    title = _find_form_title([cell for cell in outer_cells if cell.area.top < heads.top])
+    texts = [cell.text.strip() for cell in outer_cells if cell.area.top not in body.repeated_heads]
     compact_title = hints.remove_spaces_nfkc(title)
     notes = tuple(dict.fromkeys(text for text in texts if text and hints.remove_spaces_nfkc(text) != compact_title))
     instructions = [*notes, *_read_instruction_worksheets(book, grid)]
-    columns = add_hints_and_choices_to_columns(
-        book, grid, heads, body, columns=header_columns[: len(header_columns) // len(layout.panels)], notes=instructions
-    )
+    first_panel_columns = header_columns[: len(header_columns) // len(panels)]
+    columns = add_hints_and_choices_to_columns(book, grid, heads, body, columns=first_panel_columns, notes=instructions)
 
     blanks = []
     for location in find_fillable_form_fields(outer_cells):
@@ -345,7 +379,7 @@ def _read_instruction_worksheets(book: Workbook, grid: SheetView) -> list[str]:
     return [
         "：".join(other_grid.list_texts(row).values())
         for other_grid in instruction_grids
-        for row in range(1, min(other_grid.last, 100) + 1)
+        for row in range(1, min(other_grid.last, _MAX_INSTRUCTION_ROW) + 1)
     ]
 
 
@@ -359,9 +393,11 @@ def detect_sheet_layout(
     knows: HeadingPredicate | None = None,
 ) -> Layout | Document:
     """Detect the table or single-person form in a workbook; `read_form` explains the arguments."""
-    worksheets = [
-        worksheet for worksheet in book.sheets if (worksheet.name == sheet if sheet else not worksheet.hidden)
-    ]
+    if sheet:
+        worksheets = [worksheet for worksheet in book.sheets if worksheet.name == sheet]
+    else:
+        worksheets = [worksheet for worksheet in book.sheets if not worksheet.hidden]
+
     grids = [SheetView(worksheet) for worksheet in worksheets]
     candidates = [(grid, find_table_header(grid, knows)) for grid in grids]
     candidates = [
@@ -372,11 +408,13 @@ def detect_sheet_layout(
     if not candidates:
         raise BadWorkbookError("no-table")
 
-    grid, heads = next(((grid, heads) for grid, heads in candidates if heads and heads.sure), candidates[0])
+    sure_candidates = [(grid, heads) for grid, heads in candidates if heads and heads.sure]
+    grid, heads = (sure_candidates or candidates)[0]
     if head_rows:
-        if not 1 <= head_rows[0] <= head_rows[1] <= grid.last:
+        top, bottom = head_rows
+        if not 1 <= top <= bottom <= grid.last:
             raise BadWorkbookError("no-table")
-        heads = build_table_header(grid, *head_rows)
+        heads = build_table_header(grid, top, bottom)
     elif heads is None or (kind is None and _is_single_person_form(grid, heads)):
         return _read_single_person_sheet(book, grid)
 
@@ -397,7 +435,7 @@ def _detect_word_tables(
     has_own_name = asks_for_one_name(document, sheets.values())
     layouts: dict[str, Layout] = {}
     for name, word_sheet in sheets.items():
-        is_meant = name == sheet if sheet else not layouts
+        answers_apply = name == sheet if sheet else not layouts
         with suppress(BadWorkbookError):
             layout = detect_sheet_layout(book, name, knows=answers["knows"])
             if not isinstance(layout, Layout):
@@ -405,7 +443,7 @@ def _detect_word_tables(
 
             is_chosen = len(sheets) == 1 and answers["head_rows"]
             if is_chosen or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name):
-                corrected = detect_sheet_layout(book, name, **answers) if is_meant else layout
+                corrected = detect_sheet_layout(book, name, **answers) if answers_apply else layout
                 layouts[name] = corrected if isinstance(corrected, Layout) else layout
     return layouts
 
@@ -417,7 +455,9 @@ def _detect_word_form(package: OfficePackage, sheet: str | None, **answers: Any)
 
     if layouts and (not sheet or sheet in layouts):
         layout = layouts[sheet or next(iter(layouts))]
-        doubts = ("sheet", *layout.doubts) if len(layouts) > 1 and not sheet else layout.doubts
+        doubts = layout.doubts
+        if len(layouts) > 1 and not sheet:
+            doubts = ("sheet", *doubts)
         names = tuple(layouts)
         title = layout.title or document.title
         return replace(layout, title=title, sheets=names, tables=names, doubts=doubts, extension="docx")

@@ -75,7 +75,9 @@ class _FormulaParser:
 
     def peek(self) -> str:
         """Return the formula's next operator or punctuation token without consuming it, or "" if there is none."""
-        return (self.tokens[-1]["sign"] or "") if self.tokens else ""
+        if not self.tokens:
+            return ""
+        return self.tokens[-1]["sign"] or ""
 
     def expect(self, sign: str) -> None:
         """Consume the given operator or punctuation token, or raise `NoResultError` if it is not next."""
@@ -83,9 +85,9 @@ class _FormulaParser:
             raise NoResultError
         self.tokens.pop()
 
-    def parse_expression(self, least: int = 1) -> Any:
+    def parse_expression(self, min_precedence: int = 1) -> Any:
         left = self.parse_operand()
-        while (precedence := PRECEDENCE.get(self.peek(), 0)) >= least:
+        while (precedence := PRECEDENCE.get(self.peek(), 0)) >= min_precedence:
             sign = self.tokens.pop()["sign"]
             right = self.parse_expression(precedence + 1)
             left = FormulaCall(sign, [left, right])
@@ -245,9 +247,11 @@ class _FormulaCompiler:
         operands = [self.compile(argument) for argument in arguments]
 
         def evaluate_excel_if_function(down: int) -> RawValue:
-            if isinstance(condition := operands[0](down), str):
+            condition = operands[0](down)
+            if isinstance(condition, str):
                 raise NoResultError
-            return operands[1 if condition else 2](down)
+            chosen_branch = operands[1] if condition else operands[2]
+            return chosen_branch(down)
 
         if name in COMPARISONS:
             return lambda down: _evaluate_formula_comparison(name, operands[0](down), operands[1](down))
@@ -284,7 +288,10 @@ def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int
     parser = _FormulaParser(formula)
     try:
         tree = parser.parse_expression()
-        evaluate = _raise_formula_not_computable if parser.tokens else _FormulaCompiler(row, reader).compile(tree)
+        if parser.tokens:  # left over, so the formula is outside the grammar
+            evaluate: CompiledExpression = _raise_formula_not_computable
+        else:
+            evaluate = _FormulaCompiler(row, reader).compile(tree)
     except (NoResultError, RecursionError):
         evaluate = _raise_formula_not_computable
 

@@ -15,6 +15,7 @@ from mulin.engines.workbook.styles import read_bool_attribute
 
 MAX_COLUMNS_READ = 256  # columns that are looked at
 DEFAULT_WIDTH = 9.0  # digits
+_WHOLE_NUMBER_LIMIT = 10**20  # larger numbers stay Decimal
 
 
 class SheetView:
@@ -30,12 +31,19 @@ class SheetView:
         if row not in self._values:
             values = self._values[row] = {}
             for column, element in self.sheet.cells.get(row, {}).items():
-                if len(element) and column <= MAX_COLUMNS_READ and self.find_area(row, column)[:2] == (row, column):
-                    value, formula = self.sheet.read_cell(row, column)[:2]
-                    if isinstance(value, Decimal) and abs(value) < 10**20 and value == int(value):
-                        value = int(value)
-                    if not formula and value is not None and (not isinstance(value, str) or value.strip()):
-                        values[column] = value
+                if not len(element) or column > MAX_COLUMNS_READ:
+                    continue
+                area = self.find_area(row, column)
+                if area.top != row or area.left != column:
+                    continue
+
+                cell = self.sheet.read_cell(row, column)
+                value = cell.value
+                if isinstance(value, Decimal) and abs(value) < _WHOLE_NUMBER_LIMIT and value == int(value):
+                    value = int(value)
+                is_empty = value is None or (isinstance(value, str) and not value.strip())
+                if not cell.formula and not is_empty:
+                    values[column] = value
 
         return self._values[row]
 
@@ -45,8 +53,8 @@ class SheetView:
 
     def read_text(self, row: int, column: int) -> str:
         """Return the text a cell shows, taking it from the merged area's first cell if the cell is merged."""
-        top, left = self.find_area(row, column)[:2]
-        value = self.read_row(top).get(left)
+        area = self.find_area(row, column)
+        value = self.read_row(area.top).get(area.left)
         return "" if value is None else str(value)
 
     def list_texts(self, row: int) -> dict[Area, str]:
@@ -89,7 +97,8 @@ class SheetView:
                 style = self.sheet.read_style(row, column)
                 framed = style.ruled or (self.sheet.protected and not style.locked)
                 text = self.read_text(row, column)
-                if area[:2] == (row, column) and column <= MAX_COLUMNS_READ and (text or framed):
+                starts_here = area.top == row and area.left == column
+                if starts_here and column <= MAX_COLUMNS_READ and (text or framed):
                     text = "=" if self.sheet.has_formula(row, column) else text
                     visible_area = area._replace(bottom=min(area.bottom, self.last))
                     fields.append(FormCell(format_cell_reference(row, column), visible_area, text, framed))

@@ -17,12 +17,16 @@ _COMMON_HEADING = re.compile(
     r"|.{0,6}(?:姓名|名称|身份证号?码?|身份号码|电话|手机号?码?|住址|地址|日期|年月|时间|编号|人数|户数|人口)"
 )
 _SURROUNDING_LABEL = re.compile(r"(?:填报|填表|报送|制表|审核|上报)(?:单位|人|日期|时间)|.*盖章.*|附件?\d*|附表\d*")
-_STUB = re.compile(r"[甲乙丙丁]|栏|栏次|栏号|列号|序号|代码|[-—/*]+")
+_NUMBER_ROW_STUB = re.compile(r"[甲乙丙丁]|栏|栏次|栏号|列号|序号|代码|[-—/*]+")
 _COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=.*)?")
-_EXPLAINS = re.compile(
+_HINT_WORDING = re.compile(
     r"必填|选填|填写|格式|下拉|请[填选输按]|不超过|[如例]:|\d+位|文本|可为空|不能为空|自动|YYYY|^说明"
 )
-_KEY = re.compile(r"[A-Za-z][A-Za-z0-9_.]*")
+_MACHINE_FIELD_NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.]*")
+_NUMBER_RANGE = re.compile(r"\d{1,3}\s*-\s*\d{1,3}")  # such as 60-69
+_MAX_HEADING_LENGTH = 30
+_MAX_HEADER_HEIGHT = 7  # rows
+_MIN_SHARE_OF_BEST_SCORE = 0.6  # the header is the first row that scores this well
 UNIT = re.compile(r"\(?(?:[人户家个元次件名岁%处所幢栋间张台套条亩天]|人次|万元|平方米|万人|户次)\)?")
 HeadingPredicate = Callable[[str], bool]
 
@@ -44,7 +48,11 @@ def _can_be_heading(text: str) -> bool:
     is_year = re.fullmatch(r"20\d\d", heading)  # a year may head a column of figures
     if looks_like_data_not_heading(heading) and not is_year:
         return False
-    return len(heading) <= 30 and not re.search(r"(?<!其中):", heading) and not find_fillable_text_spans(text)
+    return (
+        len(heading) <= _MAX_HEADING_LENGTH
+        and not re.search(r"(?<!其中):", heading)
+        and not find_fillable_text_spans(text)
+    )
 
 
 def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
@@ -58,35 +66,40 @@ def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
 
 def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | None) -> int:
     """Return how many texts of a row are headings that forms commonly have, or that the caller knows."""
-    headings = [split_column_heading_and_notes(text)[0] for text in list_heading_candidates(grid, row).values()]
-    return sum(
-        bool(_COMMON_HEADING.fullmatch(heading) or (knows and knows(heading)))
-        and not _SURROUNDING_LABEL.fullmatch(heading)
-        for heading in headings
-    )
+    count = 0
+    for text in list_heading_candidates(grid, row).values():
+        heading, _notes, _starred = split_column_heading_and_notes(text)
+        is_known = _COMMON_HEADING.fullmatch(heading) or (knows and knows(heading))
+        if is_known and not _SURROUNDING_LABEL.fullmatch(heading):
+            count += 1
+    return count
 
 
 def _is_column_number_row(grid: SheetView, row: int) -> bool:
     """Return whether a row numbers the columns: 甲 1 2 3, or (1) (2) (3)."""
     texts = [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
-    matches = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _STUB.fullmatch(text)]
+    matches = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _NUMBER_ROW_STUB.fullmatch(text)]
     numbers = [int(match[1]) for match in matches if match]
     if texts and texts[0] == "甲" and all(matches):
         return True
-    return len(numbers) == len(matches) >= 2 and len(texts) >= 3 and numbers == list(range(1, len(numbers) + 1))
+
+    counts_from_one = numbers == list(range(1, len(matches) + 1))
+    return counts_from_one and len(numbers) >= 2 and len(texts) >= 3
 
 
 def _is_machine_field_name_row(grid: SheetView, row: int) -> bool:
     """Return whether a row holds the field names by which an importing program knows the columns."""
     texts = list(grid.list_texts(row).values())
-    return len(texts) > 1 and all(_KEY.fullmatch(text.strip()) for text in texts)
+    return len(texts) > 1 and all(_MACHINE_FIELD_NAME.fullmatch(text.strip()) for text in texts)
 
 
 def _is_column_hint_row(grid: SheetView, row: int) -> bool:
     texts = [remove_spaces_nfkc(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
     unit_count = sum(bool(UNIT.fullmatch(text)) for text in texts)
-    hint_count = sum(bool(_EXPLAINS.search(text)) for text in texts)
-    return len(texts) > 1 and (2 * hint_count >= len(texts) or unit_count >= max(2, len(texts) - 1))
+    hint_count = sum(bool(_HINT_WORDING.search(text)) for text in texts)
+    is_mostly_hints = 2 * hint_count >= len(texts)
+    is_units_row = unit_count >= max(2, len(texts) - 1)
+    return len(texts) > 1 and (is_mostly_hints or is_units_row)
 
 
 def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
@@ -95,15 +108,27 @@ def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | No
     surrounding_count = sum(
         bool(_SURROUNDING_LABEL.fullmatch(split_column_heading_and_notes(text)[0])) for text in labels.values()
     )
-    if len(labels) - surrounding_count < 2 or _is_column_hint_row(grid, row):
+    heading_count = len(labels) - surrounding_count
+    if heading_count < 2 or _is_column_hint_row(grid, row):
         return 0
 
     is_ruled = grid.is_ruled(row, [area.left for area in labels])
-    heading_count = len(labels) - surrounding_count
     other_text_count = len(texts) - len(labels)
-    score = heading_count + 2 * count_known_headings(grid, row, knows) - other_text_count + 2 * is_ruled
+    score = max(1, heading_count + 2 * count_known_headings(grid, row, knows) - other_text_count + 2 * is_ruled)
     is_for_machines = _is_machine_field_name_row(grid, row) or grid.is_hidden(row)
-    return max(score, 1) / (4 if is_for_machines else 1)
+    return score / 4 if is_for_machines else float(score)
+
+
+def _is_title_above(upper_texts: dict[Area, str], lower_texts: dict[Area, str]) -> bool:
+    """Return whether a row is a title: one text that spans half of the row below, or starts at or before it."""
+    if len(upper_texts) != 1:
+        return False
+
+    [title_area] = upper_texts
+    left = min(area.left for area in lower_texts)
+    right = max(area.right for area in lower_texts)
+    spans_half = 2 * (title_area.right - title_area.left) >= right - left
+    return spans_half or title_area.left <= left
 
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:
@@ -112,29 +137,21 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
     lower_texts = grid.list_texts(row + 1)
     new_texts = {area: text for area, text in lower_texts.items() if area.top > row}
     labels = list_heading_candidates(grid, row)
-    if any(area.bottom > row for area in labels) and (new_texts or len(labels) > 1):
+    label_spans_both_rows = any(area.bottom > row for area in labels)
+    if label_spans_both_rows and (new_texts or len(labels) > 1):
         return True
 
-    if (
-        not labels
-        or len(new_texts) < 2
-        or len(labels) < len(upper_texts)
-        or any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values())
-    ):
+    upper_is_all_headings = labels and len(labels) == len(upper_texts)
+    if not upper_is_all_headings or len(new_texts) < 2:
+        return False
+    if any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values()):
         return False
 
-    if any(
-        looks_like_data_not_heading(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text)
-        for text in new_texts.values()
-    ):
+    lower_has_data = any(
+        looks_like_data_not_heading(text) and not _NUMBER_RANGE.fullmatch(text) for text in new_texts.values()
+    )
+    if lower_has_data or _is_title_above(upper_texts, lower_texts):
         return False
-
-    left = min(area.left for area in lower_texts)
-    right = max(area.right for area in lower_texts)
-    if len(upper_texts) == 1 and (
-        any(2 * (area.right - area.left) >= right - left for area in upper_texts) or min(upper_texts).left <= left
-    ):
-        return False  # a title
 
     if len(upper_texts) > 2 and max(area.right for area in new_texts) <= min(upper_texts).right:
         return False  # the two labels of a count table's first row, under one head
@@ -143,9 +160,8 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
         sum(area.left <= lower_area.left <= area.right for lower_area in new_texts) > 1 for area in upper_texts
     )
     has_cell_without_head = any(not grid.read_text(row, area.left) for area in new_texts)
-    return divides_upper_cell or (
-        has_cell_without_head and not grid.read_text(row + 1, min(area.left for area in upper_texts))
-    )
+    first_upper_column = min(area.left for area in upper_texts)
+    return divides_upper_cell or (has_cell_without_head and not grid.read_text(row + 1, first_upper_column))
 
 
 def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:
@@ -169,7 +185,15 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
     right = max((area.right for area in areas), default=0)
     while left > 1 and grid.sheet.read_style(top, left - 1).ruled and grid.read_text(bottom + 1, left - 1):
         left -= 1  # the empty corner of a count table
-    return TableHeader(rows, hint_rows, min([top, *hint_rows]), bottom, left, min(right, MAX_COLUMNS_READ), sure)
+    return TableHeader(
+        rows=rows,
+        hint_rows=hint_rows,
+        top=min([top, *hint_rows]),
+        bottom=bottom,
+        left=left,
+        right=min(right, MAX_COLUMNS_READ),
+        sure=sure,
+    )
 
 
 def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: int = 1) -> TableHeader | None:
@@ -181,11 +205,11 @@ def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: in
     if not best_score:
         return None
 
-    top = bottom = next(row for row, score in scores.items() if score >= 0.6 * best_score)
+    top = bottom = next(row for row, score in scores.items() if score >= _MIN_SHARE_OF_BEST_SCORE * best_score)
     while top > start and _header_continues_below(grid, top - 1):
         top -= 1
 
-    while bottom - top < 6 and _header_continues_below(grid, bottom):
+    while bottom - top + 1 < _MAX_HEADER_HEIGHT and _header_continues_below(grid, bottom):
         bottom += 1
 
     known_count = sum(count_known_headings(grid, row, knows) for row in range(top, bottom + 1))

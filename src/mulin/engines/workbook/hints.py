@@ -14,24 +14,29 @@ _QUALIFIER = re.compile(
     r"[男女]性?|\d+(?:[-~至—]\d+)?周?岁(?:[及含]?以[上下])?|户籍|常住|现住|本人|配偶|子女|监护人|[农阴公阳]历"
     r"|虚岁|拼音|[前后末][\d四六八]位|固话|固定电话|座机|宅电"
 )
-_PLACES = re.compile(r"社区|居|居委|居委会|村|镇|乡|乡镇|街道|区|市|县")  # 村（社区） is one word
-_BOUND = re.compile(r"不?含\d*(?:周?岁)?")  # says on which side of a band its last year falls
+_PLACE_WORD = re.compile(r"社区|居|居委|居委会|村|镇|乡|乡镇|街道|区|市|县")  # 村（社区） is one word
+_AGE_BAND_BOUND = re.compile(r"不?含\d*(?:周?岁)?")  # says on which side of a band its last year falls
 _NUMBERING = re.compile(r"^(?:\([一二三四五六七八九十]\)|[一二三四五六七八九十]{1,3}[、.]|\d{1,2}(?:、|\.(?!\d)))")
-_CODE = re.compile(r"(?<![\d.-])(\d{1,3}|[A-Z])\s*([-.、=:)]|为|表示|代表)?\s*([\u4e00-\u9fff]{1,12})")
-_WORD_FIRST = re.compile(
+_CODE_THEN_WORD = re.compile(r"(?<![\d.-])(\d{1,3}|[A-Z])\s*([-.、=:)]|为|表示|代表)?\s*([\u4e00-\u9fff]{1,12})")
+_WORD_THEN_CODE = re.compile(
     r"(?:^|(?<=[\s,;、:]))([\u4e00-\u9fff]{1,4}?)(?:的?[填写]写?|=)[“\"]?(\d{1,2})[”\"]?(?=$|[\s,;、。])"
 )
-_PATTERN = re.compile(r"Y{4}([-/.年]?)M{1,2}(?:[-/.月]?D{1,2}日?|月)?|X{4}([-/.年])X{1,2}(?:[-/.月]X{1,2}日?|月)?")
-_SAMPLE = re.compile(
+_DATE_PATTERN = re.compile(r"Y{4}([-/.年]?)M{1,2}(?:[-/.月]?D{1,2}日?|月)?|X{4}([-/.年])X{1,2}(?:[-/.月]X{1,2}日?|月)?")
+_SAMPLE_DATE = re.compile(
     r"(?<!\d)(?:19|20)\d\d(?:([-/.年])(\d\d?)(?:([-/.月])(\d\d?)(日?)|(月))?|([01]\d)([0-3]\d)?)(?!\d)"
 )
 _DAY = r"(20\d\d)[-/.年](\d\d?)(?:[-/.月](\d\d?)|月[底末]|月)|(20\d\d)年[底末]"
-_COUNTED_TO = re.compile(rf"(?:截[至止]到?|(?:算|统计)[到至]|时点为?|基准日为?)(?:日期|时间)?为?:?(?:{_DAY})")
-_HAND_IN = re.compile(r"(?:报送|上报|提交|报名|反馈|填报|公示|申报)$")
-_LIMIT = re.compile(r"(?:不超过|不得超过|不多于|最多|限|≤)(\d+)个?字|(\d+)个?字符?(?:以内|之内|内|以下)")
-_NOTHING = re.compile(
+_AS_OF_DATE = re.compile(rf"(?:截[至止]到?|(?:算|统计)[到至]|时点为?|基准日为?)(?:日期|时间)?为?:?(?:{_DAY})")
+_ENDS_IN_SUBMISSION_VERB = re.compile(r"(?:报送|上报|提交|报名|反馈|填报|公示|申报)$")
+_LENGTH_LIMIT = re.compile(r"(?:不超过|不得超过|不多于|最多|限|≤)(\d+)个?字|(\d+)个?字符?(?:以内|之内|内|以下)")
+_NOTHING_TO_REPORT_RULE = re.compile(
     r"(?:没有|[如若]无|无此|无则|无的|不涉及|空项)[^。;,]{0,8},?[^。;,]{0,3}[填写划画打]写?[“\"「']?([/\\—-]|无|0)"
 )
+_UNIT_WORD = re.compile(
+    r"周岁|岁|[位字年月日个人元级]$|位|字以|[年月]以"
+)  # the number before it is a quantity, not a code
+# A full stop, a line break, or a semicolon unless it separates coded choices, as in 1-男;2-女.
+_SENTENCE_END = re.compile(r"[。\n]|;(?!\s*\d+[-=]?\w{1,6}(?:[;。]|$))")
 DATE_HEADING = re.compile(r"日期|时间|年月|生日|期限|时限|出生(?!地)")
 TICK = re.compile(r"[打划画填][“\"]?[√✓✔勾钩]|勾选")
 NO_CHOICE = re.compile(r"^(?:[元人户个家次岁年月日天位字]|周岁|万元|平方米|公斤)$")
@@ -44,6 +49,7 @@ def remove_spaces_nfkc(text: str) -> str:
 
 def measure_text_width(text: str) -> int:
     """Return a text's width in digit widths; a Chinese character counts two."""
+    # In UTF-8 a digit takes one byte and a Chinese character three, so the mean of the two lengths is the width.
     return (len(text) + len(text.encode(errors="replace"))) // 2
 
 
@@ -64,39 +70,43 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
         note = remove_spaces_nfkc(match[1])
         if _QUALIFIER.fullmatch(note):
             return note
-        if asides or _PLACES.fullmatch(note) or _BOUND.fullmatch(note):
+        if asides or _PLACE_WORD.fullmatch(note) or _AGE_BAND_BOUND.fullmatch(note):
             return f"({note})"
         hints.append(" ".join(match[1].split()))
         return ""
 
     normalized = unicodedata.normalize("NFKC", text).strip()
     heading = _BRACKETS.sub(extract_bracketed_note, normalized)
-    first_code = _CODE.search(heading)
-    if first_code and first_code.start() and parse_numbered_choice_list(heading[first_code.start() :]):
-        hints.append(" ".join(heading[first_code.start() :].split()))
-        heading = heading[: first_code.start()]
+    first_code = _CODE_THEN_WORD.search(heading)
+    if first_code and first_code.start() > 0:
+        choice_list = heading[first_code.start() :]
+        if parse_numbered_choice_list(choice_list):
+            hints.append(" ".join(choice_list.split()))
+            heading = heading[: first_code.start()]
 
+    compact_text = remove_spaces_nfkc(normalized)
     heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
-    starred = any(
-        star in normalized[:2] + normalized[-2:] or f"{star}(" in remove_spaces_nfkc(normalized) for star in _STARS
-    )
-    return heading or remove_spaces_nfkc(normalized).strip(_STARS), " ".join(hints), starred
+    if not heading:
+        heading = compact_text.strip(_STARS)
+
+    both_ends = normalized[:2] + normalized[-2:]
+    starred = any(star in both_ends or f"{star}(" in compact_text for star in _STARS)
+    return heading, " ".join(hints), starred
 
 
 def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
     """Parse a list such as "1.男 2.女" into (code, separator, word); empty unless it has at least two items."""
-    word_first_pairs = _WORD_FIRST.findall(text)
+    word_first_pairs = _WORD_THEN_CODE.findall(text)
     if len(word_first_pairs) > 1:
         return [(code, "=", word) for word, code in word_first_pairs]
 
     text = re.sub(r"\d+(?:[或、/]\d+)+(?=[,;:]\s*\d)", "", text)  # 填1或2, before the list says what they mean
     choices = [
-        (code, separator, word)
-        for code, separator, word in _CODE.findall(text)
-        if not re.match(r"周岁|岁|[位字年月日个人元级]$|位|字以|[年月]以", word)
+        (code, separator, word) for code, separator, word in _CODE_THEN_WORD.findall(text) if not _UNIT_WORD.match(word)
     ]
     separators = {separator for _, separator, _ in choices}
-    return choices if len(choices) > 1 and len(separators) == 1 else []
+    is_list = len(choices) > 1 and len(separators) == 1
+    return choices if is_list else []
 
 
 def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
@@ -114,14 +124,16 @@ def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str
     """
     if codes := parse_numbered_choice_list(hint):
         _code, separator, _word = codes[0]
-        if separator == "-" and not re.search("代码|编码|数字|序号", hint):
+        asks_for_codes = re.search("代码|编码|数字|序号", hint)
+        if separator == "-" and not asks_for_codes:
             return tuple(f"{code}-{word}" for code, _, word in codes), {}
         return tuple(word for _, _, word in codes), {word: code for code, _, word in codes}
 
     for part in re.split(r"[ ,;。]", re.sub('[“”"]', "", hint)):
         words = re.split("[/、或]", re.sub(r"^.*(?:填写?|选择|可选|:)", "", part))
         is_word_list = len(words) > 1 and all(re.fullmatch(r"[\u4e00-\u9fff]{1,8}", word) for word in words)
-        if is_word_list and not re.search("^如|^含|包括|等$|到", part) and not any(map(NO_CHOICE.match, words)):
+        is_example_or_range = re.search("^如|^含|包括|等$|到", part)
+        if is_word_list and not is_example_or_range and not any(map(NO_CHOICE.match, words)):
             return tuple(words), {}
 
     return (), {}
@@ -137,11 +149,12 @@ def infer_date_pattern(text: str) -> str:
 
     """
     text = unicodedata.normalize("NFKC", text).upper().replace("×", "X")
-    if match := _PATTERN.search(text):
+    if match := _DATE_PATTERN.search(text):
+        # XXXX-XX-XX: the runs of X stand for the year, the month and the day in turn.
         letters = iter("YMD")
         return re.sub("X+", lambda run: next(letters) * len(run[0]), match[0])
 
-    match = _SAMPLE.search(text)
+    match = _SAMPLE_DATE.search(text)
     if not match:
         if re.search("[8八]位", text):
             return "YYYYMMDD"
@@ -151,7 +164,9 @@ def infer_date_pattern(text: str) -> str:
     if packed_month:
         return "YYYYMMDD" if packed_day else "YYYYMM"
 
-    is_unpadded = 1 in {len(month), len(day)} or (year_separator == "年" and "0" not in {month[0], day[:1]})
+    has_single_digit = len(month) == 1 or len(day) == 1
+    has_leading_zero = month.startswith("0") or day.startswith("0")
+    is_unpadded = has_single_digit or (year_separator == "年" and not has_leading_zero)
     width = 1 if is_unpadded else 2
     pattern = f"YYYY{year_separator}{'M' * width}{month_suffix}"
     if day:
@@ -167,26 +182,27 @@ def format_date_by_pattern(day: date, pattern: str) -> str:
 
 def parse_length_limit(text: str) -> int | None:
     """Return the maximum number of characters that a hint allows, or None."""
-    match = _LIMIT.search(remove_spaces_nfkc(text))
-    return int(match[1] or match[2]) if match else None
+    match = _LENGTH_LIMIT.search(remove_spaces_nfkc(text))
+    if not match:
+        return None
+    count_after_limit_word, count_before_limit_word = match.groups()
+    return int(count_after_limit_word or count_before_limit_word)
 
 
 def split_sentences(notes: Iterable[str]) -> list[str]:
     """Split a form's notes into sentences, in NFKC (half-width) form."""
-    texts = (unicodedata.normalize("NFKC", note) for note in notes)
-    return [
-        sentence.strip()
-        for text in texts
-        for sentence in re.split(r"[。\n]|;(?!\s*\d+[-=]?\w{1,6}(?:[;。]|$))", text)
-        if sentence.strip()
-    ]
+    sentences = []
+    for note in notes:
+        pieces = _SENTENCE_END.split(unicodedata.normalize("NFKC", note))
+        sentences += [piece.strip() for piece in pieces if piece.strip()]
+    return sentences
 
 
 def find_form_as_of_date(texts: Iterable[str]) -> date | None:
     """Return the date as of which a form counts ages and figures, ignoring submission deadlines."""
     for text in map(remove_spaces_nfkc, texts):
-        for match in _COUNTED_TO.finditer(text):
-            if _HAND_IN.search(text[: match.start()]):
+        for match in _AS_OF_DATE.finditer(text):
+            if _ENDS_IN_SUBMISSION_VERB.search(text[: match.start()]):
                 continue
             with suppress(ValueError):
                 year_text, month_text, day_text, year_end_text = match.groups()
@@ -203,6 +219,6 @@ def find_form_as_of_date(texts: Iterable[str]) -> date | None:
 def find_nothing_to_report_symbol(texts: Iterable[str]) -> str:
     """Return the marker, such as "/", that a form's notes ask for in cells with nothing to report."""
     for text in texts:
-        if match := _NOTHING.search(remove_spaces_nfkc(text)):
+        if match := _NOTHING_TO_REPORT_RULE.search(remove_spaces_nfkc(text)):
             return match[1]
     return ""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 from mulin.engines.workbook.body import AGE_OR_GRID_HEADING, TableBody
 from mulin.engines.workbook.grid import SheetView, looks_like_data_not_heading
@@ -24,38 +25,41 @@ def find_repeated_column_group_offsets(columns: Sequence[Column]) -> tuple[int, 
 
 def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ...]]:
     """Split lists that stand side by side under their own headings into shared columns and one part each."""
-    if all(len(column.heads) > 1 for column in columns):
-        inner_columns = [
-            replace(column, heads=column.heads[1:], serial=column.heads[1:] == ("序号",)) for column in columns
-        ]
-        panels = find_repeated_column_group_offsets(inner_columns)
-        width = len(columns) // len(panels)
-        labels = [column.heads[0] for column in columns[::width]]
-        each_panel_has_label = [column.heads[0] for column in columns] == [
-            label for label in labels for _ in range(width)
-        ]
-        # 老人 and 志愿者 over the same headings are one list of pairs.
-        are_separate_lists = any(column.serial for column in inner_columns) or all(
-            map(AGE_OR_GRID_HEADING.search, labels)
-        )
-        if each_panel_has_label and are_separate_lists and len(set(labels)) == len(panels) > 1:
-            return inner_columns, tuple(
-                Part(label, 1, LAST_ROW, panel) for label, panel in zip(labels, panels, strict=True)
-            )
+    if not all(len(column.heads) > 1 for column in columns):
+        return list(columns), ()
 
-    return list(columns), ()
+    inner_columns = [
+        replace(column, heads=column.heads[1:], serial=column.heads[1:] == ("序号",)) for column in columns
+    ]
+    panels = find_repeated_column_group_offsets(inner_columns)
+    width = len(columns) // len(panels)
+    top_headings = [column.heads[0] for column in columns]
+    labels = top_headings[::width]
+    each_panel_has_label = top_headings == [label for label in labels for _ in range(width)]
+    labels_differ = len(set(labels)) == len(panels) > 1
+
+    # 老人 and 志愿者 over the same headings are one list of pairs.
+    has_serial_numbers = any(column.serial for column in inner_columns)
+    are_separate_lists = has_serial_numbers or all(map(AGE_OR_GRID_HEADING.search, labels))
+    if not (each_panel_has_label and labels_differ and are_separate_lists):
+        return list(columns), ()
+
+    parts = [Part(label, top=1, bottom=LAST_ROW, panel=panel) for label, panel in zip(labels, panels, strict=True)]
+    return inner_columns, tuple(parts)
 
 
 def find_table_sections(body: TableBody) -> tuple[Part, ...]:
     """Return a table's sections under banner rows; empty unless there are several."""
     banner_rows = sorted(body.sections)
     rows = [*body.free, *body.entries, *body.examples]
-    parts = [
-        Part(split_column_heading_and_notes(body.sections[top], asides=True)[0], top + 1, next_top - 1)
-        for top, next_top in zip(banner_rows, [*banner_rows[1:], LAST_ROW], strict=False)
-        if any(top < row < next_top for row in rows)
-    ]
-    return tuple(parts) if len({part.label for part in parts}) > 1 else ()
+    parts = []
+    for banner_row, next_banner_row in pairwise([*banner_rows, LAST_ROW]):
+        if any(banner_row < row < next_banner_row for row in rows):
+            label, _notes, _starred = split_column_heading_and_notes(body.sections[banner_row], asides=True)
+            parts.append(Part(label, top=banner_row + 1, bottom=next_banner_row - 1))
+
+    has_several_labels = len({part.label for part in parts}) > 1
+    return tuple(parts) if has_several_labels else ()
 
 
 def find_statistics_table_repeat_offsets(
