@@ -25,8 +25,12 @@ def registry() -> Registry[str, int]:
 
 
 def test_items_are_read_in_the_order_of_registration(registry: Registry[str, int]) -> None:
-    assert (list(registry), list(registry.values()), len(registry)) == (["voice", "care"], [1, 2], 2)
-    assert (registry["care"], registry.get("press"), "press" in registry) == (2, None, False)
+    assert list(registry) == ["voice", "care"]
+    assert list(registry.values()) == [1, 2]
+    assert len(registry) == 2
+    assert registry["care"] == 2
+    assert registry.get("press") is None
+    assert "press" not in registry
 
 
 def test_a_repeated_key_replaces_its_item_in_place(registry: Registry[str, int]) -> None:
@@ -84,8 +88,9 @@ def test_appending_to_a_former_list_registers_with_a_warning(former_list, target
     second = object()
 
     with target.override():
+        expected_warning = rf"call {register.__module__}\.{register.__name__}\(name"
         for value in (first, second, first):
-            with pytest.deprecated_call(match=rf"call {register.__module__}\.{register.__name__}\(name") as caught:
+            with pytest.deprecated_call(match=expected_warning) as caught:
                 former_list.append(value)
         assert list(target.values()) == [*values_before, first, second]
     assert caught[0].filename == __file__

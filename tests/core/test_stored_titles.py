@@ -36,10 +36,9 @@ def test_every_known_phrase_still_occurs_in_the_source() -> None:
     root = Path(mulin.__file__).parent
     paths = [*root.glob("*/*/actions/*.py"), *root.glob("apps/*/actions.py"), *root.glob("apps/*/models.py")]
     source = "".join(path.read_text("utf-8") for path in paths)
-    parts = {
-        part
-        for phrase in (*stored_titles.PHRASE_TEMPLATES, *stored_titles.FIXED_PHRASES)
-        for part in re.split(r"%\(\w+\)s", phrase)
-    }
+    phrases = (*stored_titles.PHRASE_TEMPLATES, *stored_titles.FIXED_PHRASES)
+    literal_parts = {part for phrase in phrases for part in re.split(r"%\(\w+\)s", phrase)}
+    # The source joins a rent's period and its payer from two strings, so this part never stands there in one piece.
+    expected_parts = {part for part in literal_parts if not part.startswith("起的租金，")}
 
-    assert [part for part in parts if part not in source and not part.startswith("起的租金，")] == []
+    assert [part for part in expected_parts if part not in source] == []

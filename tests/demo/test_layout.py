@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from itertools import pairwise
 
 import pytest
 
@@ -10,21 +11,29 @@ from mulin.demo import layout, neighbourhood
 from mulin.demo.layout import CommunityLayout, Ring, Spot
 
 
+def list_edges(ring: Ring) -> list[tuple[Spot, Spot]]:
+    """Pair each corner with the next, and the last with the first."""
+    return list(pairwise((*ring, ring[0])))
+
+
+def is_left_of_edge(spot: Spot, edge: tuple[Spot, Spot]) -> bool:
+    """Return whether the spot lies strictly left of the edge, which is the inner side in an anticlockwise outline."""
+    x, y = spot
+    (start_x, start_y), (end_x, end_y) = edge
+    cross_product = (end_x - start_x) * (y - start_y) - (end_y - start_y) * (x - start_x)
+    return cross_product > 0
+
+
 def is_inside(spot: Spot, ring: Ring) -> bool:
     """Return whether a convex, anticlockwise outline contains the spot."""
-    x, y = spot
-    turns = [
-        (bx - ax) * (y - ay) - (by - ay) * (x - ax)
-        for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True)
-    ]
-    return all(turn > 0 for turn in turns)
+    return all(is_left_of_edge(spot, edge) for edge in list_edges(ring))
 
 
 def are_disjoint(first: Ring, second: Ring) -> bool:
     """Whether an edge of one of two convex outlines has the other wholly on its far side."""
     for ring, other_ring in ((first, second), (second, first)):
-        for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True):
-            if all((bx - ax) * (y - ay) - (by - ay) * (x - ax) <= 0 for x, y in other_ring):
+        for edge in list_edges(ring):
+            if not any(is_left_of_edge(corner, edge) for corner in other_ring):
                 return True
     return False
 
@@ -68,10 +77,11 @@ def test_the_same_seed_draws_the_same_town() -> None:
 
 def test_coordinates_are_whole_and_the_outline_is_closed() -> None:
     area: CommunityLayout = layout.generate_town_layout(1).get_community_layout("GH")
-    ring = json.loads(neighbourhood.format_geojson_polygon(area.outline))["coordinates"][0]
+    polygon = json.loads(neighbourhood.format_geojson_polygon(area.outline))
+    ring = polygon["coordinates"][0]
 
     assert ring[0] == ring[-1]
-    assert [round(value * 10**7) for value in ring[0]] == [
-        layout.compute_longitude_e7(area.outline[0]),
-        layout.compute_latitude_e7(area.outline[0]),
-    ]
+
+    longitude, latitude = ring[0]
+    assert round(longitude * 10**7) == layout.compute_longitude_e7(area.outline[0])
+    assert round(latitude * 10**7) == layout.compute_latitude_e7(area.outline[0])

@@ -43,7 +43,7 @@ def test_story_speakers_are_residents_at_their_stated_doors(all_stories: list[St
         assert (voice.community, voice.door, voice.speaker, voice.born) in residents
 
 
-def test_many_are_old(all_stories: list[Story]) -> None:
+def test_a_fifth_to_nearly_half_of_the_residents_are_65_or_older(all_stories: list[Story]) -> None:
     birth_years = [person.born for home in plan_households(3000, all_stories) for person in home if person.born]
     elderly_share = sum(YEAR - year >= 65 for year in birth_years) / len(birth_years)
     assert 0.2 < elderly_share < 0.45
@@ -55,6 +55,7 @@ def test_residents_include_namesakes_and_unusual_names(all_stories: list[Story])
 
     assert sum(count > 1 for count in namesakes.values()) >= 15
     assert any("·" in person.name for person in everybody)
+    # A rare character, beyond Unicode's basic plane.
     assert any(ord(character) > 0xFFFF for person in everybody for character in person.name)
 
 

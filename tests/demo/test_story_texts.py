@@ -16,6 +16,7 @@ NOT_PROSE = {"how", "to", "reason", "photo"}
 
 
 def list_story_texts(all_stories: list[Story]) -> Iterator[tuple[str, str]]:
+    """Yield each Chinese text of the stories and of the everyday voices as (where it stands, text)."""
     for story in all_stories:
         yield f"{story.key} title", story.title
         yield f"{story.key} public", story.public
@@ -33,6 +34,7 @@ def list_story_texts(all_stories: list[Story]) -> Iterator[tuple[str, str]]:
 
 
 def split_sentences(text: str) -> list[str]:
+    """Return the sentences of seven characters or more."""
     parts = (part.strip("，“”‘’、 ") for part in re.split(r"[。！？；\n—]+", text))
     return [part for part in parts if len(part) >= 7]
 
@@ -44,13 +46,16 @@ def test_no_sentence_is_said_twice(all_stories: list[Story]) -> None:
             locations_by_sentence[sentence].add(location)
 
     assert len(locations_by_sentence) > 1000
-    assert {sentence: locations for sentence, locations in locations_by_sentence.items() if len(locations) > 1} == {}
+    repeated = {sentence: locations for sentence, locations in locations_by_sentence.items() if len(locations) > 1}
+    assert repeated == {}
 
 
 def test_every_text_has_its_english(all_stories: list[Story]) -> None:
     texts = {text.strip() for _location, text in list_story_texts(all_stories)}
     texts |= {step.text("photo") for story in all_stories for step in story.steps}
-    assert texts - {"", *english.load_demo_translations()} == set()
+
+    translated_texts = set(english.load_demo_translations())
+    assert texts - {""} - translated_texts == set()
 
 
 def test_stories_name_only_existing_units_and_categories(all_stories: list[Story]) -> None:
@@ -66,13 +71,17 @@ def test_stories_name_only_existing_units_and_categories(all_stories: list[Story
 
 
 def test_every_photo_has_something_drawn_and_is_the_same_every_time(all_stories: list[Story]) -> None:
-    captions = [(step.text("photo"), story.key) for story in all_stories for step in story.steps if step.text("photo")]
+    photos = [(step.text("photo"), story.key) for story in all_stories for step in story.steps if step.text("photo")]
 
-    assert len(captions) > 100
-    assert all(1 <= len(pictures.choose_drawing_functions_for_caption(caption)) <= 3 for caption, _key in captions)
+    assert len(photos) > 100
+    for caption, _story_key in photos:
+        assert 1 <= len(pictures.choose_drawing_functions_for_caption(caption)) <= 3
 
-    sampled_captions = captions[::25]
-    images = [pictures.get_demo_photo(*caption) for caption in sampled_captions]
-    assert images == [pictures.get_demo_photo(*caption) for caption in sampled_captions]
-    assert len(set(images)) == len(sampled_captions)
-    assert all(image.startswith(b"\xff\xd8") for image in images)
+    sampled_photos = photos[::25]
+    images = [pictures.get_demo_photo(caption, story_key) for caption, story_key in sampled_photos]
+    images_again = [pictures.get_demo_photo(caption, story_key) for caption, story_key in sampled_photos]
+
+    assert images == images_again
+    assert len(set(images)) == len(sampled_photos)
+    jpeg_signature = b"\xff\xd8"
+    assert all(image.startswith(jpeg_signature) for image in images)

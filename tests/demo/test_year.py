@@ -40,10 +40,12 @@ def test_demo_has_the_expected_matters_residents_and_communities(
         "title" in entry for writer in diaries.WRITERS for entry in diaries.load_diary_entries(writer)
     )
     pledge_count = Pledge.objects.exclude(number="").count()
+    matter_count = sum(outcomes.values())
 
-    assert sum(outcomes.values()) - diary_matter_count - pledge_count - hotline.MATTERS == len(all_stories) >= 60
+    story_matter_count = matter_count - diary_matter_count - pledge_count - hotline.MATTERS
+    assert story_matter_count == len(all_stories) >= 60
 
-    unsolved_count = sum(outcomes.values()) - pledge_count - outcomes[Outcome.SOLVED]
+    unsolved_count = matter_count - pledge_count - outcomes[Outcome.SOLVED]
     assert unsolved_count >= 30
     assert outcomes[Outcome.SOLVED] > unsolved_count
     assert demo.actions <= 20_000
@@ -53,17 +55,18 @@ def test_demo_has_the_expected_matters_residents_and_communities(
 
 def test_one_election_is_over_and_one_is_today(demo: build.DemoInfo) -> None:
     past_election, todays_election = Election.objects.order_by("starts_at")
-    assert (
-        past_election.phase,
-        past_election.boxes.count(),
-        past_election.candidates.exclude(office=None).count(),
-    ) == ("done", 4, 5)
-    assert (todays_election.phase, to_local_date(todays_election.starts_at), todays_election.candidates.count()) == (
-        "preparing",
-        demo.today,
-        7,
-    )
-    assert load_election_with_state(todays_election).headcount == (41, 38)
+
+    assert past_election.phase == "done"
+    assert past_election.boxes.count() == 4
+    assert past_election.candidates.exclude(office=None).count() == 5
+
+    assert todays_election.phase == "preparing"
+    assert to_local_date(todays_election.starts_at) == demo.today
+    assert todays_election.candidates.count() == 7
+
+    entitled_count, signed_in_count = load_election_with_state(todays_election).headcount
+    assert entitled_count == 41
+    assert signed_in_count == 38
 
 
 def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.DemoInfo) -> None:
@@ -124,17 +127,13 @@ def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
 def test_hotline_ticket_deadline_overrides_the_promised_date(demo: build.DemoInfo) -> None:
     tickets = Voice.objects.filter(ticket_due_at__isnull=False).order_by("pk")
 
-    assert [(ticket.replied_at is not None, ticket.confidential) for ticket in tickets] == [
-        (True, False),
-        (False, False),
-        (False, False),
-        (False, True),
-    ]
+    assert [ticket.replied_at is not None for ticket in tickets] == [True, False, False, False]
+    assert [ticket.confidential for ticket in tickets] == [False, False, False, True]
 
     promised_matter = Matter.objects.get(ticket_due_at__isnull=False, phase=Phase.PROMISED)
-    assert (
-        promised_matter.due_at == promised_matter.ticket_due_at < start_of_day(promised_matter.commitments.get().due_on)
-    )
+    promised_day = promised_matter.commitments.get().due_on
+    assert promised_matter.due_at == promised_matter.ticket_due_at
+    assert promised_matter.ticket_due_at < start_of_day(promised_day)
 
 
 def test_danger_is_answered_within_two_hours(demo: build.DemoInfo) -> None:
@@ -179,7 +178,7 @@ def _read_head() -> Head:
 
 
 @pytest.fixture(scope="module")
-def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Head:
+def head_of_separate_build(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Head:
     """The end of the register that the same seed and day gave in a file of its own."""
     folder = tmp_path_factory.mktemp("another")
     with django_db_blocker.unblock(), use_demo_home(Home(folder / "mulin.sqlite3", folder / "files")):
@@ -189,15 +188,15 @@ def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker:
 
 @pytest.mark.postgresql
 @pytest.mark.django_db
-def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> None:
+def test_it_can_be_built_into_the_database_of_the_run(head_of_separate_build: Head) -> None:
     """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
     assert build.is_database_empty()
 
     demo_info = build.seed_database(SMALL_DEMO_OPTIONS)
     assert build.find_installed_demo() == demo_info
     assert not build.is_database_empty()
-    assert _read_head() == head_of_another
-    assert head_of_another.seq > 200
+    assert _read_head() == head_of_separate_build
+    assert head_of_separate_build.seq > 200
 
     entry_count = Entry.objects.count()
     run_minute_tick(start_of_day(TODAY) + year.MORNING)

@@ -51,10 +51,11 @@ class MockStreet:
             return {"format": 1, "made_at": timezone.now().isoformat(), **identity, **nightly_status, **self.status}
 
         if name == "history":
+            hashes_by_seq = dict(enumerate(self.entries, start=1))
             return {
                 "days": [{"day": day, "code": code} for day, code in self.days.items()],
                 "head": {"seq": len(self.entries), "hash": self.entries[-1]},
-                "entry_hash": dict(enumerate(self.entries, 1)).get(int(query["entry"])),
+                "entry_hash": hashes_by_seq.get(int(query["entry"])),
             }
 
         if name == "figures":
@@ -91,18 +92,21 @@ def serve_street(street: MockStreet, tls: ssl.SSLContext | None = None) -> Itera
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             url = urlsplit(self.path)
-            name = url.path.rpartition("/")[2]
+            endpoint = url.path.split("/")[-1]
             query = {key: values[0] for key, values in parse_qs(url.query).items()}
             street.tokens.append(self.headers["Authorization"])
-            answer = street.instead[name] if name in street.instead else street.answer(name, query)
+            answer = street.instead[endpoint] if endpoint in street.instead else street.answer(endpoint, query)
 
             with suppress(OSError):  # the district may hang up
                 if callable(answer):
                     answer(self)
                     return
-                self.send_response(answer if isinstance(answer, int) else 200)
+
+                status_code = answer if isinstance(answer, int) else 200
+                body = answer if isinstance(answer, bytes) else json.dumps(answer).encode()
+                self.send_response(status_code)
                 self.end_headers()
-                self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
+                self.wfile.write(body)
 
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["Content-Length"]))
@@ -115,9 +119,10 @@ def serve_street(street: MockStreet, tls: ssl.SSLContext | None = None) -> Itera
     with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         if tls:
             server.socket = tls.wrap_socket(server.socket, server_side=True)
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
+        scheme = "https" if tls else "http"
         try:
-            yield f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
+            yield f"{scheme}://127.0.0.1:{server.server_port}"
         finally:
             server.shutdown()
 

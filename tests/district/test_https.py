@@ -17,11 +17,17 @@ from tests.district.mock_streets import MockStreet, serve_street
 
 
 def write_certificate(path):
+    """Write a self-signed certificate for 127.0.0.1 and its private key into one file."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name.from_rfc4514_string("CN=street")
-    validity = datetime(2000, 1, 1, tzinfo=UTC), datetime(2200, 1, 1, tzinfo=UTC)
     certificate = (
-        x509.CertificateBuilder(name, name, key.public_key(), 1, *(moment.replace(tzinfo=None) for moment in validity))
+        x509.CertificateBuilder()
+        .issuer_name(name)
+        .subject_name(name)
+        .public_key(key.public_key())
+        .serial_number(1)
+        .not_valid_before(datetime(2000, 1, 1, tzinfo=UTC))
+        .not_valid_after(datetime(2200, 1, 1, tzinfo=UTC))
         .add_extension(x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), critical=False)
         .sign(key, hashes.SHA256())
     )
@@ -42,4 +48,5 @@ def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch)
         assert street.tokens == []
 
         monkeypatch.setenv("SSL_CERT_FILE", str(pem))
-        assert street.add().problem == ""
+        stored_street = street.add()
+        assert stored_street.problem == ""

@@ -6,6 +6,7 @@ import csv
 import io
 import time
 from datetime import timedelta
+from typing import NamedTuple
 
 import pytest
 import time_machine
@@ -26,8 +27,19 @@ from tests.queries import record_statements
 PAGE = "/desk/district/"
 
 
+class Totals(NamedTuple):
+    """The overview's row of totals; a figure that is not known shows as a dash."""
+
+    opened: int | str
+    running: int | str
+    late: int | str
+    on_time_rate: str
+    solved_rate: str
+
+
 def read_totals(office, query=""):
-    return [cell.text for cell in office.get(PAGE + query).context["total"]]
+    cells = office.get(PAGE + query).context["total"]
+    return Totals(*(cell.text for cell in cells))
 
 
 def download_rows(office, query=""):
@@ -43,7 +55,8 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
     small_street.add()
     stored_large_street = large_street.add()
 
-    assert read_totals(office) == [105, 6, 2, "—", "55%"]  # the two rates average 75%
+    # Every mock street has 3 matters running and 1 late. 55 of 100 are solved, though the two rates average 75%.
+    assert read_totals(office) == Totals(opened=105, running=6, late=2, on_time_rate="—", solved_rate="55%")
     assert [(row["街道"], row["受理"]) for row in download_rows(office)] == [
         ("小街道", "10"),
         ("大街道", "95"),
@@ -52,13 +65,14 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
 
     large_street.counts["solved"] = 40
     poll_all_streets()
-    assert read_totals(office)[4] == "50%"
+    assert read_totals(office).solved_rate == "50%"
 
     actions.change_street_display_position(street=stored_large_street, position=1, by=SYSTEM)
     assert [row["街道"] for row in download_rows(office)] == ["大街道", "小街道", "合计"]
 
 
 def build_distance(key, version=1, amounts=(), **kept):
+    """Build one indicator as a street sends it; `amounts` are pairs of an amount and how often it occurs."""
     days = {"first": "2026-01-01", "last": "2026-01-31", "distance": "care", "recounted": None}
     amount_counts = [{"amount": amount, "n": count} for amount, count in amounts]
     kept = {"good": 0, "silent": 0, "median": None, **kept}
@@ -71,26 +85,29 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
     newer = start("丙街道")
     first.distances = [
         build_distance("helped", good=10, n=10),
-        build_distance("walk", 2, amounts=[(2, 9), (4, 1)], n=10, median=2),
+        build_distance("walk", version=2, amounts=[(2, 9), (4, 1)], n=10, median=2),
     ]
     second.distances = [
         build_distance("helped", good=10, n=40),
-        build_distance("walk", 2, amounts=[(20, 3)], n=3, median=20),
+        build_distance("walk", version=2, amounts=[(20, 3)], n=3, median=20),
     ]
     second.distances[0]["recounted"] = {"good": 20, "n": 40, "silent": 0, "median": None}
-    newer.distances = [build_distance("helped", 99, good=50, n=50), build_distance("unheard-of", good=1, n=1)]
+    newer.distances = [build_distance("helped", version=99, good=50, n=50), build_distance("unheard-of", good=1, n=1)]
     for street in (first, second, newer):
         street.add()
 
-    care = next(section for section in office.get(PAGE).context["distances"] if section["title"] == "弱势关爱")
+    sections = office.get(PAGE).context["distances"]
+    care = next(section for section in sections if section["title"] == "弱势关爱")
 
     assert [(cell.text, cell.note) for cell in care["total"]] == [
         ("40%", "20/50 · 重新统计后 60%"),
         ("—", "无可比数据"),
-        ("2 分钟", "13"),
+        ("2 分钟", "13"),  # the median of all 13 walks
     ]
     assert "丙街道" in care["lacking"]
-    assert [value for heading, value in download_rows(office)[-1].items() if "几分钟" in heading] == ["2", "13"]
+
+    total_row = download_rows(office)[-1]
+    assert [value for heading, value in total_row.items() if "几分钟" in heading] == ["2", "13"]
 
 
 def test_silent_street_is_stale_then_missing_but_never_zero(start, office, world):
@@ -103,7 +120,7 @@ def test_silent_street_is_stale_then_missing_but_never_zero(start, office, world
     silent_street.instead["status"] = 401
     poll_all_streets()
 
-    assert read_totals(office)[0] == 12
+    assert read_totals(office).opened == 12
     assert "数据截至其最近一次应答" in office.get(PAGE).text
     assert download_rows(office)[-1]["数据情况"].startswith("旧数据：甲街道")
     assert Street.objects.get(name="甲街道").answered_at == answered_at
@@ -113,6 +130,7 @@ def test_silent_street_is_stale_then_missing_but_never_zero(start, office, world
         poll_all_streets()
         later_office = signed_in("office-1", "office", world.street)
         rows = download_rows(later_office, "&span=1")
+        # The rows are the silent street, the other street and the total.
         assert [(row["受理"], row["在办"]) for row in rows] == [("", ""), ("5", "3"), ("5", "3")]
         assert rows[-1]["数据情况"].startswith("缺：甲街道")
         assert "有街道超过一天未应答。" in list_grave_problems(timezone.now())
@@ -146,12 +164,15 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     street.counts = {"opened": 7}
     street.add()
     monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 20_000)
-    monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5 if problem == "slow" else 20)
+    answer_seconds = 0.5 if problem == "slow" else 20
+    monkeypatch.setattr(client, "ANSWER_SECONDS", answer_seconds)
     street.counts = {"opened": 8}
     street.instead[part] = answer
     poll_all_streets()
 
-    assert (Street.objects.get().problem, read_totals(office)[0], Alarm.objects.count()) == (problem, 7, 0)
+    assert Street.objects.get().problem == problem
+    assert read_totals(office).opened == 7
+    assert Alarm.objects.count() == 0
 
 
 @pytest.mark.parametrize("counts", [{"opened": -1}, {"opened": 1.5}, {"opened": True}, {"opened": "3"}, {"solved": 1}])
@@ -160,16 +181,18 @@ def test_impossible_counts_are_refused_and_the_history_is_still_witnessed(start,
     street.counts = counts
     stored_street = street.add()
 
-    assert (stored_street.problem, stored_street.figures, stored_street.codes.count()) == ("invalid", "", 2)
-    assert read_totals(office) == ["—"] * 5
+    assert (stored_street.problem, stored_street.figures) == ("invalid", "")
+    assert stored_street.codes.count() == 2  # one for each of the mock street's days
+    assert list(read_totals(office)) == ["—"] * 5
 
 
 def test_a_newer_street_may_send_more_and_its_name_stays_text(start, office):
     street = start("<b>甲</b>")
     street.status = {"version": "9.0", "added_later": [1.5]}
     street.counts = {"opened": 2, "added_later": 4}
+    stored_street = street.add()
 
-    assert street.add().problem == ""
+    assert stored_street.problem == ""
 
     text = office.get(PAGE).text
     assert "&lt;b&gt;甲" in text
@@ -188,7 +211,10 @@ def test_the_token_does_not_follow_a_redirect(start):
     street.instead["status"] = redirect
     with pytest.raises(Refusal, match="该地址已跳转"):
         street.add()
-    assert (street.tokens, elsewhere.tokens, Street.objects.count()) == ([f"Bearer {TOKEN}"], [], 0)
+
+    assert street.tokens == [f"Bearer {TOKEN}"]
+    assert elsewhere.tokens == []
+    assert Street.objects.count() == 0
 
 
 @pytest.mark.parametrize(
@@ -213,9 +239,12 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     stored_street = street.add()
     action_arguments = {"by": SYSTEM, "now": timezone.now()}
 
-    assert street.add() == stored_street
+    # Added twice, it is listed once.
+    added_again = street.add()
+    assert added_again == stored_street
     assert TOKEN not in stored_street.token
 
+    # It moves to a second address.
     with serve_street(street) as second_address:
         with pytest.raises(Refusal, match="已接入"):
             actions.connect_street_server(address=second_address, token=TOKEN, **action_arguments)
@@ -224,11 +253,15 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
         actions.change_street_server_url(street=stored_street, address=f"{second_address}/desk/", **action_arguments)
         assert Street.objects.get().address == second_address
 
+    # It is removed.
     actions.disconnect_street_server(street=stored_street, **action_arguments)
-    assert (Street.objects.get().token, office.get(PAGE).context["rows"]) == ("", [])
+    assert Street.objects.get().token == ""
+    assert office.get(PAGE).context["rows"] == []
 
+    # It comes back with another code for a day that the district has seen.
     street.days["2026-01-02"] = "CCCC-CCCC-CCCC"
-    assert street.add() == stored_street
+    returned_street = street.add()
+    assert returned_street == stored_street
     assert Alarm.objects.get().kind == "changed"
 
 
@@ -247,9 +280,11 @@ def test_hourly_job_polls_every_street_and_page_queries_do_not_grow(start, offic
     now = timezone.now()
     for _twice in range(2):
         polling.queue_hourly_poll(now)
+    job = running.run_next_job(timezone.now)
 
-    assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
-    assert (Job.objects.count(), read_totals(office)[0]) == (1, 12)
+    assert job.told == '{"answered":6,"silent":1}'
+    assert Job.objects.count() == 1
+    assert read_totals(office).opened == 12  # 2 in each of the 6 streets that answered
 
     with record_statements() as queries_for_seven:
         office.get(PAGE)
@@ -263,10 +298,14 @@ def test_the_administrator_adds_a_street_in_the_browser(start, world):
     street.instead["status"] = 401
     response = steward.post(f"{PAGE}streets/", fields)
 
-    assert (response.status_code, "已被街道作废" in response.text, street.address in response.text) == (422, True, True)
+    assert response.status_code == 422
+    assert "已被街道作废" in response.text
+    assert street.address in response.text
 
     street.instead.clear()
-    assert "BBBB-BBBB-BBBB" in steward.post(f"{PAGE}streets/", fields, follow=True).text
+    response = steward.post(f"{PAGE}streets/", fields, follow=True)
+
+    assert "BBBB-BBBB-BBBB" in response.text  # the code of the street's last day
 
 
 def test_district_pages_exist_only_in_a_district_installation(office, settings):
@@ -293,4 +332,5 @@ def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(sta
     assert "共 2 个街道，1 个应答正常" in page.text
 
     drawn_sparkline, missing_sparkline = (sparkline for _row, sparkline, _cells in page.context["rows"])
-    assert ("<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn_sparkline, missing_sparkline) == (True, "—")
+    assert "<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn_sparkline
+    assert missing_sparkline == "—"

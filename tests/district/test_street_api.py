@@ -48,12 +48,16 @@ def test_only_a_valid_district_key_opens_the_api_and_its_use_is_shown(world, off
 
     assert collect_statuses(Client()) == {401}
     assert collect_statuses(office) == {401}
-    assert collect_statuses(build_api_client(world, "open311.post")) == {401}
+    client_with_other_scope = build_api_client(world, scope="open311.post")
+    assert collect_statuses(client_with_other_scope) == {401}
     assert collect_statuses(district) == {200}
 
     headers = district.get(f"{api_schemas.ROOT}/status").headers
-    assert (headers["Cache-Control"], "Access-Control-Allow-Origin" in headers) == ("private, no-store", False)
-    assert "来自 127.0.0.1，累计 6 次" in signed_in("gh-colleague", "steward", world.street).get("/desk/keys/").text
+    assert headers["Cache-Control"] == "private, no-store"
+    assert "Access-Control-Allow-Origin" not in headers
+
+    steward = signed_in("gh-colleague", "steward", world.street)
+    assert "来自 127.0.0.1，累计 6 次" in steward.get("/desk/keys/").text  # the five parts, and the status again
 
     revoke_api_key(api_key.row, world.street, by=SYSTEM, now=timezone.now())
     assert collect_statuses(district) == {401}
@@ -61,6 +65,7 @@ def test_only_a_valid_district_key_opens_the_api_and_its_use_is_shown(world, off
 
 
 def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words(world):
+    # Of three matters, the first is delivered and judged solved, and the third is private.
     numbers = create_sample_matters(world)
     now = timezone.now()
     promise = Commitment.objects.get(matter__thread__number=numbers[0])
@@ -82,9 +87,8 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
         responses = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}
         overview = compute_overview(world.clerk, span=12, now=timezone.now())
 
-    figures = validation.validate_matter_statistics_response(
-        responses["figures"].json(), [month.text for month in overview.year.months]
-    )
+    months = [month.text for month in overview.year.months]
+    figures = validation.validate_matter_statistics_response(responses["figures"].json(), months)
     monthly_names = ("opened", "delivered", "judged", "solved")
     standing_names = ("running", "late")
     api_counts = [sum(row[name] for row in figures["monthly"]) for name in (*monthly_names, "due", "on_time")]
@@ -92,22 +96,28 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
     overview_counts = [overview.sum_period(name) for name in monthly_names]
     overview_counts += [overview.counts[name, TOTAL] for name in ("due", "on-time", *standing_names)]
 
+    # opened, delivered, judged, solved, due, on time, running, late
     assert api_counts == overview_counts == [3, 1, 1, 1, 3, 1, 2, 2]
     assert {row["category"]: row["opened"] for row in figures["monthly"] if row["opened"]} == {"green": 1, "shared": 2}
 
-    distances = validation.validate_indicators_response(responses["distances"].json(), "2999-01")
+    distances = validation.validate_indicators_response(responses["distances"].json(), latest="2999-01")
     assert {row["distance"] for row in distances["figures"]} == {"voice", "care", "culture", "contact"}
-    assert not [
-        word for word in (WORDS, NAME, PHONE, "河边的树") for response in responses.values() if word in response.text
-    ]
+
+    for response in responses.values():
+        for private_text in (WORDS, NAME, PHONE, "河边的树"):
+            assert private_text not in response.text
 
     past_figures = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()
-    assert (past_figures["months"], past_figures["monthly"]) == (["2019-12", "2020-01", "2020-02"], [])
+    assert past_figures["months"] == ["2019-12", "2020-01", "2020-02"]
+    assert past_figures["monthly"] == []
 
 
 @pytest.mark.parametrize("query", ["last=2026-13", "last=x", "months=0", "last=2999-12&months=25"])
 def test_invalid_period_is_a_bad_request(world, query):
-    assert build_api_client(world).get(f"{api_schemas.ROOT}/figures?{query}").status_code == 400
+    district = build_api_client(world)
+    response = district.get(f"{api_schemas.ROOT}/figures?{query}")
+
+    assert response.status_code == 400
 
 
 def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(world, office):
@@ -116,16 +126,26 @@ def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(wo
     def post_offer(body):
         return district.post(f"{api_schemas.ROOT}/offers", body, content_type="application/json")
 
-    bodies = ("{", {}, {"file": "{}"}, {"file": build_card_file()})
-    assert [post_offer(body).status_code for body in bodies] == [400, 400, 400, 200]
-    assert post_offer({"file": build_card_file()}).json() == {"card": UUID, "revision": 1, "state": "waiting"}
+    for invalid_body in ("{", {}, {"file": "{}"}):
+        response = post_offer(invalid_body)
+        assert response.status_code == 400
+
+    # A card offered twice waits once, unpublished.
+    response = post_offer({"file": build_card_file()})
+    assert response.status_code == 200
+    response = post_offer({"file": build_card_file()})
+    assert response.json() == {"card": UUID, "revision": 1, "state": "waiting"}
 
     url = f"/desk/method-offers/{Offer.objects.get().uuid}/"
-    assert (url in office.get("/desk/").text, Method.objects.count()) == (True, 0)
+    assert url in office.get("/desk/").text
+    assert Method.objects.count() == 0
 
-    post_offer({"file": build_card_file(2)})
-    assert office.post(url, {"do": "accept", "place": "BG", "revision": 1}).status_code == 422
-    assert "青石街道河东社区" in office.post(url, {"do": "accept", "place": "BG", "revision": 2}, follow=True).text
+    # Once a second revision has come, only that one can be accepted.
+    post_offer({"file": build_card_file(revision=2)})
+    response = office.post(url, {"do": "accept", "place": "BG", "revision": 1})
+    assert response.status_code == 422
+    response = office.post(url, {"do": "accept", "place": "BG", "revision": 2}, follow=True)
+    assert "青石街道河东社区" in response.text
 
     methods = district.get(f"{api_schemas.ROOT}/methods").json()
     assert methods == {"files": [], "offers": [{"card": UUID, "revision": 2, "state": "taken"}]}
@@ -141,11 +161,13 @@ def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
 
     assert url in office.get("/desk/district/methods/").text
     for _twice in range(2):
-        assert office.post(url, {"do": "send", "streets": [stored_target.uuid]}).status_code == 302
+        response = office.post(url, {"do": "send", "streets": [stored_target.uuid]})
+        assert response.status_code == 302
 
     running.run_next_job(timezone.now)
     poll_all_streets()
-    assert (target.received, Delivery.objects.get().state) == ([build_card_file()], "waiting")
+    assert target.received == [build_card_file()]
+    assert Delivery.objects.get().state == "waiting"
 
     source.files = []
     poll_all_streets()

@@ -61,6 +61,7 @@ NO_AREAS = (
 
 
 def list_spellings(table: dict[str, str]) -> list[tuple[str, int]]:
+    """Turn {value: "spelling|spelling"} into pairs of a spelling and its value in hundredths."""
     return [(text, int(Decimal(value) * 100)) for value, texts in table.items() for text in texts.split("|")]
 
 
@@ -116,9 +117,10 @@ def test_ambiguous_or_invalid_area_is_refused(text: str) -> None:
 
 
 def test_a_bare_area_is_in_the_unit_of_its_column() -> None:
+    # A Quantity counts hundredths of a square metre, and 3 亩 are 2,000 square metres.
     assert parsing.parse_area("3", "亩") == parsing.Quantity(200_000)
     assert parsing.parse_area("3", "万平方米") == parsing.Quantity(3_000_000)
-    assert parsing.parse_area("3㎡", "亩") == parsing.Quantity(300, "平方米")
+    assert parsing.parse_area("3㎡", "亩") == parsing.Quantity(300, own_unit="平方米")
 
     with pytest.raises(Refusal):
         parsing.parse_area("3万", "万平方米")
@@ -137,7 +139,7 @@ def test_area_unit_is_found_in_a_column_heading() -> None:
     assert {heading: parsing.find_area_unit(heading) for heading in units_by_heading} == units_by_heading
 
 
-def test_percentages_are_parsed_or_refused() -> None:
+def test_a_percentage_is_read() -> None:
     hundredths_by_text = {
         "5%": 500,
         "５％": 500,
@@ -151,9 +153,13 @@ def test_percentages_are_parsed_or_refused() -> None:
     assert {text: parsing.parse_percent(text).hundredths for text in hundredths_by_text} == hundredths_by_text
     assert parsing.parse_percent("5", "%") == parsing.Quantity(500)
 
-    for text, unit in (("5", ""), ("0.05", "%"), ("3-5%", "%"), ("百分之三四", ""), ("百分之5%", ""), ("5 5%", "")):
-        with pytest.raises(Refusal, match="百分号"):
-            parsing.parse_percent(text, unit)
+
+@pytest.mark.parametrize(
+    ("text", "column"), [("5", ""), ("0.05", "%"), ("3-5%", "%"), ("百分之三四", ""), ("百分之5%", ""), ("5 5%", "")]
+)
+def test_ambiguous_or_invalid_percentage_is_refused(text: str, column: str) -> None:
+    with pytest.raises(Refusal, match="百分号"):
+        parsing.parse_percent(text, column)
 
 
 @pytest.mark.parametrize(
@@ -188,13 +194,16 @@ def spell_in_chinese(number: int) -> str:
     places = ("", "十", "百", "千")
     if number >= 10_000:
         high, low = divmod(number, 10_000)
-        return f"{spell_in_chinese(high)}万" + ("零" if 0 < low < 1000 else "") + (spell_in_chinese(low) if low else "")
+        zero = "零" if 0 < low < 1000 else ""
+        low_spelling = spell_in_chinese(low) if low else ""
+        return f"{spell_in_chinese(high)}万{zero}{low_spelling}"
 
+    digits = str(number)
     spelling = ""
-    for position, digit in reversed(list(enumerate(str(number)[::-1]))):
+    for digit, place in zip(digits, reversed(places[: len(digits)]), strict=True):
         spelling += numerals[int(digit)]
         if digit != "0":
-            spelling += places[position]
+            spelling += place
     return spelling.replace("零零", "零").rstrip("零")
 
 

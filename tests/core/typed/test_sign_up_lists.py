@@ -43,7 +43,10 @@ PHONE = "13800001234"
 )
 def test_a_line_gives_names_door_telephone_and_size(line, words, door, phone, size):
     party = parse_sign_up_line(line)
-    assert (" ".join(party.words), party.door, party.phone, party.size, party.doubt) == (words, door, phone, size, "")
+
+    assert " ".join(party.words) == words
+    assert (party.door, party.phone, party.size) == (door, phone, size)
+    assert party.doubt == ""
 
 
 def test_withdrawal_and_unexplained_number_are_flagged():

@@ -18,22 +18,24 @@ def generate_polls(count):
 
 
 def compute_equal_shares_by_definition(costs, ballots, money, total):
-    """Apply the definition of equal shares voter by voter, in exact fractions."""
+    """Apply the definition of equal shares voter by voter, in exact fractions.
+
+    The voters share `total` equally. `money` is the real budget: an option that costs more is never chosen.
+    """
     purses = [Fraction(total, len(ballots))] * len(ballots)
     chosen = []
     while True:
         offers = []
-        for key in (key for key in costs if key not in chosen and costs[key] <= money):
+        open_keys = [key for key in costs if key not in chosen and costs[key] <= money]
+        for key in open_keys:
             supporter_purses = sorted(purse for purse, ballot in zip(purses, ballots, strict=True) if key in ballot)
-            caps = [
-                Fraction(costs[key] - sum(supporter_purses[:exhausted]), len(supporter_purses) - exhausted)
-                for exhausted in range(len(supporter_purses))
-            ]
-            offers += [
-                (cap / costs[key], key)
-                for cap in caps
-                if sum(min(cap, purse) for purse in supporter_purses) == costs[key]
-            ]
+            # The poorest supporters pay all they have, and the others an equal part of the rest: the cap.
+            for exhausted_count in range(len(supporter_purses)):
+                rest = costs[key] - sum(supporter_purses[:exhausted_count])
+                cap = Fraction(rest, len(supporter_purses) - exhausted_count)
+                paid = sum(min(cap, purse) for purse in supporter_purses)
+                if paid == costs[key]:
+                    offers.append((cap / costs[key], key))
 
         if not offers:
             return chosen
@@ -46,6 +48,11 @@ def compute_equal_shares_by_definition(costs, ballots, money, total):
         ]
 
 
+def has_room_for_another(costs, chosen, ticked_keys, money):
+    money_left = money - sum(costs[key] for key in chosen)
+    return any(costs[key] <= money_left for key in ticked_keys - set(chosen))
+
+
 def test_equal_shares_is_its_definition_with_add1():
     for costs, ballots, money in generate_polls(150):
         if not ballots:
@@ -53,12 +60,13 @@ def test_equal_shares_is_its_definition_with_add1():
             continue
 
         total = money
-        chosen = compute_equal_shares_by_definition(costs, ballots, money, money)
+        chosen = compute_equal_shares_by_definition(costs, ballots, money, total)
 
         assert list(equal_shares(costs, ballots, money, step=0).chosen) == chosen
 
+        # Add1 gives every voter one more, until nothing else fits or the result would overspend.
         ticked_keys = {key for ballot in ballots for key in ballot}
-        while any(sum(costs[key] for key in (*chosen, extra_key)) <= money for extra_key in ticked_keys - set(chosen)):
+        while has_room_for_another(costs, chosen, ticked_keys, money):
             total += len(ballots)
             chosen_with_more = compute_equal_shares_by_definition(costs, ballots, money, total)
             if sum(costs[key] for key in chosen_with_more) > money:
@@ -73,7 +81,8 @@ def test_no_overspending_and_every_loser_has_a_figure(rule):
         outcome = rule(costs, ballots, money)
         assert outcome.left >= 0
         assert outcome == rule(costs, ballots[::-1], money)
-        for line in outcome.lines[len(outcome.chosen) :]:
+        losing_lines = outcome.lines[len(outcome.chosen) :]
+        for line in losing_lines:
             assert line.money_missing == max(0, line.cost - outcome.left)
             assert line.ticks_missing > 0 or line.shares_missing > 0 or line.cost > money
 
@@ -82,19 +91,28 @@ def test_the_missing_ticks_are_the_fewest_that_would_have_done():
     for costs, ballots, money in generate_polls(150):
         for line in most_ticks(costs, ballots, money).lines:
             for extra_ticks in range(1, line.ticks_missing + 1):
-                chosen = most_ticks(costs, ballots + [[line.key]] * extra_ticks, money).chosen
-                assert (line.key in chosen) == (extra_ticks == line.ticks_missing)
+                extra_ballots = [[line.key]] * extra_ticks
+                chosen = most_ticks(costs, ballots + extra_ballots, money).chosen
+                has_enough_ticks = extra_ticks == line.ticks_missing
+                assert (line.key in chosen) == has_enough_ticks
 
 
 def test_a_tie_is_left_to_people_and_so_is_what_follows_it():
-    outcome = most_ticks({"a": 3, "b": 4, "c": 4, "d": 1, "e": 1}, ["abcd", "abc", "a"], 8)
+    costs = {"a": 3, "b": 4, "c": 4, "d": 1, "e": 1}
+    outcome = most_ticks(costs, ballots=["abcd", "abc", "a"], money=8)
+
     assert [line.state for line in outcome.lines] == ["chosen", "tied", "tied", "waiting", "out"]
-    assert (outcome.ties, outcome.left) == ((("b", "c"),), 5)
-    assert most_ticks({"b": 4, "c": 4}, ["bc"], 8).ties == ()
+    assert outcome.ties == (("b", "c"),)
+    assert outcome.left == 5
+
+
+def test_level_options_that_fit_together_are_no_tie():
+    outcome = most_ticks({"b": 4, "c": 4}, ballots=["bc"], money=8)
+    assert outcome.ties == ()
 
 
 @pytest.mark.parametrize("rule", [most_ticks, equal_shares])
 @pytest.mark.parametrize(("costs", "ballot"), [({"a": 0}, "a"), ({"a": 1}, "b")])
 def test_invalid_cost_or_ballot_is_refused(rule, costs, ballot):
     with pytest.raises(ValueError, match=r"positive|no option"):
-        rule(costs, [ballot], 5)
+        rule(costs, [ballot], money=5)

@@ -9,10 +9,17 @@ from mulin.engines.identity import MOTIFS
 from mulin.engines.identity.symbols import SYMBOLS
 
 
+def list_points(shape):
+    return [point for _command, points in shape.outline.pieces for point in points]
+
+
+def join_outlines(shapes):
+    return "".join(shape.outline.data for shape in shapes)
+
+
 def measure_radius(shapes):
-    return max(
-        math.hypot(*point) + shape.pen / 2 for shape in shapes for _, points in shape.outline.pieces for point in points
-    )
+    """Return how far the ink reaches from the centre, with half the width of the pen."""
+    return max(math.hypot(x, y) + shape.pen / 2 for shape in shapes for x, y in list_points(shape))
 
 
 @pytest.mark.parametrize("code", MOTIFS)
@@ -22,13 +29,14 @@ def test_a_motif_fills_its_circle_and_stays_within_the_ring(code):
 
 def test_there_are_motifs_enough_and_no_two_are_alike():
     assert len(MOTIFS) >= 16
-    assert len({"".join(shape.outline.data for shape in motif.draw()) for motif in MOTIFS.values()}) == len(MOTIFS)
+    outlines = {join_outlines(motif.draw()) for motif in MOTIFS.values()}
+    assert len(outlines) == len(MOTIFS)
     assert all(motif.name and motif.name_en for motif in MOTIFS.values())
 
 
 def test_every_need_that_mulin_knows_has_a_sign_of_its_own():
     assert {need.code for need in DEFAULT_NEEDS} <= set(SYMBOLS)
-    outlines = {"".join(shape.outline.data for shape in shapes) for shapes in SYMBOLS.values()}
+    outlines = {join_outlines(shapes) for shapes in SYMBOLS.values()}
     assert len(outlines) == len(SYMBOLS)
 
 
@@ -36,7 +44,5 @@ def test_every_need_that_mulin_knows_has_a_sign_of_its_own():
 def test_a_sign_stays_in_its_square(code):
     for shape in SYMBOLS[code]:
         if shape.tone == "light":
-            assert (
-                max(abs(coordinate) for _, points in shape.outline.pieces for point in points for coordinate in point)
-                <= 27
-            )
+            distances_from_axes = [max(abs(x), abs(y)) for x, y in list_points(shape)]
+            assert max(distances_from_axes) <= 27
