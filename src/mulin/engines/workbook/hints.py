@@ -32,9 +32,8 @@ _LENGTH_LIMIT = re.compile(r"(?:不超过|不得超过|不多于|最多|限|≤)
 _NOTHING_TO_REPORT_RULE = re.compile(
     r"(?:没有|[如若]无|无此|无则|无的|不涉及|空项)[^。;,]{0,8},?[^。;,]{0,3}[填写划画打]写?[“\"「']?([/\\—-]|无|0)"
 )
-_UNIT_WORD = re.compile(
-    r"周岁|岁|[位字年月日个人元级]$|位|字以|[年月]以"
-)  # the number before it is a quantity, not a code
+# A number before one of these words is a quantity, not a code.
+_UNIT_WORD = re.compile(r"周岁|岁|[位字年月日个人元级]$|位|字以|[年月]以")
 # A full stop, a line break, or a semicolon unless it separates coded choices, as in 1-男;2-女.
 _SENTENCE_END = re.compile(r"[。\n]|;(?!\s*\d+[-=]?\w{1,6}(?:[;。]|$))")
 DATE_HEADING = re.compile(r"日期|时间|年月|生日|期限|时限|出生(?!地)")
