@@ -203,7 +203,7 @@ PRACTICES = (
     ),
     _build_switchable_feature(
         "distances",
-        _("四个零距离"),
+        _("四个距离"),
         _("根据已有记录，评估社区与居民联系的紧密程度。"),
         _("需积累一段时间的记录。"),
         "distance",
