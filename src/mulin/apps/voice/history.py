@@ -31,23 +31,22 @@ def _describe_voice_status(voice: Voice) -> str:
     if link is None or voice.state != Voice.State.LINKED:
         return voice.get_state_display()
     matter = link.matter
-    return _("；").join(
-        [matter.title, str(get_staff_status(matter.phase, matter.outcome).label), *_describe_commitments(matter)]
-    )
+    status = get_staff_status(matter.phase, matter.outcome)
+    return _("；").join([matter.title, str(status.label), *_describe_commitments(matter)])
 
 
-def _list_voice_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_voice_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     open_commitments = (
         Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
     )
-    visible = gate.filter_visible(
-        Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list"
-    ).exclude(state=Voice.State.MISTAKE)
+    spoken = Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person))
+    visible = gate.filter_visible(spoken, viewer, "list").exclude(state=Voice.State.MISTAKE)
     visible = visible.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
     visible = visible.select_related("thread", "words", "link__matter")  # type: ignore[misc]
-    voices = list(dict.fromkeys(visible.order_by("-heard_at", "-pk")[:most]))
+    voices = list(dict.fromkeys(visible.order_by("-heard_at", "-pk")[:limit]))
 
-    matters = [link.matter for voice in voices if (link := getattr(voice, "link", None))]
+    links = [getattr(voice, "link", None) for voice in voices]
+    matters = [link.matter for link in links if link]
     prefetch_related_objects(matters, Prefetch("commitments", open_commitments))
 
     for voice in voices:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime
+from typing import NamedTuple
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
@@ -32,6 +33,7 @@ NEWSWORTHY_EVENT_TYPES = (
 MAX_STORIES = 40
 ROWS = 12
 LISTED = 8
+_MAX_STORY_WEIGHT = 8
 
 
 def _is_listed_as_overdue(matter: Matter, span: NewsPeriod) -> bool:
@@ -74,13 +76,17 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
 def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
     """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused."""
     steps = list_steps(history)
+    # The positions in the thread from each undone step up to the correction that took it back.
     undone_spans = [range(step.versions[0], step.versions[-1]) for step in steps if step.undone]
-    return [
-        step.entry
-        for step in steps
-        if not step.undone
-        and not (step.entry.verb == "settled" and any(step.versions[0] in span for span in undone_spans))
-    ]
+
+    lines = []
+    for step in steps:
+        position = step.versions[0]
+        is_undone_closing = step.entry.verb == "settled" and any(position in span for span in undone_spans)
+        if not step.undone and not is_undone_closing:
+            lines.append(step.entry)
+
+    return lines
 
 
 def _build_matter_story(
@@ -99,14 +105,22 @@ def _build_matter_story(
         history=[entry for entry in history if entry.at <= span.until],
     )
 
-    story_photos = [photos[name] for line in lines for name in line.payload.get("photos", ()) if name in photos]
+    photo_digests = [digest for line in lines for digest in line.payload.get("photos", ())]
+    story_photos = [photos[digest] for digest in photo_digests if digest in photos]
+
+    weight = story_text.weight
+    if matter.speaker_count > 2:
+        weight += 1
+    if story_photos:
+        weight += 1
+
     return Story(
         key=f"matter:{number}",
         section=DEEDS,
         title=story_text.title,
         deck=story_text.deck,
         text=story_text.text,
-        weight=min(8, story_text.weight + (matter.speaker_count > 2) + bool(story_photos)),
+        weight=min(_MAX_STORY_WEIGHT, weight),
         place_path=matter.place_path,
         number=number,
         link=reverse("voice:thread", args=[number]),
@@ -135,9 +149,9 @@ def _format_commitment_dates(commitment: Commitment, today: date) -> str:
 
 
 def _find_commitment_delivery_day(commitment: Commitment, until: datetime) -> date | None:
-    return (
-        to_local_date(commitment.delivered_at) if commitment.delivered_at and commitment.delivered_at <= until else None
-    )
+    if commitment.delivered_at and commitment.delivered_at <= until:
+        return to_local_date(commitment.delivered_at)
+    return None
 
 
 def _compute_commitment_statuses(
@@ -161,6 +175,11 @@ def _compute_commitment_statuses(
             yield state
 
 
+class _CommitmentRow(NamedTuple):
+    commitment: Commitment
+    status: news_text.CommitmentStatus
+
+
 def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]) -> Iterator[Story]:
     """Yield the newspaper table of the period's commitments and their results."""
     today = to_local_date(span.until)
@@ -169,9 +188,10 @@ def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]
         return
 
     states = list(_compute_commitment_statuses(commitments, span))
+    rows = [_CommitmentRow(commitment, state) for commitment, state in zip(commitments, states, strict=True)]
     # When the table is cut short, the commitments that were not kept are the ones that stay in it.
-    late_first = sorted(zip(commitments, states, strict=True), key=lambda pair: pair[1].tone != "late")[:ROWS]
-    listed = sorted(late_first, key=lambda pair: (pair[0].due_on, pair[0].pk))
+    late_first = sorted(rows, key=lambda row: row.status.tone != "late")
+    listed = sorted(late_first[:ROWS], key=lambda row: (row.commitment.due_on, row.commitment.pk))
 
     yield Story(
         key="promises",
@@ -198,6 +218,10 @@ def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]
     )
 
 
+def _find_deadline_day(matter: Matter) -> date | None:
+    return to_deadline_day(matter.due_at) if matter.due_at else None
+
+
 def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield one newspaper article that lists overdue matters and one that lists newly opened ones."""
     today = to_local_date(span.until)
@@ -207,11 +231,7 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     if count := late.count():
         lines = [
             news_text.describe_overdue_matter(
-                matter.thread.number,
-                matter.title,
-                matter.holder.name,
-                (to_deadline_day(matter.due_at) if matter.due_at else None),
-                today,
+                matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter), today
             )
             for matter in late[:LISTED]
         ]
@@ -235,10 +255,7 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     if count := new_matters.count():
         lines = [
             news_text.describe_new_matter(
-                matter.thread.number,
-                matter.title,
-                matter.holder.name,
-                (to_deadline_day(matter.due_at) if matter.due_at else None),
+                matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter)
             )
             for matter in new_matters[:LISTED]
         ]

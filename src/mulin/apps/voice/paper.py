@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -46,6 +45,9 @@ ONLINE_FORM_ROUTES = {
     Sheet.Form.JUDGE: "voice:slip_door",
     Sheet.Form.OWN: "voice:slip_door",
 }
+_MAX_RECEIPT_TEXT_LENGTH = 60
+_MAX_RECEIPT_ADDRESS_LENGTH = 120
+_LATEST_EVENTS_PRINTED = 8
 
 
 def build_form_header_and_footer(place: Place | None = None) -> dict[str, Any]:
@@ -65,17 +67,19 @@ def _build_voice_form_content() -> dict[str, Any]:
         "title": _("有事找社区"),
         "intro": [_("请写下您要反映的事，交给社区。社区当天登记并给您回执，凭回执可查询进度和评价。")],
         "fields": [
-            typeset.Blank(_("您的住址"), 1, _("社区、楼栋、房号（可不填）")),
-            typeset.Blank(_("您的称呼和电话"), 1, _("可不填；电话仅用于给您回复")),
-            typeset.Space(_("您要反映的事"), 100),
-            typeset.Blank(_("事发地点"), 1, _("例如：3 幢楼下。承办单位能看到此栏；写“我家里”即表示同意告知您的门牌")),
+            typeset.Blank(_("您的住址"), lines=1, hint=_("社区、楼栋、房号（可不填）")),
+            typeset.Blank(_("您的称呼和电话"), lines=1, hint=_("可不填；电话仅用于给您回复")),
+            typeset.Space(_("您要反映的事"), mm=100),
+            typeset.Blank(
+                _("事发地点"), lines=1, hint=_("例如：3 幢楼下。承办单位能看到此栏；写“我家里”即表示同意告知您的门牌")
+            ),
             typeset.Choice(_("原话是否可以公开（不含姓名）"), [_("可以"), pgettext("answer", "不可以")]),
         ],
     }
 
 
 def _build_receipt_number_fill_in(number: str) -> list[typeset.Blank | typeset.Choice | typeset.Space]:
-    return [] if number else [typeset.Blank(_("回执上的编号"), 1)]
+    return [] if number else [typeset.Blank(_("回执上的编号"), lines=1)]
 
 
 def _build_evaluation_form_content(number: str) -> dict[str, Any]:
@@ -88,24 +92,21 @@ def _build_evaluation_form_content(number: str) -> dict[str, Any]:
             typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没解决")]),
             typeset.Choice(_("工作人员认真听取您的意见了吗？（可不填）"), [_("有"), _("没有")]),
             typeset.Choice(_("您满意吗？（可不填）"), satisfied),
-            typeset.Space(_("如果没解决，请说明原因；也可以写下其他意见"), 40, str(UNIT_READS)),
+            typeset.Space(_("如果没解决，请说明原因；也可以写下其他意见"), mm=40, hint=str(UNIT_READS)),
         ],
     }
 
 
 def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
+    labels_with_words = [str(action.label) for action in SpeakerAction if action in WITH_WORDS]
     return {
         "title": _("补充、确认或撤回反映"),
         "intro": [_("您可以补充、确认或撤回反映的内容。请勾选一项后交给社区。")],
         "fields": [
             *_build_receipt_number_fill_in(number),
             typeset.Choice(_("您要办理什么"), [str(label) for label in SpeakerAction.labels]),
-            typeset.Space(
-                " / ".join(str(SpeakerAction(action).label) for action in SpeakerAction if action in WITH_WORDS),
-                70,
-                str(UNIT_READS),
-            ),
-            typeset.Blank(_("签名、日期"), 1),
+            typeset.Space(" / ".join(labels_with_words), mm=70, hint=str(UNIT_READS)),
+            typeset.Blank(_("签名、日期"), lines=1),
         ],
     }
 
@@ -167,10 +168,10 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 answer_by=to_deadline_day(voice.due_at) if voice.due_at else to_local_date(voice.recorded_at),
                 phone=choose_duty_phone(place, subdistrict),
                 link=build_receipt_url(request, voice.thread.number),
-                about=subject_lines[voice.pk][:60],
-                door=format_receipt_address(voice)[:120],
+                about=subject_lines[voice.pk][:_MAX_RECEIPT_TEXT_LENGTH],
+                door=format_receipt_address(voice)[:_MAX_RECEIPT_ADDRESS_LENGTH],
                 # A confidential caller's name is never printed.
-                handed_to="" if voice.confidential else voice.listed_name[:60],
+                handed_to="" if voice.confidential else voice.listed_name[:_MAX_RECEIPT_TEXT_LENGTH],
                 paper="roll" if paper == "roll" else "A5",
                 english=is_english_active(),
             )
@@ -194,8 +195,10 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     place = list_communities().filter(path=get_community_path(matter.place_path)).first() or subdistrict
 
     states = {"done": "done", "now": "now", "todo": "next"}
-    blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
-        *([typeset.Paragraph(matter.details)] if matter.details else []),
+    blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = []
+    if matter.details:
+        blocks.append(typeset.Paragraph(matter.details))
+    blocks += [
         typeset.Heading(_("办理进度")),
         typeset.Steps([typeset.Step(step.name, step.note, states[step.state]) for step in page.steps]),  # type: ignore[arg-type]
     ]
@@ -212,7 +215,7 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     latest_lines = [
         _("%(day)s %(who)s：%(what)s")
         % {"day": format_short_date(to_local_date(event.at)), "who": event.who, "what": event.what}
-        for event in page.story[-8:]
+        for event in page.story[-_LATEST_EVENTS_PRINTED:]
     ]
     blocks += [typeset.Heading(_("最新动态")), *(typeset.Paragraph(line) for line in latest_lines)]
 
@@ -235,12 +238,15 @@ def render_work_order_pdf(
 ) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
     place = list_communities().filter(path=get_community_path(matter.place_path)).first()
-    where = [part for spot in speaker_input.spots for part in (spot.words, spot.place, spot.beside, spot.point) if part]
-    blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
-        typeset.Heading(_("事发地点")),
-        *(typeset.Paragraph(line) for line in dict.fromkeys([matter.where, *where]) if line),
-        *([] if matter.where or where else [typeset.Paragraph(_("未填写位置，可请窗口向反映人核实。"))]),
-    ]
+    locations = [matter.where]
+    for spot in speaker_input.spots:
+        locations += [spot.words, spot.place, spot.beside, spot.point]
+    location_lines = [line for line in dict.fromkeys(locations) if line]
+    if not location_lines:
+        location_lines = [_("未填写位置，可请窗口向反映人核实。")]
+
+    blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [typeset.Heading(_("事发地点"))]
+    blocks += [typeset.Paragraph(line) for line in location_lines]
     if matter.details:
         blocks += [typeset.Heading(_("说明")), typeset.Paragraph(matter.details)]
     if owed:
@@ -262,15 +268,9 @@ def render_work_order_pdf(
         english=is_english_active(),
     )
 
-    quoted = Q(
-        thread__number__in=[
-            *speaker_input.located,
-            *(supplement.number for supplement in speaker_input.added if supplement.text),
-        ]
-    )
-    discloses = build_speaker_disclosure(
-        Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words"
-    )
+    supplement_numbers = [supplement.number for supplement in speaker_input.added if supplement.text]
+    quoted_voices = Voice.objects.filter(thread__number__in=[*speaker_input.located, *supplement_numbers])
+    discloses = build_speaker_disclosure(quoted_voices, gettext_noop("打印上门办事的单子"), field="words")
     return render_pdf_response(
         "large_print", piece, file=f"{matter.thread.number}-carry", place_path=matter.place_path, discloses=discloses
     )

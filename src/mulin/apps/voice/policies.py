@@ -25,6 +25,15 @@ def _is_follow_up_caller_only(viewer: Viewer) -> bool:
     return any(grant.verb == "voice.judge" and not viewer.can("voice.read", grant.path) for grant in viewer.grants)
 
 
+def _is_own_voice(viewer: Viewer, voice: Voice) -> bool:
+    """Return whether the viewer holds a voice's receipt, is its speaker or belongs to the unit that spoke."""
+    if voice.thread.number in viewer.slips:
+        return True
+    if voice.speaker is not None and str(voice.speaker.uuid) == viewer.person:
+        return True
+    return bool(viewer.groups and voice.speaker_group and str(voice.speaker_group.uuid) in viewer.groups)
+
+
 class VoicePolicy:
     """Access to a voice: local staff, its speaker or speaking unit, the receipt's holder and follow-up callers.
 
@@ -43,25 +52,20 @@ class VoicePolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Voice) -> bool:
         """Check `read`, `own` (the speaker's rights: evaluate, supplement, consent, withdraw) or a staff permission."""
-        is_own = (
-            row.thread.number in viewer.slips
-            or (row.speaker is not None and str(row.speaker.uuid) == viewer.person != "")
-            or bool(viewer.groups and row.speaker_group and str(row.speaker_group.uuid) in viewer.groups)
-        )
+        is_own = _is_own_voice(viewer, row)
         if verb == "own":
             return is_own
 
-        if row.state in _AFTER_PETITION and hasattr(row, "petition") and viewer.ref in row.petition.aside.split():
+        has_petition = row.state in _AFTER_PETITION and hasattr(row, "petition")
+        if has_petition and viewer.ref in row.petition.aside.split():  # recused
             return False
 
         if verb == "read":
             if is_own or viewer.can("voice.read", row.place_path):
                 return True
-            may_call = viewer.can("voice.judge", row.place_path)
-            return (
-                may_call
-                and Voice.objects.filter(match_call_list_voices(viewer, now=timezone.now()), pk=row.pk).exists()
-            )
+            if not viewer.can("voice.judge", row.place_path):
+                return False
+            return Voice.objects.filter(match_call_list_voices(viewer, now=timezone.now()), pk=row.pk).exists()
         return viewer.can(verb, row.place_path)
 
 
@@ -88,20 +92,25 @@ def _may_answer_matter(viewer: Viewer, matter: Matter) -> bool:
 
 def _may_deliver_matter_commitment(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer may answer for a matter or belongs to a unit with an open commitment on it."""
-    return _may_answer_matter(viewer, matter) or bool(
-        viewer.groups and list_viewer_commitments(viewer, matter).exists()
-    )
+    if _may_answer_matter(viewer, matter):
+        return True
+    return bool(viewer.groups) and list_viewer_commitments(viewer, matter).exists()
 
 
 def _may_answer_handover(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer belongs to, or may act for, the unit to which a matter is being handed."""
-    return matter.handover != "" and (matter.handover in viewer.groups or viewer.can("matter.open", matter.place_path))
+    if matter.handover == "":
+        return False
+    return matter.handover in viewer.groups or viewer.can("matter.open", matter.place_path)
 
 
 def _may_reply_on_matter(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer may answer for a matter or is in a unit that committed or answered earlier."""
-    if _may_answer_matter(viewer, matter) or not viewer.groups:
-        return _may_answer_matter(viewer, matter)
+    if _may_answer_matter(viewer, matter):
+        return True
+    if not viewer.groups:
+        return False
+
     answered = matter.rounds.filter(unit__uuid__in=viewer.groups, answered_at__isnull=False)
     return matter.commitments.filter(owner__uuid__in=viewer.groups).exists() or answered.exists()
 

@@ -51,6 +51,8 @@ from mulin.core.workbench import (
 from mulin.core.workbench.action_pages import get_requested_action
 
 OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path", "words": "words__text"}
+_LISTED_TEXT_LENGTH = 80
+_PRINTED_TEXT_LENGTH = 400
 
 
 def _build_voice_text_cell(voice: Any) -> Cell:
@@ -71,7 +73,7 @@ def _build_voice_text_cell(voice: Any) -> Cell:
     if voice.confidential:
         tags.append((_("保密"), "plum"))
 
-    text = Truncator(voice.shown_words).chars(80) or _("原话已删除")
+    text = Truncator(voice.shown_words).chars(_LISTED_TEXT_LENGTH) or _("原话已删除")
     return Cell(text, href=reverse("voice:voice_desk", args=[number]), note=number, tags=tuple(tags))
 
 
@@ -136,16 +138,16 @@ def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     lines = [
         [
             voice.thread.number,
-            Truncator(voice.mask_confidential_caller(voice.words.text)).chars(400),
+            Truncator(voice.mask_confidential_caller(voice.words.text)).chars(_PRINTED_TEXT_LENGTH),
             voice.place.title,
             format_deadline(voice.due_at),
         ]
         for voice in rows
     ]
 
-    columns = {_("编号"): 4, _("诉求内容"): 11, _("位置"): 3, _("受理时限"): 3}
+    column_widths = {_("编号"): 4, _("诉求内容"): 11, _("位置"): 3, _("受理时限"): 3}
     discloses = build_speaker_disclosure(rows, gettext_noop("打印等处理的民声"), field="words")
-    return render_ticked_rows_pdf(_("待受理诉求"), columns, rows, lines, discloses)
+    return render_ticked_rows_pdf(_("待受理诉求"), column_widths, rows, lines, discloses)
 
 
 # Bulk buttons without a form.
@@ -168,13 +170,19 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         .defer(None)
         .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     )
-    ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=request.method != "POST")
+    is_post = request.method == "POST"
+    ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=not is_post)
     ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
 
     if action_name in PAGES:
         batch = list(ticked[: voices.MAX_BATCH_SIZE])
-        return PAGES[action_name](request, batch) if batch else redirect_for_empty_selection(request, "n")
-    if "n" in request.GET and request.method != "POST":
+        if not batch:
+            return redirect_for_empty_selection(request, "n")
+        return PAGES[action_name](request, batch)
+
+    has_ticked_rows = "n" in request.GET
+    if has_ticked_rows and not is_post:
+        # A ticked row stands for every voice with its text, so the selection is widened to all of them.
         numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
 
@@ -182,8 +190,13 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     first_number = (
         waiting.filter(viewer.build_scope_filter("matter.open")).values_list("thread__number", flat=True).first()
     )
-    in_turn_url = reverse("voice:voice_desk", args=[first_number], query={"back": "next"}) if first_number else ""
+    in_turn_link: Link | str = ""
+    if first_number:
+        in_turn_url = reverse("voice:voice_desk", args=[first_number], query={"back": "next"})
+        in_turn_link = Link(_("逐条受理"), in_turn_url, "arrow-right")
+
     grids = GridListing(request, "voice.read", "ground_path")
+    exported_voices = ticked if has_ticked_rows else waiting
 
     listing = Listing(
         title=_("诉求受理"),
@@ -212,12 +225,12 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         key="thread__number",
         tick_name="n",
         bulk=_build_bulk_actions(request),
-        primary=Link(_("逐条受理"), in_turn_url, "arrow-right") if in_turn_url else "",
+        primary=in_turn_link,
         links=[Link(_("常用语"), reverse("voice:sentences"))],
         export=Export(
             lambda rows: build_speaker_disclosure(rows, gettext_noop("导出等处理的民声"), field="words"),
             iter_waiting_voice_rows,
-            ticked if "n" in request.GET else waiting,
+            exported_voices,
         ),
         empty=_("暂无待受理诉求"),
     )

@@ -46,8 +46,9 @@ def get_staff_voice_or_404(viewer: Viewer, number: str) -> Voice:
 
 
 def _find_linked_matter(voice: Voice) -> Matter | None:
-    linked = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread")
-    return None if voice.state == Voice.State.WAITING else linked.first()
+    if voice.state == Voice.State.WAITING:
+        return None
+    return Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread").first()
 
 
 def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, now: datetime) -> dict[str, Any]:
@@ -62,12 +63,15 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
         *history.build_supplement_timeline(supplements, linked=False),
     ]
 
+    may_record = is_valid and gate.has_permission(viewer, "voice.record", voice)
+    may_call = is_valid and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice)
+    may_attend = voice.state not in Voice.GONE and gate.has_permission(viewer, "matter.open", voice)
     return {
         "voice": voice,
         "matter": matter,
-        "records": is_valid and gate.has_permission(viewer, "voice.record", voice),
-        "rings": is_valid and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice),
-        "may_attend": voice.state not in Voice.GONE and gate.has_permission(viewer, "matter.open", voice),
+        "records": may_record,
+        "rings": may_call,
+        "may_attend": may_attend,
         "sent": describe_open311_data(voice),
         "added": supplements,
         "timeline": history.sort_newest_first(items),
@@ -137,12 +141,11 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
 
-    opens_at_once = (
-        voice_actions.waits
-        and voice_actions.may_open
-        and (voice_actions.back_url == IN_TURN or "together" in request.GET)
-    )
-    action_name = get_requested_action(request) or ("open" if opens_at_once else "")
+    is_sent_to_accept = voice_actions.back_url == IN_TURN or "together" in request.GET
+    opens_at_once = voice_actions.waits and voice_actions.may_open and is_sent_to_accept
+    action_name = get_requested_action(request)
+    if not action_name:
+        action_name = "open" if opens_at_once else ""
 
     in_turn: dict[str, object] = {}
     if voice_actions.back_url == IN_TURN:

@@ -53,13 +53,13 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 COMPARED_FIELDS = ("words", "title", "user", "phone", "community", "where", "door")
-_SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
-_SCIENTIFIC = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
-_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")
-_AFTER_NOON = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
-_SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
-_NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
-_REPLIES = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
+_SECONDS_OF_TIME = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
+_SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
+_TRAILING_DAY_PART = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")
+_24_HOUR_TIME = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
+_SECRECY_HEADING = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
+_NO_SECRECY_ANSWERS = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
+_REPLY_HEADINGS = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
 SECRET = "secret"  # noqa: S105 - the name of a field
 REPLY = "reply"
 SPREADSHEET_PRECISION = 15  # of a number that a spreadsheet keeps
@@ -68,17 +68,21 @@ SPREADSHEET_PRECISION = 15  # of a number that a spreadsheet keeps
 def join_title_and_text(title: str, words: str) -> str:
     """Join a message's title and text, omitting the title if the text already contains it."""
     title = title.strip()
+    # Drop blank lines, and the spaces around each line break.
     words = re.sub(r"(?<![ \t])[ \t]*\n\s*", "\n", words).strip()
-    return words if title in words else f"{title}\n{words}".strip()
+    if title in words:
+        return words
+    return f"{title}\n{words}".strip()
 
 
 def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> datetime | None:
     """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
-    if not day or not _HALF_DAY.sub("", time):  # "上午" or "下午" alone is no time
+    if not day or not _TRAILING_DAY_PART.sub("", time):  # "上午" or "下午" alone is no time
         written = day or time
         if not written:
             return None
-        return _parse_datetime_requiring_date(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four)
+        without_day_part = _TRAILING_DAY_PART.sub("", written)
+        return _parse_datetime_requiring_date(without_day_part or written, twenty_four=twenty_four)
 
     if not _is_time_of_day(time):
         return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
@@ -94,12 +98,15 @@ def _is_time_of_day(text: str) -> bool:
 def _has_24_hour_clock(sheet: Sheet, mapped: Mapped) -> bool:
     """Return whether any row shows that the list uses a 24-hour clock, so that 3:05 is at night."""
     columns = [mapped[code] for code in ("day", "time") if code in mapped]
-    return any(_AFTER_NOON.search(line.cells[column].text) for line in sheet.lines for column in columns)
+    return any(_24_HOUR_TIME.search(line.cells[column].text) for line in sheet.lines for column in columns)
 
 
 def _choose_date_field(day: str, time: str) -> str:
     """Return the field, "day" or "time", that supplies the date and that an error must name."""
-    return "day" if day and (not _HALF_DAY.sub("", time) or _is_time_of_day(time)) else "time"
+    if not day:
+        return "time"
+    has_no_time = not _TRAILING_DAY_PART.sub("", time)
+    return "day" if has_no_time or _is_time_of_day(time) else "time"
 
 
 def _parse_datetime_requiring_date(text: str, *, twenty_four: bool) -> datetime:
@@ -117,10 +124,10 @@ def _clean_report_text(text: str) -> str:
 def ask_about_confidential_callers(draft: ImportDraft) -> None:
     """Ask what to record about callers who requested confidentiality."""
     for column, head in enumerate(draft.sheet.head):
-        if not _SECRECY.fullmatch(normalize_heading(head)):
+        if not _SECRECY_HEADING.fullmatch(normalize_heading(head)):
             continue
         texts = ((line.number, line.cells[column].text) for line in draft.sheet.lines)
-        lines = [number for number, text in texts if text and build_name_key(text) not in _NO_SECRET]
+        lines = [number for number, text in texts if text and build_name_key(text) not in _NO_SECRECY_ANSWERS]
         if not lines:
             continue
 
@@ -138,13 +145,14 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
         if answer in {SECRET, KEEP}:
             for line in lines:
                 draft.set_text(line, SECRET, answer)
-        skip_declined_rows(draft, set(lines) if answer == SKIP else set())
+        declined_lines = set(lines) if answer == SKIP else set()
+        skip_declined_rows(draft, declined_lines)
 
 
 def read_ticket_replies(draft: ImportDraft) -> None:
     """Attach the reply column's text to the rows of tickets imported as answered."""
     keys = [normalize_heading(head) for head in draft.sheet.head]
-    column = next((keys.index(name) for name in _REPLIES if name in keys), None)
+    column = next((keys.index(name) for name in _REPLY_HEADINGS if name in keys), None)
     if column is None:
         return
 
@@ -163,37 +171,37 @@ class VoicesImport:
         self._whereabouts = LocationResolver(by=by, community=community)
         self._rows: list[ImportedMessage] = []
         self._seen: dict[str, list[KnownMessage]] = {}
-        self._alike: dict[tuple[str, ...], list[str]] = {}
-        self._whole: Sheet | None = None
-        self._rounded: Collection[int] = ()
+        self._times_by_row_key: dict[tuple[str, ...], list[str]] = {}
+        self._whole_sheet: Sheet | None = None
+        self._rounded_lines: Collection[int] = ()
         self._still_waiting: list[int] = []  # lines that the list calls closed
         self._twenty_four = False
-        self._handed: dict[int, str] = {}
+        self._handover_texts: dict[int, str] = {}
         self._unread: list[int] = []  # lines whose deadline cannot be read
         self._changed: list[int] = []  # lines that came in before, with another deadline or without secrecy
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, for rounded ticket numbers and the clock format."""
-        self._whole = sheet
-        self._rounded = find_rounded_ticket_number_rows(sheet, mapped)
+        self._whole_sheet = sheet
+        self._rounded_lines = find_rounded_ticket_number_rows(sheet, mapped)
         self._twenty_four = _has_24_hour_clock(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate a list or one batch of it, and return the import plan with all problems found."""
-        if self._whole is None:
+        if self._whole_sheet is None:
             self.scan_whole_list(sheet, mapped)
 
         self._rows = []
         self._seen = defaultdict(list)
-        self._alike = _collect_earlier_identical_rows(self._whole or sheet, sheet, mapped)
+        self._times_by_row_key = _collect_earlier_identical_rows(self._whole_sheet or sheet, sheet, mapped)
         self._still_waiting = []
         self._unread = []
         self._changed = []
 
         column = find_ticket_handover_time_column(sheet.head)
-        self._handed = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
+        self._handover_texts = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
         plan = validate_import_rows(
-            _clear_rounded_ticket_numbers(sheet, mapped, self._rounded),
+            _clear_rounded_ticket_numbers(sheet, mapped, self._rounded_lines),
             VOICES,
             mapped,
             self._plan_message_row,
@@ -212,7 +220,7 @@ class VoicesImport:
         return plan
 
     def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
-        handed_at = parse_handover_time(self._handed.get(row.line, ""))
+        handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))
         secrecy = row.text(SECRET)
         due = parse_ticket_deadline(row.text("due"), handed_at or message.heard)
         if row.text("due") and due is None and not message.closed:
@@ -227,11 +235,12 @@ class VoicesImport:
     def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
         """Return a row's ordinal among identical rows; rows with the very same second count as one."""
         written_time = row.text("time") or row.text("day")
-        earlier = self._alike[_build_duplicate_row_key(row.texts)]
-        seconds = _SECONDS.search(written_time)
-        if seconds and seconds[0].strip(":0."):
-            distinct_times = list(dict.fromkeys(earlier))
-            nth = distinct_times.index(written_time) + 1 if written_time in distinct_times else len(distinct_times) + 1
+        earlier = self._times_by_row_key[_build_duplicate_row_key(row.texts)]
+        seconds = _SECONDS_OF_TIME.search(written_time)
+        has_nonzero_seconds = seconds is not None and seconds.group().strip(":0.") != ""
+        if has_nonzero_seconds:
+            distinct_times = list(dict.fromkeys([*earlier, written_time]))
+            nth = distinct_times.index(written_time) + 1
         else:
             nth = len(earlier) + 1
 
@@ -256,7 +265,12 @@ class VoicesImport:
         time = row.text("time")
         heard = row.parse_field(_choose_date_field(day, time), None, self._parse_report_time, day, time)
         location = row.parse_field(
-            "community", None, self._whereabouts.resolve_location, *map(row.text, ("community", "where", "door"))
+            "community",
+            None,
+            self._whereabouts.resolve_location,
+            row.text("community"),
+            row.text("where"),
+            row.text("door"),
         )
         row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
         nth = self._get_ordinal_among_identical_rows(row)
@@ -267,10 +281,18 @@ class VoicesImport:
         typed_phone = row.text("phone").removesuffix(".0")  # programs that hold telephones as decimals write that
         name, phone = Speaker(name=row.text("user"), phone=typed_phone).get_contact_for_voice()
         message = ImportedMessage(
-            row.line, text, place, where, heard, name, phone, row.text("id") or row.text("number")
+            line=row.line,
+            words=text,
+            place=place,
+            where=where,
+            heard=heard,
+            name=name,
+            phone=phone,
+            number=row.text("id") or row.text("number"),
+            spotted=bool(row.text("where")),
+            home=row.text("door"),
+            category=match_hotline_category(row.text("category")),
         )
-        message = replace(message, spotted=bool(row.text("where")), home=row.text("door"))
-        message = replace(message, category=match_hotline_category(row.text("category")))
         if not (message.sure or message.numbered):
             message = replace(message, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
@@ -301,8 +323,9 @@ class VoicesImport:
             if outcome == MatchResult.SAME:
                 if message.closed and earlier.waiting:
                     self._still_waiting.append(message.line)
-                differs = message.due not in {None, earlier.due} or (message.confidential and not earlier.confidential)
-                if differs and not message.closed:
+                has_other_deadline = message.due not in {None, earlier.due}
+                is_newly_confidential = message.confidential and not earlier.confidential
+                if (has_other_deadline or is_newly_confidential) and not message.closed:
                     self._changed.append(message.line)
                 return True
             if outcome == MatchResult.CHANGED and not changed_in:
@@ -322,12 +345,19 @@ class VoicesImport:
             journal.track_created([self._record_voice(message) for message in self._rows])
 
     def _record_voice(self, message: ImportedMessage) -> Voice:
-        spot = message.place if message.place.path != get_community_path(message.place.path) else None
-        # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
-        location = ProblemLocation(message.where, spot, for_unit=True)
-        speaker = Speaker(
-            name=message.name, phone=message.phone, home=message.home if message.spotted or not spot else ""
-        )
+        is_within_community = message.place.path != get_community_path(message.place.path)
+        spot = message.place if is_within_community else None
+        if message.spotted:
+            place = coarsen_place_to_building(message.place)
+            # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
+            location = ProblemLocation(message.where, spot, for_unit=True)
+            home = message.home
+        else:
+            place = message.place
+            location = NOWHERE
+            home = "" if spot else message.home
+
+        speaker = Speaker(name=message.name, phone=message.phone, home=home)
 
         voice = intake.record_voice(
             by=self._by,
@@ -335,10 +365,10 @@ class VoicesImport:
             # A confidential caller's name and phone number are removed from the text as well.
             words=message.nameless_words if message.confidential else message.words,
             channel=Channel.IMPORT,
-            place=coarsen_place_to_building(message.place) if message.spotted else message.place,
+            place=place,
             speaker=intake.ANONYMOUS if message.secret else speaker,
             heard_at=message.heard,
-            where=location if message.spotted else NOWHERE,
+            where=location,
             ticket=normalize_ticket_number(message.number),
             ticket_due_at=message.due,
             handed_at=message.handed,
@@ -354,8 +384,11 @@ class VoicesImport:
 
 
 def _build_duplicate_row_key(texts: Mapping[str, str]) -> tuple[str, ...]:
-    when = _HALF_DAY.sub("", _SECONDS.sub("", f"{texts.get('day', '')} {texts.get('time', '')}"))
-    return (*(texts.get(code, "") for code in COMPARED_FIELDS), when.strip())
+    written = f"{texts.get('day', '')} {texts.get('time', '')}"
+    to_the_minute = _SECONDS_OF_TIME.sub("", written)
+    when = _TRAILING_DAY_PART.sub("", to_the_minute).strip()
+    compared_texts = [texts.get(code, "") for code in COMPARED_FIELDS]
+    return (*compared_texts, when)
 
 
 def _collect_earlier_identical_rows(full_sheet: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...], list[str]]:
@@ -372,7 +405,8 @@ def _collect_earlier_identical_rows(full_sheet: Sheet, part: Sheet, mapped: Mapp
                 for field in VOICES
                 if field.code in mapped
             }
-            times_by_key[_build_duplicate_row_key(texts)].append(texts.get("time") or texts.get("day") or "")
+            written_time = texts.get("time") or texts.get("day", "")
+            times_by_key[_build_duplicate_row_key(texts)].append(written_time)
     return times_by_key
 
 
@@ -396,7 +430,7 @@ def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[i
     surely_rounded = {
         number
         for number, cell in cells
-        if _SCIENTIFIC.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
+        if _SCIENTIFIC_NOTATION.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
     }
 
     long_numbers = {
@@ -405,7 +439,9 @@ def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[i
         if _exceeds_spreadsheet_precision(cell) and number not in surely_rounded
     }
     all_end_in_zeros = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long_numbers.values())
-    return frozenset(surely_rounded | (long_numbers.keys() if all_end_in_zeros else set()))
+    if all_end_in_zeros:
+        return frozenset(surely_rounded.union(long_numbers))
+    return frozenset(surely_rounded)
 
 
 def _exceeds_spreadsheet_precision(cell: SheetCell) -> bool:
@@ -417,9 +453,8 @@ def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collectio
     column = mapped.get("id")
     if column is None or not lines:
         return sheet
-    return replace(
-        sheet, lines=tuple(_blank_cell(line, column) if line.number in lines else line for line in sheet.lines)
-    )
+    rows = tuple(_blank_cell(line, column) if line.number in lines else line for line in sheet.lines)
+    return replace(sheet, lines=rows)
 
 
 def _blank_cell(line: SheetRow, column: int) -> SheetRow:

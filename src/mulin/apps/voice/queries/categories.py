@@ -19,6 +19,9 @@ from mulin.engines.text import Model, categorise
 
 KEY = "mulin.categories"
 IN_USE = "mulin.categories.in-use"
+_CACHE_SECONDS = 60
+_MAX_SUGGESTIONS = 3
+_MAX_EVIDENCE_TERMS = 4
 
 
 def list_categories_on_date(day: date) -> list[Category]:
@@ -58,11 +61,11 @@ def get_all_categories() -> dict[str, CategoryInfo]:
         categories = (*current, *former.values())
         by_code = {
             category.code: CategoryInfo(
-                category.code, category.name, category.name_en, category.words, category.code in current_codes
+                category.code, category.name, category.name_en, category.words, now=category.code in current_codes
             )
             for category in categories
         }
-        cache.set(KEY, by_code, 60)
+        cache.set(KEY, by_code, _CACHE_SECONDS)
     return by_code
 
 
@@ -77,25 +80,33 @@ def get_category_name(code: str) -> str:
     return category.title if category else code
 
 
+def _squeeze_text(text: str) -> str:
+    """Return a text in lower case and without whitespace."""
+    return "".join(text.split()).lower()
+
+
+def _has_keyword_in(category: CategoryInfo, text: str) -> bool:
+    return any(len(word) > 1 and word in text for word in category.words.split())
+
+
 def match_hotline_category(text: str) -> str:
     """Return the code for a hotline's category name, matched by name or else keywords; "" unless just one fits."""
     current = [category for category in get_all_categories().values() if category.now]
-    typed = "".join(text.split()).lower()
+    typed = _squeeze_text(text)
     if len(typed) < 2:
         return ""
 
-    for fitting in (
-        [
-            category
-            for category in current
-            if typed in {category.name, category.code, "".join(category.name_en.split()).lower()}
-        ],
-        [category for category in current if typed in category.name or category.name in typed],
-        [category for category in current if any(len(word) > 1 and word in typed for word in category.words.split())],
-    ):
-        if fitting:
-            return fitting[0].code if len(fitting) == 1 and fitting[0].code != "other" else ""
-    return ""
+    fitting = [
+        category for category in current if typed in {category.name, category.code, _squeeze_text(category.name_en)}
+    ]
+    if not fitting:
+        fitting = [category for category in current if typed in category.name or category.name in typed]
+    if not fitting:
+        fitting = [category for category in current if _has_keyword_in(category, typed)]
+
+    if len(fitting) != 1 or fitting[0].code == "other":
+        return ""
+    return fitting[0].code
 
 
 @dataclass(frozen=True)
@@ -113,8 +124,13 @@ def _get_active_classifier_key() -> tuple[str, int]:
     active: tuple[str, int] | None = cache.get(IN_USE)
     if active is None:
         active = Learnt.objects.filter(in_use=True).values_list("sha256", "pk").first() or ("", 0)
-        cache.set(IN_USE, active, 60)
+        cache.set(IN_USE, active, _CACHE_SECONDS)
     return active
+
+
+class _LoadedClassifier(NamedTuple):
+    fingerprint: str  # the hash of a trained version, or the keywords that the model was built from
+    model: Model
 
 
 class _ClassifierCache:
@@ -122,18 +138,19 @@ class _ClassifierCache:
 
     def __init__(self) -> None:
         self._lock = Lock()
-        self._known: tuple[str, Model] | None = None
+        self._loaded: _LoadedClassifier | None = None
 
     def get_classifier(self) -> Model | None:
         """Return the trained classifier, else one built from category keywords; None if there are no categories."""
-        sha, key = _get_active_classifier_key()
+        sha, pk = _get_active_classifier_key()
         with self._lock:
-            if sha and (self._known is None or self._known[0] != sha):
-                data = Learnt.objects.filter(pk=key, forgotten_at=None).values_list("data", flat=True).first()
+            is_loaded = self._loaded is not None and self._loaded.fingerprint == sha
+            if sha and not is_loaded:
+                data = Learnt.objects.filter(pk=pk, forgotten_at=None).values_list("data", flat=True).first()
                 if data:
-                    self._known = sha, Model.from_bytes(bytes(data))
-            if self._known is not None and self._known[0] == sha:
-                return self._known[1]
+                    self._loaded = _LoadedClassifier(sha, Model.from_bytes(bytes(data)))
+            if self._loaded is not None and self._loaded.fingerprint == sha:
+                return self._loaded.model
 
         keywords = build_category_keywords(list_categories_on_date(to_local_date(timezone.now())))
         if not any(keywords.values()):
@@ -141,9 +158,9 @@ class _ClassifierCache:
 
         fingerprint = repr(sorted(keywords.items()))
         with self._lock:
-            if self._known is None or self._known[0] != fingerprint:
-                self._known = fingerprint, Model.from_taxonomy(keywords)
-            return self._known[1]
+            if self._loaded is None or self._loaded.fingerprint != fingerprint:
+                self._loaded = _LoadedClassifier(fingerprint, Model.from_taxonomy(keywords))
+            return self._loaded.model
 
 
 _reader = _ClassifierCache()
@@ -162,13 +179,14 @@ def suggest_categories(text: str) -> list[CategorySuggestion]:
 
     names = get_current_category_names()
     ranking = categorise(model, text, most=len(model.labels))
-    best = [suggestion for suggestion in ranking.suggestions if suggestion.label in names][:3]
+    current = [suggestion for suggestion in ranking.suggestions if suggestion.label in names]
     return [
         CategorySuggestion(
-            suggestion.label,
-            names[suggestion.label],
-            tuple(term.words for term in suggestion.evidence[:4]),
-            ranking.sure and position == 0 and suggestion is ranking.suggestions[0],
+            code=suggestion.label,
+            name=names[suggestion.label],
+            words=tuple(term.words for term in suggestion.evidence[:_MAX_EVIDENCE_TERMS]),
+            # Only the classifier's own first choice can be sure, not one that moved up past a former category.
+            sure=ranking.sure and suggestion is ranking.suggestions[0],
         )
-        for position, suggestion in enumerate(best)
+        for suggestion in current[:_MAX_SUGGESTIONS]
     ]

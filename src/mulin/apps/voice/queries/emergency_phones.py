@@ -116,15 +116,20 @@ def _find_emergency_phone(places: list[Place], name: str) -> str:
     return next(filter(None, phones.values_list(name, flat=True)), "")
 
 
+def _find_duty_phone(places: list[Place]) -> str:
+    return next((place.phone for place in places if place.phone), "")
+
+
 def build_danger_advice(kind: str, path: str) -> DangerAdvice:
     """Build the advice for a danger at a place, with the local gas and duty numbers where they are set."""
     advice = _ADVICE[Danger(kind)]
     places = _list_places_upwards(path)
     calls = list(advice.calls)
 
-    if kind == Danger.GAS and (gas_phone := _find_emergency_phone(places, "gas")):
+    gas_phone = _find_emergency_phone(places, "gas") if kind == Danger.GAS else ""
+    if gas_phone:
         calls.insert(0, Call(_("燃气抢修"), gas_phone))
-    if duty_phone := next((place.phone for place in places if place.phone), ""):
+    if duty_phone := _find_duty_phone(places):
         calls.append(Call(_("社区值班"), duty_phone))
     return DangerAdvice(advice.headline, advice.advice, tuple(calls))
 
@@ -173,20 +178,24 @@ def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
     if not places:
         return []
 
+    nearest_place = places[0]
+    subdistrict = places[-1]
     if mobile := _find_emergency_phone(places, whom):
         recipients = [Recipient(Channel.SMS, mobile)]
     elif whom == DUTY:
-        duty_phone = next((place.phone for place in places if place.phone), "")
-        recipients = [Recipient(Channel.SMS, duty_phone), *_list_linked_staff("worker", places[0].path, today)]
+        duty_phone = _find_duty_phone(places)
+        recipients = [Recipient(Channel.SMS, duty_phone), *_list_linked_staff("worker", nearest_place.path, today)]
     else:
-        recipients = _list_linked_staff("secretary", places[0].path, today)
-        recipients = recipients or _list_linked_staff("office", places[-1].path, today)
+        recipients = _list_linked_staff("secretary", nearest_place.path, today)
+        if not recipients:
+            recipients = _list_linked_staff("office", subdistrict.path, today)
 
-    reachable = (
-        Recipient(way, extract_phone_digits(address) if way == Channel.SMS else address)
-        for way, address in recipients
-        if address and backends.find_channel_backend(way)
-    )
+    reachable = []
+    for way, address in recipients:
+        if address and backends.find_channel_backend(way):
+            dialled_address = extract_phone_digits(address) if way == Channel.SMS else address
+            reachable.append(Recipient(way, dialled_address))
+
     return list(dict.fromkeys(reachable))
 
 
