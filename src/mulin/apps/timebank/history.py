@@ -18,11 +18,12 @@ from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _list_help_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_help_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
     own_sessions = Help.objects.filter(Q(helper=person) | Q(served=person))
     visible_sessions = gate.filter_visible(own_sessions, viewer, "desk").select_related("helper", "served")
+    latest_sessions = visible_sessions.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")
 
-    for help_session in visible_sessions.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")[:most]:
+    for help_session in latest_sessions[:limit]:
         is_helper = help_session.helper_id == person.pk
         other_party = help_session.served if is_helper else help_session.helper
         details = (

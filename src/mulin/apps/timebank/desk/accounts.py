@@ -56,6 +56,8 @@ from mulin.core.workbench import (
 )
 
 ROWS = 20
+_MAX_SEARCH_LENGTH = 120
+_PROOFS_SHOWN = 5
 ICONS = {
     "redeem": "hand-heart",
     "donate": "piggy-bank",
@@ -73,6 +75,7 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
     cards = gate.filter_visible(
         Holder.objects.select_related("person").order_by("place_path", "account"), viewer, "desk"
     )
+    listed_cards = cards_to_close if view == "to_close" else cards
 
     def build_name_cell(row: Holder) -> Cell:
         tags = ((_("已迁出或去世"), "gold"),) if row.person.left_on else ()
@@ -81,7 +84,7 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
     # The list shows no balances, because every look at a balance is logged for its holder.
     return Listing(
         title=gettext_lazy("储蓄卡查询"),
-        rows=(cards_to_close if view == "to_close" else cards).annotate(status=Subquery(status)),
+        rows=listed_cards.annotate(status=Subquery(status)),
         views=[ListTab(_("全部")), ListTab(_("待注销"), "?view=to_close", cards_to_close.count())],
         filters=[
             SearchFilter(
@@ -110,20 +113,22 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
 def list_time_bank_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
     viewer = request.viewer
-    text = request.GET.get("q", "")[:120]
+    text = request.GET.get("q", "")[:_MAX_SEARCH_LENGTH]
     matching_people: list[Person] = []
     with catch_refusal() as attempt:
         if text.strip():
             require_card_not_lost(text, viewer)
             matching_people, is_certain = find_people_by_typed_text(text, viewer)
-            if not matching_people or (is_certain and len(matching_people) == 1):
-                person = matching_people[0] if matching_people else resolve_card_holder(text, viewer)
-                return redirect("timebank:account", person.uuid)
+            if not matching_people:  # the holder may have moved away or died
+                return redirect("timebank:account", resolve_card_holder(text, viewer).uuid)
+            if is_certain and len(matching_people) == 1:
+                return redirect("timebank:account", matching_people[0].uuid)
 
+    candidates = matching_people[: MOST + 1]  # the same limit as `find_people_by_typed_text` puts on a loose search
     context = {
         "section": "find",
         "wrong": attempt.why,
-        "several": [build_namesake_details(person) for person in matching_people[: MOST + 1]],
+        "several": [build_namesake_details(person) for person in candidates],
     }
     listing = _build_card_listing(viewer, request.GET.get("view", ""), matching_people)
     response = serve_list(request, listing, "timebank/find.html", context)
@@ -140,22 +145,32 @@ def _get_resident_or_404(viewer: Viewer, uuid: UUID) -> Person:
     return person
 
 
+def _choose_default_post(request: Request, holder: Holder | None) -> str:
+    """Return the action meant by a POST that names none, judging by the fields that it has."""
+    if holder and "lost" in request.POST:
+        return "lost"
+    if holder and "undo" in request.POST:
+        return "undo"
+    return "open"
+
+
 def _build_card_staff_page(request: Request, person: Person, holder: Holder | None) -> Record:
     def build_context() -> dict[str, Any]:
         now = timezone.now()
         with log_access(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=request.viewer, now=now):
             card = build_card_statement(holder.account) if holder else None
 
+        lines = card.lines if card else ()
         open_applications = Application.objects.filter(person=person, state=Application.State.ASKED)
         return {
             "person": person,
             "holder": holder,
             "card": card,
             "state": build_state_label_cell(CARD_STATES, card.status) if card else None,
-            "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
+            "page": Paginator(lines, ROWS).get_page(request.GET.get("page")),
             "waiting": [(application, CARD_USE_LABELS[application.kind]) for application in open_applications],
             "expired": compute_expired_minutes(holder.account, now) if holder else 0,
-            "proofs": Proof.objects.filter(person=person, thread=None).order_by("-pk")[:5],
+            "proofs": Proof.objects.filter(person=person, thread=None).order_by("-pk")[:_PROOFS_SHOWN],
         }
 
     return Record(
@@ -164,7 +179,7 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
         parent=Link(_("储蓄卡查询"), reverse("timebank:find")),
         template="timebank/account.html",
         facts="timebank/account_facts.html",
-        default_post=next((name for name in ("lost", "undo") if name in request.POST and holder), "open"),
+        default_post=_choose_default_post(request, holder),
         context=build_context,
     )
 
@@ -242,17 +257,19 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
     }
 
 
-def _build_card_transaction_link(person: Person, use: str, group: str) -> Link:
+def _build_card_transaction_link(person: Person, use: str, group: str = "") -> Link:
     return Link(CARD_USE_LABELS[use], reverse("timebank:use_desk", args=[person.uuid, use]), ICONS[use], group)
 
 
 def _list_card_links(person: Person, account: Account) -> list[Link]:
-    uses = SELF_SERVICE_USES if account.status == "open" and person.left_on is None else ()
-    settlement_uses = {
+    is_usable = account.status == "open" and person.left_on is None
+    uses = SELF_SERVICE_USES if is_usable else ()
+    is_due_by_settlement_use = {
         "writeoff": account.owed,
         "lapse": compute_expired_minutes(account.pk, timezone.now()),
         "close": account.status != "closed",
     }
+    settlement_uses = [use for use, is_due in is_due_by_settlement_use.items() if is_due]
     sheets = (
         (_("打印储蓄卡"), "timebank:card_pdf"),
         (_("打印大字账单"), "timebank:account_pdf"),
@@ -262,11 +279,7 @@ def _list_card_links(person: Person, account: Account) -> list[Link]:
 
     return [
         *(_build_card_transaction_link(person, use, _("代持卡人办理")) for use in uses),
-        *(
-            _build_card_transaction_link(person, use, _("卡片管理"))
-            for use, is_due in settlement_uses.items()
-            if is_due
-        ),
+        *(_build_card_transaction_link(person, use, _("卡片管理")) for use in settlement_uses),
         *(Link(label, reverse(url_name, args=[person.uuid]), "printer", _("打印与证明")) for label, url_name in sheets),
         Link(_("打印去年的年度回顾"), last_year_url, "printer", _("打印与证明")),
     ]
@@ -293,20 +306,19 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
 
     record = _build_card_staff_page(request, person, holder)
     if holder is None:
-        return serve_record(
-            request,
-            record,
-            actions,
-            next_step="open",
-            links=[_build_card_transaction_link(person, "grant", "")] if is_resident else [],
-        )
+        links = [_build_card_transaction_link(person, "grant")] if is_resident else []
+        return serve_record(request, record, actions, next_step="open", links=links)
 
     account = Account.objects.get(pk=holder.account)
     actions |= _build_card_actions(request, holder, account)
 
-    next_step: str | Link = _build_card_transaction_link(person, "redeem", "") if account.status == "open" else "thaw"
+    next_step: str | Link
     if not is_resident and account.status != "closed":
-        next_step = _build_card_transaction_link(person, "close", "")
+        next_step = _build_card_transaction_link(person, "close")
+    elif account.status == "open":
+        next_step = _build_card_transaction_link(person, "redeem")
+    else:
+        next_step = "thaw"
     return serve_record(request, record, actions, next_step=next_step, links=_list_card_links(person, account))
 
 
@@ -340,11 +352,12 @@ def _submit_card_transaction(use: str, person: Person, by: Viewer, form: CardUse
     else:
         minutes = form.get_total_minutes()
 
+    recipient = resolve_person_field(form, "to", by) if cleaned.get("to") else None
     applications.create_card_application(
         person=person,
         kind=use,
         minutes=minutes,
-        to=resolve_person_field(form, "to", by) if cleaned.get("to") else None,
+        to=recipient,
         relation=cleaned.get("relation", ""),
         words=cleaned.get("words", ""),
         by=by,

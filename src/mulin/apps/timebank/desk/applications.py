@@ -107,8 +107,8 @@ def list_card_applications(request: Request) -> HttpResponse:
 
 
 def _list_application_history(application: Application) -> list[TimelineItem]:
-    refs = (application.entered_by, application.decided_by)
-    names = actor_names.get_public_actor_names(f"login:{ref}" for ref in refs)
+    logins = (f"login:{application.entered_by}", f"login:{application.decided_by}")
+    names = actor_names.get_public_actor_names(logins)
     names[f"login:{application.person.uuid}"] = application.person.name
 
     applicant = names.get(f"login:{application.entered_by}", "")
@@ -133,7 +133,9 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
 
     def approve_application(_form: object) -> str:
         applications.approve_card_application(row=application, by=viewer, now=now)
-        return f"{reverse('timebank:desk')}?state=asked" if is_redemption else list_url
+        if is_redemption:
+            return f"{reverse('timebank:desk')}?state=asked"
+        return list_url
 
     def decline_application(form: DeclineApplicationForm) -> str:
         applications.decline_card_application(row=application, why=form.cleaned_data["why"], by=viewer, now=now)

@@ -27,6 +27,7 @@ from mulin.apps.timebank.table import export_help_rows
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
 from mulin.core.places.list_filters import build_community_filter
@@ -77,10 +78,10 @@ def _build_help_start_time_cell(help_session: Help) -> Cell:
 def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
     def approve_selected_help(_form: object) -> None:
         uuids = [help_session.uuid for help_session in ticked]
-        for help_session, reason in claims.approve_help_batch(uuids=uuids, by=request.viewer, now=timezone.now()):
-            messages.warning(
-                request, _("%(name)s：%(why)s") % {"name": format_helper_and_recipient(help_session), "why": reason}
-            )
+        refusals = claims.approve_help_batch(uuids=uuids, by=request.viewer, now=timezone.now())
+        for help_session, reason in refusals:
+            sides = format_helper_and_recipient(help_session)
+            messages.warning(request, _("%(name)s：%(why)s") % {"name": sides, "why": reason})
 
         state_counts = Counter(Help.objects.filter(uuid__in=uuids).values_list("state", flat=True))
         if credited_count := state_counts[State.CREDITED]:
@@ -100,31 +101,42 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
     return Action(_("批量审核通过"), approve_selected_help, note=note, success="")
 
 
+def _list_state_tabs(viewer: Viewer, requested_state: str) -> list[ListTab]:
+    """Return a counted tab for each queue, then the tabs of finished help and of everything."""
+    tabs = []
+    for code, count in helps.count_help_records_by_queue(viewer).items():
+        if code == helps.DISPUTED and not count:
+            continue
+        label, _style = HELP_STATES[code]
+        # The default queue has the bare URL, unless the request names it.
+        has_bare_url = code == State.CONFIRMED and requested_state != code
+        href = "?" if has_bare_url else f"?state={code}"
+        tabs.append(ListTab(label, href, count))
+
+    for code in (State.CREDITED, State.REFUSED):
+        label, _style = HELP_STATES[code]
+        tabs.append(ListTab(label, f"?state={code}"))
+
+    return [*tabs, ListTab(_("全部"), f"?state={EVERYTHING}")]
+
+
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_help_records(request: Request) -> HttpResponse:
     """List the time bank's help records in one state, by default those awaiting approval."""
     viewer = request.viewer
     requested_state = request.GET.get("state", "")
     state = requested_state if requested_state in {*HELP_STATES, EVERYTHING} else str(State.CONFIRMED)
-    all_sessions = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk").order_by(
-        "-asked_at", "-pk"
-    )
-
-    views = [
-        ListTab(
-            HELP_STATES[code][0],
-            "?" if code == State.CONFIRMED and requested_state != code else f"?state={code}",
-            count,
-        )
-        for code, count in helps.count_help_records_by_queue(viewer).items()
-        if count or code != helps.DISPUTED
-    ]
-    views += [ListTab(HELP_STATES[code][0], f"?state={code}") for code in (State.CREDITED, State.REFUSED)]
+    visible_sessions = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
+    tabs = _list_state_tabs(viewer, requested_state)
+    if state == EVERYTHING:
+        listed_sessions = visible_sessions.order_by("-asked_at", "-pk")
+    else:
+        listed_sessions = helps.select_help_records_in_state(viewer, state)
 
     listing = Listing(
         title=gettext_lazy("爱心储蓄卡"),
-        rows=all_sessions if state == EVERYTHING else helps.select_help_records_in_state(viewer, state),
-        views=[*views, ListTab(_("全部"), f"?state={EVERYTHING}")],
+        rows=listed_sessions,
+        views=tabs,
         filters=[
             SearchFilter(_("志愿者或服务对象"), ["helper__name", "served__name"]),
             ChoiceFilter("service", _("服务内容"), Service.choices),
@@ -178,16 +190,26 @@ def _find_help_request_or_offer(request: Request) -> Help | None:
     return visible_sessions.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first()
 
 
+def _build_initial_plan(source_help: Help | None) -> dict[str, Any]:
+    initial: dict[str, Any] = {"day": timezone.localdate()}
+    if source_help is None:
+        return initial
+
+    initial |= {name: getattr(source_help, name) for name in ("service", "from_card", "risky", "insurance")}
+    if source_help.helper:
+        initial["helper"] = source_help.helper.name
+    if source_help.served:
+        initial["served"] = source_help.served.name
+    initial |= HelpTimesForm.for_help(source_help, None).initial
+    return initial
+
+
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def schedule_help_session(request: Request) -> HttpResponse:
     """Let staff schedule a session of help; the `for` parameter names the request or offer that it fulfils."""
     viewer = request.viewer
     source_help = _find_help_request_or_offer(request)
-    initial: dict[str, Any] = {"day": timezone.localdate()}
-    if source_help is not None:
-        initial |= {name: getattr(source_help, name) for name in ("service", "from_card", "risky", "insurance")}
-        initial |= {side: person.name for side in ("helper", "served") if (person := getattr(source_help, side))}
-        initial |= HelpTimesForm.for_help(source_help, None).initial
+    initial = _build_initial_plan(source_help)
 
     def build_form(data: Any = None, files: Any = None) -> PlanHelpForm:
         form = PlanHelpForm(data, files, initial=initial)
@@ -198,9 +220,10 @@ def schedule_help_session(request: Request) -> HttpResponse:
 
     def save_help_plan(form: PlanHelpForm) -> str:
         cleaned = form.cleaned_data
-        helper = (
-            source_help.helper if source_help and source_help.helper else resolve_person_field(form, "helper", viewer)
-        )
+        if source_help and source_help.helper:
+            helper = source_help.helper
+        else:
+            helper = resolve_person_field(form, "helper", viewer)
 
         recipient: Person | None = None
         if source_help and source_help.served:
@@ -208,14 +231,16 @@ def schedule_help_session(request: Request) -> HttpResponse:
         elif cleaned["served"]:
             recipient = resolve_person_field(form, "served", viewer)
 
+        starts, ends = form.get_start_and_end()
         plan = helping.HelpPlan(
-            cleaned["service"],
-            helper,
-            recipient,
-            *form.get_start_and_end(),
-            cleaned["from_card"],
-            cleaned["risky"],
-            cleaned["insurance"],
+            service=cleaned["service"],
+            helper=helper,
+            recipient=recipient,
+            starts=starts,
+            ends=ends,
+            from_card=cleaned["from_card"],
+            risky=cleaned["risky"],
+            insurance=cleaned["insurance"],
         )
 
         if recipient:

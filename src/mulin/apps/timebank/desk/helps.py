@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -60,6 +61,7 @@ STEPS_DONE: dict[str, int] = {
     State.HELD: 3,
     State.CREDITED: 4,
 }
+_EARLIER_SESSIONS_SHOWN = 5
 
 
 def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
@@ -133,7 +135,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
             )
         )
 
-    return items[::-1]
+    return items[::-1]  # latest first
 
 
 def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
@@ -152,14 +154,19 @@ def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
     return False
 
 
+def _is_past_recording_deadline(help_session: Help, now: datetime) -> bool:
+    if not help_session.planned_from:
+        return False
+    deadline = compute_deadline_to_record_help(to_local_date(help_session.planned_from))
+    return to_local_date(now) > deadline
+
+
 def _build_help_workflow_actions(request: Request, help_session: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": help_session, "by": request.viewer, "now": now}
     # An empty state offers no step: an objection blocks everybody, an earlier part in the help blocks this viewer.
     state = "" if help_session.objected_at else help_session.state
     state_for_viewer = "" if _is_barred_from_next_step(help_session, request.viewer) else state
-    is_late = help_session.planned_from and to_local_date(now) > compute_deadline_to_record_help(
-        to_local_date(help_session.planned_from)
-    )
+    slip_form_class = LateHelpSlipForm if _is_past_recording_deadline(help_session, now) else HelpSlipForm
     credit_note = _("时长将记入志愿者的储蓄卡，入账后只能更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
@@ -168,14 +175,17 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         helping.record_help_given(
             began=began, ended=ended, signed=cleaned["signed"], late_reason=cleaned.get("late_why", ""), **action_kwargs
         )
-        messages.success(
-            request, _("已保存。") if help_session.state == State.PLANNED else _("该服务单已登记过，未重复记录。")
-        )
+        # `help_session` still has the state from before this request.
+        message = _("已保存。") if help_session.state == State.PLANNED else _("该服务单已登记过，未重复记录。")
+        messages.success(request, message)
 
     def approve_and_flash_result(*, issue_new_hours: bool) -> None:
         if help_session.state in {State.CREDITED, State.HELD}:
             messages.success(request, _("该记录已审核过，未重复入账。"))
-        elif claims.approve_help(issue_new_hours=issue_new_hours, **action_kwargs).state == State.HELD:
+            return
+
+        approved_session = claims.approve_help(issue_new_hours=issue_new_hours, **action_kwargs)
+        if approved_session.state == State.HELD:
             messages.success(request, _("已审核，须由其他同事复核。"))
         else:
             messages.success(request, _("审核通过，时长已入账。"))
@@ -184,7 +194,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "given": Action(
             _("登记时长"),
             record_help_times,
-            with_staff_labels(partial((LateHelpSlipForm if is_late else HelpSlipForm).for_help, help_session)),
+            with_staff_labels(partial(slip_form_class.for_help, help_session)),
             offered=state == State.PLANNED,
             success="",
             icon="clock",
@@ -256,7 +266,10 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
     action_kwargs: dict[str, Any] = {"row": help_session, "by": viewer, "now": now}
     is_recorded = help_session.state in corrections.RECORDED
     group = _("异议与更正")
-    names = {side: getattr(getattr(help_session, side), "name", "") for side in ("helper", "served")}
+    names = {
+        "helper": help_session.helper.name if help_session.helper else "",
+        "served": help_session.served.name if help_session.served else "",
+    }
 
     def save_corrected_help_times(form: HelpTimesForm) -> None:
         began, ended = form.get_start_and_end()
@@ -325,6 +338,10 @@ def _build_help_record_page_context(help_session: Help, viewer: Viewer) -> dict[
                 progress = "next"
             steps.append((name, "", progress))
 
+    earlier_sessions: Iterable[Help] = ()
+    if help_session.state in {State.CONFIRMED, State.HELD}:
+        earlier_sessions = helps.select_help_between_same_people(help_session)[:_EARLIER_SESSIONS_SHOWN]
+
     return {
         "row": help_session,
         "sides": format_helper_and_recipient(help_session),
@@ -333,9 +350,7 @@ def _build_help_record_page_context(help_session: Help, viewer: Viewer) -> dict[
         "where": get_community_title(help_session.place_path),
         "worth": claims.compute_earned_minutes(help_session) if help_session.state == State.CONFIRMED else None,
         "had_part": _is_barred_from_next_step(help_session, viewer),
-        "before": helps.select_help_between_same_people(help_session)[:5]
-        if help_session.state in {State.CONFIRMED, State.HELD}
-        else (),
+        "before": earlier_sessions,
         "history": partial(_list_help_timeline, help_session),
     }
 
@@ -356,9 +371,8 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
         context=partial(_build_help_record_page_context, help_session, viewer),
     )
 
-    actions = _build_help_workflow_actions(request, help_session, now) | _build_help_correction_actions(
-        viewer, help_session, now
-    )
+    actions = _build_help_workflow_actions(request, help_session, now)
+    actions |= _build_help_correction_actions(viewer, help_session, now)
     action_key = "answer" if help_session.objected_at else NEXT_STEPS.get(help_session.state, "")
     if request.method != "POST" and request.GET.get("do") == "next":
         if action_key and actions[action_key].offered:

@@ -134,14 +134,16 @@ def list_settlements(request: Request) -> HttpResponse:
         empty=_("暂无结算单"),
     )
 
+    balance_rows = []
+    for balance in balances:
+        figures = (balance.gave, balance.got, balance.settled)
+        if any(figures) and viewer.can(MANAGE_HOURS_PERMISSION, balance.path):
+            balance_rows.append((balance.title, *(format_minutes(minutes) for minutes in figures)))
+
     context = {
         "section": "clearings",
         "columns": [_("社区"), _("提供时长"), _("接受时长"), _("已结清")],
-        "table": [
-            (balance.title, format_minutes(balance.gave), format_minutes(balance.got), format_minutes(balance.settled))
-            for balance in balances
-            if (balance.gave or balance.got or balance.settled) and viewer.can(MANAGE_HOURS_PERMISSION, balance.path)
-        ],
+        "table": balance_rows,
         "owing": debts,
     }
     return serve_list(request, listing, "timebank/clearings.html", context)
@@ -168,7 +170,7 @@ def _list_settlement_history(settlement: Clearing, lines: list[Signature]) -> li
     if settlement.agreed_at:
         items.append(TimelineItem(settlement.agreed_at, _("已结清"), names.get(f"login:{settlement.agreed_by}", "")))
 
-    return items[::-1]
+    return items[::-1]  # latest first
 
 
 def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
@@ -178,11 +180,8 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     action_kwargs: dict[str, Any] = {"row": settlement, "by": viewer, "now": timezone.now()}
 
     signatures = list(settlement.signatures.select_related("place", "signer").order_by("place__path"))
-    own_signatures = [
-        signature
-        for signature in signatures
-        if signature.place.path in settlements.list_places_viewer_signs_for(viewer)
-    ]
+    own_paths = settlements.list_places_viewer_signs_for(viewer)
+    own_signatures = [signature for signature in signatures if signature.place.path in own_paths]
     is_open = settlement.agreed_at is None
     is_drafter = is_viewer_among_participants(viewer, {settlement.drawn_by})
     actions = {}
@@ -192,11 +191,12 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
         return list_url
 
     if own_signatures:
+        has_signed_all = all(signature.signed_at for signature in own_signatures)
         actions["sign"] = Action(
             _("核对签字"),
             lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
             partial(SignatureForm, lines=own_signatures, objecting=False),
-            offered=is_open and not is_drafter and not all(signature.signed_at for signature in own_signatures),
+            offered=is_open and not is_drafter and not has_signed_all,
             icon="pencil-line",
             note=_("代表本社区确认结算单上的时长。"),
         )
@@ -210,16 +210,14 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
         )
 
     if settlements.may_manage_whole_time_bank(viewer):
+        is_signed_by_all = all(signature.signed_at for signature in signatures)
+        participants = {settlement.drawn_by, *(signature.signed_by for signature in signatures)}
         actions["agree"] = Action(
             _("结清"),
             lambda _form: settlements.post_settlement_to_ledger(**action_kwargs),
             icon="check",
             note=_("结算单上的时长将立即在各社区账户之间划转。"),
-            offered=is_open
-            and all(signature.signed_at for signature in signatures)
-            and not is_viewer_among_participants(
-                viewer, {settlement.drawn_by, *(signature.signed_by for signature in signatures)}
-            ),
+            offered=is_open and is_signed_by_all and not is_viewer_among_participants(viewer, participants),
         )
         actions["discard"] = Action(
             _("作废"),
@@ -229,22 +227,24 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             note=_("结算单及已有签字将一并删除，之后可重新生成。"),
         )
 
+    def build_context() -> dict[str, Any]:
+        titles = {signature.place.path: signature.place.title for signature in signatures}
+        return {
+            "row": settlement,
+            "state": _build_settlement_state_cell(settlement),
+            "lines": signatures,
+            "unsigned": [signature.place.title for signature in signatures if not signature.signed_at],
+            "owing": community_balances.list_settlement_debts(settlement, titles),
+            "history": partial(_list_settlement_history, settlement, signatures),
+        }
+
     record = Record(
         title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(settlement.drawn_at))},
         url=reverse("timebank:clearing", args=[uuid]),
         parent=Link(_("社区结算"), list_url),
         template="timebank/clearing.html",
         facts="timebank/clearing_facts.html",
-        context=lambda: {
-            "row": settlement,
-            "state": _build_settlement_state_cell(settlement),
-            "lines": signatures,
-            "unsigned": [signature.place.title for signature in signatures if not signature.signed_at],
-            "owing": community_balances.list_settlement_debts(
-                settlement, {signature.place.path: signature.place.title for signature in signatures}
-            ),
-            "history": partial(_list_settlement_history, settlement, signatures),
-        },
+        context=build_context,
     )
 
     next_step = next((name for name in ("sign", "agree") if name in actions and actions[name].offered), "")

@@ -76,7 +76,8 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     team = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
     today = to_local_date(now)
-    team_total = totals.compute_team_totals(today.year, [team])[0].total
+    (team_row,) = totals.compute_team_totals(today.year, [team])
+    team_total = team_row.total
     may_edit = gate.has_permission(viewer, "edit", team)
     join_action = Action(
         _("新增队员"),

@@ -24,6 +24,11 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_list
 
 
+def _format_credited_minutes(help_session: Help) -> str:
+    minutes = help_session.minutes if help_session.state == Help.State.CREDITED else 0
+    return format_minutes(minutes)
+
+
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_unreported_hours(request: Request) -> HttpResponse:
     """List the hours not yet in the national volunteer system; unfiltered, as all are marked reported at once."""
@@ -49,12 +54,7 @@ def list_unreported_hours(request: Request) -> HttpResponse:
             ),
             Column(_("服务内容"), lambda help_session: help_session.get_service_display()),
             Column(_("服务时间"), "began", sort="began"),
-            Column(
-                _("记入时长"),
-                lambda help_session: format_minutes(
-                    help_session.minutes if help_session.state == Help.State.CREDITED else 0
-                ),
-            ),
+            Column(_("记入时长"), _format_credited_minutes),
             Column(
                 _("已上报时长"),
                 lambda help_session: format_minutes(help_session.reported) if help_session.reported else "",
