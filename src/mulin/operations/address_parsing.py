@@ -12,6 +12,7 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 from django.core.exceptions import ImproperlyConfigured
 
 LOCAL_ENDINGS = (".lan", ".local", ".localhost", ".internal", ".home.arpa")
+_ENTRY_WITH_PORT = re.compile(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)")  # the group is the port with its colon
 
 
 def split_setting_list(text: str) -> list[str]:
@@ -27,7 +28,7 @@ def parse_allowed_hosts(text: str) -> list[str]:
 def build_site_origin(text: str, *, https: bool) -> str:
     """Build the site's origin from the first MULIN_HOSTS entry and its port, or the `mulin serve` default."""
     entry_text = next((entry for entry in split_setting_list(text) if entry != "*"), "127.0.0.1:8000")
-    port_match = re.match(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)", entry_text)
+    port_match = _ENTRY_WITH_PORT.match(entry_text)
     scheme = "https" if https else "http"
     host = _normalize_host(entry_text).lstrip(".")
     port = port_match[1] if port_match else ""
@@ -42,7 +43,10 @@ def is_private_host(host: str) -> bool:
     """
     with suppress(ValueError):
         return not ip_address(host.strip("[]")).is_global
-    return host != "*" and ("." not in host or host.endswith(LOCAL_ENDINGS))
+
+    if host == "*":
+        return False
+    return "." not in host or host.endswith(LOCAL_ENDINGS)
 
 
 def find_public_origin(text: str, *, https: bool) -> str:
@@ -58,17 +62,22 @@ def _normalize_host(typed: str) -> str:
         return f"[{IPv6Address(typed)}]"
 
     with suppress(ValueError):
-        name = (urlsplit(typed if "://" in typed else f"//{typed}").hostname or "").replace("。", ".")
+        url = typed if "://" in typed else f"//{typed}"
+        name = (urlsplit(url).hostname or "").replace("。", ".")
         if ":" in name:
             return f"[{IPv6Address(name)}]"
         if name == "*":
             return name
-        if ascii_name := name.removeprefix("*.").strip(".").encode("idna").decode():
-            return f".{ascii_name}" if name.startswith((".", "*.")) else ascii_name
 
+        includes_subdomains = name.startswith((".", "*."))
+        ascii_name = name.removeprefix("*.").strip(".").encode("idna").decode()
+        if ascii_name:
+            return f".{ascii_name}" if includes_subdomains else ascii_name
+
+    # Only the part after any @ is quoted, so that a pasted password is not printed.
+    _credentials, _at, address = typed.rpartition("@")
     raise ImproperlyConfigured(
-        # Only the part after any @ is quoted, so that a pasted password is not printed.
-        f"MULIN_HOSTS 里的“{typed.rpartition('@')[2]}”不是有效网址，格式如 mulin.example.cn。\n"
+        f"MULIN_HOSTS 里的“{address}”不是有效网址，格式如 mulin.example.cn。\n"
         "This MULIN_HOSTS entry is not an address; write it like mulin.example.cn."
     )
 
@@ -89,40 +98,53 @@ class DatabaseAddress:
 def parse_database_url(url: str) -> DatabaseAddress:
     """Parse a PostgreSQL URL; the error never quotes the URL, as any part may be a piece of the password."""
     with suppress(ValueError):
-        parts = urlsplit(url)
-        query = dict(parse_qsl(parts.query, keep_blank_values=True))
-        schema = query.pop("schema", "")
-        bad_options = _find_unsupported_database_options(query)
-        # An @ after the host means that an unescaped #, / or ? in the password ended the host part early.
-        password_was_cut = "@" in parts.path + parts.fragment or (
-            "@" in parts.query and (bad_options or not parts.path)
-        )
-        servers = [urlsplit(f"//{address}") for address in parts.netloc.rpartition("@")[2].split(",")]
-        ports = [server.port for server in servers]
-        if parts.scheme in {"postgres", "postgresql"} and 0 not in ports and not password_was_cut:
-            if bad_options:
-                raise ImproperlyConfigured(
-                    f"DATABASE_URL 里的选项 {'、'.join(bad_options)} 无效或不受支持，请修改或删除。\n"
-                    f"Unknown or unsupported option in DATABASE_URL: {', '.join(bad_options)}. Correct or remove it."
-                )
-
-            options = {name: value for name, value in query.items() if value}
-            hosts_text = ",".join(unquote(server.hostname or "") for server in servers)
-            ports_text = ",".join(str(port or "") for port in ports) if any(ports) else ""
-            return DatabaseAddress(
-                name=parts.path.lstrip("/"),
-                user=unquote(parts.username or ""),
-                password=options.pop("password", unquote(parts.password or "")),
-                host=options.pop("host", hosts_text),
-                port=options.pop("port", ports_text),
-                schema=schema,
-                options=options,
-            )
+        if address := _read_database_address(url):
+            return address
 
     raise ImproperlyConfigured(
         "DATABASE_URL 格式有误，应为： postgresql://user:…@host:port/name ；“…”是密码，"
         "里面的 # / ? 要写成 %23 %2F %3F。\n"
         "DATABASE_URL cannot be read; write it like the line above, with special characters of the password encoded."
+    )
+
+
+def _read_database_address(url: str) -> DatabaseAddress | None:
+    """Split a PostgreSQL URL into its parts; a malformed one gives None or raises ValueError."""
+    parts = urlsplit(url)
+    query = dict(parse_qsl(parts.query, keep_blank_values=True))
+    schema = query.pop("schema", "")
+    bad_options = _find_unsupported_database_options(query)
+
+    _credentials, _at, server_list = parts.netloc.rpartition("@")
+    servers = [urlsplit(f"//{address}") for address in server_list.split(",")]
+    ports = [server.port for server in servers]
+    if parts.scheme not in {"postgres", "postgresql"} or 0 in ports:
+        return None
+
+    # An @ after the host means that an unescaped #, / or ? in the password ended the host part early.
+    if "@" in parts.path or "@" in parts.fragment:
+        return None
+    is_proper_query = bool(parts.path) and not bad_options  # only then can an @ be part of an option's value
+    if "@" in parts.query and not is_proper_query:
+        return None
+
+    if bad_options:
+        raise ImproperlyConfigured(
+            f"DATABASE_URL 里的选项 {'、'.join(bad_options)} 无效或不受支持，请修改或删除。\n"
+            f"Unknown or unsupported option in DATABASE_URL: {', '.join(bad_options)}. Correct or remove it."
+        )
+
+    options = {name: value for name, value in query.items() if value}
+    hosts_text = ",".join(unquote(server.hostname or "") for server in servers)
+    ports_text = ",".join(str(port or "") for port in ports) if any(ports) else ""
+    return DatabaseAddress(
+        name=parts.path.lstrip("/"),
+        user=unquote(parts.username or ""),
+        password=options.pop("password", unquote(parts.password or "")),
+        host=options.pop("host", hosts_text),
+        port=options.pop("port", ports_text),
+        schema=schema,
+        options=options,
     )
 
 
@@ -134,11 +156,10 @@ def _find_unsupported_database_options(query: dict[str, str]) -> list[str]:
     """
     from psycopg.pq import Conninfo  # an installation on SQLite need not load it
 
+    # libpq gives a display character to the options that are secret or only for debugging.
     non_secret_options = {option.keyword.decode() for option in Conninfo.get_defaults() if not option.dispchar}
     supported_options = (non_secret_options | {"password"}) - {"dbname", "user"}
     unsupported_options = [name for name in query if name not in supported_options]
-    return (
-        [*unsupported_options, "options=…search_path"]
-        if "search_path" in query.get("options", "")
-        else unsupported_options
-    )
+    if "search_path" in query.get("options", ""):
+        unsupported_options.append("options=…search_path")
+    return unsupported_options

@@ -24,20 +24,26 @@ def _get_event_name(record: logging.LogRecord) -> str:
     if event:
         return str(event)
 
-    is_own_logger = record.name.partition(".")[0] == "mulin"
+    is_own_logger = record.name == "mulin" or record.name.startswith("mulin.")
     # A message without arguments may already contain values; Mulin's own never do (ruff's G rules).
-    return record.msg if isinstance(record.msg, str) and (is_own_logger or record.args) else "(not kept)"
+    is_template = is_own_logger or bool(record.args)
+    if is_template and isinstance(record.msg, str):
+        return record.msg
+    return "(not kept)"
 
 
 def _extract_integer_args(args: Any) -> list[int]:
-    return [argument for argument in args if isinstance(argument, int)] if isinstance(args, tuple) else []
+    if not isinstance(args, tuple):
+        return []
+    return [argument for argument in args if isinstance(argument, int)]
 
 
 def _list_traceback_frames(traceback: TracebackType | None) -> Iterator[str]:
     while traceback is not None:
         code = traceback.tb_frame.f_code
         path = Path(code.co_filename)
-        short_path = path.relative_to(PACKAGE) if path.is_relative_to(PACKAGE) else Path(*path.parts[-2:])
+        folder_and_file = path.parts[-2:]
+        short_path = path.relative_to(PACKAGE) if path.is_relative_to(PACKAGE) else Path(*folder_and_file)
         yield f"{short_path}:{traceback.tb_lineno} {code.co_name}"
         traceback = traceback.tb_next
 
@@ -52,7 +58,8 @@ def _describe_exception_chain(error: BaseException | None) -> Iterator[dict[str,
             "class": f"{error_class.__module__}.{error_class.__qualname__}",
             "frames": [*_list_traceback_frames(error.__traceback__)][-MOST_FRAMES:],
         }
-        error = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
+        context = None if error.__suppress_context__ else error.__context__
+        error = error.__cause__ or context
 
 
 class JsonFormatter(logging.Formatter):
@@ -72,8 +79,10 @@ class JsonFormatter(logging.Formatter):
         line |= {name: getattr(record, name) for name in FIELDS if hasattr(record, name)}
         if numbers := _extract_integer_args(record.args):
             line["numbers"] = numbers
-        if record.exc_info and record.exc_info[1] is not None:
-            line["errors"] = list(_describe_exception_chain(record.exc_info[1]))
+        if record.exc_info:
+            _class, error, _traceback = record.exc_info
+            if error is not None:
+                line["errors"] = list(_describe_exception_chain(error))
 
         line["pid"] = os.getpid()
         return json.dumps(line, ensure_ascii=False, default=str)

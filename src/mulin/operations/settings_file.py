@@ -12,7 +12,7 @@ from mulin.operations.django_setup import NotReady
 
 NAME = "mulin.env"
 DEMO_SECRET_KEY = "only-for-the-demo-" + "0" * 40
-LINE = re.compile(r"\s*([A-Za-z_]\w*)\s*=\s*(.*?)\s*")
+LINE = re.compile(r"\s*(?P<name>[A-Za-z_]\w*)\s*=\s*(?P<value>.*?)\s*")
 FILE_HEADER = "# Settings of Mulin. They hold its secret key. More in deploy/mulin.env.example.\n"
 
 
@@ -23,7 +23,8 @@ def get_settings_path() -> Path:
     local_path = Path(".mulin", NAME)
     if home := os.environ.get("MULIN_HOME"):
         return Path(home, NAME)
-    if os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY") or os.access(local_path, os.F_OK):
+    is_configured_by_environment = os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY")
+    if is_configured_by_environment or os.access(local_path, os.F_OK):
         return local_path
     return operating_system.get_settings_folder() / NAME
 
@@ -33,13 +34,18 @@ def read_settings_file(path: Path) -> dict[str, str]:
     if not os.access(path, os.F_OK):
         return {}
     matches = (LINE.fullmatch(line) for line in path.read_text(encoding="utf-8-sig").splitlines())
-    return {match[1]: _unquote(match[2]) for match in matches if match}
+    return {match["name"]: _unquote(match["value"]) for match in matches if match}
 
 
 def _unquote(text: str) -> str:
-    if len(text) < 2 or text[0] != text[-1] or text[0] not in "'\"":
+    is_quoted = len(text) >= 2 and text[0] == text[-1] and text[0] in "'\""
+    if not is_quoted:
         return text
-    return text[1:-1] if text[0] == "'" else re.sub(r'\\([\\"$`])', r"\1", text[1:-1])
+
+    inner_text = text[1:-1]
+    if text.startswith("'"):  # single quotes have no escapes
+        return inner_text
+    return re.sub(r'\\([\\"$`])', r"\1", inner_text)
 
 
 def _quote(text: str) -> str:
@@ -47,6 +53,11 @@ def _quote(text: str) -> str:
         return text
     escaped_text = re.sub(r'([\\"$`])', r"\\\1", text)
     return f'"{escaped_text}"'
+
+
+def _find_variable_name(line: str) -> str | None:
+    match = LINE.fullmatch(line)
+    return match["name"] if match else None
 
 
 def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
@@ -58,13 +69,14 @@ def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
 
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     former_stat = path.stat() if path.exists() else None
-    lines = (path.read_text(encoding="utf-8-sig") if former_stat else FILE_HEADER).splitlines()
-    lines = [line for line in lines if not ((match := LINE.fullmatch(line)) and match[1] in changes)]
+    former_text = path.read_text(encoding="utf-8-sig") if former_stat else FILE_HEADER
+    lines = [line for line in former_text.splitlines() if _find_variable_name(line) not in changes]
     lines += [f"{name}={_quote(text)}" for name, text in changes.items()]
 
     partial_path = path.with_name(f"{path.name}.part")
     partial_path.unlink(missing_ok=True)
-    with os.fdopen(os.open(partial_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
+    descriptor = os.open(partial_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
         if former_stat:
             operating_system.copy_owner_and_mode(former_stat, file.fileno())
         file.write("\n".join(lines) + "\n")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from itertools import groupby
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
 from django.db.models import FilteredRelation, Q, QuerySet
@@ -58,6 +58,7 @@ MAX_SECTION_ROWS = 5
 MAX_RUNNING_MATTERS = 3
 MAX_NEWS_AGE = timedelta(days=120)
 CONTACT_GROUP_KINDS = (GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.BRANCH, GroupKind.UNIT)
+# kinds of threads that are news by themselves
 NEWS_THREAD_KINDS = (
     "resolution",
     "survey",
@@ -68,7 +69,7 @@ NEWS_THREAD_KINDS = (
     "election",
     "statement",
     "payout",
-)  # kinds of threads that are news by themselves
+)
 
 
 @dataclass(frozen=True)
@@ -79,6 +80,20 @@ class PhoneContact:
     phone: str
     hours: str
     people: list[tuple[str, str]]
+
+
+class _OfficeRow(NamedTuple):
+    """An organisation with one of its current offices; the office's fields are None if it has none."""
+
+    group_id: int
+    name: str
+    name_en: str
+    phone: str
+    hours: str
+    office: str
+    holder: str | None
+    holder_left_on: date | None
+    holder_merged_into: object
 
 
 def _list_organisations_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
@@ -98,19 +113,21 @@ def _list_place_contacts(path: str) -> QuerySet[Contact]:
 def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
     """List a place's public contacts, the committee first; those sharing a telephone are grouped."""
     contacts_by_phone: dict[str, PhoneContact] = {}
-    # There is one row for each office; its first five columns describe the organisation.
-    rows_by_organisation = groupby(_list_organisations_with_phones(path, today), key=lambda row: row[:5])
-    for (_pk, name, name_en, phone, hours), office_rows in rows_by_organisation:
+    rows = [_OfficeRow(*values) for values in _list_organisations_with_phones(path, today)]
+    for _group_id, group_rows in groupby(rows, key=lambda row: row.group_id):
+        office_rows = list(group_rows)
         people = [
-            (holder, _(office))
-            for *_organisation, office, holder, left_on, merged_into in office_rows
-            if holder and not (left_on or merged_into)
+            (row.holder, _(row.office))
+            for row in office_rows
+            if row.holder and not row.holder_left_on and not row.holder_merged_into
         ]
-        title = choose_localized_name(name, name_en)
-        if phone in contacts_by_phone:
-            contacts_by_phone[phone].people.extend([("", title), *people])
+
+        group = office_rows[0]  # each row repeats the organisation's fields
+        title = choose_localized_name(group.name, group.name_en)
+        if group.phone in contacts_by_phone:
+            contacts_by_phone[group.phone].people.extend([("", title), *people])
         else:
-            contacts_by_phone[phone] = PhoneContact(title, phone, hours, people)
+            contacts_by_phone[group.phone] = PhoneContact(title, group.phone, group.hours, people)
 
     for contact in _list_place_contacts(path):
         role = str(contact.get_role_display())
@@ -140,12 +157,14 @@ def _list_recent_public_news_threads(since: datetime, *, within: str) -> QuerySe
 
 def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
     """List the latest published articles for a place's residents."""
+    # The default joins are dropped, because `only` cannot defer a relation that is joined.
     articles = list_published_articles(within, now, above=True).select_related(None).select_related("thread")
     return articles.only("kind", "title", "title_en", "publish_at", "thread__number")[:MAX_SECTION_ROWS]
 
 
 def _query_latest_newspaper_issue(*, within: str) -> QuerySet[Issue]:
-    in_place_or_subdistrict = Q(place_path__below=within) | Q(place_path=within.partition("/")[0] + "/")
+    subdistrict_segment, _slash, _rest = within.partition("/")
+    in_place_or_subdistrict = Q(place_path__below=within) | Q(place_path=subdistrict_segment + "/")
     issues = (
         Issue.objects.filter(in_place_or_subdistrict, state=Issue.State.PRINTED)
         .select_related("place")
@@ -208,24 +227,33 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
 
     photo = find_home_photo(path)
     photo_place = home_place
-    if photo is None and place and subdistrict and not own_page:  # a resident's first page is still the sub-district's
+    may_borrow_photo = place is not None and not own_page  # a resident's first page is still the sub-district's
+    if photo is None and may_borrow_photo and subdistrict:
         photo = find_home_photo(subdistrict.path)
         photo_place = subdistrict
 
+    photo_editor = ""
+    if photo_place and request.viewer.can("press.publish", photo_place.path):
+        photo_editor = photo_place.code
+
     own_phone = get_community_phone(place.path) if place else ""
-    may_edit_photo = photo_place and request.viewer.can("press.publish", photo_place.path)
+    phone_contacts = list_public_phone_contacts(path, to_local_date(now)) if place else []
+    [has_walks] = get_cached_rows("walks", lambda: [has_walking_network()])  # this cache holds only lists
+    shared_parts = get_cached_fragment(
+        f"home.{path}.{own_page}", lambda: _render_common_home_page_sections(place, now, own_page=own_page)
+    )
+    all_switched_on = all(
+        get_feature_switches().is_on_within(code, path) for code in ("sharing", "meetings", "timebank")
+    )
+
     context: dict[str, Any] = {
         "place": place,
         "photo": photo,
-        "photo_editor": photo_place.code if photo_place and may_edit_photo else "",
-        "desks": list_public_phone_contacts(path, to_local_date(now)) if place else [],
-        "walks": get_cached_rows("walks", lambda: [has_walking_network()])[0],
-        "shared_parts": get_cached_fragment(
-            f"home.{path}.{own_page}", lambda: _render_common_home_page_sections(place, now, own_page=own_page)
-        ),
-        "switched_off": not all(
-            get_feature_switches().is_on_within(code, path) for code in ("sharing", "meetings", "timebank")
-        ),
+        "photo_editor": photo_editor,
+        "desks": phone_contacts,
+        "walks": has_walks,
+        "shared_parts": shared_parts,
+        "switched_off": not all_switched_on,
         "sealed_day": find_latest_day_with_checksum(),
         "now": now,
     }

@@ -29,6 +29,10 @@ from mulin.engines.workbook.slots import (
 _TICKED_BOX = re.compile("[☑☒■√✓]")
 LONGEST_NUMBER = 10**11  # a longer one is shown as 1.38E+11, and beyond 15 digits loses them
 TALLEST_ROW = 409  # points
+_DEFAULT_FONT_SIZE = 11  # points; column widths count digits of this size
+_LINE_SPACING = 1.35  # a line's height, in font sizes
+_ROW_PADDING = 4  # points
+_CHOICE_NUMBERING = "0123456789-.、 "  # what may stand before a choice, as in 1.是
 DAY_WIDTHS = {False: 11, True: 15}  # digits, by whether the form has its own format, which may say 年月日
 
 
@@ -39,14 +43,15 @@ def format_value_for_column(column: Column, value: Value) -> Value:
             tick = next((choice for choice in column.choices if choice in "√✓✔"), "√")
             return tick if value else None
         word = "是" if value else "否"
-        value = next((choice for choice in column.choices if choice.lstrip("0123456789-.、 ") == word), word)
+        value = next((choice for choice in column.choices if choice.lstrip(_CHOICE_NUMBERING) == word), word)
 
     if isinstance(value, str):
         return column.codes.get(value, value)
     if isinstance(value, date):
         return format_date_by_pattern(value, column.date_pattern) if column.date_pattern else value
-
-    return str(value) if isinstance(value, int) and abs(value) >= LONGEST_NUMBER else value
+    if isinstance(value, int) and abs(value) >= LONGEST_NUMBER:
+        return str(value)
+    return value
 
 
 def is_same_cell_value(current_value: Value, new_value: Value) -> bool:
@@ -75,7 +80,7 @@ class FormWriter:
 
     def shift_expected_rows(self, after: int, count: int) -> None:
         """Shift the cell values expected when the saved file is read back, to allow for inserted rows."""
-        self.shown = {row + count if row > after else row: values for row, values in self.shown.items()}
+        self.shown = {(row + count if row > after else row): values for row, values in self.shown.items()}
 
     def clear(self, row: int, column: int) -> None:
         """Clear a cell's value, even if the cell is locked; a formula stays."""
@@ -105,7 +110,8 @@ class FormWriter:
     def fill_table_cell(self, row: int, number: int, column: Column, value: Value, index: int | None) -> None:
         """Write a value into a table cell unless it holds a different one; `number` is the column in any panel."""
         original_value = value
-        if type(value) is not str or column.codes:
+        is_ready_text = type(value) is str and not column.codes
+        if not is_ready_text:
             value = format_value_for_column(column, value)
         if value is None or value == "":
             return
@@ -133,8 +139,9 @@ class FormWriter:
             self.write(row, column, value, index)
             return
 
-        slots = find_fillable_text_spans(preprinted_text) or [TextSlot(0, len(preprinted_text), "", "text")]
-        edits = build_edits_to_fill_span(preprinted_text, slots[0], value)
+        slots = find_fillable_text_spans(preprinted_text)
+        slot = slots[0] if slots else TextSlot(start=0, end=len(preprinted_text), label="", kind="text")
+        edits = build_edits_to_fill_span(preprinted_text, slot, value)
         if edits is None:
             self.record_problem("not-a-choice", row, column, index, value)
         else:
@@ -144,7 +151,7 @@ class FormWriter:
         """Adjust a cell's format so that a value wider than its column stays readable."""
         width = self._widths.get(number, DEFAULT_WIDTH)
         if isinstance(value, str):
-            if 2 * len(value) > width:
+            if 2 * len(value) > width:  # a quick test before measuring; a Chinese character is two digits wide
                 self.fit_text(row, number, value)
         elif isinstance(value, date) and width < DAY_WIDTHS[column.date_format]:
             self.sheet.restyle(row, number, "shrink")  # a day that does not fit is shown as ####
@@ -163,18 +170,24 @@ class FormWriter:
                 self._widths.get(merged_column, DEFAULT_WIDTH) for merged_column in range(column, merge.right + 1)
             )
 
-        line_capacity = max(2.0, width * 11 / style.size - 0.5)
-        line_count = sum(math.ceil(measure_text_width(line) / line_capacity) or 1 for line in text.split("\n"))
-        if line_count == 1 or not style.ruled or style.shrink or (merge and merge.bottom > merge.top):
+        line_capacity = max(2.0, width * _DEFAULT_FONT_SIZE / style.size - 0.5)
+        line_count = sum(max(1, math.ceil(measure_text_width(line) / line_capacity)) for line in text.split("\n"))
+        spans_rows = merge is not None and merge.bottom > merge.top
+        if line_count == 1 or not style.ruled or style.shrink or spans_rows:
             return
-        if text.isascii() and not style.wrap and length < 1.5 * line_capacity:
+
+        is_slightly_long = length < 1.5 * line_capacity
+        if text.isascii() and not style.wrap and is_slightly_long:
             self.sheet.restyle(row, column, "shrink")  # a number is not read well in two lines
             return
 
         self.sheet.restyle(row, column, "wrap")
-        height = self.sheet.read_height(row)
-        needed_height = min(TALLEST_ROW, math.ceil(line_count * style.size * 1.35 + 4))
-        if (height or merge) and needed_height > (height or 0):
+        height = self.sheet.read_height(row) or 0
+        if not height and not merge:
+            return  # the spreadsheet fits such a row to its content
+
+        needed_height = min(TALLEST_ROW, math.ceil(line_count * style.size * _LINE_SPACING + _ROW_PADDING))
+        if needed_height > height:
             self.sheet.set_height(row, needed_height)
 
     def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
@@ -186,7 +199,8 @@ class FormWriter:
                 if field.key not in edits:
                     continue
 
-                row, column = field.area[:2]
+                row = field.area.top
+                column = field.area.left
                 text = apply_text_edits(field.text, edits.pop(field.key))
                 value = values.get(location.blank.key)
 
@@ -194,8 +208,11 @@ class FormWriter:
                 is_date = isinstance(value, date) and self.sheet.read_style(row, column).date
                 is_short_number = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
                 is_figure = is_short_number and not isinstance(value, bool)
-                keeps_type = fills_whole_cell and (is_date or is_figure) and isinstance(value, date | int | Decimal)
-                if self.write(row, column, value if keeps_type else text) and fills_whole_cell:  # type: ignore[arg-type]
+                keeps_type = fills_whole_cell and (is_date or is_figure)
+                cell_value = value if keeps_type else text
+
+                was_written = self.write(row, column, cell_value)  # type: ignore[arg-type]
+                if was_written and fills_whole_cell:
                     self.fit_text(row, column, text)
 
     def save(self) -> Saved:

@@ -103,8 +103,8 @@ def _build_keys_file_records(
                 continue
 
             model_field: Any = meta.get_field(column)
-            is_empty = "IS NULL" if model_field.null else "= ''"
-            query = f'SELECT uuid FROM {meta.db_table} WHERE "{column}" {is_empty}'  # noqa: S608
+            empty_condition = "IS NULL" if model_field.null else "= ''"
+            query = f'SELECT uuid FROM {meta.db_table} WHERE "{column}" {empty_condition}'  # noqa: S608
             yield {"field": f"{label}.{column}", "emptied": _read_uuids(snapshot, query)}
 
     query = f"SELECT uuid FROM voice_voice WHERE state = '{WITHDRAWN}'"  # noqa: S608
@@ -160,12 +160,7 @@ def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken_error: Unu
         for line in lines:
             record = json.loads(line)
             if keys_file is None:
-                if record.get("app") != "mulin":
-                    raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is not a Mulin keys file.")
-                if record["format"] > FORMAT:
-                    raise Unusable(f"{path.name} 由更新的版本生成，请先升级睦邻。 Made by a newer version: upgrade.")
-                moment = datetime.fromisoformat(record["made_at"])
-                keys_file = KeysFile(moment, record["first"], record["heads"], order.get_backup_sequence_number(record))
+                keys_file = _parse_keys_file_header(path, record)
             elif "end" in record:
                 is_complete = record["end"] == digest.hexdigest()
             else:
@@ -179,6 +174,20 @@ def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken_error: Unu
         raise broken_error
 
     return keys_file
+
+
+def _parse_keys_file_header(path: Path, header: dict[str, Any]) -> KeysFile:
+    if header.get("app") != "mulin":
+        raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is not a Mulin keys file.")
+    if header["format"] > FORMAT:
+        raise Unusable(f"{path.name} 由更新的版本生成，请先升级睦邻。 Made by a newer version: upgrade.")
+
+    return KeysFile(
+        moment=datetime.fromisoformat(header["made_at"]),
+        first=header["first"],
+        heads=header["heads"],
+        sequence=order.get_backup_sequence_number(header),
+    )
 
 
 def _add_parsed_keys_file_record(keys_file: KeysFile, record: dict[str, Any]) -> None:

@@ -79,10 +79,10 @@ def read_backup_settings() -> BackupSettings:
     """
     from django.conf import settings  # also read where Django is not set up yet
 
-    production = settings.MULIN_MODE == "production"
+    default_switch = "on" if settings.MULIN_MODE == "production" else "off"
     second_place = _read_folder_setting(COPY_VARIABLE) or choices.find_second_place(settings.HOME)
     return BackupSettings(
-        on=os.environ.get("MULIN_BACKUP", "on" if production else "off") == "on",
+        on=os.environ.get("MULIN_BACKUP", default_switch) == "on",
         root=Path(os.environ.get("MULIN_BACKUP_DIR") or settings.HOME / "backups").resolve(),
         rule=BackupRetention.parse_setting(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
         recipient=os.environ.get("MULIN_BACKUP_RECIPIENT", ""),
@@ -153,6 +153,10 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
     except (OSError, Unusable):
         return None
 
+    has_keys_file = any(backup_folder.keys.glob(f"{folder.name}.keys*"))
+    keys_at = parse_backup_set_name(folder.name) if has_keys_file else None
+    set_to_restore = sets[-1]
+    overtaken_by = "" if set_to_restore == folder else set_to_restore.name
     return BackupSummary(
         name=folder.name,
         at=set_manifest.moment,
@@ -161,9 +165,9 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
         files=set_manifest.files,
         sets=len(sets),
         encrypted=bool(set_manifest.recipient),
-        keys_at=parse_backup_set_name(folder.name) if any(backup_folder.keys.glob(f"{folder.name}.keys*")) else None,
+        keys_at=keys_at,
         missing=len(set_manifest.missing),
-        overtaken_by="" if sets[-1] == folder else sets[-1].name,
+        overtaken_by=overtaken_by,
     )
 
 
@@ -185,11 +189,11 @@ def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
 def _parse_restore_drill_result(fields: Any) -> DrillResult | None:
     try:
         return DrillResult(
-            fields["name"],
-            datetime.fromisoformat(fields["at"]),
-            fields["seconds_ms"] / 1000,
-            tuple(fields["checked"]),
-            tuple(fields["wrong"]),
+            name=fields["name"],
+            at=datetime.fromisoformat(fields["at"]),
+            seconds=fields["seconds_ms"] / 1000,
+            checked=tuple(fields["checked"]),
+            wrong=tuple(fields["wrong"]),
         )
     except (ValueError, KeyError, TypeError):
         return None
@@ -211,12 +215,23 @@ def _serialize_restore_drill_result(drill: DrillResult) -> dict[str, Any]:
 def _parse_other_server_backup_status(report: dict[str, Any], local_folder: BackupFolder) -> BackupSummary | None:
     """Parse another server's report of its last backup; return None if that set is also in the local folder."""
     try:
-        fields = report["backup"]
-        moments = {name: fields[name] and datetime.fromisoformat(fields[name]) for name in ("at", "keys_at")}
-        backup = BackupSummary(**fields | moments | {"server": report["server"], "server_id": report["id"]})
+        fields = report["backup"] | {"server": report["server"], "server_id": report["id"]}
+        for name in ("at", "keys_at"):
+            if fields[name]:
+                fields[name] = datetime.fromisoformat(fields[name])
+
+        backup = BackupSummary(**fields)
         return None if (local_folder.sets / backup.name).is_dir() else backup
     except (OSError, ValueError, KeyError, TypeError):
         return None
+
+
+def _serialize_backup_summary(backup: BackupSummary, backup_settings: BackupSettings) -> dict[str, Any]:
+    fields = asdict(backup)
+    fields["at"] = backup.at.isoformat()
+    fields["keys_at"] = backup.keys_at.isoformat() if backup.keys_at else None
+    fields["copied_there"] = is_backup_set_in_all_mirrors(backup_settings, backup.name)
+    return fields
 
 
 def publish_backup_status(now: datetime) -> None:
@@ -227,14 +242,8 @@ def publish_backup_status(now: datetime) -> None:
     backup_settings = read_backup_settings()
     backup = find_latest_backup(backup_settings.root)
     drill = find_latest_restore_drill(backup_settings.root)
-    backup_fields = None
-    if backup:
-        moments = {"at": backup.at.isoformat(), "keys_at": backup.keys_at and backup.keys_at.isoformat()}
-        backup_fields = (
-            asdict(backup) | moments | {"copied_there": is_backup_set_in_all_mirrors(backup_settings, backup.name)}
-        )
+    backup_fields = _serialize_backup_summary(backup, backup_settings) if backup else None
+    drill_fields = _serialize_restore_drill_result(drill) if drill else None
 
     with suppress(StorageUnavailable, OSError):
-        server_reports.publish_server_report(
-            now, backup=backup_fields, drill=drill and _serialize_restore_drill_result(drill)
-        )
+        server_reports.publish_server_report(now, backup=backup_fields, drill=drill_fields)

@@ -18,6 +18,7 @@ from mulin.operations.upkeep.system_status import SystemStatus
 Text = str | Promise
 MAX_WORKER_DELAY = timedelta(minutes=10)  # a worker takes a job within a second
 NIGHTLY_INTERVAL = timedelta(hours=26)  # once a day, and two hours of grace
+_TWO_NIGHTS = NIGHTLY_INTERVAL + timedelta(days=1)
 CLOCK_TOLERANCE = timedelta(minutes=5)
 # bytes of free disk
 LOW_DISK_BYTES = 2_000_000_000
@@ -60,90 +61,103 @@ def _list_job_and_storage_alarms(facts: SystemStatus, now: datetime) -> Iterator
         restart_advice = _("请关闭睦邻窗口，再双击“启动睦邻”。")
 
     if facts.overdue_since and now - facts.overdue_since > MAX_WORKER_DELAY:
-        yield OperatorAlarm(True, _("后台服务无响应：有任务已排队超过十分钟。"), restart_advice)
+        yield OperatorAlarm(grave=True, what=_("后台服务无响应：有任务已排队超过十分钟。"), todo=restart_advice)
     elif facts.worker_seen and now - facts.worker_seen > MAX_WORKER_DELAY:
         yield OperatorAlarm(
-            True, _("后台服务已停止超过十分钟，时限计算、校验码封存和夜间备份将受影响。"), restart_advice
+            grave=True,
+            what=_("后台服务已停止超过十分钟，时限计算、校验码封存和夜间备份将受影响。"),
+            todo=restart_advice,
         )
 
     if facts.store_away:
-        yield OperatorAlarm(True, _("无法连接对象存储，照片无法查看和保存。"), _("请运行 mulin check 查看详情。"))
+        yield OperatorAlarm(
+            grave=True, what=_("无法连接对象存储，照片无法查看和保存。"), todo=_("请运行 mulin check 查看详情。")
+        )
 
     if facts.servers_differ:
         yield OperatorAlarm(
-            True,
-            _("各服务器使用的文件或密钥不一致。"),
-            _("请先停止后启动的服务器，再查看日志（journalctl -u mulin）。"),
+            grave=True,
+            what=_("各服务器使用的文件或密钥不一致。"),
+            todo=_("请先停止后启动的服务器，再查看日志（journalctl -u mulin）。"),
         )
 
     if facts.failed_lately:
         yield OperatorAlarm(
-            False,
-            _("近 7 天有后台任务执行失败。"),
-            _("请在下方查看失败的任务和原因，排除问题后点击“重试”。"),
+            grave=False,
+            what=_("近 7 天有后台任务执行失败。"),
+            todo=_("请在下方查看失败的任务和原因，排除问题后点击“重试”。"),
         )
 
     if facts.disk_free < LOW_DISK_BYTES:
         yield OperatorAlarm(
-            facts.disk_free < CRITICAL_DISK_BYTES,
-            _("磁盘空间即将用尽。"),
-            _("请清理空间或更换更大的磁盘，旧备份可移至其他机器。磁盘写满后将无法保存任何数据。"),
+            grave=facts.disk_free < CRITICAL_DISK_BYTES,
+            what=_("磁盘空间即将用尽。"),
+            todo=_("请清理空间或更换更大的磁盘，旧备份可移至其他机器。磁盘写满后将无法保存任何数据。"),
         )
 
 
 def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     if facts.backups_unreadable:
-        yield OperatorAlarm(True, facts.backups_unreadable, _("请修正环境变量 MULIN_BACKUP_KEEP，并重启睦邻。"))
+        yield OperatorAlarm(
+            grave=True, what=facts.backups_unreadable, todo=_("请修正环境变量 MULIN_BACKUP_KEEP，并重启睦邻。")
+        )
     elif facts.production and not facts.backups_on:
-        yield OperatorAlarm(True, _("夜间备份未开启。"), _("请将环境变量 MULIN_BACKUP 设为 on，并重启睦邻。"))
-
-    if facts.backups_on and (facts.backup is None or abs(now - facts.backup.at) > NIGHTLY_INTERVAL):
         yield OperatorAlarm(
-            True,
-            _("最近一天没有成功的备份。"),
-            _("请点击“备份”重试并查看提示，同时检查磁盘是否已满、备份文件夹是否可写。"),
+            grave=True, what=_("夜间备份未开启。"), todo=_("请将环境变量 MULIN_BACKUP 设为 on，并重启睦邻。")
         )
 
-    if facts.backup and facts.production and not facts.encrypted and not settings.MULIN_DESKTOP:
+    has_recent_backup = facts.backup is not None and abs(now - facts.backup.at) <= NIGHTLY_INTERVAL
+    if facts.backups_on and not has_recent_backup:
         yield OperatorAlarm(
-            False,
-            _("备份未加密，任何取得硬盘的人都能读取。"),
-            _("请运行 mulin backup --new-key，将输出的公钥设为 MULIN_BACKUP_RECIPIENT，私钥另行保管。"),
+            grave=True,
+            what=_("最近一天没有成功的备份。"),
+            todo=_("请点击“备份”重试并查看提示，同时检查磁盘是否已满、备份文件夹是否可写。"),
         )
 
-    if facts.backup and (facts.drill is None or now - facts.drill.at > NIGHTLY_INTERVAL + timedelta(days=1)):
+    is_production_server = facts.production and not settings.MULIN_DESKTOP
+    if facts.backup and is_production_server and not facts.encrypted:
         yield OperatorAlarm(
-            False,
-            _("近期未进行恢复演练，无法确认备份可用。"),
-            _("请运行 mulin drill。演练在临时位置恢复并校验，随后自动清除，不影响正式数据。"),
+            grave=False,
+            what=_("备份未加密，任何取得硬盘的人都能读取。"),
+            todo=_("请运行 mulin backup --new-key，将输出的公钥设为 MULIN_BACKUP_RECIPIENT，私钥另行保管。"),
+        )
+
+    has_recent_drill = facts.drill is not None and now - facts.drill.at <= _TWO_NIGHTS
+    if facts.backup and not has_recent_drill:
+        yield OperatorAlarm(
+            grave=False,
+            what=_("近期未进行恢复演练，无法确认备份可用。"),
+            todo=_("请运行 mulin drill。演练在临时位置恢复并校验，随后自动清除，不影响正式数据。"),
         )
 
     if facts.drill and not facts.drill.good:
         yield OperatorAlarm(
-            True,
-            _("最近一次恢复演练未通过。"),
-            _("请运行 mulin drill 查看原因，再运行 mulin backup 重新备份。暂勿删除旧备份。"),
+            grave=True,
+            what=_("最近一次恢复演练未通过。"),
+            todo=_("请运行 mulin drill 查看原因，再运行 mulin backup 重新备份。暂勿删除旧备份。"),
         )
 
 
 def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlarm]:
     if facts.copy_missing:
         yield OperatorAlarm(
-            True, _("最近的备份未复制到第二备份位置。"), _("请检查 U 盘或硬盘是否已连接、空间是否充足，再点击“备份”。")
+            grave=True,
+            what=_("最近的备份未复制到第二备份位置。"),
+            todo=_("请检查 U 盘或硬盘是否已连接、空间是否充足，再点击“备份”。"),
         )
 
     if facts.backup and facts.backup.missing:
         yield OperatorAlarm(
-            False,
-            _("部分照片或附件已从磁盘丢失，最近的备份中也没有。"),
-            _("请运行 mulin backup 查看缺失的文件，并在旧备份过期前从中找回。"),
+            grave=False,
+            what=_("部分照片或附件已从磁盘丢失，最近的备份中也没有。"),
+            todo=_("请运行 mulin backup 查看缺失的文件，并在旧备份过期前从中找回。"),
         )
 
     if facts.backup and facts.backup.overtaken_by:
         yield OperatorAlarm(
-            True,
-            _("有一份旧备份的台账记录多于当前台账。"),
-            _("请运行 mulin backup 查看是哪份备份。如属有意回退，请将其移走；否则说明数据已丢失，请用它恢复。"),
+            grave=True,
+            what=_("有一份旧备份的台账记录多于当前台账。"),
+            todo=_("请运行 mulin backup 查看是哪份备份。如属有意回退，请将其移走；否则说明数据已丢失，请用它恢复。"),
         )
 
 
@@ -151,32 +165,34 @@ def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
     if not settings.MULIN_DESKTOP:
         return
     if status.find_place_apart_from_data() is None:
-        yield OperatorAlarm(False, _("备份仅存放在本机。"), _("请点击“备份”，再选择“第二备份位置”。"))
+        yield OperatorAlarm(grave=False, what=_("备份仅存放在本机。"), todo=_("请点击“备份”，再选择“第二备份位置”。"))
     if not status.is_recovery_key_kept():
-        yield OperatorAlarm(False, _("尚未保存恢复密钥。"), _("请点击“备份”，再选择“恢复密钥”。"))
+        yield OperatorAlarm(grave=False, what=_("尚未保存恢复密钥。"), todo=_("请点击“备份”，再选择“恢复密钥”。"))
 
 
 def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     if facts.written and facts.written - now > CLOCK_TOLERANCE:
         yield OperatorAlarm(
-            True,
-            _("本机时间早于台账最后一条记录的时间。"),
-            _("请先校准时间（timedatectl set-ntp true）再继续使用，时限和校验码均以本机时间为准。"),
+            grave=True,
+            what=_("本机时间早于台账最后一条记录的时间。"),
+            todo=_("请先校准时间（timedatectl set-ntp true）再继续使用，时限和校验码均以本机时间为准。"),
         )
 
     if facts.verified and facts.verified.found:
         yield OperatorAlarm(
-            True,
-            _("台账校验发现异常。"),
-            _("请勿重启或修改数据。请运行 mulin verify 查明异常记录，由两人共同与已张贴的校验码比对。"),
+            grave=True,
+            what=_("台账校验发现异常。"),
+            todo=_("请勿重启或修改数据。请运行 mulin verify 查明异常记录，由两人共同与已张贴的校验码比对。"),
         )
 
-    if facts.verified and now - facts.verified.at > NIGHTLY_INTERVAL + timedelta(days=1):
-        yield OperatorAlarm(False, _("台账已连续两晚未校验。"), _("开机后将自动补做，也可立即运行 mulin verify。"))
+    if facts.verified and now - facts.verified.at > _TWO_NIGHTS:
+        yield OperatorAlarm(
+            grave=False, what=_("台账已连续两晚未校验。"), todo=_("开机后将自动补做，也可立即运行 mulin verify。")
+        )
 
     if facts.sealed_day and to_local_date(now) - facts.sealed_day > timedelta(days=1):
         yield OperatorAlarm(
-            True,
-            _("昨日校验码未封存。"),
-            _("后台每分钟自动重试。如十分钟后仍未封存，请重启睦邻。"),
+            grave=True,
+            what=_("昨日校验码未封存。"),
+            todo=_("后台每分钟自动重试。如十分钟后仍未封存，请重启睦邻。"),
         )

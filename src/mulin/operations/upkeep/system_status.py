@@ -73,16 +73,18 @@ def _get_database_version_and_size() -> tuple[str, int]:
     if connection.vendor == "sqlite":
         file = Path(connection.settings_dict["NAME"])
         parts = (file, file.with_name(file.name + "-wal"))
-        return f"SQLite {sqlite3.sqlite_version}", sum(part.stat().st_size for part in parts if part.exists())
+        size = sum(part.stat().st_size for part in parts if part.exists())
+        return f"SQLite {sqlite3.sqlite_version}", size
 
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT current_setting('server_version'), sum(pg_total_relation_size(c.oid)) FROM pg_class c"
             " WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'r'"
         )
-        number, size = cursor.fetchone()
+        version_text, size = cursor.fetchone()
 
-    return f"PostgreSQL {number.split()[0]}", int(size or 0)
+    version, *_build = version_text.split()
+    return f"PostgreSQL {version}", int(size or 0)
 
 
 def _find_last_verification() -> VerificationResult | None:
@@ -113,11 +115,12 @@ def collect_system_status(now: datetime) -> SystemStatus:
     """Collect the status of the database, the disk, the worker and the backups."""
     database, size = _get_database_version_and_size()
     disk = shutil.disk_usage(settings.HOME)
+    # Every chain's row carries the time of the register's last entry, which saves a query.
     last_entry_time = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
     chains = list(
         Chain.objects.order_by("name").annotate(written=last_entry_time).values_list("name", "seq", "head", "written")
     )
-    day = find_latest_day_with_checksum()
+    sealed_day = find_latest_day_with_checksum()
     overdue_since = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
 
     settings_error = ""
@@ -129,8 +132,20 @@ def collect_system_status(now: datetime) -> SystemStatus:
 
     store_away = _is_store_unreachable()
     reports = [] if store_away else server_reports.load_server_reports()
-    local_root = backup_settings.root if backup_settings and store_away else None
-    backup = status.find_latest_backup(local_root) if backup_settings else None
+    servers_differ = any(
+        report.get("conflict") and server_reports.is_server_report_recent(report, now) for report in reports
+    )
+
+    backup = None
+    drill = None
+    copy_missing = False
+    if backup_settings:
+        # Without a folder, the other servers' reports are read too, and those lie in the store.
+        only_folder = backup_settings.root if store_away else None
+        backup = status.find_latest_backup(only_folder)
+        copy_missing = backup is not None and not status.is_backup_mirrored(backup_settings, backup)
+        drill = status.find_latest_restore_drill(only_folder)
+
     heartbeats = [
         _find_worker_heartbeat(),
         *(datetime.fromisoformat(report["worked_at"]) for report in reports if "worked_at" in report),
@@ -156,14 +171,12 @@ def collect_system_status(now: datetime) -> SystemStatus:
         backups_unreadable=settings_error,
         encrypted=bool(backup_settings and backup_settings.recipient),
         backup=backup,
-        copy_missing=bool(backup_settings and backup and not status.is_backup_mirrored(backup_settings, backup)),
+        copy_missing=copy_missing,
         store_away=store_away,
-        servers_differ=any(
-            report.get("conflict") and server_reports.is_server_report_recent(report, now) for report in reports
-        ),
-        drill=status.find_latest_restore_drill(local_root) if backup_settings else None,
+        servers_differ=servers_differ,
+        drill=drill,
         written=written_at,
-        sealed_day=day.date if day else None,
-        sealed_code=day.code if day else "",
+        sealed_day=sealed_day.date if sealed_day else None,
+        sealed_code=sealed_day.code if sealed_day else "",
         chains=tuple((name, seq, head) for name, seq, head, _written in chains),
     )

@@ -38,6 +38,7 @@ from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, buil
 
 PATH = "/api/v1/matters"
 CHUNK = 65536
+_ETAG_HASH_LENGTH = 32
 _building = Lock()  # requests that come together wait for one build
 
 
@@ -82,14 +83,34 @@ def list_matters_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
         matters = matters.filter(Q(opened_at__lt=opened_at) | Q(opened_at=opened_at, pk__lt=last_matter["pk"]))
 
     # One row more than the limit shows whether there is a next page.
-    page_matters = list(matters[: limit + 1])
+    matters_and_next = list(matters[: limit + 1])
+    page_matters = matters_and_next[:limit]
+    next_url = None
+    if len(matters_and_next) > limit:
+        next_url = build_next_page_url(PATH, params, page_matters[-1].thread.number)
+
     communities = map_communities_by_path()
-    next_url = (
-        build_next_page_url(PATH, params, page_matters[limit - 1].thread.number) if len(page_matters) > limit else None
-    )
-    return ApiResult(
-        {"items": [serialize_matter(matter, communities) for matter in page_matters[:limit]], "next": next_url}
-    )
+    items = [serialize_matter(matter, communities) for matter in page_matters]
+    return ApiResult({"items": items, "next": next_url})
+
+
+def _serialize_commitment(commitment: Commitment) -> dict[str, Any]:
+    first_due_on = commitment.first_on or commitment.due_on
+    asked_due_on = None
+    if commitment.wanted_on and commitment.asks:
+        asked_due_on = commitment.wanted_on.isoformat()
+
+    return {
+        "owner": commitment.owner.name,
+        "owner_en": commitment.owner.name_en,
+        "what": commitment.what,
+        "due_on": commitment.due_on.isoformat(),
+        "first_due_on": first_due_on.isoformat(),
+        "asked_due_on": asked_due_on,
+        "promised_at": format_local_timestamp(commitment.promised_at),
+        "delivered_at": format_local_timestamp(commitment.delivered_at),
+        "dropped_at": format_local_timestamp(commitment.dropped_at),
+    }
 
 
 @api_endpoint(
@@ -108,20 +129,7 @@ def get_matter_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
     )
     value = {
         **serialize_matter(matter, map_communities_by_path()),
-        "promises": [
-            {
-                "owner": commitment.owner.name,
-                "owner_en": commitment.owner.name_en,
-                "what": commitment.what,
-                "due_on": commitment.due_on.isoformat(),
-                "first_due_on": (commitment.first_on or commitment.due_on).isoformat(),
-                "asked_due_on": commitment.wanted_on.isoformat() if commitment.wanted_on and commitment.asks else None,
-                "promised_at": format_local_timestamp(commitment.promised_at),
-                "delivered_at": format_local_timestamp(commitment.delivered_at),
-                "dropped_at": format_local_timestamp(commitment.dropped_at),
-            }
-            for commitment in commitments
-        ],
+        "promises": [_serialize_commitment(commitment) for commitment in commitments],
         "timeline": [
             {
                 "seq": entry.seq,
@@ -155,7 +163,8 @@ def download_matters_csv(request: Request) -> HttpResponse:
         return rate_limit_response
 
     # The tag holds the day, because a place can be renamed without a register entry.
-    etag = f'W/"{get_latest_register_hash()[:32]}-{to_local_date(now)}-{get_language()}"'
+    register_hash = get_latest_register_hash()[:_ETAG_HASH_LENGTH]
+    etag = f'W/"{register_hash}-{to_local_date(now)}-{get_language()}"'
     if not_modified_response := get_conditional_response(request, etag=etag):
         not_modified_response["ETag"] = etag
         return add_cors_headers(not_modified_response)

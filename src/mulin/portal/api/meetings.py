@@ -73,16 +73,16 @@ def list_meetings_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
             raise Http404
         meetings = meetings.filter(pk__lt=last_meeting_id)
 
-    page_meetings = list(meetings[: limit + 1])
+    # One row more than the limit shows whether there is a next page.
+    meetings_and_next = list(meetings[: limit + 1])
+    page_meetings = meetings_and_next[:limit]
+    next_url = None
+    if len(meetings_and_next) > limit:
+        next_url = build_next_page_url(PATH, params, page_meetings[-1].thread.number)
+
     communities = map_communities_by_path()
-    next_url = (
-        build_next_page_url(PATH, params, page_meetings[limit - 1].thread.number)
-        if len(page_meetings) > limit
-        else None
-    )
-    return ApiResult(
-        {"items": [_serialize_meeting(meeting, communities) for meeting in page_meetings[:limit]], "next": next_url}
-    )
+    items = [_serialize_meeting(meeting, communities) for meeting in page_meetings]
+    return ApiResult({"items": items, "next": next_url})
 
 
 @api_endpoint(
