@@ -16,13 +16,20 @@ from tests.engines.siting.sample_problems import find_least_score, generate_stre
 @pytest.mark.parametrize("seed", range(40))
 @pytest.mark.parametrize("kernel", [True, False])
 def test_the_plan_is_the_best_of_all_plans(seed, kernel):
-    cost, people = generate_walk_times(seed)
+    site_count = 9
+    cost, people = generate_walk_times(seed, m=site_count)
     p = 1 + seed % 4
-    fixed = [seed % 9] if seed % 3 == 1 else []
-    forbidden = [(seed + 4) % 9, (seed + 5) % 9] if seed % 2 else []
+    # Every third seed fixes one site; every second forbids two others.
+    fixed = [seed % site_count] if seed % 3 == 1 else []
+    forbidden = [(seed + 4) % site_count, (seed + 5) % site_count] if seed % 2 else []
     constraints = {"weight": people, "fixed": fixed, "forbidden": forbidden}
+
+    def compute_total_walk(sites):
+        walk_to_nearest_site = cost[:, sites].min(axis=1)
+        return int(people @ walk_to_nearest_site)
+
     plan = siting.p_median(cost, p, kernel=kernel, **constraints)
-    best = find_least_score(lambda choice: int(people @ cost[:, choice].min(axis=1)), 9, p, fixed, forbidden)
+    best = find_least_score(compute_total_walk, site_count, p, fixed, forbidden)
 
     assert plan.value == plan.lower_bound == best
     assert plan.proven
@@ -35,17 +42,25 @@ def test_the_plan_is_the_best_of_all_plans(seed, kernel):
 def test_larger_plans_agree_with_highs(n, p):
     cost = generate_street_matrix(n + p, n)
     plan = siting.p_median(cost, p)
+
+    # The same problem as an integer programme. Its variables are n * n shares ("demand i goes to site j"),
+    # then n whole numbers ("site j is open").
     identity = sparse.eye(n)
     ones_row = np.ones((1, n))
-    served_once = sparse.block_diag([sparse.kron(identity, ones_row), ones_row])  # and p sites are open
+    objective = np.concatenate([cost.ravel(), np.zeros(n)]).astype(float)
+    is_whole_number = np.concatenate([np.zeros(n * n), np.ones(n)])
+    # Each demand's shares add up to 1, and the open sites add up to p.
+    sums = sparse.block_diag([sparse.kron(identity, ones_row), ones_row])
+    required_sums = np.append(np.ones(n), p)
+    # A share minus its site's "open" is at most 0: only an open site serves anybody.
     only_if_open = sparse.hstack([sparse.eye(n * n), -sparse.kron(ones_row.T, identity)])
     solution = milp(
-        np.concatenate([cost.ravel(), np.zeros(n)]).astype(float),
+        objective,
         constraints=[
-            LinearConstraint(served_once, np.append(np.ones(n), p), np.append(np.ones(n), p)),
-            LinearConstraint(only_if_open, -np.inf, 0),
+            LinearConstraint(sums, lb=required_sums, ub=required_sums),
+            LinearConstraint(only_if_open, lb=-np.inf, ub=0),
         ],
-        integrality=np.concatenate([np.zeros(n * n), np.ones(n)]),
+        integrality=is_whole_number,
         bounds=Bounds(0, 1),
         options={"mip_rel_gap": 0},
     )
@@ -58,21 +73,21 @@ def test_larger_plans_agree_with_highs(n, p):
 def test_a_plan_that_had_to_be_split_into_cases_is_certified():
     split_plans = 0
     for seed in range(30):
-        cost = generate_street_matrix(seed, 80)
+        cost = generate_street_matrix(seed, n=80)
         plan = siting.p_median(cost, 4)
-        if plan.certificate.cases > 1:
+        certificate = plan.certificate
+        if certificate.cases > 1:
             assert plan.proven
             assert siting.verify(cost, 4, plan)
 
-            truncated_certificate = replace(
-                plan.certificate, branch=plan.certificate.branch[:-1], price=plan.certificate.price[:-1]
-            )
-            assert not siting.verify(cost, 4, replace(plan, certificate=truncated_certificate))
+            without_last_case = replace(certificate, branch=certificate.branch[:-1], price=certificate.price[:-1])
+            assert not siting.verify(cost, 4, replace(plan, certificate=without_last_case))
 
-            leaf = np.flatnonzero(plan.certificate.branch < 0)[0]
-            price = plan.certificate.price.copy()
-            price[leaf] = 0
-            assert not siting.verify(cost, 4, replace(plan, certificate=replace(plan.certificate, price=price)))
+            first_leaf = np.flatnonzero(certificate.branch < 0)[0]  # a case that is not split has the branch -1
+            price = certificate.price.copy()
+            price[first_leaf] = 0
+            with_unpriced_leaf = replace(certificate, price=price)
+            assert not siting.verify(cost, 4, replace(plan, certificate=with_unpriced_leaf))
 
             split_plans += 1
 
@@ -80,7 +95,7 @@ def test_a_plan_that_had_to_be_split_into_cases_is_certified():
 
 
 def test_forged_plans_fail_verification():
-    cost, people = generate_walk_times(5)
+    cost, people = generate_walk_times(seed=5)
     plan = siting.p_median(cost, 3, weight=people)
 
     def verify_plan(candidate):
@@ -88,9 +103,11 @@ def test_forged_plans_fail_verification():
 
     assert verify_plan(plan)
 
-    worse_sites = tuple(sorted({*range(9)} - {*plan.sites}))[:3]
+    unused_sites = sorted(set(range(9)) - set(plan.sites))
+    worse_sites = tuple(unused_sites[:3])
     value = build_median_problem(cost, 3, people).compute_total_cost(list(worse_sites))
-    nearest = np.array(worse_sites)[np.argmin(cost[:, worse_sites], axis=1)]
+    nearest_positions = np.argmin(cost[:, worse_sites], axis=1)
+    nearest = np.array(worse_sites)[nearest_positions]
     assert value > plan.value
     assert not verify_plan(replace(plan, sites=worse_sites, assign=nearest, value=value, lower_bound=value))
     assert not verify_plan(replace(plan, sites=worse_sites))
@@ -104,7 +121,7 @@ def test_forged_plans_fail_verification():
 
 
 def test_a_plan_without_time_to_prove_has_an_honest_gap():
-    cost = generate_street_matrix(7, 120)
+    cost = generate_street_matrix(seed=7, n=120)
     proven_plan = siting.p_median(cost, 5)
     plan = siting.p_median(cost, 5, max_nodes=1, kernel=False)
 
@@ -115,7 +132,7 @@ def test_a_plan_without_time_to_prove_has_an_honest_gap():
 
 
 def test_alternatives_are_other_plans_within_the_margin():
-    cost, people = generate_walk_times(11, n=40, m=15)
+    cost, people = generate_walk_times(seed=11, n=40, m=15)
     plan = siting.p_median(cost, 4, weight=people, within_permille=100)
 
     assert plan.alternatives
@@ -124,13 +141,13 @@ def test_alternatives_are_other_plans_within_the_margin():
         assert alternative.sites != plan.sites
         assert alternative.value == build_median_problem(cost, 4, people).compute_total_cost(list(alternative.sites))
         assert plan.value <= alternative.value <= plan.value * 1.1
-    assert [alternative.value for alternative in plan.alternatives] == sorted(
-        alternative.value for alternative in plan.alternatives
-    )
+
+    values = [alternative.value for alternative in plan.alternatives]
+    assert values == sorted(values)
 
 
 def test_the_same_question_has_the_same_answer():
-    cost = generate_street_matrix(3, 100)
+    cost = generate_street_matrix(seed=3, n=100)
     first_plan = siting.p_median(cost, 6)
     second_plan = siting.p_median(cost, 6)
 
@@ -139,9 +156,15 @@ def test_the_same_question_has_the_same_answer():
 
 
 def test_extreme_site_counts_and_zero_weights_are_solved():
-    cost, people = generate_walk_times(2)
-    assert siting.p_median(cost, 9, weight=people).value == int(people @ cost.min(axis=1))
-    assert siting.p_median(cost, 1, weight=people).value == int((people @ cost).min())
+    cost, people = generate_walk_times(seed=2)
+
+    plan_with_every_site = siting.p_median(cost, 9, weight=people)
+    walk_to_nearest_site = cost.min(axis=1)
+    assert plan_with_every_site.value == int(people @ walk_to_nearest_site)
+
+    plan_with_one_site = siting.p_median(cost, 1, weight=people)
+    total_walk_by_site = people @ cost
+    assert plan_with_one_site.value == int(total_walk_by_site.min())
 
     plan_for_nobody = siting.p_median(cost, 2, weight=people * 0)
     assert (plan_for_nobody.value, plan_for_nobody.proven) == (0, True)
@@ -165,18 +188,26 @@ def test_extreme_site_counts_and_zero_weights_are_solved():
     ],
 )
 def test_invalid_problem_is_refused(change, kind, message):
-    arguments = {"cost": generate_walk_times(1)[0], "p": 2} | change
+    cost, _people = generate_walk_times(seed=1)  # 14 doors and 9 sites
+    arguments = {"cost": cost, "p": 2} | change
     with pytest.raises(kind, match=message):
         siting.p_median(arguments.pop("cost"), arguments.pop("p"), **arguments)
 
 
 def list_classic_instances():
+    """List the files pmed1 to pmed15 with their known optima; none where the data is not installed."""
     folder = Path(os.environ.get("MULIN_DATA", "")) / "siting"
     table = folder / "pmed_optima.csv"
     if not os.environ.get("MULIN_DATA") or not table.is_file():
         return []
-    rows = [line.split(",") for line in table.read_text().split()[1:]]
-    return [(folder / f"{name}.txt", int(best)) for name, best in rows if int(name[4:]) <= 15]
+
+    _heading, *lines = table.read_text().split()
+    instances = []
+    for line in lines:
+        name, best = line.split(",")
+        if int(name.removeprefix("pmed")) <= 15:
+            instances.append((folder / f"{name}.txt", int(best)))
+    return instances
 
 
 @pytest.mark.parametrize(
@@ -186,7 +217,7 @@ def list_classic_instances():
 )
 def test_classic_instances_are_solved_and_certified(file, best):
     if file is None:
-        cost = generate_street_matrix(1, 150)
+        cost = generate_street_matrix(seed=1, n=150)
         p = 8
     else:
         cost, p = read_pmedian_file(file)
@@ -194,5 +225,6 @@ def test_classic_instances_are_solved_and_certified(file, best):
     plan = siting.p_median(cost, p)
 
     assert plan.proven
-    assert best in {None, plan.value}
+    if best is not None:
+        assert plan.value == best
     assert siting.verify(cost, p, plan)

@@ -7,24 +7,25 @@ from mulin.engines import siting
 from mulin.engines.siting import Room, Wish
 
 ROOMS = [
-    Room("lib", "图书室", "quiet", 60, 300, 30, sessions=1, priority=3),
-    Room("choir", "合唱室", "quiet", 50, 120, 15, priority=2),
-    Room("clinic", "诊室", "clinic", 40, 80, 60, sessions=2, priority=5),
-    Room("help", "家政服务点", "desk", 20, 60, 40, priority=2),
+    Room("lib", "图书室", share="quiet", least_m2=60, most_m2=300, dm2_per_person=30, sessions=1, priority=3),
+    Room("choir", "合唱室", share="quiet", least_m2=50, most_m2=120, dm2_per_person=15, priority=2),
+    Room("clinic", "诊室", share="clinic", least_m2=40, most_m2=80, dm2_per_person=60, sessions=2, priority=5),
+    Room("help", "家政服务点", share="desk", least_m2=20, most_m2=60, dm2_per_person=40, priority=2),
 ]
 WISHES = [
-    Wish("老人", "lib", "上午", 60),
-    Wish("老人", "choir", "下午", 50),
-    Wish("老人", "clinic", "上午", 10),
-    Wish("孩子", "lib", "下午", 40),
-    Wish("村里", "clinic", "下午", 8),
-    Wish("村里", "help", "上午", 12),
+    Wish("老人", "lib", "上午", people=60),
+    Wish("老人", "choir", "下午", people=50),
+    Wish("老人", "clinic", "上午", people=10),
+    Wish("孩子", "lib", "下午", people=40),
+    Wish("村里", "clinic", "下午", people=8),
+    Wish("村里", "help", "上午", people=12),
 ]
 
 
 def test_time_sharing_makes_one_room_do_for_two():
     unshared_rooms = [replace(room, share=room.code) for room in ROOMS]
-    shared_plan, unshared_plan = (siting.programme({"centre": 250}, rooms, WISHES) for rooms in (ROOMS, unshared_rooms))
+    shared_plan = siting.programme({"centre": 250}, ROOMS, WISHES)
+    unshared_plan = siting.programme({"centre": 250}, unshared_rooms, WISHES)
 
     assert shared_plan.proven
     assert shared_plan.unmet < unshared_plan.unmet
@@ -33,17 +34,21 @@ def test_time_sharing_makes_one_room_do_for_two():
 
 
 def test_no_division_of_a_small_centre_serves_more():
-    rooms = [Room("a", "甲", "a", 2, 6, 10, priority=3), Room("b", "乙", "b", 1, 6, 20, priority=4)]
-    wishes = [Wish("x", "a", "早", 5), Wish("y", "b", "早", 4), Wish("x", "a", "晚", 2)]
-    plan = siting.programme({"c": 7}, rooms, wishes)
+    room_a = Room("a", "甲", share="a", least_m2=2, most_m2=6, dm2_per_person=10, priority=3)
+    room_b = Room("b", "乙", share="b", least_m2=1, most_m2=6, dm2_per_person=20, priority=4)
+    wishes = [Wish("x", "a", "早", people=5), Wish("y", "b", "早", people=4), Wish("x", "a", "晚", people=2)]
+    plan = siting.programme({"c": 7}, [room_a, room_b], wishes)
+
+    # Try every division of the 7 square metres. A guest takes 1 of them in room a and 2 in room b.
     best = 10**9
     for area_a, area_b in itertools.product(range(8), repeat=2):
         if area_a + area_b > 7:
             continue
-        served_a_early = min(5, min(area_a, 6) if area_a >= 2 else 0)
-        served_a_late = min(2, min(area_a, 6) if area_a >= 2 else 0)
-        served_b = min(4, area_b // 2 if area_b >= 1 else 0)
-        best = min(best, 3 * (5 - served_a_early) + 3 * (2 - served_a_late) + 4 * (4 - served_b))
+        seats_a = min(area_a, room_a.most_m2) if area_a >= room_a.least_m2 else 0
+        seats_b = area_b // 2 if area_b >= room_b.least_m2 else 0
+        unserved_a = max(5 - seats_a, 0) + max(2 - seats_a, 0)  # early and late
+        unserved_b = max(4 - seats_b, 0)
+        best = min(best, room_a.priority * unserved_a + room_b.priority * unserved_b)
 
     assert (plan.unmet, plan.lower_bound, plan.proven) == (best, best, True)
 
@@ -63,7 +68,8 @@ def test_people_only_go_where_they_can_walk():
     plan = siting.programme(sites, ROOMS, WISHES, reach=reach)
 
     assert siting.check_programme(sites, ROOMS, WISHES, plan, reach=reach) == []
-    assert all(site in reach[WISHES[number].who] for number, site in plan.served)
+    for wish_number, site in plan.served:
+        assert site in reach[WISHES[wish_number].who]
 
     single_site_plan = siting.programme(sites, ROOMS, WISHES, reach=reach, p=1)
     assert len(single_site_plan.sites) == 1
@@ -72,19 +78,22 @@ def test_people_only_go_where_they_can_walk():
 
 def test_checker_reports_every_kind_of_forgery():
     plan = siting.programme({"centre": 250}, ROOMS, WISHES)
-    key = next(iter(plan.offered))
-    number, site = next(iter(plan.served))
+    first_offer = next(iter(plan.offered))
+    first_served = next(iter(plan.served))
+    oversized_offer = {**plan.offered, first_offer: 9999}
+    too_many_served = {**plan.served, first_served: 500}
 
-    def list_faults(candidate):
-        return siting.check_programme({"centre": 250}, ROOMS, WISHES, candidate)
+    def describe_faults(**forged_fields):
+        faults = siting.check_programme({"centre": 250}, ROOMS, WISHES, replace(plan, **forged_fields))
+        return "\n".join(faults)
 
-    assert any("算错" in fault for fault in list_faults(replace(plan, unmet=plan.unmet - 1)))
-    assert any("不在允许" in fault for fault in list_faults(replace(plan, offered={**plan.offered, key: 9999})))
-    assert any("比建的多" in fault for fault in list_faults(replace(plan, area={})))
-    assert any("坐不下" in fault for fault in list_faults(replace(plan, served={**plan.served, (number, site): 500})))
-    assert any("排的人" in fault for fault in list_faults(replace(plan, served={**plan.served, (number, site): 500})))
-    assert any("场次" in fault for fault in list_faults(replace(plan, offered={})))
-    assert any("没有启用" in fault for fault in list_faults(replace(plan, sites=())))
+    assert "算错" in describe_faults(unmet=plan.unmet - 1)
+    assert "不在允许" in describe_faults(offered=oversized_offer)
+    assert "比建的多" in describe_faults(area={})
+    assert "坐不下" in describe_faults(served=too_many_served)
+    assert "排的人" in describe_faults(served=too_many_served)
+    assert "场次" in describe_faults(offered={})
+    assert "没有启用" in describe_faults(sites=())
 
 
 @pytest.mark.parametrize(

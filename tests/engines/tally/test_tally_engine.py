@@ -10,8 +10,10 @@ from mulin.core.meetings import rules as meetings
 from mulin.engines import tally
 from mulin.engines.tally import Ballot, Base, Line, Post, Reading, Rules, Share, Sums, Turnout, Twice, Voids, WriteIns
 
-TWO_POSTS = Ballot((Post("chair", 1, ("A", "B")), Post("member", 2, ("B", "C", "D"))))
-FULL_TURNOUT = Turnout(41, 41, 41, 41)
+# A reading has one mark for each printed name, in order: "o" for, "x" against, "-" blank, "?" unclear or void.
+# On TWO_POSTS the first two marks are for the chair and the other three for the members.
+TWO_POSTS = Ballot((Post("chair", seats=1, names=("A", "B")), Post("member", seats=2, names=("B", "C", "D"))))
+FULL_TURNOUT = Turnout(due=41, present=41, issued=41, returned=41)
 
 
 class Decision(NamedTuple):
@@ -23,15 +25,16 @@ class Decision(NamedTuple):
 
 
 def decide_vote(posts, rules=None, turnout=FULL_TURNOUT, **facts):
-    """Decide a vote given as {post: (seats, {name: votes})}."""
+    """Decide a vote of 41 papers given as {post: (seats, {name: votes})}; "c" is the chair and "m" the members."""
     rules = rules or Rules()
     ballot = Ballot(tuple(Post(key, seats, tuple(votes)) for key, (seats, votes) in posts.items()))
     lines = [
-        Line(key, name, yes_votes, 0, 41 - yes_votes, 0)
+        Line(key, name, yes=yes_votes, no=0, blank=41 - yes_votes, void=0)
         for key, (_seats, votes) in posts.items()
         for name, yes_votes in votes.items()
     ]
-    result = tally.decide(ballot, rules, Sums(41, 0, dict.fromkeys(posts, 0), tuple(lines)), turnout, **facts)
+    sums = Sums(papers=41, void=0, void_posts=dict.fromkeys(posts, 0), lines=tuple(lines))
+    result = tally.decide(ballot, rules, sums, turnout, **facts)
     next_ballot = tally.second_vote(ballot, rules, result, women=facts.get("women", ()))
     reasons = " ".join(f"{outcome.name}:{outcome.reason}" for outcome in result.outcomes)
     return Decision(reasons, result, next_ballot)
@@ -63,7 +66,10 @@ def test_faulty_marks_void_what_the_rules_say(rules, marks, counts_as):
     ],
 )  # fmt: skip
 def test_write_in_counts_only_where_the_rules_allow(write_ins, marks, votes):
-    sums = tally.count(TWO_POSTS, Rules(write_ins=write_ins), [Reading(marks, (("member", "Z"),))])
+    reading = Reading(marks, written=(("member", "Z"),))
+
+    sums = tally.count(TWO_POSTS, Rules(write_ins=write_ins), [reading])
+
     assert sum(line.yes for line in sums.lines if line.written) == votes
 
 
@@ -73,7 +79,11 @@ def test_a_struck_line_spoils_nothing():
     assert not tally.differences(ballot, Reading("o-ooo"), Reading("o-oo-"))
 
 
-@pytest.mark.parametrize("reading", [Reading("o"), Reading("o-1--"), Reading("-----", (("king", "Z"),))])
+@pytest.mark.parametrize(
+    "reading",
+    [Reading("o"), Reading("o-1--"), Reading("-----", written=(("king", "Z"),))],
+    ids=["too_few_marks", "unknown_mark", "unknown_post"],
+)
 def test_a_reading_of_another_ballot_is_refused(reading):
     with pytest.raises(ValueError, match=r"one mark|written in"):
         tally.count(TWO_POSTS, Rules(), [reading])
@@ -81,7 +91,7 @@ def test_a_reading_of_another_ballot_is_refused(reading):
 
 def test_sums_that_do_not_add_up_are_refused():
     with pytest.raises(ValueError, match="do not add up"):
-        Sums(41, 0, {"m": 0}, (Line("m", "A", 30, 5, 5, 0),))
+        Sums(papers=41, void=0, void_posts={"m": 0}, lines=(Line("m", "A", yes=30, no=5, blank=5, void=0),))
 
 
 def test_two_typists_readings_are_reconciled():
@@ -100,37 +110,49 @@ def test_two_typists_readings_are_reconciled():
     }
     table = tally.reconcile(TWO_POSTS, first_readings, second_readings)
 
-    assert (list(table.agreed), list(table.disputed), table.waiting, table.skipped) == ([1], [2, 3], (5,), (4,))
-    assert table.disputed[2] == (tally.Difference("member", "Z", "-", "o"),)
-    assert tally.reconcile(TWO_POSTS, first_readings, second_readings, {2: Reading("-o---")}).agreed[2].marks == "-o---"
+    assert list(table.agreed) == [1]
+    assert list(table.disputed) == [2, 3]
+    assert table.waiting == (5,)
+    assert table.skipped == (4,)
+    assert table.disputed[2] == (tally.Difference("member", "Z", first="-", second="o"),)
+
+    settled_table = tally.reconcile(TWO_POSTS, first_readings, second_readings, decided={2: Reading("-o---")})
+    assert settled_table.agreed[2].marks == "-o---"
 
 
 @pytest.mark.parametrize(
     ("turnout", "fault"),
     [
-        (Turnout(50, 41, 40, 41), "more_than_issued"), (Turnout(82, 41, 41, 41), "too_few"),
-        (Turnout(40, 41, 41, 41), "more_than_due"), (Turnout(50, 42, 42, 42), "not_all_counted"),
+        (Turnout(due=50, present=41, issued=40, returned=41), "more_than_issued"),
+        (Turnout(due=82, present=41, issued=41, returned=41), "too_few"),
+        (Turnout(due=40, present=41, issued=41, returned=41), "more_than_due"),
+        (Turnout(due=50, present=42, issued=42, returned=42), "not_all_counted"),
     ],
-)  # fmt: skip
+)
 def test_a_void_vote_elects_nobody_and_is_repeated(turnout, fault):
     reasons, result, next_ballot = decide_vote({"m": (1, {"A": 41, "B": 0})}, turnout=turnout)
-    assert (result.faults, reasons, next_ballot.vote) == ((fault,), "A:vote_void B:vote_void", 1)
+
+    assert result.faults == (fault,)
+    assert reasons == "A:vote_void B:vote_void"
+    assert next_ballot.vote == 1
 
 
 @pytest.mark.parametrize(
     ("base", "needed"), [(Base.RETURNED, 21), (Base.ISSUED, 23), (Base.PRESENT, 24), (Base.DUE, 26)]
 )
 def test_the_majority_is_taken_of_its_base(base, needed):
-    reasons, result, _next_ballot = decide_vote(
-        {"m": (2, {"A": needed, "B": needed - 1})}, Rules(base=base), Turnout(50, 46, 44, 41)
-    )
-    assert (reasons, result.needed) == ("A:elected B:too_few_votes", needed)
+    turnout = Turnout(due=50, present=46, issued=44, returned=41)
+
+    reasons, result, _next_ballot = decide_vote({"m": (2, {"A": needed, "B": needed - 1})}, Rules(base=base), turnout)
+
+    assert reasons == "A:elected B:too_few_votes"
+    assert result.needed == needed
 
 
 def test_only_the_tied_stand_again():
     reasons, _result, next_ballot = decide_vote({"m": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
     assert reasons == "A:elected B:tied C:tied D:outvoted"
-    assert next_ballot.posts == (Post("m", 1, ("B", "C"), ("A",)),)
+    assert next_ballot.posts == (Post("m", seats=1, names=("B", "C"), held=("A",)),)
 
 
 @pytest.mark.parametrize(("votes", "complete"), [(14, True), (13, False)])
@@ -140,8 +162,11 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
 
     assert next_ballot.posts[0].names == ("B", "C", "D")
 
-    sums = tally.count(next_ballot, rules, [Reading("o--")] * votes + [Reading("---")] * (41 - votes))
-    assert tally.decide(next_ballot, rules, sums, FULL_TURNOUT).complete is complete
+    papers = [Reading("o--")] * votes + [Reading("---")] * (41 - votes)
+    sums = tally.count(next_ballot, rules, papers)
+    result = tally.decide(next_ballot, rules, sums, FULL_TURNOUT)
+
+    assert result.complete is complete
 
 
 @pytest.mark.parametrize(
@@ -154,71 +179,98 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
     ],
 )
 def test_one_seat_is_reserved_for_a_woman(womens_votes, reasons, standing_again):
-    actual_reasons, _result, ballot = decide_vote(
-        {"m": (2, {"A": 30, "B": 25, **womens_votes})}, Rules(women=1), women="WX"
-    )
-    assert (actual_reasons, ballot and ballot.posts[0].names) == (reasons, standing_again)
+    posts = {"m": (2, {"A": 30, "B": 25, **womens_votes})}
+
+    decision = decide_vote(posts, Rules(women=1), women="WX")
+
+    assert decision.reasons == reasons
+    if standing_again is None:
+        assert decision.next_ballot is None
+    else:
+        assert decision.next_ballot.posts[0].names == standing_again
 
 
 def test_a_woman_in_the_chair_frees_the_seat():
-    assert decide_vote({"c": (1, {"W": 30}), "m": (1, {"A": 30})}, Rules(women=1), women="W").result.complete
+    decision = decide_vote({"c": (1, {"W": 30}), "m": (1, {"A": 30})}, Rules(women=1), women="W")
+    assert decision.result.complete
 
 
 def test_of_relatives_the_higher_post_stays_then_more_votes():
     posts = {"c": (1, {"A": 21}), "m": (2, {"B": 40, "C": 30, "D": 25, "E": 22})}
-    assert (
-        decide_vote(posts, relatives=[("A", "B"), ("D", "C")]).reasons
-        == "A:elected B:relative C:elected D:relative E:elected"
-    )
+    decision = decide_vote(posts, relatives=[("A", "B"), ("D", "C")])
+    assert decision.reasons == "A:elected B:relative C:elected D:relative E:elected"
 
 
 def test_level_relatives_are_tied_for_one_seat():
     reasons, _result, next_ballot = decide_vote({"m": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
-    assert (reasons, next_ballot.posts[0].seats) == ("A:tied_relatives B:tied_relatives C:elected", 1)
+    assert reasons == "A:tied_relatives B:tied_relatives C:elected"
+    assert next_ballot.posts[0].seats == 1
 
 
 def test_votes_are_carried_down_only_by_rule():
     posts = {"c": (1, {"A": 25, "B": 15}), "m": (1, {"A": 3, "B": 10, "C": 22})}
-    assert decide_vote(posts).result.seated == {"c": ("A",), "m": ("C",)}
-    assert decide_vote(posts, Rules(twice=Twice.HIGHER, carry_down=True)).result.seated == {"c": ("A",), "m": ("B",)}
+    without_rule = decide_vote(posts)
+    carried_down = decide_vote(posts, Rules(twice=Twice.HIGHER, carry_down=True))
+
+    assert without_rule.result.seated == {"c": ("A",), "m": ("C",)}
+    assert carried_down.result.seated == {"c": ("A",), "m": ("B",)}  # B's 15 + 10 beat C's 22
 
 
 def test_a_member_who_wins_the_chair_later_leaves_her_seat():
     next_ballot = decide_vote({"c": (1, {"A": 20, "B": 20}), "m": (1, {"B": 30, "C": 5})}).next_ballot
-    result = tally.decide(next_ballot, Rules(), tally.count(next_ballot, Rules(), [Reading("-o")] * 41), FULL_TURNOUT)
+    sums = tally.count(next_ballot, Rules(), [Reading("-o")] * 41)
+    result = tally.decide(next_ballot, Rules(), sums, FULL_TURNOUT)
 
     assert (result.seated, result.open_seats) == ({"c": ("B",), "m": ()}, {"c": 0, "m": 1})
     assert [outcome.name for outcome in result.vacated] == ["B"]
 
 
+def draw_ballot(rng):
+    """Draw a ballot of seven lines, on which at most one person is struck out."""
+    chair = Post("c", seats=1, names=tuple(rng.sample("ABCD", 2)))
+    members = Post("m", seats=3, names=tuple(rng.sample("ABCDEFG", 5)))
+    struck_count = rng.randrange(2)
+    return Ballot((chair, members), struck=frozenset(rng.sample("ABCDEFG", struck_count)))
+
+
+def draw_paper(rng):
+    marks = "".join(rng.choices("ox-?", weights=[8, 2, 9, 1], k=7))
+    write_ins = (("m", "Z"),) if rng.random() < 0.2 else ()
+    return Reading(marks, write_ins)
+
+
+def collect_outcomes(result):
+    return {(outcome.post, outcome.name, outcome.reason) for outcome in result.outcomes}
+
+
 def test_random_votes_keep_the_invariants():
     rng = random.Random(1)
+    turnout = Turnout(due=9, present=9, issued=9, returned=9)
     for _ in range(400):
-        posts = (Post("c", 1, tuple(rng.sample("ABCD", 2))), Post("m", 3, tuple(rng.sample("ABCDEFG", 5))))
-        ballot = Ballot(posts, frozenset(rng.sample("ABCDEFG", rng.randrange(2))))
+        ballot = draw_ballot(rng)
         rules = Rules(majority=rng.choice([None, Share(1, 3)]), twice=rng.choice(list(Twice)), women=rng.randrange(2))
-        facts = {"women": rng.sample("ABCDEFGZ", 3), "relatives": [tuple(rng.sample("ABCDEFG", 2)) for _ in "12"]}
-        papers = []
-        for _ in range(9):
-            marks = "".join(rng.choices("ox-?", [8, 2, 9, 1], k=7))
-            write_ins = (("m", "Z"),) if rng.random() < 0.2 else ()
-            papers.append(Reading(marks, write_ins))
+        women = rng.sample("ABCDEFGZ", 3)
+        relatives = [tuple(rng.sample("ABCDEFG", 2)) for _ in range(2)]
+        papers = [draw_paper(rng) for _ in range(9)]
+
+        # Counting at two tables gives the same sums as counting at one.
         sums = tally.count(ballot, rules, papers)
+        sums_by_table = [tally.count(ballot, rules, papers[4:]), tally.count(ballot, rules, papers[:4])]
+        assert sums == tally.total(ballot, sums_by_table)
 
-        assert sums == tally.total(ballot, [tally.count(ballot, rules, part) for part in (papers[4:], papers[:4])])
-
-        result = tally.decide(ballot, rules, sums, Turnout(9, 9, 9, 9), **facts)
+        # Nobody holds two seats, no two relatives sit together, and a complete result has its woman.
+        result = tally.decide(ballot, rules, sums, turnout, women=women, relatives=relatives)
         names = [outcome.name for outcome in result.elected]
         assert len(set(names)) == len(names)
-        assert not any(set(pair) <= set(names) for pair in facts["relatives"])
-        assert all(0 <= result.tied_seats[key] <= result.open_seats[key] for key in "cm")
-        assert not (result.complete and rules.women) or set(names) & set(facts["women"])
-        assert (tally.second_vote(ballot, rules, result, women=facts["women"]) is None) == result.complete
+        assert not any(set(pair) <= set(names) for pair in relatives)
+        assert all(0 <= result.tied_seats[key] <= result.open_seats[key] for key in ("c", "m"))
+        if result.complete and rules.women:
+            assert set(names) & set(women)
+
+        next_ballot = tally.second_vote(ballot, rules, result, women=women)
+        assert (next_ballot is None) == result.complete
 
         # The printed order never decides.
-        reversed_result = tally.decide(
-            ballot, rules, replace(sums, lines=sums.lines[::-1]), Turnout(9, 9, 9, 9), **facts
-        )
-        assert {(outcome.post, outcome.name, outcome.reason) for outcome in reversed_result.outcomes} == {
-            (outcome.post, outcome.name, outcome.reason) for outcome in result.outcomes
-        }
+        reversed_sums = replace(sums, lines=sums.lines[::-1])
+        reversed_result = tally.decide(ballot, rules, reversed_sums, turnout, women=women, relatives=relatives)
+        assert collect_outcomes(reversed_result) == collect_outcomes(result)

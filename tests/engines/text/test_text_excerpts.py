@@ -16,10 +16,13 @@ def test_every_marked_piece_is_a_word_and_every_word_is_marked() -> None:
     for _ in range(300):
         text = "".join(rng.choice(alphabet) for _ in range(rng.randint(1, 40)))
         start = rng.randrange(len(text))
-        words = query(text[start : start + rng.randint(1, 4)]).words
+        search_text = text[start : start + rng.randint(1, 4)]
+        words = query(search_text).words
         spans = find_match_spans(text, words)
 
-        assert all(any(word in normal(text[left:right]) for word in words) for left, right in spans)
+        for left, right in spans:
+            marked_text = normal(text[left:right])
+            assert any(word in marked_text for word in words)
         assert bool(spans) == bool(words), (text, words)
         assert all(end < next_start for (_start, end), (next_start, _end) in pairwise(spans))
         span_count += len(spans)
@@ -34,10 +37,11 @@ def test_a_long_text_is_cut_about_the_first_word() -> None:
 
     assert excerpt[0] == excerpt[-1] == ELLIPSIS
     assert "灯" in excerpt
-    assert len(excerpt) == EXCERPT_LENGTH + 2
+    assert len(excerpt) == EXCERPT_LENGTH + 2  # and an ellipsis at each end
     assert [piece.text for piece in pieces if piece.found] == ["灯"]
 
 
-def test_nothing_is_cut_from_a_short_one_and_pieces_make_the_text() -> None:
+def test_a_short_text_is_shown_whole() -> None:
     for text in ("路灯坏了", "", "灯", "坏灯"):
-        assert "".join(piece.text for piece in build_search_excerpt(text, ("灯",))) == text
+        pieces = build_search_excerpt(text, ("灯",))
+        assert "".join(piece.text for piece in pieces) == text

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.engines.text.tokens import index_terms, normal, query
+from mulin.engines.text.tokens import _encode_as_ascii_letters, index_terms, normal, query
 
 SHORT_TEXTS = st.text(alphabet="路灯坏了aB1９ ，。\n😀𠮷𪜀%_\\'\"*", max_size=12)
 ANY_TEXTS = st.text(alphabet=st.characters(codec=None), max_size=8)
@@ -27,7 +27,7 @@ def matches_tsquery(text: str, tsquery: str) -> bool:
     terms = index_terms(text).split()
     for part in tsquery.split(" & "):
         lexemes = re.findall(r"'([a-z]+)'", part)
-        if part.endswith(":*"):
+        if part.endswith(":*"):  # a prefix; any other part is a phrase
             is_match = any(term.startswith(lexemes[0]) for term in terms)
         else:
             length = len(lexemes)
@@ -38,27 +38,34 @@ def matches_tsquery(text: str, tsquery: str) -> bool:
     return True
 
 
+def search_with_tsquery(texts: list[str], tsquery: str) -> set[int]:
+    return {row for row, text in enumerate(texts) if matches_tsquery(text, tsquery)}
+
+
 @settings(deadline=None)
 @given(st.lists(SHORT_TEXTS, min_size=1, max_size=6), SHORT_TEXTS)
 def test_text_is_found_exactly_when_it_contains_the_query(texts: list[str], asked: str) -> None:
     parsed_query = query(asked)
     if not parsed_query:
         return
-    expected_rows = {i for i, text in enumerate(texts) if all(word in normal(text) for word in normal(asked).split())}
+    words = normal(asked).split()
+    expected_rows = set()
+    for row, text in enumerate(texts):
+        if all(word in normal(text) for word in words):
+            expected_rows.add(row)
 
     assert search_with_fts5(texts, asked) == expected_rows
-    assert {i for i, text in enumerate(texts) if matches_tsquery(text, parsed_query.tsquery)} == expected_rows
-    assert {i for i, text in enumerate(texts) if parsed_query.matches(text)} == expected_rows
-    assert {
-        i for i, text in enumerate(texts) if matches_tsquery(text, parsed_query.tsquery_any_length)
-    } >= expected_rows
+    assert search_with_tsquery(texts, parsed_query.tsquery) == expected_rows
+    assert {row for row, text in enumerate(texts) if parsed_query.matches(text)} == expected_rows
+    # Without positions a query may find too many texts, but never too few.
+    assert search_with_tsquery(texts, parsed_query.tsquery_any_length) >= expected_rows
 
 
 @given(SHORT_TEXTS, st.integers(0, 11), st.integers(1, 5))
 def test_every_piece_of_a_text_finds_it(text: str, start: int, length: int) -> None:
     piece = normal(text)[start : start + length]
     if query(piece):
-        assert search_with_fts5([text, "别的"], piece) >= {0}
+        assert 0 in search_with_fts5([text, "别的"], piece)
 
 
 @given(ANY_TEXTS)
@@ -66,7 +73,7 @@ def test_normal_form_is_stable_and_storable(text: str) -> None:
     normalised = normal(text)
     assert normal(normalised) == normalised
 
-    normalised.encode("utf-8")
+    normalised.encode("utf-8")  # raises if a lone surrogate is left
     assert "\0" not in normalised
 
 
@@ -76,10 +83,12 @@ def test_terms_are_plain_letters(text: str) -> None:
 
 
 def test_no_two_characters_share_a_spelling() -> None:
-    planes = [*range(0xD800), *range(0xE000, 0x40000), *range(0xE0000, 0x110000)]
-    from mulin.engines.text.tokens import _encode_as_ascii_letters
+    # Every code point but the surrogates and the unassigned planes 4 to 13.
+    code_points = [*range(0xD800), *range(0xE000, 0x40000), *range(0xE0000, 0x110000)]
 
-    assert len({_encode_as_ascii_letters(chr(code)) for code in planes}) == len(planes)
+    spellings = {_encode_as_ascii_letters(chr(code)) for code in code_points}
+
+    assert len(spellings) == len(code_points)
 
 
 @pytest.mark.parametrize(
@@ -116,9 +125,14 @@ def test_an_empty_query_says_so(search_text: str) -> None:
 
 
 def test_like_patterns_hold_every_special_character_literally() -> None:
+    like_sql = "SELECT ? LIKE ? ESCAPE '\\'"
+    decoy = "axbxc50的"  # matches if % or _ is taken for a wildcard
     with sqlite3.connect(":memory:") as database:
         for text, search_text in [("50%的人", "50%"), ("a_b", "a_"), ("c\\d", "c\\")]:
-            like = query(search_text).like[0]
-            cursor = database.execute("SELECT ? LIKE ? ESCAPE '\\', 'axbxc50的' LIKE ? ESCAPE '\\'", [text, like, like])
-            assert cursor.fetchone() == (1, 0)
+            pattern = query(search_text).like[0]
+            (matches_text,) = database.execute(like_sql, [text, pattern]).fetchone()
+            (matches_decoy,) = database.execute(like_sql, [decoy, pattern]).fetchone()
+
+            assert matches_text == 1
+            assert matches_decoy == 0
     database.close()

@@ -38,15 +38,20 @@ def search_by_tsquery_and_like(table: psycopg.Cursor, search_text: str) -> set[i
     return {text_id for (text_id,) in table.fetchall()}
 
 
+def draw_text(rng: random.Random, length: int) -> str:
+    return "".join(rng.choices(ALPHABET, k=length))
+
+
 def test_text_is_found_exactly_when_it_contains_the_query(table: psycopg.Cursor) -> None:
     rng = random.Random(8)
-    texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(14))) for _ in range(200)]
+    texts = [draw_text(rng, rng.randrange(14)) for _ in range(200)]
     insert_texts(table, texts)
 
-    search_texts = ["".join(rng.choices(ALPHABET, k=rng.randrange(1, 5))) for _ in range(150)]
+    search_texts = [draw_text(rng, rng.randrange(1, 5)) for _ in range(150)]
     for words in [*search_texts, "路", "𠮷", "😀", "灯 了"]:
-        if query(words):
-            expected_ids = {text_id for text_id, text in enumerate(texts) if query(words).matches(text)}
+        parsed_query = query(words)
+        if parsed_query:
+            expected_ids = {text_id for text_id, text in enumerate(texts) if parsed_query.matches(text)}
             assert search_by_tsquery(table, words) == expected_ids
             assert search_by_tsquery_and_like(table, words) == expected_ids
 

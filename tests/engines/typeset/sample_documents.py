@@ -40,6 +40,7 @@ DAY = date(2026, 11, 24)
 PHONE = "0571-8800 1234"
 COMMUNITY = "桂花新村社区"
 ENGLISH = "Saint Mary’s Riverside International Garden Residential Community"
+# A resident's name of about sixty characters.
 SIXTY = "阿布都热依木·买买提艾力·库尔班江·吐尔逊·艾合买提·玉素甫·依明江·阿卜杜拉·穆罕默德·萨迪克·热合曼·托合"
 
 
@@ -138,10 +139,10 @@ def form(**changes):
         "code": "F-7QK4",
         "intro": ["写错了划掉，不要紧。"],
         "fields": [
-            Blank("您说的事", 4, "在哪里"),
+            Blank("您说的事", lines=4, hint="在哪里"),
             Choice("急不急", ["急", "不急"]),
             Choice("和哪些有关", ["楼道", "电梯"], many=True),
-            Space("画个图", 30),
+            Space("画个图", mm=30),
         ],
     }
     return Form(**(defaults | changes))
@@ -364,7 +365,7 @@ def small_form(**changes):
             Blank("姓名"),
             Blank("楼栋或单位"),
             Choice("我要", ["赞成", "反对", "提问"]),
-            Blank("想说的话", 4, "不想自己说，有人替您念"),
+            Blank("想说的话", lines=4, hint="不想自己说，有人替您念"),
         ],
         "rule": "每人两次，每次两分钟。没有说过的人先说。",
         "phone": PHONE,

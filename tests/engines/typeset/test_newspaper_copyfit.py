@@ -9,19 +9,28 @@ from mulin.engines.typeset.newspaper.headlines import INSIDE_WORD_COST, Headline
 
 WORDS = st.sampled_from(["睦", "邻居", "路灯修好了", "居委会", "Wi-Fi", "0571-8800", "72", "A", "说"])
 SIGNS = st.sampled_from(["", "", "", "，", "。”", "：“", "、", "！", "》", "（", "）", "——", "……", " ", "%"])
-TEXTS = st.lists(st.tuples(WORDS, SIGNS), min_size=1, max_size=60).map(lambda pairs: "".join(map("".join, pairs)))
+
+
+def join_words_and_signs(pairs):
+    return "".join(word + sign for word, sign in pairs)
+
+
+def build_run(kind, text_line_count, block_id):
+    """Build a paragraph of numbered lines, or a heading of one line."""
+    line_count = text_line_count if kind == "text" else 1
+    return LineBlock(kind, tuple(f"{block_id}-{line_number}" for line_number in range(line_count)))
+
+
+TEXTS = st.lists(st.tuples(WORDS, SIGNS), min_size=1, max_size=60).map(join_words_and_signs)
 RUNS = st.lists(
-    st.builds(
-        lambda kind, count, block_id: LineBlock(
-            kind, tuple(f"{block_id}-{line_number}" for line_number in range(count if kind == "text" else 1))
-        ),
-        st.sampled_from(["text", "text", "head"]),
-        st.integers(1, 12),
-        st.integers(),
-    ),
+    st.builds(build_run, st.sampled_from(["text", "text", "head"]), st.integers(1, 12), st.integers()),
     min_size=1,
     max_size=12,
 )
+
+
+def remove_whitespace(text):
+    return "".join(text.split())
 
 
 def list_lines(runs):
@@ -31,7 +40,8 @@ def list_lines(runs):
 @given(TEXTS, st.integers(12, 20))
 def test_lines_keep_every_character_and_the_rules_of_their_edges(text, measure):
     lines = break_into_lines(text, measure)
-    assert "".join("".join(lines).split()) == "".join(text.split())
+
+    assert remove_whitespace("".join(lines)) == remove_whitespace(text)
     assert all(line[0] not in CLOSING for line in lines[1:])
     assert all(line[-1] not in OPENING for line in lines[:-1])
 
@@ -39,51 +49,68 @@ def test_lines_keep_every_character_and_the_rules_of_their_edges(text, measure):
 @given(TEXTS, st.integers(12, 20))
 def test_lines_are_never_longer_than_their_measure(text, measure):
     for line in break_into_lines(text, measure, indent=0):
-        narrowest_width = sum(CharWidths()[char] - (HALF if char in MARKS else 0) for char in line)
+        # A punctuation mark can be squeezed by half an em.
+        squeezable_width = HALF * sum(char in MARKS for char in line)
+        narrowest_width = sum(CharWidths()[char] for char in line) - squeezable_width
         assert narrowest_width <= measure * EM
 
 
 @given(RUNS, st.integers(0, 80))
-def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, most):
-    first, rest = split_text_at_line_limit(runs, most)
+def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, max_lines):
+    first, rest = split_text_at_line_limit(runs, max_lines)
     assert list_lines(first) + list_lines(rest) == list_lines(runs)
-    assert len(list_lines(first)) <= most
-    assert not (rest and first and first[-1].kind == "head")
+    assert len(list_lines(first)) <= max_lines
+    if first and rest:
+        assert first[-1].kind != "head"
 
 
 @given(RUNS, st.lists(st.integers(1, 30), min_size=1, max_size=5), st.integers(0, 3))
-def test_columns_hold_all_in_order_with_text_below_every_heading(runs, rooms, loose):
-    placements = flow_into_columns(runs, rooms, loose)
+def test_columns_hold_all_in_order_with_text_below_every_heading(runs, column_heights, loose):
+    placements = flow_into_columns(runs, column_heights, loose)
     if placements is None:
         return
 
-    assert list_lines(run for *_, run in placements) == list_lines(runs)
+    assert list_lines(run for _column, _row, run in placements) == list_lines(runs)
 
+    previous_column = None
     next_free_row = 0
     for column, row, run in placements:
-        assert row >= (next_free_row if column == find_previous_column(placements, run) else 0)
-        assert row + len(run.lines) + 2 * (run.kind == "head") <= rooms[column]
+        if column != previous_column:
+            next_free_row = 0
+        rows_for_text_below = 2 if run.kind == "head" else 0
+
+        assert row >= next_free_row
+        assert row + len(run.lines) + rows_for_text_below <= column_heights[column]
+
+        previous_column = column
         next_free_row = row + len(run.lines)
 
 
-def find_previous_column(placements, run):
-    position = next(index for index, (*_, other_run) in enumerate(placements) if other_run is run)
-    if position == 0:
-        return -1
-
-    column, _row, _run = placements[position - 1]
-    return column
+def break_headline(title, *, width, max_lines):
+    """Return the cost and the lines, or None if the title does not fit; `width` is in thousandths of an em."""
+    break_costs = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
+    return break_headline_into_lines(title, width, max_lines, break_costs, CharWidths())
 
 
 def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
-    break_costs = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
-    break_cost, lines = break_headline_into_lines("敲门三声响", 3000, 2, break_costs, CharWidths())
+    break_cost, lines = break_headline("敲门三声响", width=3000, max_lines=2)
 
-    assert (break_cost < INSIDE_WORD_COST, lines) == (True, ("敲门", "三声响"))
-    assert HeadlineBreakCosts([]).compute_break_cost("家里现在最需要什么", 3) == INSIDE_WORD_COST
-    assert break_headline_into_lines("敲门三\n声响", 3000, 2, break_costs, CharWidths()) == (0, ("敲门三", "声响"))
-    assert break_headline_into_lines("一二三四五", 2000, 2, break_costs, CharWidths()) is None
-    assert break_headline_into_lines("来了18位", 4499, 1, break_costs, CharWidths()) is None, (
-        "a quarter of an em stands on each side of the digits"
-    )
-    assert break_headline_into_lines("来了18位", 4500, 1, break_costs, CharWidths()) == (0, ("来了18位",))
+    assert break_cost < INSIDE_WORD_COST
+    assert lines == ("敲门", "三声响")
+
+
+def test_a_break_counts_as_inside_a_word_when_the_issue_has_no_text():
+    assert HeadlineBreakCosts([]).compute_break_cost("家里现在最需要什么", gap=3) == INSIDE_WORD_COST
+
+
+def test_the_writers_own_line_break_costs_nothing():
+    assert break_headline("敲门三\n声响", width=3000, max_lines=2) == (0, ("敲门三", "声响"))
+
+
+def test_a_headline_too_long_for_its_lines_does_not_fit():
+    assert break_headline("一二三四五", width=2000, max_lines=2) is None
+
+
+def test_digits_in_a_headline_take_a_quarter_of_an_em_on_each_side():
+    assert break_headline("来了18位", width=4499, max_lines=1) is None
+    assert break_headline("来了18位", width=4500, max_lines=1) == (0, ("来了18位",))

@@ -15,11 +15,16 @@ def test_every_dark_module_is_drawn_and_no_light_one():
     text = "http://mulin.example/t/GH-2026-000123-7"
     drawing = draw_qr_code(text)
     dark_modules = set()
+    # The path draws each horizontal run of dark modules as a rectangle one module high.
     for x, y, width in re.findall(r"M(\d+) (\d+)h(\d+)v1h-\d+z", drawing.svg):
         dark_modules |= {(int(x) + offset, int(y)) for offset in range(int(width))}
-    matrix = segno.make(text, error="m", micro=False).matrix
 
-    assert dark_modules == {(x, y) for y, row in enumerate(matrix) for x, dark in enumerate(row) if dark}
+    matrix = segno.make(text, error="m", micro=False).matrix
+    expected_modules = set()
+    for y, row in enumerate(matrix):
+        expected_modules |= {(x, y) for x, is_dark in enumerate(row) if is_dark}
+
+    assert dark_modules == expected_modules
     assert drawing.modules == len(matrix)
 
 
