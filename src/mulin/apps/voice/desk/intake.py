@@ -9,6 +9,7 @@ from typing import Any
 from django import forms
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -47,6 +48,7 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 ROWS = 50
+_MAX_SIMILAR_ITEMS = 3
 
 
 def list_communities_allowed_for_intake(viewer: Viewer) -> Any:
@@ -56,14 +58,19 @@ def list_communities_allowed_for_intake(viewer: Viewer) -> Any:
 
 def _compute_voice_received_time(form: IntakeForm, now: datetime) -> datetime:
     day = form.cleaned_data["heard_on"]
-    return now if day == to_local_date(now) else datetime.combine(day, time(12), tzinfo=ZONE)
+    if day == to_local_date(now):
+        return now
+    return datetime.combine(day, time(hour=12), tzinfo=ZONE)  # only the day was typed in, so noon stands for it
 
 
 def _find_mistyped_voice_to_replace(viewer: Viewer, number: str) -> Voice | None:
     """Return the voice with this number if the viewer recorded it and it is no hotline ticket."""
+    if not number:
+        return None
+
     own_voices = Voice.objects.filter(recorded_by=viewer.ref, ticket="")
     own_voices = own_voices.select_related("thread", "words", "place", "spot", "speaker", "speaker_group")
-    return own_voices.filter(thread__number=number.replace("\x00", "")).first() if number else None
+    return own_voices.filter(thread__number=number.replace("\x00", "")).first()
 
 
 def _format_voice_door_number(voice: Voice) -> str:
@@ -72,13 +79,15 @@ def _format_voice_door_number(voice: Voice) -> str:
 
 def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
+    who_spoke = voice.spoken_by or voice.speaker or voice.speaker_group
+    spoken_for = voice.speaker if voice.spoken_by else None
     return {
         "community": get_community_path(voice.place_path),
         "heard_on": to_local_date(voice.heard_at),
         "channel": voice.channel,
         "door": _format_voice_door_number(voice),
-        "name": getattr(voice.spoken_by or voice.speaker or voice.speaker_group, "name", voice.speaker_name),
-        "for_whom": voice.speaker.name if voice.spoken_by and voice.speaker else "",
+        "name": who_spoke.name if who_spoke else voice.speaker_name,
+        "for_whom": spoken_for.name if spoken_for else "",
         "words": voice.words.text,
         "where": voice.where,
         "at_home": voice.spot is not None and voice.spot == voice.place,
@@ -149,36 +158,53 @@ def get_default_community_path(viewer: Viewer) -> str:
     return next((grant.path for grant in viewer.grants if grant.verb == "voice.record"), "")
 
 
+def _list_typed_voices(viewer: Viewer, stack: uuid.UUID | None, now: datetime) -> QuerySet[Voice]:
+    """Return the voices of a batch or, without one, those that the viewer typed in singly today."""
+    if stack:
+        return voices.list_intake_batch_voices(viewer, stack)
+
+    start_of_today = datetime.combine(to_local_date(now), time(), ZONE)
+    return (
+        voices.list_voices_typed_by(viewer)
+        .filter(stack__isnull=True, recorded_at__gte=start_of_today)
+        .select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by")
+        .order_by("-pk")
+    )
+
+
+def _prefill_community_day_and_channel(
+    latest: Voice | None, viewer: Viewer, stack: uuid.UUID | None, now: datetime
+) -> dict[str, Any]:
+    """Return the initial values that carry over from the voice typed last, or the defaults for the first."""
+    if latest:
+        return {
+            "community": get_community_path(latest.place_path),
+            "heard_on": to_local_date(latest.heard_at),
+            "channel": latest.channel,
+        }
+    return {
+        "community": get_default_community_path(viewer),
+        "heard_on": to_local_date(now),
+        "channel": Channel.PAPER if stack else Channel.COUNTER,
+    }
+
+
+def _is_waiting_with_words(voice: Voice) -> bool:
+    return voice.state == Voice.State.WAITING and not voice.words.shredded_at
+
+
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     viewer = request.viewer
     communities = list_communities_allowed_for_intake(viewer)
     now = timezone.now()
 
-    typed_voices = (
-        voices.list_intake_batch_voices(viewer, stack)
-        if stack
-        else voices.list_voices_typed_by(viewer)
-        .filter(stack__isnull=True, recorded_at__gte=datetime.combine(to_local_date(now), time(), ZONE))
-        .select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by")
-        .order_by("-pk")
-    )
+    typed_voices = _list_typed_voices(viewer, stack, now)
     paginator = Paginator(typed_voices, ROWS)
     page = paginator.get_page(request.GET.get("page"))
-    latest = page[0] if page.number == 1 and paginator.count else typed_voices.first()
+    page_starts_with_latest = page.number == 1 and paginator.count > 0
+    latest = page[0] if page_starts_with_latest else typed_voices.first()
 
-    initial: dict[str, Any]
-    if latest:
-        initial = {
-            "community": get_community_path(latest.place_path),
-            "heard_on": to_local_date(latest.heard_at),
-            "channel": latest.channel,
-        }
-    else:
-        initial = {
-            "community": get_default_community_path(viewer),
-            "heard_on": to_local_date(now),
-            "channel": Channel.PAPER if stack else Channel.COUNTER,
-        }
+    initial = _prefill_community_day_and_channel(latest, viewer, stack, now)
     speaker = _prefill_speaker(request)
     initial |= speaker
     mistyped = _find_mistyped_voice_to_replace(viewer, request.GET.get("anew", ""))
@@ -206,23 +232,19 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
                 return redirect(request.path)
         form.focus_first_error()
 
-    waiting_voice = (
-        latest
-        if latest and not mistyped and latest.state == Voice.State.WAITING and not latest.words.shredded_at
-        else None
-    )
-    similar = (
-        find_similar_items(
-            waiting_voice.words.text,
+    waiting_voice = None
+    similar = []
+    if latest and not mistyped and _is_waiting_with_words(latest):
+        waiting_voice = latest
+        similar = find_similar_items(
+            latest.words.text,
             viewer=viewer,
-            path=waiting_voice.place_path,
+            path=latest.place_path,
             now=now,
-            without=waiting_voice.thread.number,
-            most=3,
+            without=latest.thread.number,
+            most=_MAX_SIMILAR_ITEMS,
         )
-        if waiting_voice
-        else []
-    )
+    shows_open_batches = stack is None and not similar
 
     context = {
         "form": form,
@@ -235,7 +257,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         "wrong": mistyped,
         "to_print": voices.list_voice_numbers_without_receipt(typed_voices),
         "print_form": TokenForm(),
-        "open_stacks": voices.list_batches_with_unprinted_receipts(viewer) if stack is None and not similar else [],
+        "open_stacks": voices.list_batches_with_unprinted_receipts(viewer) if shows_open_batches else [],
     }
     return render(request, "voice/line.html", context, status=status)
 
@@ -243,7 +265,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
 @declare_page_access(verb="voice.record", post=True)
 def show_walk_in_intake_form(request: Request) -> HttpResponse:
     """Show and process the form for recording residents' reports one at a time at the service counter."""
-    return _serve_intake_form(request, None)
+    return _serve_intake_form(request, stack=None)
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -356,7 +378,6 @@ def show_similar_items_while_typing(request: Request) -> HttpResponse:
     """Render the intake page's fragment of items similar to the text being typed, which is not stored."""
     viewer = request.viewer
     path = request.POST.get("community", "")
-    similar = find_similar_items(
-        request.POST.get("words", "")[:MAX_TYPED_CHARACTERS], viewer=viewer, path=path, now=timezone.now(), most=3
-    )
+    words = request.POST.get("words", "")[:MAX_TYPED_CHARACTERS]
+    similar = find_similar_items(words, viewer=viewer, path=path, now=timezone.now(), most=_MAX_SIMILAR_ITEMS)
     return render(request, "voice/alike_typing.html", {"alike": similar, "public": False})

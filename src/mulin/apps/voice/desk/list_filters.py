@@ -81,7 +81,8 @@ def build_search_filter() -> SearchFilter:
 
 def _is_filtered_to_open_matters(request: Request) -> bool:
     states = set(request.GET.getlist("state"))
-    return bool(states) and not states & {"judging", "solved", "explained", "unjudged", "unsolved", "closed", ""}
+    not_open_states = {"judging", "solved", "explained", "unjudged", "unsolved", "closed", ""}
+    return bool(states) and states.isdisjoint(not_open_states)
 
 
 def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
@@ -101,6 +102,13 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
         CompletionFilter(_("办结日期"), "", first="done_from", last="done_to"),
         DateFilter(_("结案日期"), "closed_at__date", first="closed_from", last="closed_to"),
     ]
+    if _is_filtered_to_open_matters(request):
+        # One that the URL names stays, so that it still applies.
+        end_filters = [
+            end_filter
+            for end_filter in end_filters
+            if end_filter.first in request.GET or end_filter.last in request.GET
+        ]
 
     return [
         build_search_filter(),
@@ -114,9 +122,5 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
         build_place_filter(request),
         (grids or GridListing(request, "voice.read")).build_filter(),
         DateFilter(_("受理日期"), "opened_at__date"),
-        *(
-            end_filter
-            for end_filter in end_filters
-            if not _is_filtered_to_open_matters(request) or {end_filter.first, end_filter.last} & set(request.GET)
-        ),
+        *end_filters,
     ]

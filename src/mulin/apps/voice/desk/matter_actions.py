@@ -80,24 +80,30 @@ class MatterActions:
         def run_and_redirect(form: Any) -> str:
             action.run(form)
             matter = find_matter_by_number(self.kwargs["number"])
-            return "" if matter and gate.has_permission(self.viewer, "work", matter) else reverse("voice:unit")
+            if matter and gate.has_permission(self.viewer, "work", matter):
+                return ""
+            return reverse("voice:unit")
+
+        def build_form(*data: Any) -> Any:
+            return relayed_answers.add_who_answered_fields(action.form(*data), name, self.matter, self.viewer)
 
         hotline_due = self.matter.ticket_due_at
         note = action.note
         if hotline_due and name in DATE_SETTING_ACTIONS:
-            note = (
-                _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)} + f" {note}"
-            )
+            hotline_note = _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)}
+            note = f"{hotline_note} {note}"
+
+        success = action.success  # empty where the action adds its own message
+        if success:
+            success = _("已保存：%(what)s") % {"what": action.label}
 
         wrapped = replace(
             action,
             note=note,
             frequent=name in FREQUENT,
             run=run_and_redirect,
-            form=lambda *data: relayed_answers.add_who_answered_fields(
-                action.form(*data), name, self.matter, self.viewer
-            ),
-            success=action.success and _("已保存：%(what)s") % {"what": action.label},
+            form=build_form,
+            success=success,
         )
         return with_saved_replies(self.request, wrapped) if name in ACTIONS_WITH_SAVED_REPLIES else wrapped
 
@@ -165,9 +171,8 @@ class MatterActions:
         may_reassign = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
         def review_extension(form: Any) -> None:
-            matters.decide_extension_request(
-                **self.kwargs, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
-            )
+            fields = {**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
+            matters.decide_extension_request(**self.kwargs, **fields)
 
         return {
             "ask": follow_up(

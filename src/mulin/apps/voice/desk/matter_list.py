@@ -40,6 +40,7 @@ from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, red
 WEEKS = 12
 BAR_HEIGHT = 32
 BAR_STEP = 11
+_GRID_COLUMN_POSITION = 4  # after the community
 
 
 def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListTab]:
@@ -127,7 +128,14 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
 
 def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
-    headings = (_("编号"), pgettext("kind", "事项"), _("位置"), _("承办单位"), _("状态"), _("办理时限"))
+    width_shares = {
+        _("编号"): 4,
+        pgettext("kind", "事项"): 6,
+        _("位置"): 3,
+        _("承办单位"): 4,
+        _("状态"): 3,
+        _("办理时限"): 3,
+    }
     lines = [
         [
             matter.thread.number,
@@ -139,9 +147,7 @@ def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
         ]
         for matter in ticked
     ]
-    return render_ticked_rows_pdf(
-        _("事项"), dict(zip(headings, (4, 6, 3, 4, 3, 3), strict=True)), ticked, lines, NOBODY
-    )
+    return render_ticked_rows_pdf(_("事项"), width_shares, ticked, lines, discloses=NOBODY)
 
 
 def _build_weekly_matter_count_chart(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
@@ -150,6 +156,7 @@ def _build_weekly_matter_count_chart(rows: QuerySet[Matter], now: datetime) -> d
         return {}
 
     heights = [max(1, count * BAR_HEIGHT // max(counts)) for count in counts]
+    # Each bar is (x, y, height) in the SVG, whose y grows downward.
     bars = [(week * BAR_STEP, BAR_HEIGHT - height, height) for week, height in enumerate(heights)]
     return {"bars": bars, "counts": counts, "last": counts[-1]}
 
@@ -158,6 +165,7 @@ def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[
     """Count overdue matters by unit and month opened, each count with a link to its rows."""
     this_month = to_local_date(now).replace(day=1)
     last_month = (this_month - timedelta(days=1)).replace(day=1)
+    # The first and last day for each of `labels`; None leaves that end open.
     spans: list[tuple[date | None, date | None]] = [
         (this_month, None),
         (last_month, this_month - timedelta(days=1)),
@@ -169,13 +177,14 @@ def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[
     overdue = rows.filter(conditions.match_matter_state("late", now))
     table: list[object] = []
     for uuid, name, english_name, *counts in conditions.count_matters_by_unit(overdue, spans):
-        queries = [{"state": "late", "unit": uuid, "from": first, "to": last} for first, last in spans]
-        links = [
-            reverse("voice:desk", query={key: value for key, value in query.items() if value}) for query in queries
-        ]
-        table.append(
-            (choose_localized_name(str(name), str(english_name)), list(zip(labels, counts, links, strict=True)))
-        )
+        links = []
+        for first, last in spans:
+            query = {"state": "late", "unit": uuid, "from": first, "to": last}
+            links.append(reverse("voice:desk", query={key: value for key, value in query.items() if value}))
+
+        unit_name = choose_localized_name(str(name), str(english_name))
+        cells = list(zip(labels, counts, links, strict=True))
+        table.append((unit_name, cells))
     return table
 
 
@@ -191,21 +200,23 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
     if request.GET.get("do") == "print":
         return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
 
-    places = list(list_permitted_places(viewer, "voice.read")[:2])
+    places = list(list_permitted_places(viewer, "voice.read")[:2])  # enough to tell one place from several
     grids = GridListing(request, "voice.read")
     columns = build_matter_list_columns(now, communities=len(places) > 1)
+    columns.insert(_GRID_COLUMN_POSITION, grids.build_column())
+    exported = ticked if "n" in request.GET else annotated
     listing = Listing(
         title=_("事项"),
         subtitle=places[0].title if places else "",
         rows=annotated,
-        columns=[*columns[:4], grids.build_column(), *columns[4:]],
+        columns=columns,
         views=_build_list_tabs(visible, viewer, now),
         filters=build_matter_filters(request, now, grids),
         key="thread__number",
         tick_name="n",
         bulk=_build_bulk_actions(request),
         primary=Link(_("登记诉求"), reverse("voice:intake"), "plus") if viewer.can_somewhere("voice.record") else "",
-        export=build_matter_export(request, ticked if "n" in request.GET else annotated),
+        export=build_matter_export(request, exported),
         empty=_("暂无事项，诉求受理后将显示在这里。"),
     )
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
+from enum import IntEnum
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
@@ -22,18 +23,33 @@ from mulin.core.places.queries import is_community_alone
 from mulin.core.workbench import Action
 
 FOLLOW_UP = "follow-up"  # the next step that is a page of its own, not an action of the matter
-_CURRENT_STEP: dict[str, int] = {
-    Phase.OPEN: 1,
-    Phase.RETURNED: 1,
-    Phase.MEETING: 1,
-    Phase.ASKED: 2,
-    Phase.ACCEPTED: 3,
-    Phase.PROMISED: 3,
-    Phase.PLANNED: 3,
-    Phase.DONE: 5,
-    Phase.EXPLAINED: 5,
-    Phase.CLOSED: 6,
+
+
+class _Step(IntEnum):
+    """A position in the step indicator."""
+
+    OPENED = 0
+    ASSIGNMENT = 1
+    ACCEPTANCE = 2
+    WORK = 3
+    COMPLETION = 4
+    EVALUATION = 5
+    AFTER_LAST = 6
+
+
+_CURRENT_STEP: dict[str, _Step] = {
+    Phase.OPEN: _Step.ASSIGNMENT,
+    Phase.RETURNED: _Step.ASSIGNMENT,
+    Phase.MEETING: _Step.ASSIGNMENT,
+    Phase.ASKED: _Step.ACCEPTANCE,
+    Phase.ACCEPTED: _Step.WORK,
+    Phase.PROMISED: _Step.WORK,
+    Phase.PLANNED: _Step.WORK,
+    Phase.DONE: _Step.EVALUATION,
+    Phase.EXPLAINED: _Step.EVALUATION,
+    Phase.CLOSED: _Step.AFTER_LAST,
 }
+_ACCEPTANCE_VERBS = ("handover_accepted", "accepted", "promised", "milestone")
 
 
 class NextStep(NamedTuple):
@@ -57,37 +73,39 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
 
     current = _CURRENT_STEP[matter.phase]
     began = day_by_verb.get("reopened", to_local_date(matter.opened_at))
-    explained = "explained" in day_by_verb and current > 4
-    day_count = _("第 %(n)s 天") % {"n": (to_local_date(now) - began).days + 1} if current == 3 else ""
+    is_completed = current > _Step.COMPLETION
+    explained = is_completed and "explained" in day_by_verb
     unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
 
-    steps = [
-        (_("重办") if reopened_seq else pgettext("history", "受理"), format_short_date(began)),
-        (
-            _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单"),
-            format_entry_day("asked") if current > 1 else "",
-        ),
-        (
-            pgettext("history", "签收"),
-            format_entry_day("handover_accepted", "accepted", "promised", "milestone") if current > 2 else "",
-        ),
-        (_("已列入计划") if matter.phase == Phase.PLANNED else _("办理中"), day_count),
-        (
-            _("无法办理") if explained else pgettext("history", "办结"),
-            format_entry_day("explained", "delivered") if current > 4 else _("单位反馈"),
-        ),
-        (
-            str(get_staff_status(matter.phase, matter.outcome).label) if unsolved else _("解决"),
-            format_entry_day("settled") or _("居民确认"),
-        ),
-    ]
+    opening_name = _("重办") if reopened_seq else pgettext("history", "受理")
+    assignment_name = _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单")
+    work_name = _("已列入计划") if matter.phase == Phase.PLANNED else _("办理中")
+    completion_name = _("无法办理") if explained else pgettext("history", "办结")
+    outcome_name = str(get_staff_status(matter.phase, matter.outcome).label) if unsolved else _("解决")
 
-    states = [_get_step_state(position, current) for position in range(len(steps))]
+    day_number = (to_local_date(now) - began).days + 1
+    assignment_note = format_entry_day("asked") if current > _Step.ASSIGNMENT else ""
+    acceptance_note = format_entry_day(*_ACCEPTANCE_VERBS) if current > _Step.ACCEPTANCE else ""
+    work_note = _("第 %(n)s 天") % {"n": day_number} if current == _Step.WORK else ""
+    completion_note = format_entry_day("explained", "delivered") if is_completed else _("单位反馈")
+    outcome_note = format_entry_day("settled") or _("居民确认")
+
+    names_and_notes = {
+        _Step.OPENED: (opening_name, format_short_date(began)),
+        _Step.ASSIGNMENT: (assignment_name, assignment_note),
+        _Step.ACCEPTANCE: (pgettext("history", "签收"), acceptance_note),
+        _Step.WORK: (work_name, work_note),
+        _Step.COMPLETION: (completion_name, completion_note),
+        _Step.EVALUATION: (outcome_name, outcome_note),
+    }
+    states = {step: _get_step_state(step, current) for step in names_and_notes}
     if unsolved:
-        states[-1] = "todo"
-    public_steps = [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
-    skipped = _find_skipped_steps(day_by_verb.keys()) if current > 4 else set()
-    return [step for position, step in enumerate(public_steps) if position not in skipped]
+        states[_Step.EVALUATION] = "todo"
+
+    skipped = _find_skipped_steps(day_by_verb.keys()) if is_completed else set()
+    return [
+        PublicStep(name, note, states[step]) for step, (name, note) in names_and_notes.items() if step not in skipped
+    ]
 
 
 def _get_step_state(position: int, current: int) -> str:
@@ -96,11 +114,13 @@ def _get_step_state(position: int, current: int) -> str:
     return "now" if position == current else "todo"
 
 
-def _find_skipped_steps(verbs: Collection[str]) -> set[int]:
+def _find_skipped_steps(verbs: Collection[str]) -> set[_Step]:
     """Return the positions of the progress steps that a unit left out on its way to its answer."""
-    if any(verb in verbs for verb in ("handover_accepted", "accepted", "promised", "milestone")):
+    if any(verb in verbs for verb in _ACCEPTANCE_VERBS):
         return set()
-    return {2, 3} if "asked" in verbs else {1, 2, 3}
+    if "asked" in verbs:
+        return {_Step.ACCEPTANCE, _Step.WORK}
+    return {_Step.ASSIGNMENT, _Step.ACCEPTANCE, _Step.WORK}
 
 
 def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:
@@ -108,7 +128,9 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     unit = {"unit": matter.holder.title}
     is_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
     own_kind = GroupKind.OFFICE if is_office else GroupKind.COMMITTEE
-    is_own_unit = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == own_kind and "promise" in offered)
+    is_member = str(matter.holder.uuid) in viewer.groups
+    acts_for_own_body = matter.holder.kind == own_kind and "promise" in offered
+    is_own_unit = is_member or acts_for_own_body
 
     step, own_text, waiting_text = {
         Phase.ASKED: ("accept", _("请签收。已办好的可直接办结，不属于本单位职责的请退单。"), _("等待%(unit)s签收。")),
@@ -200,7 +222,6 @@ def compute_matter_next_step(
 
     unit_step = _build_unit_next_step(matter, viewer, offered, now)
     if matter.proposal:
-        return unit_step._replace(
-            text=_("已申请延期到 %(day)s，待社区审核。") % {"day": format_short_date(matter.proposal)} + unit_step.text
-        )
+        extension_text = _("已申请延期到 %(day)s，待社区审核。") % {"day": format_short_date(matter.proposal)}
+        return unit_step._replace(text=extension_text + unit_step.text)
     return unit_step

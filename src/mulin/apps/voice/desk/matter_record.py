@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.http import Http404, HttpResponse
 from django.urls import reverse
@@ -43,22 +43,37 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 from mulin.core.workbench.day_pages import CORRECT
 
+_MAX_FOLLOW_UP_LINKS = 50
+_MAX_TICKET_LINKS = 5
 
-def _list_history_tabs(
-    items: list[TimelineItem], selected: str
-) -> tuple[list[tuple[str, str, int, bool]], list[TimelineItem]]:
+
+class _HistoryTab(NamedTuple):
+    name: str
+    label: str
+    badge_count: int
+    is_selected: bool
+
+
+def _list_history_tabs(items: list[TimelineItem], selected: str) -> tuple[list[_HistoryTab], list[TimelineItem]]:
     """Return the non-empty tabs of a matter's history, and the items of the selected one."""
-    parts = {
-        "": (_("全部"), items),
-        "words": (_("诉求原话"), [item for item in items if item.quote or item.recording]),
-        "photos": (_("照片"), [item for item in items if item.photos]),
+    labels = {"": _("全部"), "words": _("诉求原话"), "photos": _("照片")}
+    items_by_tab = {
+        "": items,
+        "words": [item for item in items if item.quote or item.recording],
+        "photos": [item for item in items if item.photos],
     }
-    if selected not in parts or not parts[selected][1]:
+    if not items_by_tab.get(selected):
         selected = ""
 
-    counts = {"": 0, "words": len(parts["words"][1]), "photos": sum(len(item.photos) for item in items)}
-    tabs = [(name, label, counts[name], name == selected) for name, (label, tab_items) in parts.items() if tab_items]
-    return tabs if len(tabs) > 1 else [], parts[selected][1]
+    counts = {"": 0, "words": len(items_by_tab["words"]), "photos": sum(len(item.photos) for item in items)}
+    tabs = [
+        _HistoryTab(name, label, counts[name], is_selected=name == selected)
+        for name, label in labels.items()
+        if items_by_tab[name]
+    ]
+    if len(tabs) == 1:
+        tabs = []
+    return tabs, items_by_tab[selected]
 
 
 def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
@@ -69,9 +84,11 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     speaker_input = load_locations_and_supplements(matter, staff=is_staff, voices=voices)
 
     corrections = history.load_correction_details(matter.thread, lines) if is_staff else None
+    # Staff see every voice's original words, which take the place of its "heard" entry.
+    entry_lines = [line for line in lines if line.verb != "heard"] if is_staff else lines
     items = [
         *history.build_original_words_timeline(voices, staff=is_staff),
-        *history.build_entry_timeline((line for line in lines if not (is_staff and line.verb == "heard")), corrections),
+        *history.build_entry_timeline(entry_lines, corrections),
         *history.build_supplement_timeline(speaker_input.added, linked=is_staff),
     ]
     tabs, timeline = _list_history_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
@@ -80,6 +97,10 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     commitments = list_matter_commitments(matter)
     waiting_ids = {str(commitment.uuid) for commitment in commitments if commitment.asks}
     pending_requests = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting_ids}
+    shown_requests = list(pending_requests.values()) or date_requests[-1:]
+
+    follow_up_ends = matter.window_ends if matter.phase in JUDGING else None
+    last_handler = next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), "")
 
     return {
         "matter": matter,
@@ -88,19 +109,19 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "tags": list(list_matter_tags(matter)),
         "steps": build_progress_steps(matter, lines, now),
         "due": build_deadline_cell(matter.due_at, now),
-        "follow_up_due": build_deadline_cell(matter.window_ends if matter.phase in JUDGING else None, now),
+        "follow_up_due": build_deadline_cell(follow_up_ends, now),
         "turn": next_step,
         "tabs": tabs,
         "timeline": timeline,
         "from_speakers": speaker_input,
         "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
-        "extensions": list(history.build_entry_timeline(pending_requests.values() or date_requests[-1:])),
-        "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
+        "extensions": list(history.build_entry_timeline(shown_requests)),
+        "handler": last_handler,
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),
-        "source": next((voice.get_channel_display() for voice in voices), ""),
+        "source": voices[0].get_channel_display() if voices else "",
         "tickets": [voice for voice in voices if voice.ticket] if is_staff else [],
         "speakers": _list_distinct_speakers(voices) if is_staff else [],
         "joined": list_merged_threads(matter, voices) if is_staff else [],
@@ -114,7 +135,9 @@ def _list_distinct_speakers(voices: Sequence[Voice]) -> list[Voice]:
     first_by_speaker: dict[int, Voice] = {}
     for voice in voices:
         if voice.state not in Voice.GONE:
-            first_by_speaker.setdefault(getattr(voice, "same_as", None) or voice.pk, voice)
+            # `list_linked_voices` annotates `same_as`: the voice through which a speaker with several is asked.
+            speaker_key = getattr(voice, "same_as", None) or voice.pk
+            first_by_speaker.setdefault(speaker_key, voice)
     return list(first_by_speaker.values())
 
 
@@ -122,12 +145,12 @@ def _list_follow_up_links(matter: Matter, viewer: Viewer) -> list[Link]:
     """Return a link to the follow-up form of each speaker whose evaluation the viewer may record."""
     if matter.phase not in JUDGING:
         return []
-    awaiting = list_voices_awaiting_evaluation(viewer).filter(
-        pk__in=matter.links.filter(undone_at=None).values("voice")
-    )
+
+    linked_voice_ids = matter.links.filter(undone_at=None).values("voice")
+    awaiting = list_voices_awaiting_evaluation(viewer).filter(pk__in=linked_voice_ids)
     return [
         Link(_("登记回访"), reverse("voice:judge_desk", args=[voice.thread.number]), "phone")
-        for voice in list_voices_for_follow_up(viewer, matter, list(awaiting[:50]))
+        for voice in list_voices_for_follow_up(viewer, matter, list(awaiting[:_MAX_FOLLOW_UP_LINKS]))
     ]
 
 
@@ -141,7 +164,7 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
             "send",
             _("跟进"),
         )
-        for ticket, number in ticket_voices.values_list("ticket", "thread__number")[:5]
+        for ticket, number in ticket_voices.values_list("ticket", "thread__number")[:_MAX_TICKET_LINKS]
     ]
 
 
@@ -151,8 +174,9 @@ def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[st
         return False
 
     own_commitments = matter.commitments.filter(round=matter.round, owner__uuid__in=viewer.groups, dropped_at=None)
-    delivered_at = list(own_commitments.values_list("delivered_at", flat=True))
-    return not delivered_at or None in delivered_at
+    delivery_times = list(own_commitments.values_list("delivered_at", flat=True))
+    has_undelivered_commitment = None in delivery_times
+    return not delivery_times or has_undelivered_commitment
 
 
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:

@@ -43,6 +43,8 @@ from mulin.core.workbench.action_pages import render_action
 from mulin.core.workbench.pasting import PasteForm
 
 TITLE = gettext_lazy("粘贴群聊")
+_DIGEST_LENGTH = 32  # hex digits kept in a message's key
+_TOKEN_PREFIX_LENGTH = 60  # leaves room in a stored form token for the number of the voice
 
 
 @dataclass
@@ -57,10 +59,8 @@ class ChatMessageRow:
 
 
 def _build_chat_message_dedup_key(message: ChatMessage) -> str:
-    return (
-        PASTED_KEY_PREFIX
-        + salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()[:32]
-    )
+    digest = salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()
+    return PASTED_KEY_PREFIX + digest[:_DIGEST_LENGTH]
 
 
 class ChatForm(PasteForm):
@@ -84,24 +84,22 @@ class ChatForm(PasteForm):
 
         chat_messages = parse_chat_messages(self.pasted, to_local_time(now))
         community_path = str((self.data or self.initial).get("community", "")).replace("\x00", "")
-        matches = (
-            match_signups_to_residents(
-                [parse_sign_up_line(message.name) for message in chat_messages], community_path, viewer
-            )
-            if chat_messages
-            else []
-        )
+        matches = []
+        if chat_messages:
+            nicknames = [parse_sign_up_line(message.name) for message in chat_messages]
+            matches = match_signups_to_residents(nicknames, community_path, viewer)
 
         keys = [_build_chat_message_dedup_key(message) for message in chat_messages]
         earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
         numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
         self.rows = [
-            ChatMessageRow(message, key, match.candidates, {}, numbers.get(key, ""))
+            ChatMessageRow(message, key, match.candidates, fields={}, recorded_as=numbers.get(key, ""))
             for message, key, match in zip(chat_messages, keys, matches, strict=True)
         ]
 
         for index, row in enumerate(self.rows):
-            for name, field in self._build_fields(row, self.rows[index - 1] if index else None):
+            row_above = self.rows[index - 1] if index else None
+            for name, field in self._build_fields(row, row_above):
                 self.fields[f"{name}{index}"] = field
                 row.fields[name] = self[f"{name}{index}"]
 
@@ -150,10 +148,10 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
     with write_to_register(by=by, now=now):
         for index, rows in enumerate(reports):
             first = rows[0]
-            person = next(
-                (candidate for candidate in first.candidates if str(candidate.uuid) == form.get_value(first, "person")),
-                None,
-            )
+            chosen_uuid = form.get_value(first, "person")
+            person = next((candidate for candidate in first.candidates if str(candidate.uuid) == chosen_uuid), None)
+            # One form records several voices, so each gets a form token of its own.
+            token = f"{data['key'][:_TOKEN_PREFIX_LENGTH]}-{index}" if data["key"] else ""
             receipt = intake.record_voice(
                 by=by,
                 now=now,
@@ -165,8 +163,7 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
                 with_slip=False,
                 photos=screenshots,
                 source_key=first.source_key,
-                # One form records several voices, so each gets a form token of its own.
-                key=data["key"] and f"{data['key'][:60]}-{index}",
+                key=token,
             )
             numbers.append(receipt.voice.thread.number)
     return numbers

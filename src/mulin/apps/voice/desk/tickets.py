@@ -65,8 +65,10 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
     def save_reply(form: TicketReplyForm) -> None:
         data = form.cleaned_data
         current_reply = next(build_ticket_replies([voice]))
+        # An empty text stands for the generated draft.
         text = "" if data["text"].strip() == current_reply.draft else data["text"]
-        if text.split() != (current_reply.text.split() if current_reply.edited else []):
+        saved_text = current_reply.text if current_reply.edited else ""
+        if text.split() != saved_text.split():  # a change of spacing alone is not saved
             tickets.save_ticket_reply(**arguments, text=text, key=data["key"])
         tickets.mark_ticket_replied(**arguments, replied=data["replied"])
 
@@ -133,14 +135,17 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
 def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
     def build_ticket_text_cell(voice: Voice) -> Cell:
-        text = Truncator(voice.mask_confidential_caller(voice.words.text)).chars(60) or _("原话已删除")
+        words = voice.mask_confidential_caller(voice.words.text)
+        text = Truncator(words).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
         return Cell(text, href=reverse("voice:voice_desk", args=[voice.thread.number]), tags=tags)
 
     def build_state_cell(voice: Voice) -> Cell:
         matter = replies[voice.pk].matter
-        status = get_staff_status(matter.phase, matter.outcome) if matter else None
-        return Cell(status.label, style=status.style) if status else Cell(voice.get_state_display(), style="tag")
+        if not matter:
+            return Cell(voice.get_state_display(), style="tag")
+        status = get_staff_status(matter.phase, matter.outcome)
+        return Cell(status.label, style=status.style)
 
     def build_ticket_deadline_cell(voice: Voice) -> Cell:
         if voice.replied_at:
@@ -165,7 +170,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
     """List the hotline tickets, those still awaiting a reply first."""
     viewer = request.viewer
     now = timezone.now()
-    replies: dict[int, HotlineReply] = {}
+    replies: dict[int, HotlineReply] = {}  # by voice; `load_replies` fills it for the page before the columns read it
 
     def load_replies(page_voices: list[Voice]) -> list[Voice]:
         replies.update({reply.voice.pk: reply for reply in build_ticket_replies(page_voices)})
@@ -182,7 +187,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
     labels = {"owed": _("待回复"), "late": _("逾期"), "replied": _("已回复")}
 
     may_record = viewer.can_somewhere("voice.record")
-    links = {
+    links_by_permission = {
         "voice.record": Link(_("从文件导入"), reverse("imports:voices"), "upload"),
         "people.edit": Link(_("填写回复表"), reverse("sheets:forms"), "file-text"),
     }
@@ -195,15 +200,13 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         prepare=load_replies,
         views=[
             ListTab(_("全部")),
-            *(
-                ListTab(labels[name], f"?reply={name}", ticket_voices.filter(states[name]).count())
-                for name in ("owed", "late")
-            ),
+            ListTab(labels["owed"], "?reply=owed", ticket_voices.filter(states["owed"]).count()),
+            ListTab(labels["late"], "?reply=late", ticket_voices.filter(states["late"]).count()),
         ],
         filters=[
             SearchFilter(_("工单号或诉求内容"), ["ticket", "words__text", "thread__number"]),
             ChoiceFilter(
-                "reply", _("回复情况"), list(labels.items()), apply=build_any_choice_filter(states.__getitem__)
+                "reply", _("回复情况"), list(labels.items()), apply=build_any_choice_filter(lambda name: states[name])
             ),
             DateFilter(_("交办时间"), "handed_at__date"),
         ],
@@ -211,7 +214,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         bulk=_build_bulk_actions(request),
         actions={"new": _build_new_ticket_action(request)} if may_record else {},
         primary="new" if may_record else "",
-        links=[link for verb, link in links.items() if viewer.can_somewhere(verb)],
+        links=[link for verb, link in links_by_permission.items() if viewer.can_somewhere(verb)],
         export=Export(lambda exported: build_speaker_disclosure(exported, gettext_noop("导出热线工单"), field="words")),
         empty=_("暂无热线工单。可逐条登记，或导入热线表格。"),
     )

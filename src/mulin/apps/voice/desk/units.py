@@ -7,6 +7,7 @@ from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db.models import Q
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -56,7 +57,8 @@ def show_unit_home(request: Request) -> HttpResponse:
     now = timezone.now()
     groups = list_units_by_uuid(viewer.groups)
     unit_ids = tuple(group.pk for group in groups)
-    matters = annotate_matter_list(list_unit_matters(unit_ids, past=any(request.GET.getlist("state"))))
+    is_filtered_by_state = any(request.GET.getlist("state"))
+    matters = annotate_matter_list(list_unit_matters(unit_ids, past=is_filtered_by_state))
 
     scope = build_recent_months_scope(now, RATE_MONTHS)
     if groups:
@@ -70,6 +72,11 @@ def show_unit_home(request: Request) -> HttpResponse:
             minimum_sample,
             now=now,
         )
+
+    def match_state(state: str) -> Q:
+        if state == "late":
+            return match_unit_overdue_matters(unit_ids, now)
+        return match_matter_state(state, now)
 
     listing = Listing(
         title=_("本单位事项"),
@@ -85,12 +92,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         ],
         filters=[
             build_search_filter(),
-            build_state_filter(
-                request,
-                lambda state: (
-                    match_unit_overdue_matters(unit_ids, now) if state == "late" else match_matter_state(state, now)
-                ),
-            ),
+            build_state_filter(request, match_state),
             build_category_filter(request),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
@@ -101,12 +103,14 @@ def show_unit_home(request: Request) -> HttpResponse:
 
     clocks = list_active_unit_matters(unit_ids).filter(due_at__gt=now).values_list("due_at", "clock_start")
     offered, escalated = list_offered_and_escalated_matters(units=unit_ids, uuids=viewer.groups)
+    due_soon_count = sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks)
+    # The unit's tasks for its own matters are left out: those are the rows of this list.
+    open_tasks = tasks.list_open_tasks(viewer, now=now)
+    other_tasks = [task for task in open_tasks if not task.kind.name.startswith("voice.unit_")]
+
     context = {
-        "warnings": sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks),
-        # The unit's tasks for its own matters are left out: those are the rows of this list.
-        "tasks": [
-            task for task in tasks.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
-        ],
+        "warnings": due_soon_count,
+        "tasks": other_tasks,
         "today": to_local_date(now),
         "climbed": escalated,
         "offered": offered,
