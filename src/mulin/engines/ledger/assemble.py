@@ -51,7 +51,7 @@ def build_state_from_rows(
         Helper, then the fields of `CreditedService`; by number.
 
     """
-    rows_by_number = {row[0]: Row(*row) for row in rows}
+    rows_by_number = {values[0]: Row(*values) for values in rows}  # a row's first column is its number
     reversed_by: dict[int, int] = {}
     settled_by: dict[int, int] = {}
     for reverses, settles, number in answers:
@@ -64,15 +64,17 @@ def build_state_from_rows(
     for helper, *values in services:
         services_by_helper[helper] = (*services_by_helper.get(helper, ()), CreditedService(*values))
 
+    accounts_by_id = {values[0]: Account._make(values) for values in accounts}  # an account's first column is its id
+    head_number, head_hash = head
     return State(
         policies=policies,
-        accounts={values[0]: Account._make(values) for values in accounts},
+        accounts=accounts_by_id,
         rows=rows_by_number,
         keys={row.key: number for number, row in rows_by_number.items()},
         reversed_by=reversed_by,
         settled_by=settled_by,
         visits={visit: VisitUsage(turn, bool(live)) for visit, turn, live in uses},
         services=services_by_helper,
-        number=head[0],
-        head=head[1],
+        number=head_number,
+        head=head_hash,
     )

@@ -9,6 +9,9 @@ from typing import Any, NamedTuple
 MAX_MINUTES_OR_ACCOUNT = 10**9
 LONGEST_KIND = 16  # characters
 MAX_TIMESTAMP = 2**37  # seconds since 1970; beyond that calendars end
+_LONGEST_STRING = 64  # characters
+_MAX_AGE = 200  # years
+_MAX_FLOOR_OR_CEILING = MAX_MINUTES_OR_ACCOUNT * 1000  # minutes, above or below zero
 
 
 class Visit(NamedTuple):
@@ -121,7 +124,7 @@ def _is_int_in_range(value: object, lowest: int, highest: int) -> bool:
 def _are_storable_strings(values: Sequence[Any]) -> bool:
     """Return whether all values are strings of at most 64 characters that every database can store."""
     for value in values:
-        if type(value) is not str or len(value) > 64:
+        if type(value) is not str or len(value) > _LONGEST_STRING:
             return False
 
     text = "".join(values)
@@ -133,7 +136,7 @@ def _are_storable_strings(values: Sequence[Any]) -> bool:
 
 def _is_visit_well_formed(visit: Visit) -> bool:
     references = visit[:6]  # id to confirmer
-    times = visit[6:]
+    times = visit[6:]  # planned_at to checkout
     return (
         _are_storable_strings(references)
         and all(references)
@@ -143,7 +146,7 @@ def _is_visit_well_formed(visit: Visit) -> bool:
 
 def _are_settings_well_formed(settings: Settings) -> bool:
     names = (settings.kind, settings.owner)
-    limit = MAX_MINUTES_OR_ACCOUNT * 1000
+    limit = _MAX_FLOOR_OR_CEILING
     return (
         _are_storable_strings(names)
         and all(names)
@@ -171,12 +174,8 @@ def is_command_well_formed(command: Command) -> bool:
     # Unpacked at once, because reading the fields one by one takes twice as long.
     key, kind, src, dst, minutes, at, made_by, approved_by, visit, *other_fields = command
     reverses, settles, pending, policy, relation, age, reason, settings = other_fields
-    non_empty_texts = [
-        key,
-        kind,
-        made_by,
-        *[text for text in (reverses, settles, policy, relation) if text is not None],
-    ]
+    given_optional_texts = [text for text in (reverses, settles, policy, relation) if text is not None]
+    non_empty_texts = [key, kind, made_by, *given_optional_texts]
 
     return (
         _are_storable_strings([*non_empty_texts, approved_by, reason])
@@ -189,7 +188,7 @@ def is_command_well_formed(command: Command) -> bool:
         and 0 <= minutes <= MAX_MINUTES_OR_ACCOUNT
         and 0 <= at <= MAX_TIMESTAMP
         and (pending is None or _is_int_in_range(pending, 0, MAX_TIMESTAMP))
-        and (age is None or _is_int_in_range(age, 0, 200))
+        and (age is None or _is_int_in_range(age, 0, _MAX_AGE))
         and (visit is None or (type(visit) is Visit and _is_visit_well_formed(visit)))
         and (settings is None or (type(settings) is Settings and _are_settings_well_formed(settings)))
     )

@@ -42,17 +42,26 @@ class MemoryStore:
         ledger = self._whole
         first_numbers = {ledger.rows[ledger.keys[key]].first for key in wanted.keys if key in ledger.keys}
         command_rows = [row for first in first_numbers for row in iter_command_rows(ledger.rows, first)]
-        row_numbers = {row.number for row in command_rows} | {
-            row.settles for row in command_rows if row.settles is not None
-        }
+        row_numbers = {row.number for row in command_rows}
+        row_numbers |= {row.settles for row in command_rows if row.settles is not None}
         rows = {number: ledger.rows[number] for number in sorted(row_numbers)}
 
         account_ids = {*wanted.accounts}
-        account_ids |= {account for row in rows.values() for account in (row.src, row.dst) if account is not None}
+        for row in rows.values():
+            account_ids.add(row.src)
+            if row.dst is not None:
+                account_ids.add(row.dst)
         if wanted.roles:
             account_ids |= set(ledger.roles.values())
 
+        # 0 stands for "no pool"; no account has that number, so it is dropped below.
         account_ids |= {ledger.accounts[number].pool or 0 for number in account_ids if number in ledger.accounts}
+
+        recent_services = {}
+        for helper in wanted.helpers:
+            services = ledger.services.get(helper, ())
+            recent_services[helper] = tuple(service for service in services if service.began >= wanted.since)
+
         return State(
             policies=self.policies,
             accounts={number: ledger.accounts[number] for number in sorted(account_ids) if number in ledger.accounts},
@@ -61,10 +70,7 @@ class MemoryStore:
             reversed_by={number: ledger.reversed_by[number] for number in rows if number in ledger.reversed_by},
             settled_by={number: ledger.settled_by[number] for number in rows if number in ledger.settled_by},
             visits={visit: ledger.visits[visit] for visit in wanted.visits if visit in ledger.visits},
-            services={
-                helper: tuple(service for service in ledger.services.get(helper, ()) if service.began >= wanted.since)
-                for helper in wanted.helpers
-            },
+            services=recent_services,
             number=ledger.number,
             head=ledger.head,
         )

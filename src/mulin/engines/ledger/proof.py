@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from mulin.canon import compute_chain_hash
+from mulin.canon import GENESIS, compute_chain_hash
 from mulin.engines.ledger.merkle import build_inclusion_proof, compute_merkle_root, is_valid_inclusion_proof
 from mulin.engines.ledger.row import Row, serialize_row_for_hash
 
@@ -54,7 +54,8 @@ class HoursProof(NamedTuple):
 
 def seal(rows: Sequence[Row]) -> Seal:
     """Return a journal's public fingerprint: its row count, last hash and Merkle root."""
-    return Seal(len(rows), rows[-1].hash if rows else "0" * 64, compute_merkle_root([row.hash for row in rows]))
+    head = rows[-1].hash if rows else GENESIS
+    return Seal(size=len(rows), head=head, root=compute_merkle_root([row.hash for row in rows]))
 
 
 def _find_effective_earning_rows(rows: Iterable[Row]) -> set[int]:
@@ -72,7 +73,9 @@ def _find_effective_earning_rows(rows: Iterable[Row]) -> set[int]:
             held_number_by_settlement[row.number] = row.settles
 
         if row.reverses is not None:
-            effective_numbers.discard(held_number_by_settlement.get(row.reverses, row.reverses))
+            # Reversing a settlement cancels the held row that it settled.
+            reversed_number = held_number_by_settlement.get(row.reverses, row.reverses)
+            effective_numbers.discard(reversed_number)
 
     return effective_numbers
 
@@ -102,7 +105,7 @@ def certificate(rows: Sequence[Row], person: str, since: int, until: int) -> Hou
     proven_rows = []
     for index, row in enumerate(rows):
         if row.number in effective_numbers and row.helper == person and since <= (row.began or 0) < until:
-            previous_hash = hashes[index - 1] if index else "0" * 64
+            previous_hash = hashes[index - 1] if index else GENESIS
             proven_rows.append(ProvenRow(row, previous_hash, tuple(build_inclusion_proof(hashes, index))))
 
     minutes = sum(proven_row.row.minutes for proven_row in proven_rows)

@@ -16,6 +16,10 @@ from mulin.engines.ledger.schema import build_create_tables_sql, build_create_tr
 from mulin.engines.ledger.state import State
 from mulin.engines.ledger.store import Needs, TornError
 
+_NUMBER_COLUMN = FIELDS.index("number")
+_SRC_COLUMN = FIELDS.index("src")
+_DST_COLUMN = FIELDS.index("dst")
+
 
 class SqliteStore:
     """A ledger store in three SQLite tables.
@@ -41,31 +45,35 @@ class SqliteStore:
         row = f"{prefix}_row"
         account = f"{prefix}_account"
         head = f"{prefix}_head"
-        named = "(SELECT value FROM json_each(?))"
+        json_list = "(SELECT value FROM json_each(?))"  # the values of a list that is bound as one JSON text
         columns = ", ".join(f"t.{name}" for name in FIELDS)
+        row_placeholders = ", ".join("?" * len(FIELDS))
+        account_placeholders = ", ".join("?" * len(Account._fields))
+
         # Table names are the only thing put into these texts; values are always bound.
         self._sql = {
             "head": f"SELECT number, hash FROM {head}",  # noqa: S608
-            "rows": f"WITH f AS (SELECT first FROM {row} WHERE key IN {named}), g AS (SELECT {columns} "  # noqa: S608
+            # f: the first row of each command with one of the keys; g: all its rows; then the rows that those settle.
+            "rows": f"WITH f AS (SELECT first FROM {row} WHERE key IN {json_list}), g AS (SELECT {columns} "  # noqa: S608
             f"FROM {row} t WHERE t.number IN f OR (t.first IN f AND t.first <> t.number)) SELECT * FROM g UNION "
             f"SELECT {columns} FROM {row} t JOIN g ON t.number = g.settles ORDER BY 1",
-            "answers": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {named} "  # noqa: S608
-            f"UNION ALL SELECT reverses, settles, number FROM {row} WHERE settles IN {named}",
+            "answers": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {json_list} "  # noqa: S608
+            f"UNION ALL SELECT reverses, settles, number FROM {row} WHERE settles IN {json_list}",
             "roles": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
-            "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {named} AND pool IS NOT NULL",  # noqa: S608
-            "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {named} ORDER BY id",  # noqa: S608
+            "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {json_list} AND pool IS NOT NULL",  # noqa: S608
+            "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {json_list} ORDER BY id",  # noqa: S608
             "uses": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t "  # noqa: S608
-            f"WHERE t.visit IN {named} ORDER BY t.visit, t.turn",
+            f"WHERE t.visit IN {json_list} ORDER BY t.visit, t.turn",
             "services": "SELECT t.helper, t.number, t.served, t.began, t.ended, t.minutes, t.at "  # noqa: S608
-            f"FROM {row} t WHERE t.helper IN {named} AND t.began >= ? "
+            f"FROM {row} t WHERE t.helper IN {json_list} AND t.began >= ? "
             f"AND NOT {build_cancelled_row_sql(prefix)} ORDER BY t.number",
-            "insert": f"INSERT INTO {row} ({ROW_COLUMNS}) VALUES ({', '.join('?' * len(FIELDS))})",  # noqa: S608
-            "account": f"INSERT INTO {account} ({ACCOUNT_COLUMNS}) VALUES ({', '.join('?' * 12)}) "  # noqa: S608
+            "insert": f"INSERT INTO {row} ({ROW_COLUMNS}) VALUES ({row_placeholders})",  # noqa: S608
+            "account": f"INSERT INTO {account} ({ACCOUNT_COLUMNS}) VALUES ({account_placeholders}) "  # noqa: S608
             "ON CONFLICT (id) DO UPDATE SET floor = excluded.floor, ceiling = excluded.ceiling, pool = excluded.pool, "
             "status = excluded.status, seq = excluded.seq, posted = excluded.posted, held_out = excluded.held_out, "
             "held_in = excluded.held_in, owed = excluded.owed WHERE seq < excluded.seq",
             "move_head": f"UPDATE {head} SET number = ?, hash = ? WHERE number = ?",  # noqa: S608
-            "find": f"SELECT {ROW_COLUMNS} FROM {row} WHERE key IN {named}",  # noqa: S608
+            "find": f"SELECT {ROW_COLUMNS} FROM {row} WHERE key IN {json_list}",  # noqa: S608
             "journal": f"SELECT {ROW_COLUMNS} FROM {row} WHERE number > ? ORDER BY number",  # noqa: S608
             "all_accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} ORDER BY id",  # noqa: S608
         }
@@ -101,9 +109,13 @@ class SqliteStore:
     def load_locked(self, wanted: Needs) -> State:
         """Load the part of the ledger that the commands need; the immediate transaction serves as the lock."""
         rows = self._run_named_query("rows", json.dumps(wanted.keys))
-        row_numbers = json.dumps([row[0] for row in rows])
-        # Columns 4 and 5 are src and dst.
-        account_ids = {*wanted.accounts} | {account for row in rows for account in row[4:6] if account is not None}
+        row_numbers = json.dumps([row[_NUMBER_COLUMN] for row in rows])
+
+        account_ids = {*wanted.accounts}
+        for row in rows:
+            account_ids.add(row[_SRC_COLUMN])
+            if row[_DST_COLUMN] is not None:
+                account_ids.add(row[_DST_COLUMN])
         if wanted.roles:
             account_ids |= {account for (account,) in self._run_named_query("roles")}
 
@@ -123,13 +135,17 @@ class SqliteStore:
         """Write journal rows, accounts and the head, raising TornError if a row count is wrong."""
         connection = self.connection
         last_row = rows[-1]
-        counts = (
-            connection.executemany(self._sql["insert"], rows).rowcount,
-            connection.executemany(self._sql["account"], accounts).rowcount,
-            connection.execute(self._sql["move_head"], (last_row.number, last_row.hash, rows[0].number - 1)).rowcount,
-        )
-        if counts != (len(rows), len(accounts), 1):
-            raise TornError(f"wrote {counts}, expected {(len(rows), len(accounts), 1)}")
+        previous_head_number = rows[0].number - 1
+
+        inserted_rows = connection.executemany(self._sql["insert"], rows).rowcount
+        saved_accounts = connection.executemany(self._sql["account"], accounts).rowcount
+        head_values = (last_row.number, last_row.hash, previous_head_number)
+        moved_heads = connection.execute(self._sql["move_head"], head_values).rowcount
+
+        counts = (inserted_rows, saved_accounts, moved_heads)
+        expected_counts = (len(rows), len(accounts), 1)
+        if counts != expected_counts:
+            raise TornError(f"wrote {counts}, expected {expected_counts}")
 
     def find(self, keys: Sequence[str]) -> dict[str, Row]:
         """Return the journal rows that have the given idempotency keys."""

@@ -24,7 +24,8 @@ def serialize_command_evidence(command: Command) -> str:
 
 @functools.lru_cache(maxsize=256)  # most commands carry no evidence, or the same as the one before
 def _serialize_evidence(visit: Visit | None, relation: str | None, age: int | None, reason: str | None) -> str:
-    parts = {"visit": visit and visit._asdict(), "relation": relation, "age": age, "reason": reason}
+    visit_fields = visit._asdict() if visit else None
+    parts = {"visit": visit_fields, "relation": relation, "age": age, "reason": reason}
     evidence = {name: part for name, part in parts.items() if part is not None}
     return encode_json_unchecked(evidence) if evidence else ""
 
@@ -39,13 +40,21 @@ def move_excess_balance_to_pool(
     if store_cap is not None:
         limits.append(store_cap)
 
-    if not limits or holder.posted <= min(limits):
+    if not limits:
+        return None
+
+    limit = min(limits)
+    if holder.posted <= limit:
         return None
     if holder.pool is None:
-        return Refused("ceiling" if store_cap is None or min(limits) < store_cap else "store_cap")
+        is_limited_by_ceiling = store_cap is None or limit < store_cap
+        return Refused("ceiling" if is_limited_by_ceiling else "store_cap")
+
+    excess = min(minutes, holder.posted - limit)
+    if holder.room is not None:
+        excess = min(excess, holder.room)
 
     pool = draft.accounts[holder.pool]
-    excess = min(minutes, holder.posted - min(limits), minutes if holder.room is None else holder.room)
     if pool.status == "closed":
         return Refused("account_closed", f"account={pool.id}")
     if pool.space is not None and excess > pool.space:
@@ -57,7 +66,8 @@ def move_excess_balance_to_pool(
 
 
 def _validate_transfer_accounts(command: Command, kind: TransferKind, src: Account, dst: Account) -> Refused | None:
-    if src.kind not in kind.src or dst.kind not in kind.dst or (command.kind == "clear" and src.kind == dst.kind):
+    clears_within_one_kind = command.kind == "clear" and src.kind == dst.kind
+    if src.kind not in kind.src or dst.kind not in kind.dst or clears_within_one_kind:
         return Refused("wrong_accounts", f"src={src.kind} dst={dst.kind}")
 
     for account in (src, dst):
@@ -97,7 +107,7 @@ def _validate_rules_of_transfer_kind(command: Command, policy: Policy, src: Acco
         case "issue":
             refusal = _validate_minutes_within_cap(command.minutes, policy.issue_cap)
         case "carry":
-            if dst.seq != 1:
+            if dst.seq != 1:  # the account has a row besides the one that opened it
                 refusal = Refused("not_new")
             else:
                 refusal = _validate_minutes_within_cap(command.minutes, policy.carry_cap)
@@ -112,8 +122,12 @@ def _validate_rules_of_transfer_kind(command: Command, policy: Policy, src: Acco
 def _validate_balance_limits(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
     if src.room is not None and command.minutes > src.room:
         return Refused("floor", f"account={src.id} room={max(0, src.room)}")
-    if command.kind in {"writeoff", "join"} or (command.kind in CREDITS_WITH_SURPLUS and dst.pool is not None):
-        return None
+
+    if command.kind in {"writeoff", "join"}:
+        return None  # no cap applies: a write-off is repaid at once, and a join gives nothing away
+    if command.kind in CREDITS_WITH_SURPLUS and dst.pool is not None:
+        return None  # what exceeds the limits moves on to the pool
+
     if dst.space is not None and command.minutes > dst.space:
         return Refused("ceiling", f"account={dst.id} space={max(0, dst.space)}")
 
@@ -144,23 +158,32 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
     src = draft.accounts.get(command.src)
     dst = draft.accounts.get(command.dst)
     if src is None or dst is None:
-        return Refused("no_account", f"account={command.src if src is None else command.dst}")
+        missing_account = command.src if src is None else command.dst
+        return Refused("no_account", f"account={missing_account}")
 
     # A visit is judged by the policy in force on the day of the service, not on the day it is posted.
-    judged_at = command.visit.checkin if kind.evidence and command.visit else command.at
+    judged_at = command.at
+    if kind.evidence and command.visit:
+        judged_at = command.visit.checkin
+
     policy = in_force(draft.policies, judged_at)
     if policy is None:
         return _validate_transfer_accounts(command, kind, src, dst) or Refused("no_policy")
 
-    # Each check returns a refusal or None, so the rows are written only if all of them pass.
-    return (
-        _validate_transfer_accounts(command, kind, src, dst)
-        or _validate_policy_and_approval(command, kind, policy)
-        or (earning.validate_earning_visit(draft, command, policy, src, dst) if kind.evidence else None)
-        or _validate_rules_of_transfer_kind(command, policy, src, dst)
-        or _validate_balance_limits(command, policy, src, dst)
-        or _write_transfer_rows(draft, command, policy, src)
-    )
+    # Each check returns a refusal or None; the first refusal is the result.
+    refusal = _validate_transfer_accounts(command, kind, src, dst)
+    if not refusal:
+        refusal = _validate_policy_and_approval(command, kind, policy)
+    if not refusal and kind.evidence:
+        refusal = earning.validate_earning_visit(draft, command, policy, src, dst)
+    if not refusal:
+        refusal = _validate_rules_of_transfer_kind(command, policy, src, dst)
+    if not refusal:
+        refusal = _validate_balance_limits(command, policy, src, dst)
+    if refusal:
+        return refusal
+
+    return _write_transfer_rows(draft, command, policy, src)
 
 
 def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
@@ -190,7 +213,8 @@ def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, s
 
     soft_floor = policy.soft_floor
     below_soft_floor = soft_floor is not None and src.kind == "person" and draft.accounts[src.id].posted < soft_floor
-    return Posted(tuple(writer.rows), ("soft_floor",) if below_soft_floor else (), review_reason)
+    warnings = ("soft_floor",) if below_soft_floor else ()
+    return Posted(tuple(writer.rows), warnings, review_reason)
 
 
 def matches_referenced_row(command: Command, src: int | None, dst: int | None, minutes: int) -> bool:
@@ -217,12 +241,13 @@ def _validate_resolving_pending_transfer(draft: LedgerDraft, command: Command, r
         return Refused("differs")
 
     has_lapsed = command.at >= (row.until or 0)
-    if (command.kind == "settle" and has_lapsed) or (command.kind == "expire" and not has_lapsed):
-        return Refused("lapsed" if has_lapsed else "not_lapsed")
-    if command.kind == "settle" and not _is_settlement_approval_valid(command, row):
-        return Refused("not_approved")
+    if command.kind == "settle":
+        if has_lapsed:
+            return Refused("lapsed")
+        return None if _is_settlement_approval_valid(command, row) else Refused("not_approved")
 
-    return None
+    expires_too_early = command.kind == "expire" and not has_lapsed
+    return Refused("not_lapsed") if expires_too_early else None
 
 
 def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:

@@ -179,13 +179,12 @@ def compute_pair_cost(helper: Helper, household: Household, walk: int, weights: 
     -60
 
     """
-    other_dialect = bool(household.dialect) and household.dialect not in helper.dialects
-    return (
-        walk
-        + weights.missing_skill * len(household.needs - helper.skills)
-        + weights.dialect * other_dialect
-        - weights.continuity * (household.helper == helper.id)
-    )
+    cost = walk + weights.missing_skill * len(household.needs - helper.skills)
+    if household.dialect and household.dialect not in helper.dialects:
+        cost += weights.dialect
+    if household.helper == helper.id:
+        cost -= weights.continuity
+    return cost
 
 
 def _find_reason_to_exclude_helper(helper: Helper, day: date) -> str | None:
@@ -277,14 +276,17 @@ def candidates(
                 counts[household.id][broken_rule] += 1
             else:
                 cost = compute_pair_cost(helper, household, walk_seconds, weights)
-                options.append((helper.id != household.helper, cost, col))
+                is_new = helper.id != household.helper
+                options.append((is_new, cost, col))
 
         options.sort()
         counts[household.id]["beyond_nearest"] = max(0, len(options) - k)
         edges += sorted([(row, col, cost, not is_new) for is_new, cost, col in options[:k]])
 
+    # One array for each of the four values of an edge; the reshape gives four empty ones if there is no edge.
     rows, cols, costs, is_current = np.array(edges, np.int64).reshape(-1, 4).T
     helpers_wanted = [household.wanted for household in ready_households]
+    all_want_one = all(count == 1 for count in helpers_wanted)
     problem = Problem(
         helpers=[helper.id for helper in fit_helpers],
         households=[household.id for household in ready_households],
@@ -293,7 +295,7 @@ def candidates(
         cost=costs.copy(),
         capacity=np.array([min(helper.capacity, len(weights.load)) for helper in fit_helpers], np.int64),
         risk=np.array([household.risk for household in ready_households], np.int64),
-        wanted=np.array(helpers_wanted, np.int64) if any(count != 1 for count in helpers_wanted) else None,
+        wanted=None if all_want_one else np.array(helpers_wanted, np.int64),
         load_cost=weights.load,
         current=is_current.astype(bool),
         nodes=[helper.node for helper in fit_helpers],

@@ -60,44 +60,55 @@ class Problem:
     nodes: Sequence[int] | None = None
 
     def __post_init__(self) -> None:
-        for has_failed, message in self._list_validation_checks():
-            if has_failed:
-                raise ValueError(message)
+        self._validate_arrays()
+        self._validate_edges()
+        self._validate_values()
 
-    def _list_validation_checks(self) -> list[tuple[bool, str]]:
-        edge_count = len(self.rows)
-        helper_count = len(self.helpers)
-        household_count = len(self.households)
+    def _validate_arrays(self) -> None:
         integer_arrays = (self.rows, self.cols, self.cost, self.capacity, self.risk)
         if any(array.dtype != np.int64 or array.ndim != 1 for array in integer_arrays):
-            return [(True, "arrays must be one-dimensional int64")]
-        if not (len(self.cols) == len(self.cost) == edge_count and len(self.capacity) == helper_count):
-            return [(True, "edges or capacities have different lengths")]
-        if len(self.risk) != household_count or (self.wanted is not None and len(self.wanted) != household_count):
-            return [(True, "risk or wanted have another length than the households")]
+            raise ValueError("arrays must be one-dimensional int64")
 
+        edge_lengths_agree = len(self.cols) == len(self.cost) == len(self.rows)
+        if not edge_lengths_agree or len(self.capacity) != len(self.helpers):
+            raise ValueError("edges or capacities have different lengths")
+
+        household_count = len(self.households)
+        wanted_fits = self.wanted is None or len(self.wanted) == household_count
+        if len(self.risk) != household_count or not wanted_fits:
+            raise ValueError("risk or wanted have another length than the households")
+
+    def _validate_edges(self) -> None:
+        if len(self.rows) == 0:
+            return
+
+        rows_in_range = self.rows.min() >= 0 and self.rows.max() < len(self.households)
+        cols_in_range = self.cols.min() >= 0 and self.cols.max() < len(self.helpers)
+        if not (rows_in_range and cols_in_range):
+            raise ValueError("an edge names somebody who is not there")
+        if (np.diff(self.rows) < 0).any():
+            raise ValueError("edges must ascend by household")
+        if not self._are_edges_distinct():
+            raise ValueError("two edges join the same two")
+
+    def _validate_values(self) -> None:
         loads = self.load_cost
-        indexes_in_range = edge_count == 0 or (
-            self.rows.min() >= 0
-            and self.rows.max() < household_count
-            and self.cols.min() >= 0
-            and self.cols.max() < helper_count
-        )
-        if not indexes_in_range:
-            return [(True, "an edge names somebody who is not there")]
+        highest_penalty = 2 * RISK_CLASSES * self.unmet  # the most that `unmet_cost` returns
 
-        key_steps = np.diff(self.rows) * max(1, helper_count) + np.diff(self.cols)
-        return [
-            (bool((np.diff(self.rows) < 0).any()), "edges must ascend by household"),
-            (bool((key_steps == 0).any()) or not self._are_edges_distinct(), "two edges join the same two"),
-            (not loads or loads[0] < 0 or list(loads) != sorted(loads), "load_cost must ascend from 0 or more"),
-            (bool(((self.capacity < 0) | (self.capacity > len(loads))).any()), "capacity outside load_cost"),
-            (bool(((self.risk < 1) | (self.risk > RISK_CLASSES)).any()), f"risk outside 1 to {RISK_CLASSES}"),
-            (self.wanted is not None and bool((self.wanted < 0).any()), "wanted must not be negative"),
-            (self.current is not None and len(self.current) != edge_count, "current has another length than the edges"),
-            (self.nodes is not None and len(self.nodes) != helper_count, "nodes has another length than the helpers"),
-            (2 * RISK_CLASSES * self.unmet * max(1, self.units) >= 2**62, "costs too large for 64 bits"),
-        ]
+        if not loads or loads[0] < 0 or list(loads) != sorted(loads):
+            raise ValueError("load_cost must ascend from 0 or more")
+        if ((self.capacity < 0) | (self.capacity > len(loads))).any():
+            raise ValueError("capacity outside load_cost")
+        if ((self.risk < 1) | (self.risk > RISK_CLASSES)).any():
+            raise ValueError(f"risk outside 1 to {RISK_CLASSES}")
+        if self.wanted is not None and (self.wanted < 0).any():
+            raise ValueError("wanted must not be negative")
+        if self.current is not None and len(self.current) != len(self.rows):
+            raise ValueError("current has another length than the edges")
+        if self.nodes is not None and len(self.nodes) != len(self.helpers):
+            raise ValueError("nodes has another length than the helpers")
+        if highest_penalty * max(1, self.units) >= 2**62:
+            raise ValueError("costs too large for 64 bits")
 
     def without(self, gone: Collection[str]) -> Problem:
         """Return a copy of the problem in which the given helpers have no capacity."""
@@ -105,7 +116,9 @@ class Problem:
             return self
         capacity = self.capacity.copy()
         gone_ids = set(gone)
-        capacity[[index for index, helper_id in enumerate(self.helpers) if helper_id in gone_ids]] = 0
+        gone_indexes = [index for index, helper_id in enumerate(self.helpers) if helper_id in gone_ids]
+        capacity[gone_indexes] = 0
+
         reduced_problem = copy(self)  # what was checked once holds for it too, so it is not checked again
         object.__setattr__(reduced_problem, "capacity", capacity)
         return reduced_problem
@@ -147,7 +160,8 @@ class Problem:
         wanted = int(self.demand[household])
         any_wants_several = self.wanted is not None and bool((self.demand > 1).any())
         is_last_helper = unit == wanted - 1 and any_wants_several
-        return (risk + (RISK_CLASSES if is_last_helper else 0)) * self.unmet
+        weight = risk + RISK_CLASSES if is_last_helper else risk
+        return weight * self.unmet
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -16,21 +17,36 @@ from mulin.engines.reach.ways import NO_HEIGHT, Way, compute_distance_mm
 Ints = NDArray[np.int64]
 
 
+class _Segments(NamedTuple):
+    """The segments of one edge: their two points, way, length, and the milliseconds in each direction."""
+
+    a: Ints
+    b: Ints
+    way: Ints
+    length: Ints
+    ahead: Ints
+    back: Ints
+
+
+class _Position(NamedTuple):
+    """A position on an edge; positions compare in the edge's direction."""
+
+    segment: int
+    along_mm: int
+
+
 @dataclass
 class _AddedEdges:
-    """The segments and edges to be appended to a network."""
+    """The edges to be appended to a network, with their segments."""
 
-    u: list[int]
-    v: list[int]
-    counts: list[int]
-    columns: list[list[Ints]]  # a, b, way, length, ahead, back
+    u: list[int] = field(default_factory=list)
+    v: list[int] = field(default_factory=list)
+    segments: list[_Segments] = field(default_factory=list)
 
-    def add_edge(self, u: int, v: int, columns: list[Ints]) -> None:
+    def add_edge(self, u: int, v: int, segments: _Segments) -> None:
         self.u.append(u)
         self.v.append(v)
-        self.counts.append(len(columns[0]))
-        for column, new_values in zip(self.columns, columns, strict=True):
-            column.append(new_values)
+        self.segments.append(segments)
 
 
 def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: int = int(Way.FOOTPATH)) -> Costs:
@@ -67,36 +83,50 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
 
     net = cost.net
     stations = list(net.stations)
-    added_edges = _AddedEdges([], [], [], [[] for _ in range(6)])
+    added_edges = _AddedEdges()
     lon7: list[int] = []
     lat7: list[int] = []
     new_points: list[int] = []
     for end in (a, b):
         station = MidEdgeJunction(
-            net.size + len(new_points), int(end.edge[0]), int(end.segment[0]), int(end.along_mm[0])
+            node=net.size + len(new_points),
+            edge=int(end.edge[0]),
+            segment=int(end.segment[0]),
+            along_mm=int(end.along_mm[0]),
         )
         point = len(net.raw.lon7) + len(new_points)
         point_a = net.seg_a[station.segment]
         point_b = net.seg_b[station.segment]
         share = station.along_mm / max(int(net.length_mm[station.segment]), 1)
-        lon7.append(int(net.raw.lon7[point_a]) + round(share * int(net.raw.lon7[point_b] - net.raw.lon7[point_a])))
-        lat7.append(int(net.raw.lat7[point_a]) + round(share * int(net.raw.lat7[point_b] - net.raw.lat7[point_a])))
+        lon7.append(_interpolate_coordinate(net.raw.lon7[point_a], net.raw.lon7[point_b], share))
+        lat7.append(_interpolate_coordinate(net.raw.lat7[point_a], net.raw.lat7[point_b], share))
         new_points.append(point)
         _connect_new_junction(cost, added_edges, station, stations, new_points)
         stations.append(station)
 
     length = length_mm
     if length is None:
-        length = int(compute_distance_mm(*(np.array([axis]) for axis in (lon7[0], lat7[0], lon7[1], lat7[1])))[0])
+        lon7_from, lon7_to = lon7
+        lat7_from, lat7_to = lat7
+        distances = compute_distance_mm(
+            np.array([lon7_from]), np.array([lat7_from]), np.array([lon7_to]), np.array([lat7_to])
+        )
+        length = int(distances[0])
 
     lengths = np.array([max(length, 1)])
     flat_ms, blocked = compute_flat_ground_walking_times(lengths, np.array([flags]), cost.walker)
     ms = np.where(blocked, BLOCKED, np.rint(flat_ms).astype(np.int64))
     way = np.array([len(net.raw.flags)])
-    added_edges.add_edge(
-        net.size, net.size + 1, [np.array([new_points[0]]), np.array([new_points[1]]), way, lengths, ms, ms]
+    point_from, point_to = new_points
+    segments = _Segments(a=np.array([point_from]), b=np.array([point_to]), way=way, length=lengths, ahead=ms, back=ms)
+    added_edges.add_edge(net.size, net.size + 1, segments)
+    return _build_costs_with_added_edges(
+        cost, added_edges, stations, new_points=new_points, lon7=lon7, lat7=lat7, flags=flags
     )
-    return _build_costs_with_added_edges(cost, added_edges, stations, (new_points, lon7, lat7), flags)
+
+
+def _interpolate_coordinate(begin: np.int64, end: np.int64, share: float) -> int:
+    return int(begin) + round(share * int(end - begin))
 
 
 def _connect_new_junction(
@@ -112,14 +142,14 @@ def _connect_new_junction(
     def get_junction_point(node: int) -> int:
         return int(net.node_point[node]) if node < net.size else new_points[node - net.size]
 
-    first = int(net.seg_start[station.edge])
-    last = int(net.seg_start[station.edge + 1])
+    first_segment = int(net.seg_start[station.edge])
+    last_segment = int(net.seg_start[station.edge + 1]) - 1
     u = int(net.u[station.edge])
     v = int(net.v[station.edge])
-    position = (station.segment, station.along_mm)
+    position = _Position(station.segment, station.along_mm)
 
-    edge_begin = (first, 0)
-    edge_end = (last - 1, int(net.length_mm[last - 1]))
+    edge_begin = _Position(first_segment, along_mm=0)
+    edge_end = _Position(last_segment, along_mm=int(net.length_mm[last_segment]))
     station_point = get_junction_point(station.node)
     segments_from_u = _copy_segments_between(cost, edge_begin, position, (get_junction_point(u), station_point))
     added_edges.add_edge(u, station.node, segments_from_u)
@@ -128,7 +158,7 @@ def _connect_new_junction(
 
     for other in stations:
         if other.edge == station.edge:
-            other_position = (other.segment, other.along_mm)
+            other_position = _Position(other.segment, other.along_mm)
             tail, head = (station.node, other.node) if position <= other_position else (other.node, station.node)
             points = (get_junction_point(tail), get_junction_point(head))
             segments = _copy_segments_between(
@@ -137,16 +167,12 @@ def _connect_new_junction(
             added_edges.add_edge(tail, head, segments)
 
 
-def _copy_segments_between(
-    cost: Costs, begin: tuple[int, int], end: tuple[int, int], points: tuple[int, int]
-) -> list[Ints]:
+def _copy_segments_between(cost: Costs, begin: _Position, end: _Position, points: tuple[int, int]) -> _Segments:
     """Copy the segments between two positions on an edge, cut at both and ending at the given points."""
     net = cost.net
-    first_segment, begin_mm = begin
-    last_segment, end_mm = end
-    run = np.arange(first_segment, last_segment + 1)
-    low = np.where(run == first_segment, begin_mm, 0)
-    high = np.where(run == last_segment, end_mm, net.length_mm[run])
+    run = np.arange(begin.segment, end.segment + 1)
+    low = np.where(run == begin.segment, begin.along_mm, 0)
+    high = np.where(run == end.segment, end.along_mm, net.length_mm[run])
 
     a = net.seg_a[run].copy()
     b = net.seg_b[run].copy()
@@ -158,19 +184,24 @@ def _copy_segments_between(
     reaches_end = high >= net.length_mm[run]
     ahead_high = np.where(reaches_end, cost.ahead[run], ahead_high)
     back_high = np.where(reaches_end, cost.back[run], back_high)
-    return [a, b, net.seg_way[run], high - low, ahead_high - ahead_low, back_high - back_low]
+    return _Segments(
+        a=a, b=b, way=net.seg_way[run], length=high - low, ahead=ahead_high - ahead_low, back=back_high - back_low
+    )
 
 
 def _build_costs_with_added_edges(
     cost: Costs,
     added_edges: _AddedEdges,
     stations: list[MidEdgeJunction],
-    feet: tuple[list[int], list[int], list[int]],
+    *,
+    new_points: list[int],
+    lon7: list[int],
+    lat7: list[int],
     flags: int,
 ) -> Costs:
+    """Return the costs on a copy of the network that has two more points, one way between them, and the new edges."""
     net = cost.net
     raw = cost.net.raw
-    new_points, lon7, lat7 = feet
     two_zeros = np.zeros(2, np.int64)
     raw = replace(
         raw,
@@ -189,24 +220,25 @@ def _build_costs_with_added_edges(
 
     u = np.concatenate([net.u, added_edges.u])
     v = np.concatenate([net.v, added_edges.v])
-    old_columns = (net.seg_a, net.seg_b, net.seg_way, net.length_mm, cost.ahead, cost.back)
-    a, b, way, length, ahead, back = (
-        np.concatenate([old_column, *new_values])
-        for old_column, new_values in zip(old_columns, added_edges.columns, strict=True)
-    )
+    old_segments = _Segments(net.seg_a, net.seg_b, net.seg_way, net.length_mm, cost.ahead, cost.back)
+    columns = zip(old_segments, *added_edges.segments, strict=True)  # each field's old array, then its new ones
+    segments = _Segments._make(np.concatenate(column) for column in columns)
+    segment_counts = [len(edge_segments.a) for edge_segments in added_edges.segments]
+
     extended_net = Network(
-        raw,
-        np.concatenate([net.node_point, new_points]),
-        u,
-        v,
-        np.concatenate([net.seg_start, net.seg_start[-1] + np.cumsum(added_edges.counts)]),
-        a,
-        b,
-        way,
-        length,
-        label_connected_components(u, v, net.size + 2),
-        net.outcomes,
-        tuple(stations),
-        net.surveyed,
+        raw=raw,
+        node_point=np.concatenate([net.node_point, new_points]),
+        u=u,
+        v=v,
+        seg_start=np.concatenate([net.seg_start, net.seg_start[-1] + np.cumsum(segment_counts)]),
+        seg_a=segments.a,
+        seg_b=segments.b,
+        seg_way=segments.way,
+        length_mm=segments.length,
+        component=label_connected_components(u, v, net.size + 2),
+        outcomes=net.outcomes,
+        stations=tuple(stations),
+        links_from=net.surveyed,
     )
-    return Costs(extended_net, cost.walker, ahead, back, np.concatenate([cost.shut, two_zeros > 0]))
+    shut = np.concatenate([cost.shut, [False, False]])  # both new junctions are open
+    return Costs(extended_net, cost.walker, segments.ahead, segments.back, shut)

@@ -19,6 +19,12 @@ Ints = NDArray[np.int64]
 Box = tuple[int, int, int, int]
 Progress = Callable[[int], None]
 
+_UNKNOWN_COORDINATE = osmium.osm.Location().x
+_NODE_TAG_KEYS = ("highway", "barrier", "kerb", "ele")
+_WAY_TAG_KEYS = ("highway", "barrier", "waterway", "natural")
+_LOWEST_METRES = -500
+_HIGHEST_METRES = 9000
+
 
 def read_osm(path: Path, box: Box | None = None, progress: Progress | None = None) -> RawWays:
     """Read an OpenStreetMap extract's walkable ways, with their gates, kerbs, crossings, walls and water.
@@ -81,22 +87,24 @@ class ParsedWays:
 
     def filter_by_box(self, box: Box | None) -> ParsedWays:
         """Keep the ways that have at least two known points, one of them in the box; unknown points are dropped."""
-        is_known = self.xs != _UNKNOWN
+        is_known = self.xs != _UNKNOWN_COORDINATE
         in_box = is_known
         if box is not None:
             west, south, east, north = box
             in_box = is_known & (self.xs >= west) & (self.xs <= east) & (self.ys >= south) & (self.ys <= north)
 
-        way = np.repeat(np.arange(len(self.count)), self.count)
-        count = np.bincount(way[is_known], minlength=len(self.count))
-        keep_way = (count >= 2) & (np.bincount(way[in_box], minlength=len(self.count)) > 0)
-        keep_point = is_known & keep_way[way]
+        way_count = len(self.count)
+        way_of_point = np.repeat(np.arange(way_count), self.count)
+        known_per_way = np.bincount(way_of_point[is_known], minlength=way_count)
+        in_box_per_way = np.bincount(way_of_point[in_box], minlength=way_count)
+        keep_way = (known_per_way >= 2) & (in_box_per_way > 0)
+        keep_point = is_known & keep_way[way_of_point]
         return replace(
             self,
             ids=self.ids[keep_point],
             xs=self.xs[keep_point],
             ys=self.ys[keep_point],
-            count=count[keep_way],
+            count=known_per_way[keep_way],
             flags=self.flags[keep_way],
             way_ids=self.way_ids[keep_way],
             name=self.name[keep_way],
@@ -104,16 +112,19 @@ class ParsedWays:
 
     def to_raw_ways(self) -> RawWays:
         """Convert the parsed data to `RawWays`, storing each point once."""
+        # `first`: where each distinct point first occurs; `refs`: the distinct point of each occurrence.
         point_id, first, refs = np.unique(self.ids, return_index=True, return_inverse=True)
         height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)
         spot = np.zeros(len(point_id), np.int64)
+
         tagged_ids = np.array(list(self.spots), np.int64)
-        positions = np.minimum(np.searchsorted(point_id, tagged_ids), max(len(point_id) - 1, 0))
         if len(tagged_ids) and len(point_id):
+            # Look up each tagged point among the sorted ids; one that lies on no way finds another id there.
+            positions = np.minimum(np.searchsorted(point_id, tagged_ids), len(point_id) - 1)
             on_ways = np.flatnonzero(point_id[positions] == tagged_ids)
-            flags_and_heights = np.array(list(self.spots.values()), np.int64)
-            spot[positions[on_ways]] = flags_and_heights[on_ways, 0]
-            height_cm[positions[on_ways]] = flags_and_heights[on_ways, 1]
+            tagged_flags, tagged_heights = np.array(list(self.spots.values()), np.int64).T
+            spot[positions[on_ways]] = tagged_flags[on_ways]
+            height_cm[positions[on_ways]] = tagged_heights[on_ways]
 
         return RawWays(
             lon7=self.xs[first],
@@ -134,7 +145,9 @@ class ParsedWays:
 def _parse_point_tags(tags: Tags) -> tuple[int, int] | None:
     flag = parse_point_flags(tags)
     height = _parse_height_cm(tags.get("ele", ""))
-    return (flag, height) if flag or height != NO_HEIGHT else None
+    if not flag and height == NO_HEIGHT:
+        return None
+    return flag, height
 
 
 def _has_point_in_box(points: list[tuple[int, int, int]], box: Box | None) -> bool:
@@ -157,7 +170,7 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
     spots = dict[int, tuple[int, int]]()
 
     kinds = osmium.osm.NODE | osmium.osm.WAY
-    key_filter = osmium.filter.KeyFilter(*{*_NODES, *_WAYS})
+    key_filter = osmium.filter.KeyFilter(*{*_NODE_TAG_KEYS, *_WAY_TAG_KEYS})
     try:
         for element in osmium.FileProcessor(str(path), kinds).with_locations().with_filter(key_filter):
             if isinstance(element, osmium.osm.Node):
@@ -179,7 +192,8 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
                 point_counts.append(len(points))
                 flags.append(flag)
                 way_ids.append(element.id)
-                name_indexes.append(names.setdefault(element.tags.get("name", "") or "", len(names)))
+                name = element.tags.get("name", "") or ""
+                name_indexes.append(names.setdefault(name, len(names)))  # a new name gets the next index
                 if progress is not None and len(flags) % 1000 == 0:
                     progress(len(flags))
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
@@ -198,17 +212,12 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
     )
 
 
-_UNKNOWN = osmium.osm.Location().x
-_NODES = ("highway", "barrier", "kerb", "ele")
-_WAYS = ("highway", "barrier", "waterway", "natural")
-
-
 def _parse_height_cm(text: str | None) -> int:
     try:
         metres = float(text) if text else float("nan")
     except ValueError:
         return NO_HEIGHT
-    return round(metres * 100) if -500 < metres < 9000 else NO_HEIGHT
+    return round(metres * 100) if _LOWEST_METRES < metres < _HIGHEST_METRES else NO_HEIGHT
 
 
 @dataclass(frozen=True)
@@ -254,10 +263,10 @@ def read_features(path: Path, keys: tuple[str, ...] = ("amenity", "shop", "leisu
             if isinstance(element, osmium.osm.Node):
                 yield Feature("node", element.id, element.location.x, element.location.y, dict(element.tags))
             elif isinstance(element, osmium.osm.Way):
-                ring = tuple((node.x, node.y) for node in element.nodes if node.x != _UNKNOWN)
+                ring = tuple((node.x, node.y) for node in element.nodes if node.x != _UNKNOWN_COORDINATE)
                 if ring:
-                    # The closing point would count twice.
-                    corners = ring[:-1] if len(ring) > 1 and ring[0] == ring[-1] else ring
+                    is_closed = len(ring) > 1 and ring[0] == ring[-1]
+                    corners = ring[:-1] if is_closed else ring  # the closing point would count twice
                     lon7, lat7 = (sum(axis) // len(corners) for axis in zip(*corners, strict=True))
                     yield Feature("way", element.id, lon7, lat7, dict(element.tags), ring)
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
