@@ -32,6 +32,7 @@ from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
 
 ROWS = 30
+_MAX_CATEGORY_CODE_LENGTH = 40
 NAMES: dict[str, str | Promise] = {
     "matters": _("事项"),
     "voices": _("反映记录"),
@@ -81,6 +82,10 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     for matter in evidence.matters:
         matter.cited = cited_sequences.get(matter.thread.number)  # type: ignore[attr-defined]
 
+    days_waited = 0
+    if brief.published_at:
+        days_waited = (to_local_date(now) - to_local_date(brief.published_at)).days
+
     return {
         "brief": brief,
         "counted": evidence,
@@ -105,7 +110,7 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
             lambda count: npgettext("数字后面", "次", "次", count),
         ),
         "published": is_published,
-        "waited": (to_local_date(now) - to_local_date(brief.published_at)).days if brief.published_at else 0,
+        "waited": days_waited,
     }
 
 
@@ -130,7 +135,7 @@ def show_records_behind_brief_figure(request: Request, number: str, what: str) -
     rate_kind, _dash, part = what.partition("-")
     query = request.GET
     place = clean_public_place_path(query.get("place", ""))
-    category = query.get("category", "")[:40].replace("\x00", "")
+    category = query.get("category", "")[:_MAX_CATEGORY_CODE_LENGTH].replace("\x00", "")
     month = parse_month_parameter(query.get("month", ""))
 
     if rate_kind in {*RateKind} and part in PARTS:
@@ -144,7 +149,9 @@ def show_records_behind_brief_figure(request: Request, number: str, what: str) -
     else:
         raise Http404
 
-    filter_labels = [community.title for community in list_communities().filter(path=place)] if place else []
+    filter_labels: list[str] = []
+    if place:
+        filter_labels += [community.title for community in list_communities().filter(path=place)]
     if category:
         filter_labels.append(categories.get_category_name(category))
     if month:

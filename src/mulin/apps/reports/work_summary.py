@@ -33,6 +33,8 @@ PERIOD_WORDS = {
     YEAR: ("本年度", "上年"),
 }
 RED = RGBColor(0xD0, 0x02, 0x1B)
+_LETTERHEAD_MAX_FONT_POINTS = 36
+_LETTERHEAD_WIDTH_POINTS = 400
 
 
 @dataclass(frozen=True)
@@ -88,13 +90,21 @@ def compose_work_summary(period: Period, place: Place, viewer: Viewer, now: date
             sentences_by_topic[part.topic] += part.sentences
 
     our_place = {PlaceKind.STREET.value: "我街道", "village": "我村"}.get(place.kind, "我社区")
-    subject = "本人" if own_work else our_place
+    if own_work:
+        subject = "本人"
+        owner_name = viewer.name
+        author = viewer.name
+    else:
+        subject = our_place
+        owner_name = place.name
+        author = _get_signing_body(place)
+
     return WorkSummary(
-        title=f"{viewer.name if own_work else place.name}{period.name}工作总结",
+        title=f"{owner_name}{period.name}工作总结",
         opening=f"现将{subject}{format_day_range(scope.first_day, scope.last_day)}工作情况总结如下。",
         paragraphs=[(topic.value, "".join(sentences)) for topic, sentences in sentences_by_topic.items()],
         problems="".join(problem for part in parts for problem in part.problems),
-        author=viewer.name if own_work else _get_signing_body(place),
+        author=author,
         day=to_local_date(now),
     )
 
@@ -105,7 +115,8 @@ def _add_letterhead(document: Document, name: str) -> None:
     paragraph.paragraph_format.space_after = Pt(24)
 
     run = paragraph.add_run(word.clean_document_text(name))
-    word.set_run_font(run, word.TITLE_FONT, min(36, 400 // len(name)))
+    font_points = min(_LETTERHEAD_MAX_FONT_POINTS, _LETTERHEAD_WIDTH_POINTS // len(name))
+    word.set_run_font(run, word.TITLE_FONT, font_points)
     run.font.color.rgb = RED
 
     border = parse_xml(
@@ -123,7 +134,7 @@ def _add_work_paragraphs(document: Document, summary: WorkSummary) -> None:
         label = f"（{format_chinese_numeral(number)}）" if len(summary.paragraphs) > 1 else ""
         run = paragraph.add_run(f"{label}{heading}。")
         run.bold = True
-        word.set_run_font(run, "楷体", 16)
+        word.set_run_font(run, "楷体", points=16)
         paragraph.add_run(word.clean_document_text(text))
 
 

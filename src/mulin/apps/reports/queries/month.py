@@ -61,12 +61,20 @@ def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
     )
 
 
-def _build_ended_rounds_query(*results: str) -> Callable[[Month, datetime], QuerySet[Any]]:
-    return lambda month, _now: (
-        Round.objects.filter(end_month=month.number)
-        .annotate(stood=as_of.select_past_round_result(month.end))
-        .filter(stood__in=[*map(str, results)])
-    )
+def _build_ended_rounds_figure(*results: str) -> FigureType:
+    def list_ended_rounds(month: Month, _now: datetime) -> QuerySet[Any]:
+        return (
+            Round.objects.filter(end_month=month.number)
+            .annotate(stood=as_of.select_past_round_result(month.end))
+            .filter(stood__in=[str(result) for result in results])
+        )
+
+    return FigureType(rows=list_ended_rounds, path="place_path", by="", order="ended_at")
+
+
+def _list_reopened_rounds(month: Month, _now: datetime) -> QuerySet[Round]:
+    later_rounds = Round.objects.filter(_build_within_month_filter("started_at", month), number__gt=1)
+    return later_rounds.exclude(result=RoundResult.MERGED, ended_at__lt=month.end)
 
 
 def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
@@ -77,82 +85,75 @@ def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
 
 
 FIGURE_TYPES = {
-    "heard": FigureType(_list_month_voices, "heard_in", "channel", "heard_at"),
+    "heard": FigureType(rows=_list_month_voices, path="heard_in", by="channel", order="heard_at"),
     "about": FigureType(
-        lambda month, now: _list_month_voices(month, now).filter(
+        rows=lambda month, now: _list_month_voices(month, now).filter(
             Q(links__undone_at=None) | Q(links__undone_at__gte=month.end), links__at__lt=month.end
         ),
-        "heard_in",
-        lambda month: as_of.select_past_matter_category(month.end, "links__matter"),
-        "heard_at",
+        path="heard_in",
+        by=lambda month: as_of.select_past_matter_category(month.end, "links__matter"),
+        order="heard_at",
     ),
     "opened": FigureType(
-        lambda month, _now: Matter.objects.filter(
+        rows=lambda month, _now: Matter.objects.filter(
             ~as_of.match_matters_merged_before(month.end), _build_within_month_filter("opened_at", month)
         ),
-        "place_path",
-        lambda month: as_of.select_past_matter_category(month.end),
-        "opened_at",
+        path="place_path",
+        by=lambda month: as_of.select_past_matter_category(month.end),
+        order="opened_at",
     ),
     "promised": FigureType(
-        lambda month, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", month)),
-        "matter__place_path",
-        "",
-        "promised_at",
+        rows=lambda month, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", month)),
+        path="matter__place_path",
+        by="",
+        order="promised_at",
     ),
     "delivered": FigureType(
-        lambda month, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", month)),
-        "matter__place_path",
-        "",
-        "delivered_at",
+        rows=lambda month, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", month)),
+        path="matter__place_path",
+        by="",
+        order="delivered_at",
     ),
-    "solved": FigureType(_build_ended_rounds_query(RoundResult.SOLVED), "place_path", "", "ended_at"),
-    "not_solved": FigureType(_build_ended_rounds_query(*NOT_SOLVED), "place_path", "", "ended_at"),
-    "unjudged": FigureType(_build_ended_rounds_query(RoundResult.UNJUDGED), "place_path", "", "ended_at"),
-    "reopened": FigureType(
-        lambda month, _now: Round.objects.filter(_build_within_month_filter("started_at", month), number__gt=1).exclude(
-            result=RoundResult.MERGED, ended_at__lt=month.end
-        ),
-        "place_path",
-        "",
-        "started_at",
-    ),
-    "late": FigureType(_list_overdue_matters, "place_path", "", "due_at"),
+    "solved": _build_ended_rounds_figure(RoundResult.SOLVED),
+    "not_solved": _build_ended_rounds_figure(*NOT_SOLVED),
+    "unjudged": _build_ended_rounds_figure(RoundResult.UNJUDGED),
+    "reopened": FigureType(rows=_list_reopened_rounds, path="place_path", by="", order="started_at"),
+    "late": FigureType(rows=_list_overdue_matters, path="place_path", by="", order="due_at"),
     "raised": FigureType(
-        lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="late_told"),
-        "thread__place_path",
-        "",
-        "at",
+        rows=lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="late_told"),
+        path="thread__place_path",
+        by="",
+        order="at",
     ),
     "urged": FigureType(
-        lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="urged"),
-        "thread__place_path",
-        "",
-        "at",
+        rows=lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="urged"),
+        path="thread__place_path",
+        by="",
+        order="at",
     ),
     "watched": FigureType(
-        lambda month, _now: Matter.objects.filter(
+        rows=lambda month, _now: Matter.objects.filter(
             thread__in=Entry.objects.filter(_build_within_month_filter("at", month), verb="watched").values("thread")
         ),
-        "place_path",
-        "",
-        "opened_at",
+        path="place_path",
+        by="",
+        order="opened_at",
     ),
     "decided": FigureType(
-        lambda month, _now: AgendaItem.objects.filter(
+        rows=lambda month, _now: AgendaItem.objects.filter(
             _build_within_month_filter("meeting__starts_at", month), meeting__state__in=HELD_STATES, postponed=False
         ).exclude(disposition=""),
-        "meeting__place_path",
-        "",
-        "meeting__starts_at",
+        path="meeting__place_path",
+        by="",
+        order="meeting__starts_at",
     ),
     "meetings": FigureType(
-        lambda month, _now: Meeting.objects.filter(
+        rows=lambda month, _now: Meeting.objects.filter(
             _build_within_month_filter("starts_at", month), state__in=HELD_STATES
         ),
-        "place_path",
-        "",
-        "starts_at",
+        path="place_path",
+        by="",
+        order="starts_at",
     ),
 }
 
@@ -169,7 +170,8 @@ def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, n
     if key and kind.by:
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     records = records.model._default_manager.filter(pk__in=records.values("pk"))
-    ordered_records: QuerySet[Any] = records.order_by(kind.order if figure_name == "late" else f"-{kind.order}", "-pk")
+    ordering = kind.order if figure_name == "late" else f"-{kind.order}"
+    ordered_records: QuerySet[Any] = records.order_by(ordering, "-pk")
     return ordered_records
 
 
@@ -199,9 +201,12 @@ class MonthFigures:
 
 def get_month_figures(month: Month, *figure_names: str, now: datetime) -> MonthFigures:
     """Return the wanted figures of a month, or all, counted in one query at most once a minute."""
-    return get_cached_count(
-        lambda: count_month_figures([month], figure_names or tuple(FIGURE_TYPES), now)[0], month, figure_names, now=now
-    )
+
+    def count_figures() -> MonthFigures:
+        [figures] = count_month_figures([month], figure_names or tuple(FIGURE_TYPES), now)
+        return figures
+
+    return get_cached_count(count_figures, month, figure_names, now=now)
 
 
 def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], now: datetime) -> list[MonthFigures]:
@@ -211,22 +216,23 @@ def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], no
         return Value(value, output_field=CharField())
 
     queries = []
-    for what in figure_names:
-        kind = FIGURE_TYPES[what]
+    for figure_name in figure_names:
+        kind = FIGURE_TYPES[figure_name]
         for month in months:
             columns = {
                 "of_month": Value(month.number),
-                "figure": build_text_literal(what),
+                "figure": build_text_literal(figure_name),
                 "home": select_community_path(kind.path),
                 "key": kind.build_breakdown_key(month) if kind.by else build_text_literal(""),
             }
             records = (
                 _list_counted_records_in_place(kind, month, now).order_by().annotate(**columns).values_list(*columns)
             )
-            queries.append(records.annotate(n=Count("pk", distinct=what == "about")))
+            has_duplicates = figure_name == "about"  # its join repeats a voice once for each link
+            queries.append(records.annotate(n=Count("pk", distinct=has_duplicates)))
 
     figures_by_month = {month.number: MonthFigures() for month in months}
     combined = queries[0].union(*queries[1:], all=True) if len(queries) > 1 else queries[0]
-    for number, what, community_path, key, count in combined:
-        figures_by_month[number].add_count(what, community_path, key, count)
+    for number, figure_name, community_path, key, count in combined:
+        figures_by_month[number].add_count(figure_name, community_path, key, count)
     return list(figures_by_month.values())

@@ -157,9 +157,8 @@ class MonthReport:
 
     def get_total_line(self, figure_name: str) -> ReportLine:
         """Return a figure's total line, without breakdown."""
-        return next(
-            line for section in self.sections for line in section.lines if line.what == figure_name and not line.parted
-        )
+        lines = (line for section in self.sections for line in section.lines)
+        return next(line for line in lines if line.what == figure_name and not line.parted)
 
     def iter_lines(self) -> Iterable[tuple[str, ReportLine]]:
         """Yield every figure with its section code, the per-community figures last."""
@@ -171,7 +170,9 @@ class MonthReport:
 
 def get_figure_label(figure_name: str, month: Month, now: datetime) -> str:
     """Return a figure's label; for a past month, "overdue now" becomes "overdue at month end"."""
-    return str(NAMES["late_then" if figure_name == "late" and month.end <= now else figure_name])
+    if figure_name == "late" and month.end <= now:
+        return str(NAMES["late_then"])
+    return str(NAMES[figure_name])
 
 
 def _build_monthly_report_line(
@@ -183,9 +184,8 @@ def _build_monthly_report_line(
         figures.get_count(figure_name, place=place, key=key) if figures.counts.total() else None
         for figures in earlier_months
     )
-    return ReportLine(
-        label, current.get_count(figure_name, place=place, key=key), figure_name, place, key, by, compared
-    )
+    count = current.get_count(figure_name, place=place, key=key)
+    return ReportLine(label=label, n=count, what=figure_name, place=place, key=key, parted=by, compared=compared)
 
 
 def _build_report_lines_by_section(
@@ -249,9 +249,9 @@ def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Mat
             watched=reminders.match_supervised_matter(report_month.end),
         )
     )
-    return (
-        list(matters) if report_month.end > now else as_of.rewind_overdue_matters_in_memory(matters, report_month.end)
-    )
+    if report_month.end > now:
+        return list(matters)
+    return as_of.rewind_overdue_matters_in_memory(matters, report_month.end)
 
 
 def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
@@ -280,10 +280,10 @@ def _count_figures_and_rates(
 ) -> tuple[list[MonthFigures], list[RateSet], list[AgendaItem]]:
     """Return the figures and rates of a month and its comparison months, and its decided agenda items."""
     months = [report_month, *report_month.compared]
-    scopes = [
-        RateScope((period.number,), place=period.place, until=period.end if period.end <= now else None)
-        for period in months
-    ]
+    scopes = []
+    for period in months:
+        until = period.end if period.end <= now else None
+        scopes.append(RateScope((period.number,), place=period.place, until=until))
 
     # Look up all past months at once, so that counting below does not query for each.
     as_of.find_matters_overdue_at_times([period.end for period in months if period.end <= now])
@@ -292,9 +292,14 @@ def _count_figures_and_rates(
     decided = month.list_records_counted_in_month("decided", report_month, "", now=now).select_related(
         "meeting__thread"
     )
-    least = rates.get_minimum_sample_size(to_local_date(now))
-    monthly_rates = rates.compute_rates_for_scopes(scopes, now=now, least=least)
-    decided_items = list(decided[:DECIDED])[::-1] if monthly_figures[0].get_count("decided") else []
+    minimum_sample_size = rates.get_minimum_sample_size(to_local_date(now))
+    monthly_rates = rates.compute_rates_for_scopes(scopes, now=now, least=minimum_sample_size)
+
+    decided_items = []
+    if monthly_figures[0].get_count("decided"):
+        decided_items = list(decided[:DECIDED])
+        decided_items.reverse()  # the latest items, shown oldest first
+
     return monthly_figures, monthly_rates, decided_items
 
 
@@ -312,18 +317,18 @@ def build_month_report(report_month: Month, places: list[Place], viewer: Viewer,
         for note in MonthNote.objects.filter(month=report_month.number, place_path=report_month.place)
     }
     heads = [get_figure_label(what, report_month, now) for what in COMMUNITY_TABLE_FIGURES]
-    community_rows = [
-        (
-            place.title,
-            [
+    community_rows = []
+    if not report_month.place:  # only the sub-district's report compares communities
+        for place in places:
+            community_lines = [
                 _build_monthly_report_line(monthly_figures, head, what, place.path)
                 for head, what in zip(heads, COMMUNITY_TABLE_FIGURES, strict=True)
-            ],
-        )
-        for place in places
-        if not report_month.place
-    ]
+            ]
+            community_rows.append((place.title, community_lines))
 
+    current_rates, *compared_rates = monthly_rates
+    is_over = report_month.end <= now
+    topics = [] if is_over else list(_list_report_hot_topics(viewer, report_month.place))
     return MonthReport(
         month=report_month,
         sections=[
@@ -331,13 +336,13 @@ def build_month_report(report_month: Month, places: list[Place], viewer: Viewer,
             for code in list_visible_report_sections(viewer)
         ],
         across=community_rows,
-        three=monthly_rates[0],
+        three=current_rates,
         late=late[:LATE],
-        topics=[] if report_month.end <= now else list(_list_report_hot_topics(viewer, report_month.place)),
+        topics=topics,
         made_at=now,
         communities=places,
         heads=heads,
-        compared=monthly_rates[1:],
+        compared=compared_rates,
         holders=_group_overdue_by_unit(late),
         decided=decided,
     )

@@ -7,7 +7,9 @@ until it is free. All coordinates are integers in a drawing `WIDTH` wide.
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Sequence
+from itertools import product
 from typing import NamedTuple
 
 WIDTH = 1000
@@ -17,9 +19,12 @@ LINE = 40  # the line height
 RADIUS = 33  # of a marker: 24 pixels across on that screen
 COLOURS = ("#faf6ef", "#dcebe4", "#b9dacd", "#92c4b2", "#69ab97")  # for zero, then by quarters of the highest count
 LATITUDE_STRETCH = 1155  # in thousandths: a degree of latitude against one of longitude, at 30° north
-_STEPS = (0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5)
-_ASIDE = (0, 1, -1, 2, -2, 3, -3, 4, -4, 6, -6, 8, -8)
-_SHIFT = 20
+# The offsets that are tried for a name and for a marker, nearest first.
+_NAME_STEPS_DOWN = (0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5)
+_NAME_STEP_HEIGHT = 20
+_MARKER_STEPS_ACROSS = (0, 1, -1, 2, -2, 3, -3, 4, -4, 6, -6, 8, -8)
+_MARKER_STEPS_DOWN = (0, -1, 1, -2, 2, -3, 3, -4, 4, -6, 6)
+_FIRST_CJK_CODE_POINT = 0x2E80
 
 Box = tuple[int, int, int, int]
 Spot = tuple[int, int]
@@ -72,7 +77,8 @@ def estimate_text_width(text: str, size: int = SIZE) -> int:
     >>> estimate_text_width("桂花"), estimate_text_width("Ab")
     (68, 36)
     """
-    return sum(size if ord(character) > 0x2E7F else size * 11 // 20 for character in text)
+    narrow_width = size * 11 // 20
+    return sum(size if ord(character) >= _FIRST_CJK_CODE_POINT else narrow_width for character in text)
 
 
 def wrap_place_name(name: str, room: int) -> list[str]:
@@ -114,7 +120,8 @@ def do_boxes_overlap(box: Box, other: Box) -> bool:
 
 def get_fill_colour(count: int, highest: int) -> str:
     """Return the map colour for a count, according to which quarter of the largest count it falls in."""
-    return COLOURS[-(-4 * count // (highest or 1))]  # the quarter, rounded up
+    quarter = math.ceil(4 * count / (highest or 1))
+    return COLOURS[quarter]
 
 
 def build_map_legend(highest: int) -> list[tuple[str, str]]:
@@ -157,7 +164,8 @@ def _project_outlines(communities: Sequence[MapCommunity]) -> tuple[list[tuple[M
     for community in communities:
         shape = json.loads(community.shape) if community.shape else {}
         if shape.get("type") == "Polygon":
-            rings.append((community, shape["coordinates"][0]))
+            outer_ring = shape["coordinates"][0]
+            rings.append((community, outer_ring))
 
     points = [(float(x), float(y)) for _community, ring in rings for x, y, *_ in ring]
     if not points:
@@ -187,7 +195,7 @@ def _lay_out_community_on_map(
 
     centre_x, centre_y = compute_centroid(ring)
     centre_x = min(max(centre_x, half_width), WIDTH - half_width)
-    tops = [centre_y - label_height // 2 + _SHIFT * step for step in _STEPS]
+    tops = [centre_y - label_height // 2 + _NAME_STEP_HEIGHT * step for step in _NAME_STEPS_DOWN]
     tops_inside = [top for top in tops if top >= 0 and top + label_height <= height] or tops
     boxes = [(centre_x - half_width, top, centre_x + half_width, top + label_height) for top in tops_inside]
 
@@ -212,22 +220,20 @@ def _position_hot_topic_marker(number: int, box: Box, taken_boxes: list[Box], he
     """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
     half = RADIUS + 2
     left, top, right, bottom = box
-    cx = (left + right) // 2
+    centre_x = (left + right) // 2
     edges = (top - half - 4, bottom + half + 4, (top + bottom) // 2)  # above, below and beside the name
     spots = [
-        (cx + half * across // 2, y + half * down // 3)
-        for down in (0, -1, 1, -2, 2, -3, 3, -4, 4, -6, 6)
-        for y in edges
-        for across in _ASIDE
+        (centre_x + half * across // 2, y + half * down // 3)
+        for down, y, across in product(_MARKER_STEPS_DOWN, edges, _MARKER_STEPS_ACROSS)
     ]
-    spots_inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half] or spots
+    spots_inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half]
 
     def count_overlaps(spot: Spot) -> int:
         spot_x, spot_y = spot
         marker_box = (spot_x - half, spot_y - half, spot_x + half, spot_y + half)
         return sum(do_boxes_overlap(marker_box, other) for other in taken_boxes)
 
-    x, y = min(spots_inside, key=count_overlaps)
+    x, y = min(spots_inside or spots, key=count_overlaps)
     taken_boxes.append((x - half, y - half, x + half, y + half))
     return TopicMark(number, x, y)
 

@@ -24,6 +24,8 @@ LETTER = 14
 LINE = 16
 E7 = 10_000_000
 MIN_MAP_SPAN = 0.002  # degrees, about 200 m: a single building is not blown up to fill the map
+_MIN_PIN_RADIUS = 4
+_MAX_PIN_RADIUS = 8
 Point = tuple[float, float]  # longitude and latitude
 
 
@@ -74,7 +76,9 @@ class PinMap(NamedTuple):
 
 def convert_to_degrees(lon_e7: int | None, lat_e7: int | None) -> Point | None:
     """Convert stored coordinates to (longitude, latitude) in degrees; None if either is missing."""
-    return None if lon_e7 is None or lat_e7 is None else (lon_e7 / E7, lat_e7 / E7)
+    if lon_e7 is None or lat_e7 is None:
+        return None
+    return lon_e7 / E7, lat_e7 / E7
 
 
 def parse_outer_rings(shape: str) -> list[list[Point]]:
@@ -120,7 +124,9 @@ def _position_region_label(
     xs = [x for x, _y in ring]
     ys = [y for _x, y in ring]
     outline_width = max(xs) - min(xs)
-    lines = wrap_place_name(shorten_community_name(name), outline_width * estimate_text_width("字") // LETTER)
+    # `wrap_place_name` measures in the community map's larger font, so the room is scaled up to match.
+    room = outline_width * estimate_text_width("字") // LETTER
+    lines = wrap_place_name(shorten_community_name(name), room)
     half_width = max(estimate_text_width(line, LETTER) for line in lines) // 2 + 1
     label_height = LINE * len(lines)
 
@@ -133,11 +139,17 @@ def _position_region_label(
     if not tops:  # the outline is too small to hold its name
         tops = range(min(ys) - 2 * label_height, max(ys) + label_height, 4)
     tops_inside = [min(max(top, 0), HEIGHT - label_height) for top in tops]
-    pins_in_column = [pin for pin in pins if pin[0] < right and left < pin[2]]
+    pins_in_column = []
+    for pin in pins:
+        pin_left, _pin_top, pin_right, _pin_bottom = pin
+        if pin_left < right and left < pin_right:
+            pins_in_column.append(pin)
 
-    def count_overlaps(top: int) -> list[int]:
+    def count_overlaps(top: int) -> tuple[int, int]:
         box = (left, top, right, top + label_height)
-        return [sum(do_boxes_overlap(box, other) for other in boxes) for boxes in (names, pins_in_column)]
+        covered_names = sum(do_boxes_overlap(box, other) for other in names)
+        covered_pins = sum(do_boxes_overlap(box, other) for other in pins_in_column)
+        return covered_names, covered_pins
 
     best_top = min(tops_inside, key=count_overlaps)
     names.append((left, best_top, right, best_top + label_height))
@@ -155,13 +167,18 @@ def lay_out_pin_map(
         return None
 
     project = Projection([*points, *(region.point for region in regions if region.point)])
-    drawn_pins = [
-        DrawnPin(*project(pin.point), 4 + min(pin.running - 1, 4), pin.title, pin.late > 0)
-        for pin in sorted(pins, key=lambda pin: (pin.late > 0, -pin.running))  # overdue pins on top
-    ]
+    drawn_pins = []
+    # Later pins cover earlier ones: overdue pins lie on top, and small ones on top of large ones.
+    for pin in sorted(pins, key=lambda pin: (pin.late > 0, -pin.running)):
+        x, y = project(pin.point)
+        radius = min(_MIN_PIN_RADIUS + pin.running - 1, _MAX_PIN_RADIUS)
+        drawn_pins.append(DrawnPin(x, y, radius, pin.title, late=pin.late > 0))
+
     pin_boxes = [(pin.x - pin.radius, pin.y - pin.radius, pin.x + pin.radius, pin.y + pin.radius) for pin in drawn_pins]
 
-    pin_map = PinMap([], [], [*map(project, houses)], drawn_pins, [*map(project, hot)])
+    pin_map = PinMap(
+        outlines=[], names=[], houses=list(map(project, houses)), pins=drawn_pins, hot=list(map(project, hot))
+    )
     name_boxes: list[Box] = []
     for region, rings in regions_with_rings:
         drawn_rings = [[*map(project, ring)] for ring in rings]

@@ -87,13 +87,15 @@ class DoorPage:
     @cached_property
     def asked_stops(self) -> list[Stop]:
         """The stops that are open, and the one that the address names, which may be asked again."""
+        # `is_open` is an annotation of the query, not a field.
         return [stop for stop in self.stops if vars(stop)["is_open"] or stop.pk == self.stop.pk]
 
     @cached_property
     def people(self) -> list[Person]:
         """Those who are visited here."""
         by_stop = load_people_at_stops(self.asked_stops or [self.stop])
-        return list(dict.fromkeys(person for people in by_stop.values() for person in people))[:MOST_NAMES]
+        all_people = [person for people in by_stop.values() for person in people]
+        return list(dict.fromkeys(all_people))[:MOST_NAMES]
 
     def _group_unresolved_answers(self) -> list[list[tuple[Stop, RoundQuestion, Answer]]]:
         """Group the answers that need a worker; one that was given to several rounds is settled once."""
@@ -103,11 +105,13 @@ class DoorPage:
             for answer in self.progress[stop.pk].unresolved:
                 question = questions[answer.question]
                 same_fact = (stop.person_id, question.fact, answer.at, answer.value, answer.state)
-                groups[same_fact if question.fact else answer.pk].append((stop, question, answer))
+                group_key = same_fact if question.fact else answer.pk
+                groups[group_key].append((stop, question, answer))
         return list(groups.values())
 
     def _list_conflicts(self, roll: RollValues) -> Iterator[Conflict]:
-        for (stop, question, answer), *_duplicates in self._group_unresolved_answers():
+        for group in self._group_unresolved_answers():
+            stop, question, answer = group[0]  # the others are the same answer, given to other rounds
             roll_text = roll.describe(question, roll.get_masked_text(stop, question))
             subject = stop.person.name if stop.person else ""
             yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), roll_text)
@@ -151,7 +155,8 @@ class DoorPage:
 
         at_this_door = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
         # A resident without a door of their own is looked up as a person.
-        if self.stop.door_key[1]:
+        _home_id, doorless_person_id = self.stop.door_key
+        if doorless_person_id:
             at_this_door = Q(attempt__stop__person=self.stop.person_id)
         receipts = Answer.objects.filter(
             at_this_door, value=RECEIVED, replaced=False, at__gte=self.now - RECENT_RECEIPTS
@@ -161,9 +166,9 @@ class DoorPage:
     def _build_visit_form(self, data: QueryDict | None) -> VisitForm:
         query = self.request.GET
         is_only_calls = {stop.round.kind for stop in self.asked_stops} == {Round.Kind.CALL}
-        return VisitForm(
-            data, initial={"day": read_day(query), "how": Channel.CALL if is_only_calls else read_channel(query)}
-        )
+        day = read_day(query)
+        channel = Channel.CALL if is_only_calls else read_channel(query)
+        return VisitForm(data, initial={"day": day, "how": channel})
 
     def render(
         self, data: QueryDict | None = None, refusal: Refusal | None = None, **extra_context: Any
@@ -237,12 +242,26 @@ class DoorPage:
             if "withdraw" in posted:
                 self._withdraw(parse_uuid(posted["withdraw"]))
             else:
-                self._resolve(parse_uuid(posted.get("accept") or posted.get("keep") or ""), accept="accept" in posted)
+                answer_uuid = parse_uuid(posted.get("accept") or posted.get("keep", ""))
+                self._resolve(answer_uuid, accept="accept" in posted)
         return redirect(self.walk.build_door_url(self.stop.uuid))
 
+    def _find_attempt_group(self, attempt_uuid: UUID | None) -> list[Attempt] | None:
+        for group in self._group_attempts():
+            attempts = [attempt for _stop, attempt in group]
+            if any(attempt.uuid == attempt_uuid for attempt in attempts):
+                return attempts
+        return None
+
+    def _find_answer_group(self, answer_uuid: UUID | None) -> list[Answer] | None:
+        for group in self._group_unresolved_answers():
+            answers = [answer for _stop, _question, answer in group]
+            if any(answer.uuid == answer_uuid for answer in answers):
+                return answers
+        return None
+
     def _withdraw(self, attempt_uuid: UUID | None) -> None:
-        groups = ([attempt for _stop, attempt in group] for group in self._group_attempts())
-        attempts = next((group for group in groups if attempt_uuid in [attempt.uuid for attempt in group]), None)
+        attempts = self._find_attempt_group(attempt_uuid)
         if attempts is None:
             raise Refusal(_("该记录已撤回。"))
 
@@ -253,8 +272,7 @@ class DoorPage:
         messages.success(self.request, _("已撤销。"))
 
     def _resolve(self, answer_uuid: UUID | None, *, accept: bool) -> None:
-        groups = ([answer for _stop, _question, answer in group] for group in self._group_unresolved_answers())
-        answers = next((group for group in groups if answer_uuid in [answer.uuid for answer in group]), None)
+        answers = self._find_answer_group(answer_uuid)
         if answers is None:
             raise Refusal(_("该记录已被处理，请刷新页面。"))
 

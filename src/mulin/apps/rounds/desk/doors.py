@@ -63,14 +63,18 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     for door in doors:
         own_stops = [stops[stop.pk] for stop in door.open_stops or door.stops]
         home = own_stops[0].home
-        residents = list(dict.fromkeys(person for stop in own_stops for person in people[stop.pk]))[:MOST_NAMES]
+        all_residents = [person for stop in own_stops for person in people[stop.pk]]
+        residents = list(dict.fromkeys(all_residents))[:MOST_NAMES]
         named_people += residents
 
-        building = parents[home.parent_id] if home.parent_id and not door.person_id else home
+        # A resident without a door of their own is listed under the place where they live, with no number.
+        is_in_building = not door.person_id
+        building = parents[home.parent_id] if home.parent_id and is_in_building else home
+        number = _name_in_building(home, building) if is_in_building else ""
         rows.append(
             DoorRow(
                 building=names[building.path],
-                number="" if door.person_id else _name_in_building(home, building),
+                number=number,
                 names=_("、").join(person.name for person in residents),
                 rounds=list(dict.fromkeys(stop.round for stop in own_stops)),
                 url=walk.build_door_url(door.first_stop.uuid),
@@ -84,7 +88,10 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
 
 def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, int]]:
     """Return the rounds that end today or are overdue, each with the number of its doors that are left."""
-    counts = Counter(round_id for door in doors for round_id in {stop.round_id for stop in door.open_stops})
+    counts: Counter[int] = Counter()
+    for door in doors:
+        counts.update({stop.round_id for stop in door.open_stops})
+
     due_rounds = Round.objects.filter(pk__in=counts, due_on__lte=to_local_date(timezone.now())).order_by("due_on", "pk")
     return [(round_, counts[round_.pk]) for round_ in due_rounds]
 

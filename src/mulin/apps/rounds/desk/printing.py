@@ -52,20 +52,24 @@ class PrintedStop:
 
 def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Iterator[PrintedQuestion]:
     if not progress.stop.round.questions:
-        yield PrintedQuestion("", "", [_("联系上了"), _("无需上门")], has_line=False)
+        yield PrintedQuestion(label="", known="", boxes=[_("联系上了"), _("无需上门")], has_line=False)
 
     for question in sheet.questions:
         if question.key in progress.current:
             continue
 
         fact = sheet.facts.get(question.fact)
-        options = [str(label) for _text, label in list_fact_choices(fact)] if fact else list(question.options)
-        if fact and len(options) > MOST_BUTTONS:
-            options = []
+        options = list(question.options)
+        roll_text = ""
+        if fact:
+            options = [str(label) for _text, label in list_fact_choices(fact)]
+            if len(options) > MOST_BUTTONS:
+                options = []
 
-        # A mark is asked afresh: even 无变化 beside its name would reveal that the resident has it.
-        is_shown = fact is not None and question.key in sheet.known and not (get_mark_code(fact) and options)
-        roll_text = sheet.known[question.key] if is_shown and fact and fact.key != "ethnicity" else ""
+            # A mark is asked afresh: even 无变化 beside its name would reveal that the resident has it.
+            is_mark_with_boxes = bool(get_mark_code(fact) and options)
+            if question.key in sheet.known and not is_mark_with_boxes and fact.key != "ethnicity":
+                roll_text = sheet.known[question.key]
 
         other_answers = [UNCHANGED, DECLINED] if roll_text else question.other_answers
         boxes = [translate_wording(word) for word in (*options, *other_answers)]
@@ -88,10 +92,12 @@ def render_sheet(request: Request, open_stops: QuerySet[Stop]) -> HttpResponse:
     for door_stops in group_stops_by_door(stops):
         for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True):
             name = people[stop.pk][0].name if people[stop.pk] else ""
-            phone = str(phones.get(stop.person_id or 0, {}).get(PHONE) or "")
-            line = PrintedStop(door_names[stop.home.path], name, phone, [])
-            line = lines.setdefault((stop.person_id, stop.place_id, stop.household_id), line)
-            line.questions.extend(_list_printed_questions(sheet, progress[stop.pk]))
+            person_facts = phones.get(stop.person_id, {}) if stop.person_id else {}
+            phone = str(person_facts.get(PHONE) or "")
+            target = (stop.person_id, stop.place_id, stop.household_id)
+            if target not in lines:
+                lines[target] = PrintedStop(door_names[stop.home.path], name, phone, questions=[])
+            lines[target].questions.extend(_list_printed_questions(sheet, progress[stop.pk]))
 
     rounds = sorted({stop.round for stop in stops}, key=lambda round_: round_.pk)
     context: dict[str, object] = {
