@@ -20,7 +20,7 @@ from tests.world import build_world
 
 
 def build_election_state(code, **facts):
-    return ElectionState(SHIPPED[code], NOW, "礼堂", {"member": 5}, **facts)
+    return ElectionState(SHIPPED[code], starts_at=NOW, room="礼堂", seats={"member": 5}, **facts)
 
 
 def is_accepted(step, *arguments):
@@ -41,24 +41,24 @@ def allows_seat_count(seat_count, code):
     return is_accepted(preparation.build_initial_election_state, fact)
 
 
-def build_state_with_posted_list(days, code):
-    return build_election_state(code, listed=9, notices=(Notice("list", TODAY - timedelta(days=days), "", ""),))
+def build_state_with_posted_list(days_ago, code):
+    notice = Notice("list", on=TODAY - timedelta(days=days_ago), where="", photo="")
+    return build_election_state(code, listed=9, notices=(notice,))
 
 
 def is_list_in_time(days, code):
-    return not list(ballots.list_voter_list_obstacles(build_state_with_posted_list(days, code), 9))
+    state = build_state_with_posted_list(days, code)
+    return not list(ballots.list_voter_list_obstacles(state, listed=9))
 
 
 def allows_objection(days, code):
-    return is_accepted(
-        preparation.apply_voter_list_objection, build_state_with_posted_list(days, code), {"on": str(TODAY)}, NOW
-    )
+    state = build_state_with_posted_list(days, code)
+    return is_accepted(preparation.apply_voter_list_objection, state, {"on": str(TODAY)}, NOW)
 
 
 def is_ruling_in_time(days, code):
-    awaiting_ruling = replace(
-        build_state_with_posted_list(0, code), starts_at=NOW + timedelta(days=20), objections=(Objection(TODAY),)
-    )
+    posted_today = build_state_with_posted_list(days_ago=0, code=code)
+    awaiting_ruling = replace(posted_today, starts_at=NOW + timedelta(days=20), objections=(Objection(TODAY),))
     return TODAY + timedelta(days=days) <= awaiting_ruling.due_on
 
 
@@ -79,31 +79,37 @@ def allows_nomination(proposers, code):
     return is_accepted(preparation.apply_candidate_nominated, build_election_state(code), fact, NOW)
 
 
-def build_ballot(names, seats=5, vote=1):
-    return tally.Ballot((tally.Post("member", seats, tuple(map(str, range(names)))),), vote=vote)
+def build_ballot(candidates, seats=5, vote=1):
+    names = tuple(str(number) for number in range(candidates))
+    return tally.Ballot((tally.Post("member", seats, names),), vote=vote)
 
 
 def build_candidate_count_check(seats):
     def has_enough_candidates(candidates, code):
         without_womans_seat = replace(build_election_state(code), rules=replace(SHIPPED[code], woman="free"))
-        return not list(ballots.describe_candidate_shortages(without_womans_seat, build_ballot(candidates, seats)))
+        ballot = build_ballot(candidates, seats)
+        return not list(ballots.describe_candidate_shortages(without_womans_seat, ballot))
 
     return has_enough_candidates
 
 
 def is_turnout_valid(voted, code):
-    """Of sixty."""
-    vote = Vote(1, build_ballot(6), 60, boxes={1: BallotFigures(voted, 0, 60 - voted, voted)})
-    return not voting.compute_turnout_and_faults(build_election_state(code), vote, 60, None).faults
+    """Return whether the vote is valid when `voted` of 60 voters take part."""
+    box = BallotFigures(issued=voted, spoiled=0, left=60 - voted, returned=voted)
+    vote = Vote(number=1, ballot=build_ballot(candidates=6), printed=60, boxes={1: box})
+    checked_vote = voting.compute_turnout_and_faults(build_election_state(code), vote, due=60, present=None)
+    return not checked_vote.faults
 
 
 def build_majority_check(vote):
     def wins_seat(votes, code):
-        """Of 48 who voted and 60 who could."""
+        """Return whether `votes` win the one seat when 48 of 60 voters take part."""
         rules = replace(SHIPPED[code].counting, women=0)
-        paper = build_ballot(2, 1, vote)
-        sums = tally.count(paper, rules, map(tally.Reading, ["o-"] * votes + ["--"] * (48 - votes)))
-        return tally.decide(paper, rules, sums, tally.Turnout(60, 48, 48, 48)).complete
+        ballot = build_ballot(candidates=2, seats=1, vote=vote)
+        marks = ["o-"] * votes + ["--"] * (48 - votes)  # for the first candidate, and blank
+        sums = tally.count(ballot, rules, map(tally.Reading, marks))
+        turnout = tally.Turnout(due=60, present=48, issued=48, returned=48)
+        return tally.decide(ballot, rules, sums, turnout).complete
 
     return wins_seat
 
@@ -116,37 +122,38 @@ def cite_village_law(article):
     return f"《村民委员会组织法》第 {article} 条"
 
 
-def list_shared_rules(law, counting, handover):
+def list_shared_rules(cite_law, counting_article, handover_article):
+    counting_source = cite_law(counting_article)
     return [
-        Rule("list", "20 天", law(17), is_list_in_time, 20, 19),
-        Rule("objection", "5 天", law(17), allows_objection, 5, 6),
-        Rule("ruling", "3 天", law(17), is_ruling_in_time, 3, 4),
-        Rule("candidates", "多于名额", law(18), build_candidate_count_check(5), 6, 5),
-        Rule("turnout", "有选举权的人员过半数", law(counting), is_turnout_valid, 31, 30),
-        Rule("majority", "参加投票人员过半数", law(counting), build_majority_check(1), 25, 24),
-        Rule("second vote", "至少 1/3", law(counting), build_majority_check(2), 16, 15),
-        Rule("hand-over", "10 天", law(handover), is_handover_in_time, 10, 11),
+        Rule("list", "20 天", cite_law(17), is_list_in_time, accepted=20, refused=19),
+        Rule("objection", "5 天", cite_law(17), allows_objection, accepted=5, refused=6),
+        Rule("ruling", "3 天", cite_law(17), is_ruling_in_time, accepted=3, refused=4),
+        Rule("candidates", "多于名额", cite_law(18), build_candidate_count_check(seats=5), accepted=6, refused=5),
+        Rule("turnout", "有选举权的人员过半数", counting_source, is_turnout_valid, accepted=31, refused=30),
+        Rule("majority", "参加投票人员过半数", counting_source, build_majority_check(vote=1), accepted=25, refused=24),
+        Rule("second vote", "至少 1/3", counting_source, build_majority_check(vote=2), accepted=16, refused=15),
+        Rule("hand-over", "10 天", cite_law(handover_article), is_handover_in_time, accepted=10, refused=11),
     ]
 
 
 RULES = {
     "residents": [
-        Rule("fewest", "5 至 9 人", cite_city_law(8), allows_seat_count, 5, 4),
-        Rule("most", "5 至 9 人", cite_city_law(8), allows_seat_count, 9, 10),
-        Rule("proposers", "至少 10 名选民", cite_city_law(18), allows_nomination, 10, 9),
-        *list_shared_rules(cite_city_law, 19, 25),
+        Rule("fewest", "5 至 9 人", cite_city_law(8), allows_seat_count, accepted=5, refused=4),
+        Rule("most", "5 至 9 人", cite_city_law(8), allows_seat_count, accepted=9, refused=10),
+        Rule("proposers", "至少 10 名选民", cite_city_law(18), allows_nomination, accepted=10, refused=9),
+        *list_shared_rules(cite_city_law, counting_article=19, handover_article=25),
     ],
-    "households": [Rule("turnout", "过半数", cite_city_law(19), is_turnout_valid, 31, 30)],
-    "representatives": [Rule("turnout", "超过 2/3", cite_city_law(19), is_turnout_valid, 41, 40)],
+    "households": [Rule("turnout", "过半数", cite_city_law(19), is_turnout_valid, accepted=31, refused=30)],
+    "representatives": [Rule("turnout", "超过 2/3", cite_city_law(19), is_turnout_valid, accepted=41, refused=40)],
     "villagers": [
-        Rule("fewest", "3 至 7 人", cite_village_law(8), allows_seat_count, 3, 2),
-        Rule("most", "3 至 7 人", cite_village_law(8), allows_seat_count, 7, 8),
-        *list_shared_rules(cite_village_law, 18, 24),
+        Rule("fewest", "3 至 7 人", cite_village_law(8), allows_seat_count, accepted=3, refused=2),
+        Rule("most", "3 至 7 人", cite_village_law(8), allows_seat_count, accepted=7, refused=8),
+        *list_shared_rules(cite_village_law, counting_article=18, handover_article=24),
     ],
     "party": [
-        Rule("candidates", "至少 1/5", NOT_CHECKED, build_candidate_count_check(7), 9, 8),
-        Rule("turnout", "至少 4/5", NOT_CHECKED, is_turnout_valid, 48, 47),
-        Rule("majority", "应到人员过半数", NOT_CHECKED, build_majority_check(1), 31, 30),
+        Rule("candidates", "至少 1/5", NOT_CHECKED, build_candidate_count_check(seats=7), accepted=9, refused=8),
+        Rule("turnout", "至少 4/5", NOT_CHECKED, is_turnout_valid, accepted=48, refused=47),
+        Rule("majority", "应到人员过半数", NOT_CHECKED, build_majority_check(vote=1), accepted=31, refused=30),
     ],
 }
 
@@ -162,11 +169,14 @@ def test_the_page_shows_each_figure_with_its_source(db, code):
     for rule in RULES[code]:
         rule.check_shown(page)
 
-    assert ("未核对原文" in page) == (code == "party")
+    has_unchecked_sources = code == "party"
+    assert ("未核对原文" in page) == has_unchecked_sources
 
 
 def test_a_place_can_only_be_stricter(db):
     arguments = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build_world().clerk, "now": NOW}
     with pytest.raises(Refusal, match="不得放宽"):
         create_procedure_version(figures={"list_days": 19}, **arguments)
-    assert create_procedure_version(figures={"proxies": 2}, **arguments).sources["proxies"] == "省选举办法"
+
+    version = create_procedure_version(figures={"proxies": 2}, **arguments)
+    assert version.sources["proxies"] == "省选举办法"

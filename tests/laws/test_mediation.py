@@ -28,8 +28,10 @@ FACT = {
 
 
 def accepts_entry(verb, fact=None, **state):
+    """Return whether a drafted mediation, changed by `state`, accepts an entry of `FACT`, changed by `fact`."""
+    entry = EntryData(verb, actor="", on_behalf_of="", at=NOW, payload=FACT | (fact or {}))
     try:
-        apply_mediation_entry(replace(DRAFTED, **state), EntryData(verb, "", "", NOW, FACT | (fact or {})))
+        apply_mediation_entry(replace(DRAFTED, **state), entry)
     except Refusal:
         return False
     return True
@@ -49,19 +51,26 @@ RULES = [
         "任何一方拒绝的，不得调解",
         cite_law("17、23"),
         lambda parties: accepts_entry("session_noted", agreed=parties),
-        BOTH,
-        ONE,
+        accepted=BOTH,
+        refused=ONE,
     ),
     Rule(
         "in public",
         "决定是否公开",
         cite_law("17、23"),
         lambda parties: replace(DRAFTED, openly=parties).public,
-        BOTH,
-        ONE,
+        accepted=BOTH,
+        refused=ONE,
     ),
-    Rule("file", "立卷归档", cite_law(27), lambda day: accepts_entry("agreement_drafted", session_on=day), TODAY, None),
-    Rule("parties sign", "各方签名", cite_law(29), build_signing_check("parties"), [1, 2], [1]),
+    Rule(
+        "file",
+        "立卷归档",
+        cite_law(27),
+        lambda day: accepts_entry("agreement_drafted", session_on=day),
+        accepted=TODAY,
+        refused=None,
+    ),
+    Rule("parties sign", "各方签名", cite_law(29), build_signing_check("parties"), accepted=[1, 2], refused=[1]),
     Rule("mediator signs", "调解员签名", cite_law(29), build_signing_check("mediator"), accepted=True, refused=False),
     Rule("seal", "调解委员会印章", cite_law(29), build_signing_check("stamped"), accepted=True, refused=False),
     Rule(
@@ -69,26 +78,33 @@ RULES = [
         "各执一份",
         cite_law(29),
         lambda parties: accepts_entry("agreement_followed", signed_on=TODAY, copies=parties),
-        BOTH,
-        ONE,
+        accepted=BOTH,
+        refused=ONE,
     ),
     Rule(
         "court",
         "30 天内",
         cite_law(33),
         lambda days: accepts_entry("court_asked", signed_on=TODAY - timedelta(days)),
-        30,
-        31,
+        accepted=30,
+        refused=31,
     ),
     Rule(
         "jointly",
         "共同",
         cite_law(33),
         lambda parties: accepts_entry("court_asked", {"parties": parties}, signed_on=TODAY),
-        [1, 2],
-        [2],
+        accepted=[1, 2],
+        refused=[2],
     ),
-    Rule("next step", "每 7 天", "本地做法", lambda days: TODAY + timedelta(days) <= DRAFTED.due_on, 7, 8),
+    Rule(
+        "next step",
+        "每 7 天",
+        "本地做法",
+        lambda days: TODAY + timedelta(days) <= DRAFTED.due_on,
+        accepted=7,
+        refused=8,
+    ),
 ]
 
 

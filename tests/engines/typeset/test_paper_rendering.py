@@ -42,24 +42,25 @@ def test_plain_piece_is_tagged_in_chinese_on_as_few_pages_as_can_be(name):
     printed = sheet(name, sample_documents.PLAIN[name]())
 
     assert printed.pdf.startswith(b"%PDF-")
-    assert (printed.pages, printed.missing) == (sample_documents.PAGES.get(name, 1), ())
+    assert printed.pages == sample_documents.PAGES.get(name, 1)
+    assert printed.missing == ()
     assert b"/Lang(zh-CN)" in printed.pdf
     assert b"/MarkInfo<</Marked true" in printed.pdf
     assert b"pdfuaid:part>1" in printed.pdf
 
     text = remove_whitespace(extract_pdf_text(printed.pdf))
-    assert (
-        remove_whitespace(sample_documents.PHONE) in text or name == "label"
-    )  # a sticker on a book has no room for it
+    if name != "label":  # a sticker on a book has no room for the phone number
+        assert remove_whitespace(sample_documents.PHONE) in text
     assert TOFU not in text
 
 
 @pytest.mark.parametrize("name", sample_documents.PLAIN)
 def test_equal_input_gives_equal_bytes_without_a_date(name):
     first_print = sheet(name, sample_documents.PLAIN[name]())
-    sheet("notice", sample_documents.notice(title="别的"))
+    sheet("notice", sample_documents.notice(title="别的"))  # another print in between must leave no trace
+    second_print = sheet(name, sample_documents.PLAIN[name]())
 
-    assert sheet(name, sample_documents.PLAIN[name]()).pdf == first_print.pdf
+    assert second_print.pdf == first_print.pdf
     assert b"CreationDate" not in first_print.pdf
     assert b"xmp:CreateDate" not in first_print.pdf
 
@@ -73,14 +74,19 @@ def test_printing_at_the_same_time_gives_the_same_paper():
     sequential_pdfs = {name: sheet(name, piece()).pdf for name, piece in sample_documents.PLAIN.items()}
     with ThreadPoolExecutor(4) as pool:
         futures = {name: pool.submit(sheet, name, piece()) for name, piece in sample_documents.PLAIN.items()}
-    assert {name: future.result().pdf for name, future in futures.items()} == sequential_pdfs
+
+    concurrent_pdfs = {name: future.result().pdf for name, future in futures.items()}
+    assert concurrent_pdfs == sequential_pdfs
 
 
 @pytest.mark.parametrize("name", WITH_TEXT)
 def test_hostile_text_is_printed_letter_by_letter(name):
-    room = 60 if name in {"slip", "card", "small_form"} else 200
-    expected_text = remove_whitespace(HOSTILE)[: room // 2]
-    assert expected_text in remove_whitespace(extract_pdf_text(sheet(name, WITH_TEXT[name](HOSTILE)).pdf))
+    # `WITH_TEXT` cuts the text short for these three, so only its beginning can be looked for.
+    compared_length = 30 if name in {"slip", "card", "small_form"} else 100
+    expected_text = remove_whitespace(HOSTILE)[:compared_length]
+    printed = sheet(name, WITH_TEXT[name](HOSTILE))
+
+    assert expected_text in remove_whitespace(extract_pdf_text(printed.pdf))
 
 
 @pytest.mark.parametrize("name", WITH_TEXT)
@@ -126,7 +132,10 @@ def test_a_run_of_pieces_is_one_file_and_numbers_pages_afresh():
     first_letter_pages = printed.pages - 1
 
     assert first_letter_pages > 1
-    assert folios == [(page, first_letter_pages) for page in range(1, first_letter_pages + 1)] + [(1, 1)]
+
+    first_letter_folios = [(page, first_letter_pages) for page in range(1, first_letter_pages + 1)]
+    second_letter_folio = (1, 1)
+    assert folios == [*first_letter_folios, second_letter_folio]
 
 
 @pytest.mark.parametrize(
@@ -149,7 +158,9 @@ def test_document_that_does_not_match_the_template_is_refused(name, data):
 @pytest.mark.parametrize("name", sample_documents.PLAIN)
 def test_pictures_show_the_same_pages(name):
     pngs = pictures(name, sample_documents.PLAIN[name](), ppi=20)
-    assert len(pngs) == sheet(name, sample_documents.PLAIN[name]()).pages
+    printed = sheet(name, sample_documents.PLAIN[name]())
+
+    assert len(pngs) == printed.pages
     assert all(png.startswith(b"\x89PNG") for png in pngs)
 
 
@@ -160,9 +171,6 @@ def test_marks_are_empty_where_a_template_sets_none():
 def test_templates_import_only_each_other_and_evaluate_nothing():
     for path in sorted(Path(TEMPLATES).glob("*.typ")):
         source = path.read_text(encoding="utf-8")
-        assert set(re.findall(r'#import "([^"]+)"', source)) <= {
-            "paper.typ",
-            "wall.typ",
-            "blocks.typ",
-        }, path.name
+        imported_files = set(re.findall(r'#import "([^"]+)"', source))
+        assert imported_files <= {"paper.typ", "wall.typ", "blocks.typ"}, path.name
         assert not re.search(r"@preview|\beval\(|\bread\(|\bplugin\(|datetime\.today", source), path.name

@@ -20,17 +20,28 @@ RULED = Border(*[Side("thin")] * 4)
 UNLOCKED = Protection(locked=False)
 
 
+def _get_cell_text(rows: list[list[str]], row: int, column: int) -> str:
+    """Return the text of a cell, or an empty one outside the drawing."""
+    if row < len(rows) and column < len(rows[row]):
+        return rows[row][column]
+    return ""
+
+
 def _find_merges(rows: list[list[str]]) -> list[tuple[int, int, int, int]]:
+    """Return each merged area as (top, left, bottom, right), counted from 0."""
     merges = []
     for top, row in enumerate(rows):
         for left, text in enumerate(row):
+            if text in {"<", "^"}:
+                continue
+
             right = left
             bottom = top
-            while row[right + 1 : right + 2] == ["<"]:
+            while _get_cell_text(rows, top, right + 1) == "<":
                 right += 1
-            while rows[bottom + 1 :] and rows[bottom + 1][left : left + 1] == ["^"]:
+            while _get_cell_text(rows, bottom + 1, left) == "^":
                 bottom += 1
-            if text not in {"<", "^"} and (bottom, right) != (top, left):
+            if (bottom, right) != (top, left):
                 merges.append((top, left, bottom, right))
 
     return merges
@@ -42,7 +53,8 @@ def draw_sheet(sheet: Any, lines: tuple[str, ...] | list[str]) -> None:
         for column, text in enumerate(row, 1):
             cell = sheet.cell(number, column)
             if text not in {"", "<", "^"}:
-                cell.value = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else text
+                is_short_number = text.isascii() and text.isdigit() and len(text) < 6
+                cell.value = int(text) if is_short_number else text
             if line.startswith(("#", "!")):
                 cell.border = RULED
                 cell.alignment = Alignment("center", "center")
@@ -50,10 +62,11 @@ def draw_sheet(sheet: Any, lines: tuple[str, ...] | list[str]) -> None:
                 cell.font = Font(color="FFFF0000", size=11)
 
     for top, left, bottom, right in _find_merges(rows):
-        sheet.merge_cells(None, top + 1, left + 1, bottom + 1, right + 1)
+        sheet.merge_cells(start_row=top + 1, start_column=left + 1, end_row=bottom + 1, end_column=right + 1)
 
 
 def draw_workbook(*lines: str, then: Callable[[Any], object] = lambda _sheet: None) -> bytes:
+    """Draw the lines on the first sheet; `then` gets that sheet for further changes before it is saved."""
     book = openpyxl.Workbook()
     draw_sheet(book.active, lines)
     then(book.active)
@@ -66,7 +79,7 @@ def draw_workbook(*lines: str, then: Callable[[Any], object] = lambda _sheet: No
 def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document: None) -> bytes:
     """Ruled lines make a table, others paragraphs. Every character is a run of its own, as after much editing."""
     document = docx.Document()
-    rows = [line[1:].split("|") for line in lines if line.startswith("#")]
+    rows = [line.removeprefix("#").split("|") for line in lines if line.startswith("#")]
     table = None
     for line in lines:
         if not line.startswith("#"):
@@ -74,7 +87,7 @@ def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document:
             for character in line:
                 paragraph.add_run(character)
         elif table is None:
-            table = document.add_table(len(rows), len(rows[0]), "Table Grid")
+            table = document.add_table(rows=len(rows), cols=len(rows[0]), style="Table Grid")
 
     for top, left, bottom, right in _find_merges(rows):
         table.cell(top, left).merge(table.cell(bottom, right))
@@ -112,12 +125,21 @@ def open_sheet(data: bytes, *, results: bool = True, name: str = "") -> Any:
 
 def read_sheet_lines(data: bytes, first: int = 1, name: str = "") -> list[str]:
     """Return what openpyxl reads, drawn as the forms are."""
-    rows = open_sheet(data, name=name).iter_rows(min_row=first, values_only=True)
-    return ["|".join("" if value is None else str(value) for value in row).rstrip("|") for row in rows]
+    lines = []
+    for row in open_sheet(data, name=name).iter_rows(min_row=first, values_only=True):
+        texts = ["" if value is None else str(value) for value in row]
+        lines.append("|".join(texts).rstrip("|"))
+    return lines
 
 
 def read_document_lines(data: bytes) -> list[str]:
+    """Return the paragraphs, then the rows of the tables, drawn as the forms are."""
     document = docx.Document(io.BytesIO(data))
-    rows = [dict.fromkeys(cell._tc for cell in row.cells) for table in document.tables for row in table.rows]
-    texts = ["|".join("".join(paragraph.text for paragraph in cell.p_lst) for cell in row) for row in rows]
-    return [*(paragraph.text for paragraph in document.paragraphs), *texts]
+    lines = [paragraph.text for paragraph in document.paragraphs]
+    for table in document.tables:
+        for row in table.rows:
+            # python-docx repeats a merged cell for each column that it covers.
+            distinct_cells = dict.fromkeys(cell._tc for cell in row.cells)
+            texts = ["".join(paragraph.text for paragraph in cell.p_lst) for cell in distinct_cells]
+            lines.append("|".join(texts))
+    return lines

@@ -19,6 +19,7 @@ def join_column_heads(layout: Layout) -> str:
     return " ".join("/".join(column.heads) for column in layout.columns)
 
 
+# For each shape: the form's lines, then ((first and last row of the heads), the heads, the free rows).
 SHAPES = {
     "attachment number, title and labels without colons above": (
         [
@@ -102,15 +103,17 @@ SHAPES = {
 
 @pytest.mark.parametrize("shape", SHAPES)
 def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
-    lines, expected = SHAPES[shape]
+    lines, (head_rows, heads, free_rows) = SHAPES[shape]
     layout = read_layout(draw_workbook(*lines))
 
-    assert (layout.head_rows, join_column_heads(layout), layout.free_rows) == expected
+    assert layout.head_rows == head_rows
+    assert join_column_heads(layout) == heads
+    assert layout.free_rows == free_rows
     assert (layout.kind, layout.rows, layout.doubts) == ("blank", (), ())
 
 
 @pytest.mark.parametrize(
-    ("rows", "examples", "entries", "doubts"),
+    ("rows", "example_rows", "entry_rows", "doubts"),
     [
         (["!例|张某某|女"], (2,), [], ()),
         (["#示例|王桂花|女", "#1|沈桂英|女"], (2,), [3], ()),
@@ -122,22 +125,29 @@ def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
     ],
 )
 def test_example_rows_are_told_from_real_entries(
-    rows: list[str], examples: tuple, entries: list, doubts: tuple
+    rows: list[str], example_rows: tuple, entry_rows: list, doubts: tuple
 ) -> None:
     layout = read_layout(draw_workbook("#序号|姓名|性别", *rows, "#||"))
-    assert (layout.example_rows, [row.number for row in layout.rows], layout.doubts) == (examples, entries, doubts)
+
+    assert layout.example_rows == example_rows
+    assert [row.number for row in layout.rows] == entry_rows
+    assert layout.doubts == doubts
 
 
 def test_answers_override_what_was_found() -> None:
     form_file = draw_workbook("甲方|乙方", "#序号|姓名|性别", "#1|张三|男", "#||")
-    assert [row.values[2] for row in read_layout(form_file, example_rows=[]).rows] == ["张三"]
-    assert join_column_heads(read_layout(form_file, head_rows=(1, 1))) == "甲方 乙方"
+
+    without_examples = read_layout(form_file, example_rows=[])
+    assert [row.values[2] for row in without_examples.rows] == ["张三"]
+
+    with_first_row_as_heads = read_layout(form_file, head_rows=(1, 1))
+    assert join_column_heads(with_first_row_as_heads) == "甲方 乙方"
 
 
 def test_heads_that_nothing_confirms_are_a_doubt_until_the_caller_knows_them() -> None:
     form_file = draw_workbook("称呼|门户|来由", "阿婆|东头|送米")
     assert read_layout(form_file).doubts == ("heads",)
-    assert read_layout(form_file, knows={"称呼", "门户"}.__contains__).doubts == ()
+    assert read_layout(form_file, knows=lambda heading: heading in {"称呼", "门户"}).doubts == ()
 
 
 def test_existing_rows_are_read_with_gaps_and_merged_households() -> None:
@@ -163,15 +173,16 @@ def test_existing_rows_are_read_with_gaps_and_merged_households() -> None:
 
 def test_a_remark_about_a_sum_makes_no_total() -> None:
     layout = read_layout(draw_workbook("#序号|姓名|备注", "#1|沈桂英|两月合计", "#|合计|"))
-    assert ([row.number for row in layout.rows], [row.number for row in layout.total_rows]) == ([2], [3])
+
+    assert [row.number for row in layout.rows] == [2]
+    assert [row.number for row in layout.total_rows] == [3]
 
 
 def test_grids_and_years_may_be_bare_numbers() -> None:
     layout = read_layout(draw_workbook("#网格|2025|2026", "#1||", "#2||"))
-    assert (join_column_heads(layout), [row.heads for row in layout.rows]) == (
-        "网格 2025 2026",
-        [("第1网格",), ("第2网格",)],
-    )
+
+    assert join_column_heads(layout) == "网格 2025 2026"
+    assert [row.heads for row in layout.rows] == [("第1网格",), ("第2网格",)]
 
 
 def test_labels_in_pairs_with_their_cells_are_no_heads() -> None:
@@ -186,8 +197,13 @@ def test_a_locked_line_is_not_offered() -> None:
 
 def test_a_second_list_below_is_a_doubt_and_can_be_chosen() -> None:
     form_file = draw_workbook("新增人员", "#序号|姓名|电话", "#||", "", "停发人员", "#序号|姓名|停发时间", "#||")
-    assert (read_layout(form_file).free_rows, read_layout(form_file).doubts) == ((3,), ("second-table",))
-    assert read_layout(form_file, head_rows=(6, 6)).free_rows == (7,)
+
+    first_list = read_layout(form_file)
+    assert first_list.free_rows == (3,)
+    assert first_list.doubts == ("second-table",)
+
+    second_list = read_layout(form_file, head_rows=(6, 6))
+    assert second_list.free_rows == (7,)
 
 
 def test_the_table_is_found_behind_a_sheet_of_instructions_and_uses_its_codes() -> None:
@@ -199,20 +215,26 @@ def test_the_table_is_found_behind_a_sheet_of_instructions_and_uses_its_codes() 
     layout = read_layout(
         draw_workbook("项目|填写要求", "出生日期|格式为1950/1/31", "年龄|计算到2026年底", then=add_sheets)
     )
+
     assert (layout.sheet, layout.doubts, layout.day) == ("名单", (), date(2026, 12, 31))
-    assert (layout.columns[1].choices, layout.columns[2].date_pattern) == (("01汉族", "03回族"), "YYYY/M/D")
+
+    _name_column, ethnicity_column, birth_date_column = layout.columns
+    assert ethnicity_column.choices == ("01汉族", "03回族")
+    assert birth_date_column.date_pattern == "YYYY/M/D"
 
 
 def test_two_sheets_with_tables_are_a_doubt() -> None:
-    form_file = draw_workbook(
-        "姓名|电话", then=lambda sheet: draw_sheet(sheet.parent.create_sheet("停发"), ["姓名|停发时间"])
-    )
+    def add_second_table(sheet: Any) -> None:
+        draw_sheet(sheet.parent.create_sheet("停发"), ["姓名|停发时间"])
 
-    assert (read_layout(form_file).sheet, read_layout(form_file).doubts) == ("Sheet", ("sheet",))
-    assert (join_column_heads(read_layout(form_file, sheet="停发")), read_layout(form_file, sheet="停发").doubts) == (
-        "姓名 停发时间",
-        (),
-    )
+    form_file = draw_workbook("姓名|电话", then=add_second_table)
+
+    guessed_layout = read_layout(form_file)
+    assert (guessed_layout.sheet, guessed_layout.doubts) == ("Sheet", ("sheet",))
+
+    chosen_layout = read_layout(form_file, sheet="停发")
+    assert join_column_heads(chosen_layout) == "姓名 停发时间"
+    assert chosen_layout.doubts == ()
 
 
 def test_column_rules_are_read_from_heads_comments_and_notes() -> None:
@@ -236,8 +258,11 @@ def test_column_rules_are_read_from_heads_comments_and_notes() -> None:
         "独居": ("是", "否"),
         "户籍": ("1-本地", "2-外地"),
     }
-    assert (by_name["性别"].codes, by_name["情况"].longest, layout.nothing) == ({"男": "1", "女": "2"}, 50, "—")
-    assert (by_name["出生日期"].date_pattern, by_name["入住时间"].date_pattern) == ("YYYY-MM-DD", "YYYY.MM")
+    assert by_name["性别"].codes == {"男": "1", "女": "2"}
+    assert by_name["情况"].longest == 50  # the cell's validation, not the 80 of its head
+    assert layout.nothing == "—"
+    assert by_name["出生日期"].date_pattern == "YYYY-MM-DD"
+    assert by_name["入住时间"].date_pattern == "YYYY.MM"
     assert [name for name, column in by_name.items() if column.tick] == ["低保"]
     assert [name for name, column in by_name.items() if not column.writable] == ["本人签字"]
 
@@ -324,12 +349,15 @@ def test_symbol_for_nothing_to_report_is_found_only_where_a_note_names_one() -> 
     assert find_nothing_to_report_symbol(["没有身份证的写明原因"]) == ""
 
 
+OLD_OFFICE_SIGNATURE = b"\xd0\xcf\x11\xe0"
+
+
 @pytest.mark.parametrize(
     ("form_file", "reason"),
     [
-        (b"\xd0\xcf\x11\xe0" + "WordDocument".encode("utf-16-le"), "doc"),
-        (b"\xd0\xcf\x11\xe0" + "Workbook".encode("utf-16-le"), "xls"),
-        (b"\xd0\xcf\x11\xe0" + "EncryptedPackage".encode("utf-16-le"), "encrypted"),
+        (OLD_OFFICE_SIGNATURE + "WordDocument".encode("utf-16-le"), "doc"),
+        (OLD_OFFICE_SIGNATURE + "Workbook".encode("utf-16-le"), "xls"),
+        (OLD_OFFICE_SIGNATURE + "EncryptedPackage".encode("utf-16-le"), "encrypted"),
         (b'<?xml version="1.0"?><?mso-application progid="Word.Document"?>', "doc"),
         (b"{\\rtf1\\ansi", "doc"),
         (b"<html><body><table><tr><td>", "xls"),

@@ -30,6 +30,7 @@ ALLOWANCE = (
 
 
 def fill_form(data: bytes, rows: Any = (), **more: Any) -> Filled:
+    """Fill a form; each of `rows` maps column numbers, and the keyword `cells` maps (row, column), to values."""
     return fill_sheet(data, read_layout(data), rows=rows, **more)
 
 
@@ -56,7 +57,9 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
         blanks={blanks["填报单位"]: "桂花社区", blanks["填报日期"]: date(2026, 7, 1)},
     )
 
-    assert [line.replace("_x005F", "") for line in read_sheet_lines(filled.files[0], 2)] == [
+    # "_x005F" escapes the underscore of "_x0041_", which a spreadsheet would otherwise show as "A".
+    lines = [line.replace("_x005F", "") for line in read_sheet_lines(filled.files[0], first=2)]
+    assert lines == [
         "填报单位（盖章）：桂花社区        填报日期：    2026年7月1日",
         "序号|姓名|身份证号码|出生年月|年龄|月标准",
         "1|=沈桂英|990101193503080124|1935.03|91|200",
@@ -69,7 +72,8 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
 
     sheet = open_sheet(filled.files[0], results=False)
     assert {sheet[name].data_type for name in ("B4", "B6", "C5", "D5", "D6")} == {"s"}
-    assert (sheet["F7"].value, sheet["F8"].value) == ('=IF(E7="","",IF(E7>=90,200,100))', "=SUM(F4:F7)")
+    assert sheet["F7"].value == '=IF(E7="","",IF(E7>=90,200,100))'
+    assert sheet["F8"].value == "=SUM(F4:F7)"
     assert (filled.added_rows, filled.problems, filled.uncomputed) == (2, [], [])
 
 
@@ -79,15 +83,22 @@ def test_the_example_gives_way_and_no_row_stays_red() -> None:
     )
     filled = fill_form(form_file, [{2: "沈桂英", 3: True}, {2: "陆阿", 3: False}]).files[0]
 
-    assert read_sheet_lines(filled, 2) == ["1|沈桂英|√|3", "2|陆阿||2", "3|||0", "4|||0"]
-    assert "FF0000" not in str([cell.font.color.rgb for cell in open_sheet(filled)[2]])
+    assert read_sheet_lines(filled, first=2) == ["1|沈桂英|√|3", "2|陆阿||2", "3|||0", "4|||0"]
+    former_example_row = open_sheet(filled)[2]
+    assert "FF0000" not in str([cell.font.color.rgb for cell in former_example_row])
     assert "张某某" not in unpack_workbook(filled)
 
 
 def test_an_example_that_is_the_only_row_is_the_model_but_not_red() -> None:
-    filled = fill_form(draw_workbook("#姓名|电话", "!张三|13800000000", "填表人："), build_name_rows(2, 1)).files[0]
-    assert read_sheet_lines(filled, 2) == ["沈桂英", "陆阿根", "填表人："]
-    assert [(cell.font.color, cell.border.left.style) for cell in open_sheet(filled)["A"][1:3]] == [(None, "thin")] * 2
+    form_file = draw_workbook("#姓名|电话", "!张三|13800000000", "填表人：")
+    filled = fill_form(form_file, build_name_rows(2, column=1)).files[0]
+
+    assert read_sheet_lines(filled, first=2) == ["沈桂英", "陆阿根", "填表人："]
+
+    sheet = open_sheet(filled)
+    for cell in (sheet["A2"], sheet["A3"]):
+        assert cell.font.color is None
+        assert cell.border.left.style == "thin"
 
 
 @pytest.mark.parametrize(("end", "covered"), [(1000, "B2:B1000"), (3, "B2:B6")])
@@ -96,7 +107,13 @@ def test_a_template_without_lines_goes_on_and_its_drop_down_covers_every_row(end
     form_file = draw_workbook("#姓名|是否独居", then=lambda sheet: sheet.add_data_validation(rule))
     filled = fill_form(form_file, [{1: name, 2: name == "沈桂英"} for name in NAMES]).files[0]
 
-    assert read_sheet_lines(filled, 2) == ["沈桂英|1-是", "陆阿根|0-否", "周德明|0-否", "吴月娥|0-否", "蒋宝林|0-否"]
+    assert read_sheet_lines(filled, first=2) == [
+        "沈桂英|1-是",
+        "陆阿根|0-否",
+        "周德明|0-否",
+        "吴月娥|0-否",
+        "蒋宝林|0-否",
+    ]
 
     sheet = open_sheet(filled)
     assert str(sheet.data_validations.dataValidation[0].sqref) == covered
@@ -104,13 +121,15 @@ def test_a_template_without_lines_goes_on_and_its_drop_down_covers_every_row(end
 
 
 def test_an_excel_table_grows() -> None:
-    form_file = draw_workbook(
-        "姓名|电话", "|", then=lambda sheet: sheet.add_table(Table(displayName="people", ref="A1:B2"))
-    )
-    assert open_sheet(fill_form(form_file, build_name_rows(3, 1)).files[0]).tables["people"].ref == "A1:B4"
+    table = Table(displayName="people", ref="A1:B2")
+    form_file = draw_workbook("姓名|电话", "|", then=lambda sheet: sheet.add_table(table))
+    filled = fill_form(form_file, build_name_rows(3, column=1)).files[0]
+
+    assert open_sheet(filled).tables["people"].ref == "A1:B4"
 
 
 def protect_sheet(sheet: Any) -> None:
+    """Protect the sheet, and leave only B2 and B3 open."""
     sheet.protection.sheet = True
     for row in (2, 3):
         sheet.cell(row, 2).protection = UNLOCKED
@@ -120,7 +139,7 @@ def test_a_protected_form_is_copied_when_its_rows_run_out() -> None:
     form_file = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", "填表人：", then=protect_sheet)
     filled = fill_form(form_file, [*build_name_rows(4), {2: "蒋宝林", 3: 7}])
 
-    assert [read_sheet_lines(file, 2) for file in filled.files] == [
+    assert [read_sheet_lines(file, first=2) for file in filled.files] == [
         ["1|沈桂英|3", "2|陆阿根|3", "填表人："],
         ["1|周德明|3", "2|吴月娥|3", "填表人："],
         ["1|蒋宝林|3", "2||0", "填表人："],
@@ -130,14 +149,16 @@ def test_a_protected_form_is_copied_when_its_rows_run_out() -> None:
 
 
 def test_further_copies_do_not_repeat_the_rows_that_the_form_came_with() -> None:
-    filled = fill_form(draw_workbook("#序号|姓名", "#1|钱福生", "#2|孙阿娣", then=protect_sheet), build_name_rows(1))
-    assert [read_sheet_lines(file, 2) for file in filled.files] == [["1|钱福生", "2|孙阿娣"], ["1|沈桂英", "2"]]
+    form_file = draw_workbook("#序号|姓名", "#1|钱福生", "#2|孙阿娣", then=protect_sheet)
+    filled = fill_form(form_file, build_name_rows(1))
+
+    assert [read_sheet_lines(file, first=2) for file in filled.files] == [["1|钱福生", "2|孙阿娣"], ["1|沈桂英", "2"]]
 
 
 def test_a_form_that_is_locked_all_over_takes_nobody_and_says_so() -> None:
-    filled = fill_form(
-        draw_workbook("#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable()), build_name_rows(2)
-    )
+    form_file = draw_workbook("#序号|姓名", "#|", then=lambda sheet: sheet.protection.enable())
+    filled = fill_form(form_file, build_name_rows(2))
+
     assert [(problem.reason, problem.index) for problem in filled.problems] == [("locked", 0), ("locked", 1)]
     assert len(filled.files) == 1
 
@@ -147,7 +168,7 @@ def test_existing_rows_are_kept_and_new_ones_follow() -> None:
     cells = {(2, 2): "陆阿根", (2, 3): "13800000002", (3, 3): "13800000001", (4, 4): 3}
     filled = fill_form(form_file, [{2: "周德明"}], cells=cells)
 
-    assert read_sheet_lines(filled.files[0], 2) == [
+    assert read_sheet_lines(filled.files[0], first=2) == [
         "7|陆 阿根|13900000000",
         "8|沈桂英|13800000001",
         "9|周德明",
@@ -162,12 +183,14 @@ LAST_MONTH = ("#序号|户主|姓名", "#1|钱福生|钱福生", "#2|^|孙阿娣
 
 
 def test_last_months_rows_are_replaced_and_leave_no_trace() -> None:
-    filled = fill_form(draw_workbook(*LAST_MONTH), [{2: name, 3: name} for name in NAMES[:2]], replace=True).files[0]
-    assert read_sheet_lines(filled, 2) == ["1|沈桂英|沈桂英", "2|陆阿根|陆阿根", "", "填表人："]
+    rows = [{2: name, 3: name} for name in NAMES[:2]]
+    filled = fill_form(draw_workbook(*LAST_MONTH), rows, replace=True).files[0]
+
+    assert read_sheet_lines(filled, first=2) == ["1|沈桂英|沈桂英", "2|陆阿根|陆阿根", "", "填表人："]
     assert not re.search("钱福生|孙阿娣|赵阿三", unpack_workbook(filled))
 
 
-def test_an_emptied_form_names_nobody_or_is_not_given() -> None:
+def test_an_emptied_form_names_nobody() -> None:
     def annotate(sheet: Any) -> None:
         sheet["C3"].comment = Comment("孙阿娣住院了", "王芳")
         sheet.protection.enable()
@@ -176,31 +199,39 @@ def test_an_emptied_form_names_nobody_or_is_not_given() -> None:
     emptied = empty_form(form_file, read_layout(form_file))
 
     assert emptied is not None
-    assert (read_layout(emptied).kind, re.findall("钱福生|孙阿娣|赵阿三", unpack_workbook(emptied))) == ("blank", [])
+    assert read_layout(emptied).kind == "blank"
+    assert re.findall("钱福生|孙阿娣|赵阿三", unpack_workbook(emptied)) == []
 
-    form_file = draw_workbook(*LAST_MONTH, then=lambda sheet: draw_sheet(sheet.parent.create_sheet("上月"), LAST_MONTH))
+
+def test_a_form_with_names_on_another_sheet_cannot_be_emptied() -> None:
+    def add_copy(sheet: Any) -> None:
+        draw_sheet(sheet.parent.create_sheet("上月"), LAST_MONTH)
+
+    form_file = draw_workbook(*LAST_MONTH, then=add_copy)
+
     assert empty_form(form_file, read_layout(form_file)) is None
 
 
 def test_counts_are_summed_and_unknown_stays_empty() -> None:
     form_file = draw_workbook("#社区|总人口|低保", "#合计|=SUM(B3:B4)|=SUMIF(C3:C4,1)", "#河埠头|9|9", "#青石桥|9|")
     filled = fill_form(form_file, cells={(3, 2): 1, (3, 3): 0, (4, 2): None}, replace=True)
-    assert (read_sheet_lines(filled.files[0], 2), filled.uncomputed) == (
-        ["合计|1", "河埠头|1|0", "青石桥"],
-        ["Sheet!C2"],
-    )
+
+    assert read_sheet_lines(filled.files[0], first=2) == ["合计|1", "河埠头|1|0", "青石桥"]
+    assert filled.uncomputed == ["Sheet!C2"]
 
 
 def test_placeholder_zeros_are_cleared_even_where_the_figure_is_unknown() -> None:
     filled = fill_form(draw_workbook("#社区|人数", "#河埠头|0", "#青石桥|0"), cells={(2, 2): 7})
-    assert (read_sheet_lines(filled.files[0], 2), filled.problems) == (["河埠头|7", "青石桥"], [])
+
+    assert read_sheet_lines(filled.files[0], first=2) == ["河埠头|7", "青石桥"]
+    assert filled.problems == []
 
 
 def test_a_list_in_two_halves_runs_down_the_left_first() -> None:
-    filled = fill_form(
-        draw_workbook("#序号|姓名|序号|姓名", "#1||3|", "#2||4|", "居委会（盖章）"), build_name_rows(5)
-    ).files[0]
-    assert read_sheet_lines(filled, 2) == ["1|沈桂英|4|吴月娥", "2|陆阿根|5|蒋宝林", "3|周德明", "居委会（盖章）"]
+    form_file = draw_workbook("#序号|姓名|序号|姓名", "#1||3|", "#2||4|", "居委会（盖章）")
+    filled = fill_form(form_file, build_name_rows(5)).files[0]
+
+    assert read_sheet_lines(filled, first=2) == ["1|沈桂英|4|吴月娥", "2|陆阿根|5|蒋宝林", "3|周德明", "居委会（盖章）"]
 
 
 def test_printed_words_and_boxes_are_in_new_rows_too() -> None:
@@ -209,7 +240,7 @@ def test_printed_words_and_boxes_are_in_new_rows_too() -> None:
         form_file, [{2: "沈桂英", 3: True, 4: "女"}, {2: "陆阿根"}, {1: "百果街道", 2: "周德明", 3: "否", 4: "男"}]
     )
 
-    assert read_sheet_lines(filled.files[0], 2) == [
+    assert read_sheet_lines(filled.files[0], first=2) == [
         "百果街道|沈桂英|☑是 □否|2",
         "百果街道|陆阿根|□是 □否",
         "百果街道|周德明|□是 ☑否|1",
@@ -221,15 +252,17 @@ def test_nobody_is_written_into_a_hidden_row_or_under_a_merge() -> None:
     def hide(sheet: Any) -> None:
         sheet.row_dimensions[4].hidden = True
 
-    filled = fill_form(
-        draw_workbook("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide), [{1: name, 2: name} for name in NAMES[:3]]
-    )
-    assert read_sheet_lines(filled.files[0], 2) == ["沈桂英|沈桂英", "陆阿根|陆阿根", "", "周德明|周德明"]
+    form_file = draw_workbook("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide)
+    filled = fill_form(form_file, [{1: name, 2: name} for name in NAMES[:3]])
+
+    assert read_sheet_lines(filled.files[0], first=2) == ["沈桂英|沈桂英", "陆阿根|陆阿根", "", "周德明|周德明"]
 
 
 def test_rows_that_cannot_be_copied_give_further_files() -> None:
-    filled = fill_form(draw_workbook("#姓名|电话", "#|", "#^|^", "填表人："), build_name_rows(2, 1))
-    assert [read_sheet_lines(file, 2) for file in filled.files] == [
+    form_file = draw_workbook("#姓名|电话", "#|", "#^|^", "填表人：")
+    filled = fill_form(form_file, build_name_rows(2, column=1))
+
+    assert [read_sheet_lines(file, first=2) for file in filled.files] == [
         ["沈桂英", "", "填表人："],
         ["陆阿根", "", "填表人："],
     ]
@@ -250,8 +283,12 @@ def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
     ]
 
     sheet = open_sheet(filled.files[0])
-    assert (sheet["B2"].value, sheet["B3"].value, sheet["B3"].alignment.wrap_text) == (None, "修" * 50, True)
-    assert (sheet.row_dimensions[2].height, sheet.row_dimensions[3].height) == (20, 79)
+    assert sheet["B2"].value is None
+    assert sheet.row_dimensions[2].height == 20
+
+    assert sheet["B3"].value == "修" * 50
+    assert sheet["B3"].alignment.wrap_text is True
+    assert sheet.row_dimensions[3].height == 79
     assert sheet["C3"].value == datetime.fromisoformat("2026-06-30")
 
 
@@ -261,16 +298,19 @@ def test_a_sheet_whose_elements_have_a_prefix_is_filled() -> None:
         for name in file.namelist():
             text = file.read(name).decode()
             if name.endswith("sheet1.xml"):
+                # Put "x:" before the name in every opening and closing tag.
                 text = re.sub(r"<(/?)(?=\w)", r"<\1x:", text).replace("xmlns=", "xmlns:x=")
             copy.writestr(name, text)
 
     filled = fill_form(output.getvalue(), build_name_rows(3)).files[0]
 
-    assert read_sheet_lines(filled, 6)[0] == "3|周德明"
+    assert read_sheet_lines(filled, first=6)[0] == "3|周德明"
 
 
 @pytest.mark.parametrize(
-    ("old", "new"), [("周德明", "周明"), ('r="B6"', 'r="G6"'), ('<row r="6"', '<row r="5"'), ("</row>", "</row")]
+    ("old", "new"),
+    [("周德明", "周明"), ('r="B6"', 'r="G6"'), ('<row r="6"', '<row r="5"'), ("</row>", "</row")],
+    ids=["wrong_text", "wrong_column", "wrong_row", "broken_xml"],
 )
 def test_a_file_that_does_not_show_what_was_written_is_not_handed_out(monkeypatch, old: str, new: str) -> None:
     serialize = CopiedRows.serialize
@@ -293,4 +333,6 @@ def test_a_merge_that_would_hide_somebody_is_noticed(monkeypatch) -> None:
 def test_a_long_number_in_a_labelled_cell_is_a_text_whatever_its_sign(value: int, stored_value: object) -> None:
     form_file = draw_workbook("收支情况表|<|<|<", "#填报单位||本年结余|", "#负责人||联系电话|")
     (blank,) = (candidate for candidate in read_layout(form_file).blanks if candidate.heading == "本年结余")
-    assert open_sheet(fill_form(form_file, blanks={blank.key: value}).files[0])["D2"].value == stored_value
+    filled = fill_form(form_file, blanks={blank.key: value}).files[0]
+
+    assert open_sheet(filled)["D2"].value == stored_value

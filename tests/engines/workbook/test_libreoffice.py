@@ -20,6 +20,7 @@ CSV = "csv:Text - txt - csv (StarCalc):44,34,76"  # commas, quotes, UTF-8
 
 
 def convert_with_libreoffice(folder: Path, files: dict[str, bytes], target: str) -> list[list[str]]:
+    """Convert the files to `target` ("extension:filter"), and return the lines of each."""
     program = shutil.which("soffice")
     if program is None:
         pytest.skip("needs libreoffice-calc and libreoffice-writer")
@@ -30,10 +31,13 @@ def convert_with_libreoffice(folder: Path, files: dict[str, bytes], target: str)
     profile = f"-env:UserInstallation={(folder / 'profile').as_uri()}"
     command = [program, profile, "--headless", "--convert-to", target, *files]
     subprocess.run(command, cwd=folder, check=True, capture_output=True, timeout=240)
-    converted_files = [(folder / name).with_suffix(f".{target[:3]}") for name in files]
-    return [
-        [line.rstrip(",") for line in path.read_text(encoding="utf-8-sig").splitlines()] for path in converted_files
-    ]
+
+    extension = target.split(":", maxsplit=1)[0]
+    lines_by_file = []
+    for name in files:
+        text = (folder / name).with_suffix(f".{extension}").read_text(encoding="utf-8-sig")
+        lines_by_file.append([line.rstrip(",") for line in text.splitlines()])
+    return lines_by_file
 
 
 def decorate_sheet(sheet: Any) -> None:
@@ -44,29 +48,31 @@ def decorate_sheet(sheet: Any) -> None:
 
 
 def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
-    rows = [{2: "=1+1", 3: "990101194010120516", 4: date(1940, 10, 12), 5: age} for age in (91, 85, 93)]
-    protected = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", then=test_filling.protect_sheet)
+    allowance_form = draw_workbook(*test_filling.ALLOWANCE, then=decorate_sheet)
+    allowance_rows = [{2: "=1+1", 3: "990101194010120516", 4: date(1940, 10, 12), 5: age} for age in (91, 85, 93)]
+    protected_form = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", then=test_filling.protect_sheet)
     template = draw_workbook("姓名|办结日期", "!张三|2026/1/31")
+    template_rows = [{1: name, 2: date(2026, 6, 3)} for name in "甲乙丙"]
     sheets = {
-        "list.xlsx": test_filling.fill_form(draw_workbook(*test_filling.ALLOWANCE, then=decorate_sheet), rows).files[0],
-        "copy.xlsx": test_filling.fill_form(protected, test_filling.build_name_rows(3)).files[1],
-        "open.xlsx": test_filling.fill_form(template, [{1: name, 2: date(2026, 6, 3)} for name in "甲乙丙"]).files[0],
+        "list.xlsx": test_filling.fill_form(allowance_form, allowance_rows).files[0],
+        "copy.xlsx": test_filling.fill_form(protected_form, test_filling.build_name_rows(3)).files[1],
+        "open.xlsx": test_filling.fill_form(template, template_rows).files[0],
     }
     grown_list, second_copy, continued_list = convert_with_libreoffice(tmp_path, sheets, CSV)
 
+    # The slices leave out the titles, heads and notes.
     assert grown_list[3:7] == [
         "1,=1+1,990101194010120516,1940.10,91,200",
         "2,=1+1,990101194010120516,1940.10,85,100",
         "3,=1+1,990101194010120516,1940.10,93,200",
         "合计2,,,,,500",
     ]
-    assert (second_copy[1:], continued_list[1:]) == (
-        ["1,周德明,3", "2,,0"],
-        ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"],
-    )
+    assert second_copy[1:] == ["1,周德明,3", "2,,0"]
+    assert continued_list[1:] == ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"]
 
-    document = test_documents.fill_by_heads(draw_document(*test_documents.APPLICATION), test_documents.VALUES).files[0]
+    application_form = draw_document(*test_documents.APPLICATION)
+    document = test_documents.fill_by_heads(application_form, test_documents.VALUES).files[0]
     (lines,) = convert_with_libreoffice(tmp_path, {"form.docx": document}, "txt:Text (encoded):UTF8")
-    assert {"=沈桂英", "1935年3月8日", "☑独居   ☑低保   □残疾"} <= {
-        cell.strip() for line in lines for cell in line.split("\t")
-    }
+
+    cell_texts = {cell.strip() for line in lines for cell in line.split("\t")}
+    assert {"=沈桂英", "1935年3月8日", "☑独居   ☑低保   □残疾"} <= cell_texts

@@ -54,11 +54,13 @@ def read_parts(data: bytes) -> dict[str, bytes]:
 
 
 def patch_part(data: bytes, part: str, old: str, new: str) -> bytes:
+    """Replace `old` by `new` in one part of the file; with an empty `old`, write the whole part."""
     parts = read_parts(data)
-
-    assert old.encode() in parts.get(part, b"")
-
-    parts[part] = parts.get(part, b"").replace(old.encode(), new.encode()) if old else new.encode()
+    if old:
+        assert old.encode() in parts[part]
+        parts[part] = parts[part].replace(old.encode(), new.encode())
+    else:
+        parts[part] = new.encode()
 
     output = io.BytesIO()
     with zipfile.ZipFile(output, "w") as file:
@@ -117,10 +119,11 @@ def form() -> bytes:
 
 @pytest.fixture(scope="module")
 def filled(form: bytes) -> bytes:
+    """The form with two rows added after row 4, and an age in each of C3 to C6."""
     book = Workbook(form)
     book.insert_rows(book.sheets[0], after=4, count=2)
-    for row, age in enumerate((91, 80, 85, 93), 3):
-        book.sheets[0].write(row, 3, age)
+    for row, age in enumerate((91, 80, 85, 93), start=3):
+        book.sheets[0].write(row, column=3, value=age)
     return book.save().data
 
 
@@ -128,11 +131,16 @@ def filled(form: bytes) -> bytes:
 def test_new_rows_are_empty_copies_and_the_total_covers_them(filled: bytes) -> None:
     sheet = open_first_sheet(filled)
 
-    assert [cell.value for cell in sheet["A"][3:]] == [2, None, None, "合计", "填表人："]
-    assert [sheet["D6"].value, sheet["D7"].value] == ['=IF(C6="","",IF(C6>=90,200,100))', "=SUM(D3:D6)"]
-    assert (sheet["B6"].border.left.style, sheet.row_dimensions[6].height) == ("thin", 30)
-    assert [cell.value for cell in open_first_sheet(filled, results=True)["D"][2:7]] == [200, 100, 100, 200, 600]
+    assert [cell.value for cell in sheet["A"][3:]] == [2, None, None, "合计", "填表人："]  # from A4 down
+    assert sheet["D6"].value == '=IF(C6="","",IF(C6>=90,200,100))'
+    assert sheet["D7"].value == "=SUM(D3:D6)"
+    assert sheet["B6"].border.left.style == "thin"
+    assert sheet.row_dimensions[6].height == 30
     assert sheet.parent["字典"]["C1"].value == "=名册!D7+D5"
+
+    results = open_first_sheet(filled, results=True)
+    assert [results[f"D{row}"].value for row in (3, 4, 5, 6)] == [200, 100, 100, 200]
+    assert results["D7"].value == 600
 
 
 @pytest.mark.filterwarnings("ignore:Data Validation extension")
@@ -144,11 +152,15 @@ def test_merges_rules_and_drawings_move_with_inserted_rows(filled: bytes) -> Non
     assert [(str(formatting.sqref), formatting.rules[0].formula) for formatting in sheet.conditional_formatting] == [
         ("C3:C6", ["C3>$D$7"])
     ]
-    assert (sheet.print_area, sheet.print_title_rows, sheet.auto_filter.ref) == ("'名册'!$A$1:$G$8", "$2:$2", "A2:G6")
-    assert ([page_break.id for page_break in sheet.row_breaks.brk], sheet["A8"].comment.text) == ([7], "请签名")
+    assert sheet.print_area == "'名册'!$A$1:$G$8"
+    assert sheet.print_title_rows == "$2:$2"
+    assert sheet.auto_filter.ref == "A2:G6"
+    assert [page_break.id for page_break in sheet.row_breaks.brk] == [7]
+    assert sheet["A8"].comment.text == "请签名"
 
     parts = read_parts(filled)
     assert b"<xm:sqref>E3:E6</xm:sqref>" in parts[SHEET]
+    # Drawings count rows from 0: the seal and the comment are in row 8.
     assert b"<row>7</row>" in parts["xl/drawings/drawing1.xml"]
     assert b":Row>7</" in parts["xl/drawings/commentsDrawing1.vml"]
 
@@ -158,10 +170,8 @@ def test_parts_that_are_not_about_cells_stay_byte_for_byte(form: bytes, filled: 
     parts_after = read_parts(filled)
 
     assert list(parts_after) == list(parts_before)
-    assert all(
-        parts_after[name] == parts_before[name]
-        for name in ("xl/media/image1.png", "xl/theme/theme1.xml", "docProps/app.xml")
-    )
+    for name in ("xl/media/image1.png", "xl/theme/theme1.xml", "docProps/app.xml"):
+        assert parts_after[name] == parts_before[name]
 
 
 def test_the_layout_and_drop_downs_are_read(form: bytes) -> None:
@@ -169,51 +179,57 @@ def test_the_layout_and_drop_downs_are_read(form: bytes) -> None:
     sheet = book.sheets[0]
 
     assert [(worksheet.name, worksheet.hidden) for worksheet in book.sheets] == [("名册", False), ("字典", True)]
-    assert (str(sheet.extent), str(sheet.find_merge(6, 3)), sheet.find_merge(5, 3)) == ("A1:G6", "A6:G6", None)
-    assert [sheet.read_cell(row, 1).ruled for row in (2, 3, 4, 5)] == [False, True, True, False]
+    assert str(sheet.extent) == "A1:G6"
+    assert str(sheet.find_merge(row=6, column=3)) == "A6:G6"
+    assert sheet.find_merge(row=5, column=3) is None
+    assert [sheet.read_cell(row, column=1).ruled for row in (2, 3, 4, 5)] == [False, True, True, False]
 
-    choices = [book.list_choices(sheet, 4, column) for column in (1, 2, 5, 6)]
+    choices = [book.list_choices(sheet, row=4, column=column) for column in (1, 2, 5, 6)]
     assert choices == [[], ["男", "女"], ["汉族", "畲族"], ["本地", "2"]]
 
 
 def test_a_table_grows() -> None:
-    book = Workbook(
-        build_workbook(lambda sheet: sheet.add_table(Table(displayName="T", ref="A1:B2")), A1="甲", B1="乙", A2=1)
-    )
+    table = Table(displayName="T", ref="A1:B2")
+    book = Workbook(build_workbook(lambda sheet: sheet.add_table(table), A1="甲", B1="乙", A2=1))
     book.insert_rows(book.sheets[0], after=2, count=3)
-    assert open_first_sheet(book.save().data).tables["T"].ref == "A1:B5"
+    saved = book.save().data
+
+    assert open_first_sheet(saved).tables["T"].ref == "A1:B5"
 
 
 @pytest.mark.parametrize("text", ["990101193503080124", "1940.10", "=王", " 王 ", "<&>", "𠮷", "_x0041_", "甲\n乙"])
 def test_a_text_stays_that_text(text: str) -> None:
     book = Workbook(build_workbook())
-    book.sheets[0].write(2, 2, text)
+    book.sheets[0].write(row=2, column=2, value=text)
     saved = book.save().data
 
-    assert Workbook(saved).sheets[0].read_cell(2, 2)[:2] == (text, "")
+    cell = Workbook(saved).sheets[0].read_cell(row=2, column=2)
+    assert (cell.value, cell.formula) == (text, "")
     assert open_first_sheet(saved)["B2"].data_type == "s"
 
 
 @pytest.mark.parametrize("epoch", [None, MAC_EPOCH])
 def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> None:
     def prepare(sheet: Any) -> None:
-        sheet.parent.epoch = epoch or sheet.parent.epoch
+        if epoch is not None:
+            sheet.parent.epoch = epoch
         sheet["B1"].number_format = 'yyyy"年"m"月"d"日" hh:mm'
         sheet["C1"].number_format = "@"
 
     book = Workbook(build_workbook(prepare))
+    day = date(2026, 6, 30)
     moment = datetime.fromisoformat("2026-06-30 17:30")
-    for column, value in ((3, date(2026, 6, 30)), (1, date(2026, 6, 30)), (2, moment), (4, Decimal("12.50"))):
-        book.sheets[0].write(1, column, value)
-
+    for column, value in ((3, day), (1, day), (2, moment), (4, Decimal("12.50"))):
+        book.sheets[0].write(row=1, column=column, value=value)
     saved = book.save().data
-    assert [cell.value for cell in open_first_sheet(saved)[1]] == [
-        moment.replace(hour=0, minute=0),
-        moment,
-        "2026-06-30",
-        12.5,
-    ]
-    assert [Workbook(saved).sheets[0].read_cell(1, column).value for column in (1, 2)] == [date(2026, 6, 30), moment]
+
+    midnight = moment.replace(hour=0, minute=0)
+    first_row = open_first_sheet(saved)[1]
+    assert [cell.value for cell in first_row] == [midnight, moment, "2026-06-30", 12.5]
+
+    reopened_sheet = Workbook(saved).sheets[0]
+    assert reopened_sheet.read_cell(row=1, column=1).value == day
+    assert reopened_sheet.read_cell(row=1, column=2).value == moment
 
 
 def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row() -> None:
@@ -224,12 +240,14 @@ def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row(
     book = Workbook(build_workbook(prepare, A1="例：张三", A5="尾"))
     sheet = book.sheets[0]
 
-    assert sheet.read_cell(1, 1).red
+    assert sheet.read_cell(row=1, column=1).red
 
-    sheet.copy_format(5, 1)
-    sheet.write(3, 2, "0571")
-    assert not sheet.read_cell(1, 1).red
-    assert open_first_sheet(book.save().data)["B3"].number_format == "@"
+    sheet.copy_format(source=5, target=1)
+    sheet.write(row=3, column=2, value="0571")
+    assert not sheet.read_cell(row=1, column=1).red
+
+    saved = book.save().data
+    assert open_first_sheet(saved)["B3"].number_format == "@"
 
 
 @pytest.mark.parametrize(
@@ -247,24 +265,22 @@ def test_a_protected_sheet_takes_values_only_in_unlocked_cells() -> None:
         sheet["B1"].protection = Protection(locked=False)
 
     book = Workbook(build_workbook(protect, A1=1))
-    book.sheets[0].write(1, 2, "陆阿根")
+    book.sheets[0].write(row=1, column=2, value="陆阿根")
 
     with pytest.raises(CellRefusedError, match="A1: locked"):
-        book.sheets[0].write(1, 1, 2)
+        book.sheets[0].write(row=1, column=1, value=2)
     with pytest.raises(CellRefusedError, match="locked"):
         book.insert_rows(book.sheets[0], after=1, count=1)
 
     sheet = open_first_sheet(book.save().data)
-    assert (sheet.protection.sheet, sheet["B1"].value) == (True, "陆阿根")
+    assert sheet.protection.sheet is True
+    assert sheet["B1"].value == "陆阿根"
 
 
 def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
-    form_file = patch_part(
-        build_workbook(A1=1, A2=2, B1="=A1*2", B2="=X"),
-        SHEET,
-        "<f>A1*2</f>",
-        '<f t="shared" ref="B1:B2" si="0">A1*2</f>',
-    )
+    # B2 shares the formula of B1; "X" only holds its place until the file is patched.
+    form_file = build_workbook(A1=1, A2=2, B1="=A1*2", B2="=X")
+    form_file = patch_part(form_file, SHEET, "<f>A1*2</f>", '<f t="shared" ref="B1:B2" si="0">A1*2</f>')
     form_file = patch_part(form_file, SHEET, "<f>X</f>", '<f t="shared" si="0"/>')
     chain = '<Relationship Id="c" Target="calcChain.xml" Type="http://example.org/calcChain"/></Relationships>'
     form_file = patch_part(form_file, "xl/calcChain.xml", "", "<calcChain/>")
@@ -275,7 +291,9 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
     saved = book.save().data
 
     assert [cell.value for cell in open_first_sheet(saved)["B"]] == ["=A1*2", "=A2*2", "=A3*2"]
-    assert not any(b"calcChain" in name.encode() + part for name, part in read_parts(saved).items())
+    for name, part in read_parts(saved).items():
+        assert "calcChain" not in name
+        assert b"calcChain" not in part
 
 
 @pytest.mark.parametrize(
@@ -303,9 +321,12 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
     ],
 )
 def test_plain_formulas_get_results_and_others_none(formula: str, result: object) -> None:
-    saved = Workbook(build_workbook(A1=3, A2=3, A3="990101193503080124", B5=f"={formula}", C5="=B5")).save()
+    form_file = build_workbook(A1=3, A2=3, A3="990101193503080124", B5=f"={formula}", C5="=B5")
+    saved = Workbook(form_file).save()
+
     assert open_first_sheet(saved.data, results=True)["C5"].value == result
-    assert saved.uncomputed == (["名册!B5", "名册!C5"] if result is None else [])
+    expected_uncomputed = ["名册!B5", "名册!C5"] if result is None else []
+    assert saved.uncomputed == expected_uncomputed
 
 
 @pytest.mark.parametrize(
@@ -320,22 +341,26 @@ def test_plain_formulas_get_results_and_others_none(formula: str, result: object
     ],
 )
 def test_references_move_as_the_form_meant_them(formula: str, row: int, moved: str) -> None:
-    assert RowInsertion("张's 表", after=7, count=2).move_formula(formula, sheet="张's 表", row=row) == moved
+    insertion = RowInsertion("张's 表", after=7, count=2)
+    assert insertion.move_formula(formula, sheet="张's 表", row=row) == moved
 
 
 def test_a_formula_is_copied_across_columns() -> None:
-    assert copy_formula("Z1+$A1+A$1+SUM(B:B)", 1, 1) == "AA2+$A2+B$1+SUM(C:C)"
+    assert copy_formula("Z1+$A1+A$1+SUM(B:B)", rows=1, columns=1) == "AA2+$A2+B$1+SUM(C:C)"
+
+
+OLD_OFFICE_SIGNATURE = b"\xd0\xcf\x11\xe0"
 
 
 @pytest.mark.parametrize(
     ("build_file", "reason"),
     [
-        (lambda: b"\xd0\xcf\x11\xe0" + bytes(600), "xls"),
-        (lambda: b"\xd0\xcf\x11\xe0" + "EncryptedPackage".encode("utf-16-le"), "encrypted"),
+        (lambda: OLD_OFFICE_SIGNATURE + bytes(600), "xls"),
+        (lambda: OLD_OFFICE_SIGNATURE + "EncryptedPackage".encode("utf-16-le"), "encrypted"),
         (lambda: patch_part(build_workbook(), "xl/vbaProject.bin", "", "macro"), "macro"),
         (lambda: patch_part(build_workbook(), "xl/media/large.bin", "", " " * 100_000_001), "too-large"),
         ("姓名,电话".encode, "not-xlsx"),
-        (lambda: build_workbook()[:-200], "not-xlsx"),
+        (lambda: build_workbook()[:-200], "not-xlsx"),  # cut short
         (lambda: patch_part(build_workbook(), SHEET, "</worksheet>", ""), "not-xlsx"),
         (lambda: patch_part(build_workbook(A1=7), SHEET, "<v>7</v>", "<v>七</v>"), "not-xlsx"),
         (
