@@ -14,6 +14,24 @@ from mulin.core.records.models import Attachment
 
 SECTIONS = {Kind.STORY: "大家写的", Kind.NOTICE: "告诉您", Kind.LETTER: "来信", Kind.PRAISE: "好人好事"}
 WEIGHTS = {Kind.STORY: 7, Kind.NOTICE: 6, Kind.LETTER: 5, Kind.PRAISE: 7}
+_MAX_ARTICLES = 40
+
+
+def _format_live_figure(block: LiveFigure) -> str:
+    """Return the sentence that states a live figure, or "" if the figure is unknown or has no value."""
+    quotable = find_quotable_figure(block.figure)
+    first_day, last_day = block.days
+    if not quotable:
+        return ""
+
+    number = quotable.ask(block.place, first_day, last_day)
+    if number is None:
+        return ""
+
+    caveat_counts = quotable.count_caveats(block.place, first_day, last_day)
+    caveats = "".join(f"；{title}：{count}" for title, count in caveat_counts)
+    period = f"{format_chinese_date(first_day)}到{format_chinese_date(last_day)}"
+    return f"{quotable.title}：{number}{caveats}（{period}）"
 
 
 def format_block_paragraphs(block: Block) -> Iterator[str]:
@@ -30,16 +48,9 @@ def format_block_paragraphs(block: Block) -> Iterator[str]:
             yield from items
         case Facts(rows):
             yield from (f"{name}：{value}" for name, value in rows)
-        case LiveFigure(figure, place, _since, _until):
-            quotable = find_quotable_figure(figure)
-            first_day, last_day = block.days
-            number = quotable.ask(place, first_day, last_day) if quotable else None
-            if quotable and number is not None:
-                caveats = "".join(
-                    f"；{title}：{count}" for title, count in quotable.count_caveats(place, first_day, last_day)
-                )
-                period = f"{format_chinese_date(first_day)}到{format_chinese_date(last_day)}"
-                yield f"{quotable.title}：{number}{caveats}（{period}）"
+        case LiveFigure():
+            if sentence := _format_live_figure(block):
+                yield sentence
         case _:
             pass  # a photo is placed separately from the text
 
@@ -47,15 +58,20 @@ def format_block_paragraphs(block: Block) -> Iterator[str]:
 def _build_news_story_from_article(article: Article) -> Story:
     number = article.thread.number
     photo_numbers = [block.photo for block in article.parts if isinstance(block, Picture)]
-    public_photos = article.photos.filter(number__in=photo_numbers[:1], file__audience=Attachment.PUBLIC)
+    first_photo_only = photo_numbers[:1]
+    public_photos = article.photos.filter(number__in=first_photo_only, file__audience=Attachment.PUBLIC)
     photo = public_photos.select_related("file").first()
+
+    paragraphs: list[str] = []
+    for block in article.parts:
+        paragraphs += [text for text in format_block_paragraphs(block) if text.strip()]
 
     return Story(
         key=f"article:{number}",
         section=article.section or SECTIONS.get(Kind(article.kind), DEEDS),
         title=article.title,
         deck=article.deck,
-        text=tuple(text for block in article.parts for text in format_block_paragraphs(block) if text.strip()),
+        text=tuple(paragraphs),
         weight=WEIGHTS[Kind(article.kind)],
         place_path=article.place_path,
         number=number,
@@ -66,7 +82,10 @@ def _build_news_story_from_article(article: Article) -> Story:
 def list_news_stories_from_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper piece for up to 40 unexpired articles published in a period."""
     articles = list_published_articles(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
-    yield from (piece for piece in map(_build_news_story_from_article, articles[:40]) if piece.text)
+    for article in articles[:_MAX_ARTICLES]:
+        story = _build_news_story_from_article(article)
+        if story.text:
+            yield story
 
 
 def register_news() -> None:

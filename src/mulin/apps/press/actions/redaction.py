@@ -28,6 +28,7 @@ from mulin.apps.press.actions.issues import (
 from mulin.apps.press.models.issues import Correction, Issue, Output, Slot
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import issue_composition
+from mulin.apps.press.rules.issue_composition import ComposedPiece
 from mulin.apps.press.rules.masking import mask_names
 from mulin.core import jobs
 from mulin.core.events import FileRemoved
@@ -55,6 +56,13 @@ def on_file_removed(event: FileRemoved) -> None:
     redact_newspaper_issues(files=[event.file], now=event.at)
 
 
+def _remove_photo(piece: ComposedPiece, files: Collection[str]) -> ComposedPiece:
+    """Return a piece without its photo, if that is one of these files."""
+    if piece.photo and piece.photo.file in files:
+        return replace(piece, photo=None)
+    return piece
+
+
 def redact_newspaper_issues(
     *, now: datetime, files: Collection[str] = (), names: Collection[str] = (), keys: Collection[str] = ()
 ) -> None:
@@ -74,9 +82,7 @@ def redact_newspaper_issues(
         if issue is None:
             continue
 
-        pieces = [
-            replace(piece, photo=None) if piece.photo and piece.photo.file in files else piece for piece in issue.pieces
-        ]
+        pieces = [_remove_photo(piece, files) for piece in issue.pieces]
         pieces = [mask_names(piece, names) if piece.key in keys else piece for piece in pieces]
         if issue.printed_at is None:
             request_new_newspaper_layout(issue, by=SYSTEM, now=now)
@@ -87,7 +93,8 @@ def redact_newspaper_issues(
 
 def _choose_rewrite(change: TextChange, key: str, *, is_about_newspaper: bool) -> Rewrite:
     """Return how a take-down changes a piece: fully if it is about the thread, else only where it quotes it."""
-    if is_about_newspaper or key.partition(":")[2] in change.numbers:
+    _kind, _colon, thread_number = key.partition(":")
+    if is_about_newspaper or thread_number in change.numbers:
         return change.rewrite
     return change.rewrite_copy
 
@@ -120,9 +127,10 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
             continue
 
         choose_rewrite = partial(_choose_rewrite, change, is_about_newspaper=issue.place_path in newspaper_paths)
-        changed_slots = [
-            slot for slot in issue.slots.all() if _rewrite_row_texts(slot, SLOT_TEXTS, choose_rewrite(slot.key))
-        ]
+        any_slot_changed = False
+        for slot in issue.slots.all():
+            if _rewrite_row_texts(slot, SLOT_TEXTS, choose_rewrite(slot.key)):
+                any_slot_changed = True
         for correction in Correction.objects.filter(issue=issue):
             _rewrite_row_texts(correction, ["text"], choose_rewrite(correction.key))
 
@@ -131,11 +139,11 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
             rewrite_value(piece, choose_rewrite(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in written_pieces
         ]
         pieces = [
-            replace(piece, photo=None) if piece.photo and piece.photo.file in change.hidden_files else piece
+            _remove_photo(piece, change.hidden_files)
             for piece in issue_composition.load_newspaper_pieces(json.dumps(rewritten_pieces))
         ]
         if issue.printed_at is None:
-            if changed_slots or pieces != issue.pieces:
+            if any_slot_changed or pieces != issue.pieces:
                 request_new_newspaper_layout(issue, by=SYSTEM, now=change.now)
         elif pieces != issue.pieces:
             issue.content = issue_composition.dump_newspaper_pieces(pieces)
@@ -216,8 +224,12 @@ def reprint_newspaper_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     with write_place_register_entries(
         issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True
     ) as writer:
+        if issue.outputs.exists():
+            return
+
         unchanged_issue = Issue.objects.filter(pk=issue.pk, content=recalled_content).exclude(printed_at=None)
-        if not issue.outputs.exists() and unchanged_issue.update(content=issue.content):
+        was_updated = unchanged_issue.update(content=issue.content)
+        if was_updated:
             replace_page_images(issue, pictures)
             hashes = store_newspaper_issue_pdfs(issue, writer.thread, pdfs, now)
             writer.add_entry("issue_reprinted", name=issue.name, issue=issue.number, files=hashes)

@@ -49,8 +49,9 @@ def build_article_list_link() -> Link:
 def build_article_state_cell(article: Article) -> Cell:
     """Build the table cell that shows an article's state and any pending review."""
     label, style = STATES.get(article.state, ("", ""))
-    tags = ((_("待补审"), "gold"),) if article.state == State.PUBLISHED and article.unreviewed_at else ()
-    return Cell(label, style=style, tags=tags)
+    if article.state == State.PUBLISHED and article.unreviewed_at:
+        return Cell(label, style=style, tags=((_("待补审"), "gold"),))
+    return Cell(label, style=style)
 
 
 class _ArticleRow(NamedTuple):
@@ -65,7 +66,7 @@ def _attach_writer_names(articles: list[Article]) -> list[_ArticleRow]:
 
 def _build_article_title_cell(row: _ArticleRow) -> Cell:
     number = row.article.thread.number
-    return Cell(row.article.title, reverse("press:write", args=[number]), number)
+    return Cell(row.article.title, href=reverse("press:write", args=[number]), note=number)
 
 
 @declare_page_access(verb=WRITE)
@@ -74,12 +75,19 @@ def list_articles(request: Request) -> HttpResponse:
     viewer = request.viewer
     requested_state = request.GET.get("state", "")
     state_counts = drafts.count_articles_by_state(viewer)
-    default_state = State.REVIEW if state_counts[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
-    state = requested_state if requested_state in {*STATES, "all"} else default_state
+    if requested_state in {*STATES, "all"}:
+        state = requested_state
+    elif state_counts[State.REVIEW] and viewer.can_somewhere(PUBLISH):
+        state = State.REVIEW
+    else:
+        state = State.DRAFT
 
-    all_articles = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
-        "-thread__changed_at", "-pk"
-    )
+    if state == "all":
+        articles = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk")
+        articles = articles.order_by("-thread__changed_at", "-pk")
+    else:
+        articles = drafts.list_articles_in_state(viewer, state)
+
     state_tabs = []
     for code, (label, _style) in STATES.items():
         is_shown_by_default = code == state and state != requested_state
@@ -88,7 +96,7 @@ def list_articles(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("文章公告"),
-        rows=all_articles if state == "all" else drafts.list_articles_in_state(viewer, state),
+        rows=articles,
         prepare=_attach_writer_names,
         views=[*state_tabs, ListTab(_("全部"), "?state=all")],
         filters=[

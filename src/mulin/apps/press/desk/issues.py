@@ -120,10 +120,9 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     last_issue = queries.list_editable_issues(viewer).first()
-    defaults = {
-        "name": last_issue.name if last_issue else actions.DEFAULT_NAME,
-        "motto": last_issue.motto if last_issue else actions.DEFAULT_MOTTO,
-    }
+    initial = {"day": to_local_date(now), "name": actions.DEFAULT_NAME, "motto": actions.DEFAULT_MOTTO}
+    if last_issue:
+        initial |= {"name": last_issue.name, "motto": last_issue.motto}
 
     def create_and_lay_out_issue(form: NewIssueForm) -> str:
         cleaned = form.cleaned_data
@@ -139,9 +138,7 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
     action = Action(
         _("新建一期"),
         create_and_lay_out_issue,
-        partial(
-            NewIssueForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **defaults}
-        ),
+        partial(NewIssueForm, places=list_permitted_places(viewer, PUBLISH), initial=initial),
         button=_("自动排版"),
         success="",
         note=_("上一期以来的稿件将自动排版，出版前不公开。"),
@@ -167,12 +164,10 @@ def _build_issue_timeline(issue: Issue) -> list[TimelineItem]:
         (issue.laid_at, _("排版完成"), "layout-list"),
     )
     items += [TimelineItem(moment, title, icon=icon) for moment, title, icon in steps if moment]
-    return [
-        *items,
-        TimelineItem(
-            issue.begun_at, pgettext("history", "新建一期"), actor_names_by_ref.get(issue.begun_by, ""), icon="plus"
-        ),
-    ]
+
+    begun_by = actor_names_by_ref.get(issue.begun_by, "")
+    items.append(TimelineItem(issue.begun_at, pgettext("history", "新建一期"), begun_by, icon="plus"))
+    return items
 
 
 def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
@@ -190,7 +185,7 @@ def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
         "pictures": list(issue.pictures.order_by("number").values_list("number", flat=True)),
         "job": job,
         "failed": job is not None and job.state == State.FAILED,
-        "white": f"{issue.white / 10:.1f}",
+        "white": f"{issue.white / 10:.1f}",  # from per thousand to per cent
         "history": partial(_build_issue_timeline, issue),
     }
 
@@ -300,15 +295,18 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
 
     issue_actions = _build_issue_actions(request, issue)
     links = []
+    next_step: str | Link = ""
     if issue.printed_at:
-        links.append(Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye"))
-
-    pending_action = next((name for name in ("print", "sample") if issue_actions[name].offered), "")
-    next_step: str | Link = pending_action
-    if not pending_action and links:
-        next_step = links[0]
-
+        public_link = Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye")
+        links.append(public_link)
+        next_step = public_link
     links.append(Link(_("出版许可"), reverse("press:permits"), "shield-check"))
+
+    if issue_actions["print"].offered:
+        next_step = "print"
+    elif issue_actions["sample"].offered:
+        next_step = "sample"
+
     return serve_record(request, _build_issue_staff_page(issue), issue_actions, next_step=next_step, links=links)
 
 

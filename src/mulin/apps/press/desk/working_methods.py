@@ -143,6 +143,16 @@ def start_working_method(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
 
 
+def _list_filled_card_parts(method: Method) -> list[tuple[Text, str]]:
+    """Return the label and text of each written part of a working method, apart from its title."""
+    parts = []
+    for name, (label, _max_length) in rules.PARTS.items():
+        text = getattr(method.card, name)
+        if text and name != "title":
+            parts.append((label, text))
+    return parts
+
+
 def _build_working_method_staff_page(method: Method) -> Record:
     return Record(
         title=str(method),
@@ -155,11 +165,7 @@ def _build_working_method_staff_page(method: Method) -> Record:
         context=lambda: {
             "method": method,
             "state": _build_working_method_state_cell(method),
-            "texts": [
-                (label, text)
-                for name, (label, _max_length) in rules.PARTS.items()
-                if name != "title" and (text := getattr(method.card, name))
-            ],
+            "texts": _list_filled_card_parts(method),
             "history": partial(build_register_timeline, method.thread, STEPS),
         },
     )
@@ -177,8 +183,10 @@ def _build_working_method_actions(viewer: Viewer, method: Method) -> dict[str, A
         if form.cleaned_data.get("show"):
             actions.publish_working_method(**action_kwargs)
 
+    offers_publishing = may_publish and not is_public
+    form_class = PublishableMethodForm if offers_publishing else MethodForm
     build_form = partial(
-        PublishableMethodForm if may_publish and not is_public else MethodForm,
+        form_class,
         initial=MethodForm.build_initial_data(method.card, method.revision),
         copied=bool(method.copied),
     )
@@ -188,7 +196,7 @@ def _build_working_method_actions(viewer: Viewer, method: Method) -> dict[str, A
             _("编辑"),
             save_working_method_changes,
             build_form,
-            offered=not method.home,
+            offered=not method.home,  # one imported from another installation is not edited here
             note=note,
             button=_("保存"),
             icon="pencil-line",
@@ -228,7 +236,8 @@ def show_working_method_record(request: Request, number: str) -> HttpResponse:
     # A copied method should say why it was changed before it is published.
     lacks_reason = method.copied and not method.card.why
     can_publish = "show" in method_actions and method_actions["show"].offered
-    next_step = "show" if can_publish and not lacks_reason else "edit"
+    is_ready_to_publish = can_publish and not lacks_reason
+    next_step = "show" if is_ready_to_publish else "edit"
     return serve_record(
         request, _build_working_method_staff_page(method), method_actions, next_step=next_step, links=links
     )

@@ -35,6 +35,10 @@ from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Filler, Newspaper
 
 UPCOMING_MEETING_WINDOW = timedelta(days=45)
+_MAX_MEETING_FILLERS = 3
+# The typesetter refuses longer texts.
+_MAX_PUBLISHER_LENGTH = 26
+_MAX_FILLER_LENGTH = 60
 
 
 def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
@@ -73,11 +77,9 @@ def _build_check_code_news_story(now: datetime) -> Iterable[Story]:
 
 def _build_corrections_news_story(issue: Issue) -> Iterable[Story]:
     """Yield the newspaper story that prints the corrections made since the last issue."""
-    corrections = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related(
-        "issue"
-    )
+    corrections = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since)
     lines = []
-    for correction in corrections.order_by("pk"):
+    for correction in corrections.select_related("issue").order_by("pk"):
         title = next((piece.heading for piece in correction.issue.pieces if piece.key == correction.key), "")
         lines.append(f"第{correction.issue.number}期《{title}》：{ensure_full_stop(correction.text)}")
 
@@ -93,20 +95,21 @@ def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]
         Attachment.objects.filter(uuid__in=file_uuids, content_type="image/jpeg"), ANONYMOUS, "read"
     )
     photos_by_file = {
-        str(file.uuid): PiecePhoto(str(file.uuid), file.caption, file.caption[:120])
+        str(file.uuid): PiecePhoto(
+            file=str(file.uuid), alt=file.caption, caption=file.caption[: issue_composition.MAX_CAPTION_LENGTH]
+        )
         for file in visible_files
         if file.caption
     }
 
     for photo in Photo.objects.filter(file__uuid__in=file_uuids).select_related("file"):
-        focus = (photo.focus_x, photo.focus_y)
         file_uuid = str(photo.file.uuid)
         photos_by_file[file_uuid] = PiecePhoto(
-            file_uuid,
-            photo.alt,
-            issue_composition.format_photo_caption(photo.file.caption or photo.alt, photo.names),
-            photo.credit,
-            focus,
+            file=file_uuid,
+            alt=photo.alt,
+            caption=issue_composition.format_photo_caption(photo.file.caption or photo.alt, photo.names),
+            credit=photo.credit,
+            focus=(photo.focus_x, photo.focus_y),
         )
 
     return photos_by_file
@@ -146,19 +149,24 @@ def strip_hidden_photos(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     file_uuids = [piece.photo.file for piece in pieces if piece.photo]
     visible_files = gate.filter_visible(Attachment.objects.filter(uuid__in=file_uuids), ANONYMOUS, "read")
     visible_uuids = {str(file_uuid) for file_uuid in visible_files.values_list("uuid", flat=True)}
-    return [
-        replace(piece, photo=None) if piece.photo and piece.photo.file not in visible_uuids else piece
-        for piece in pieces
-    ]
+
+    stripped_pieces = []
+    for piece in pieces:
+        is_hidden = piece.photo is not None and piece.photo.file not in visible_uuids
+        stripped_pieces.append(replace(piece, photo=None) if is_hidden else piece)
+    return stripped_pieces
 
 
 def find_permit_for_issue(issue: Issue, now: datetime) -> Permit | None:
     """Return the newest printing permit valid today and on the issue's date; without one it is a leaflet."""
+    if issue.leaflet:
+        return None
+
     first_day, last_day = sorted((issue.day, to_local_date(now)))
     valid_permits = Permit.objects.filter(
         place=issue.place, retired_at=None, starts_on__lte=first_day, ends_on__gte=last_day
     )
-    return None if issue.leaflet else valid_permits.order_by("pk").last()
+    return valid_permits.order_by("pk").last()
 
 
 def _format_imprint(issue: Issue, publisher: str) -> str:
@@ -178,24 +186,31 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     """Build an issue's masthead and footer for the typesetter."""
     is_subdistrict = issue.place.kind == Kind.STREET
     publisher = get_subdistrict_office() if is_subdistrict else get_community_committee(issue.place_path)
-    sealed_day = _find_last_sealed_register_day(now)
+    publisher_name = publisher.name[:_MAX_PUBLISHER_LENGTH]
+
+    check_code_line = ""
+    if sealed_day := _find_last_sealed_register_day(now):
+        check_code_line = f"{format_chinese_date(sealed_day.date)}校验码 {sealed_day.code}，应与公告栏和网页上的一致"
+
+    link = ""
+    if issue.site:
+        link = issue.site + reverse("press:issue", args=[issue.place.code, issue.number])
+
     theme = find_print_theme(issue.place_path)
     return Newspaper(
         colour=theme.main if theme else Newspaper.colour,
         mark=theme.mark if theme else "",
         licence=issue.licence,
-        imprint=_format_imprint(issue, publisher.name[:26]),
+        imprint=_format_imprint(issue, publisher_name),
         numbered=issue.permit is not None or not issue.licence,
         name=issue.name,
-        publisher=publisher.name[:26],
+        publisher=publisher_name,
         issue=issue.number,
         day=issue.day,
         phone=choose_duty_phone(issue.place, find_subdistrict()),
         motto=issue.motto,
-        link=issue.site + reverse("press:issue", args=[issue.place.code, issue.number]) if issue.site else "",
-        proof=f"{format_chinese_date(sealed_day.date)}校验码 {sealed_day.code}，应与公告栏和网页上的一致"
-        if sealed_day
-        else "",
+        link=link,
+        proof=check_code_line,
     )
 
 
@@ -209,14 +224,10 @@ def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ..
         state=Meeting.State.NOTICED,
         starts_at__range=(now, now + UPCOMING_MEETING_WINDOW),
     )
-    fillers += [
-        Filler(
-            "欢迎参加",
-            f"{format_chinese_datetime(meeting.starts_at.astimezone(ZONE))}，{meeting.room}：{meeting.title}"[:60],
-        )
-        for meeting in meetings.order_by("starts_at", "pk")[:3]
-        if meeting.starts_at
-    ]
+    for meeting in meetings.order_by("starts_at", "pk")[:_MAX_MEETING_FILLERS]:
+        if meeting.starts_at:
+            text = f"{format_chinese_datetime(meeting.starts_at.astimezone(ZONE))}，{meeting.room}：{meeting.title}"
+            fillers.append(Filler("欢迎参加", text[:_MAX_FILLER_LENGTH]))
 
     fillers.append(Filler("眼睛不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
     fillers.append(Filler("急事不要等", "报警打 110，火警打 119，急救打 120。"))
@@ -247,7 +258,7 @@ def get_corrections_by_piece(issue: Issue) -> dict[str, list[str]]:
 
     numbers = [piece.number for piece in issue.pieces if piece.key.startswith("article:")]
     articles = Article.objects.filter(thread__number__in=numbers).select_related("thread").prefetch_related("revisions")
-    for article in articles if numbers else ():
+    for article in articles:
         notes = notes_by_piece.setdefault(f"article:{article.thread.number}", [])
         notes += [
             revision.correction

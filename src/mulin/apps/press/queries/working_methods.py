@@ -103,16 +103,21 @@ def list_working_method_statistics(
         if figure is not None:
             number = _compute_cached_yearly_statistic(figure, method.place_path, today)
             _since, until = get_past_year_date_range(today)
-            statistics.append(MethodFigure(key, figure.title, "" if number is None else str(number), until))
+            value = "" if number is None else str(number)
+            statistics.append(MethodFigure(key, figure.title, value, until))
 
     return statistics
 
 
 def list_statistics_with_caveats(method: Method, today: date) -> list[MethodFigure]:
     """Return the statistics for a working method's page and PDF, with the further ones that qualify them."""
-    chosen_figures = filter(None, map(figures.find_quotable_figure, method.card.figures))
-    keys = [*method.card.figures, *(caveat.key for figure in chosen_figures for caveat in figure.caveats)]
-    return list_working_method_statistics(method, today, list(dict.fromkeys(keys)))
+    keys = list(method.card.figures)
+    for key in method.card.figures:
+        if figure := figures.find_quotable_figure(key):
+            keys += [caveat.key for caveat in figure.caveats]
+
+    unique_keys = list(dict.fromkeys(keys))
+    return list_working_method_statistics(method, today, unique_keys)
 
 
 @dataclass(frozen=True)
@@ -131,13 +136,17 @@ def build_statistics_comparison_table(methods: Sequence[Method], today: date) ->
         for method in methods
     ]
 
-    # Reversed, so that a figure gets the title it has in the first method.
-    titles = {figure.key: figure.title for _method, by_key in reversed(figures_by_method) for figure in by_key.values()}
+    # A figure gets the title it has in the first method that counts it.
+    titles: dict[str, str | Promise] = {}
+    for _method, by_key in figures_by_method:
+        for key, figure in by_key.items():
+            titles.setdefault(key, figure.title)
     keys = [key for key in keys if key in titles]
 
-    rows = [
-        (method, [by_key[key].value if key in by_key else None for key in keys]) for method, by_key in figures_by_method
-    ]
+    rows = []
+    for method, by_key in figures_by_method:
+        values = {key: figure.value for key, figure in by_key.items()}
+        rows.append((method, [values.get(key) for key in keys]))
     return ResultsTable([titles[key] for key in keys], rows)
 
 
@@ -153,13 +162,17 @@ def export_working_method_file(method: Method, today: date) -> bytes:
     """Export a working method and its published ancestors as a file for another installation."""
     lineage = [method]
     published_by_id = {published.pk: published for published in list_published_working_methods()}
-    while (original := published_by_id.get(lineage[-1].came_from_id or 0)) and len(lineage) < MAX_CARDS:
+    original_id = method.came_from_id
+    while original_id in published_by_id and len(lineage) < MAX_CARDS:
+        original = published_by_id[original_id]
         lineage.append(original)
+        original_id = original.came_from_id
 
+    originals = [*lineage[1:], None]  # each method was copied from the next
     with translation.override("zh-hans"):
         exported_methods = [
             _build_exported_working_method(member, its_original, today)
-            for member, its_original in zip(lineage, [*lineage[1:], None], strict=True)
+            for member, its_original in zip(lineage, originals, strict=True)
         ]
 
     return working_method_file.dump_working_method_file(exported_methods, exported_on=today)

@@ -51,6 +51,7 @@ FIGURE = "数字"
 SAID_BY = "——"
 FIRST_YEAR = 2000
 LAST_YEAR = 2100
+_MAX_QUOTED_LENGTH = 40  # of the writer's text in an error message
 MAX_FACT_LENGTH = 80  # after a tag of the writer's own; a longer line is a paragraph that starts with that tag
 
 
@@ -70,6 +71,18 @@ def _parse_dates(text: str) -> list[date]:
         return []
 
 
+def _find_longest_name(names: Iterable[str], text: str) -> str:
+    """Return the longest of these names that occurs in a text, or ""."""
+    return max((name for name in names if name in text), key=len, default="")
+
+
+def _is_valid_period(days: list[date]) -> bool:
+    if len(days) != 2:
+        return False
+    since, until = days
+    return since <= until and since.year >= FIRST_YEAR and until.year < LAST_YEAR
+
+
 def _parse_live_statistic_markup(text: str, vocabulary: MarkupVocabulary) -> LiveFigure:
     """Read a figure's title, place and days; a title of an earlier release still counts.
 
@@ -81,20 +94,21 @@ def _parse_live_statistic_markup(text: str, vocabulary: MarkupVocabulary) -> Liv
     """
     days = _parse_dates(text)
     figures = {**FORMER_FIGURE_TITLES, **vocabulary.figures}
-    figure_title = max((title for title in figures if title in text), key=len, default="")
+    quoted_text = text[:_MAX_QUOTED_LENGTH]
+    figure_title = _find_longest_name(figures, text)
     if not figure_title:
         raise Refusal(
-            _("无法识别数据项“%(text)s”，可填写：%(all)s。") % {"text": text[:40], "all": "、".join(vocabulary.figures)}
+            _("无法识别数据项“%(text)s”，可填写：%(all)s。")
+            % {"text": quoted_text, "all": "、".join(vocabulary.figures)}
         )
 
-    if len(days) != 2 or not FIRST_YEAR <= days[0].year <= days[1].year < LAST_YEAR or days[0] > days[1]:
-        raise Refusal(_("“%(text)s”须注明起止日期，如 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
+    if not _is_valid_period(days):
+        raise Refusal(_("“%(text)s”须注明起止日期，如 2026-11-01 到 2026-11-30。") % {"text": quoted_text})
 
-    place_name = max(
-        (name for name in vocabulary.places if name in text.replace(figure_title, "")), key=len, default=""
-    )
+    place_name = _find_longest_name(vocabulary.places, text.replace(figure_title, ""))
+    place = vocabulary.places.get(place_name, vocabulary.default_place)
     since, until = (day.isoformat() for day in days)
-    return LiveFigure(figures[figure_title], vocabulary.places.get(place_name, vocabulary.default_place), since, until)
+    return LiveFigure(figures[figure_title], place, since, until)
 
 
 def _parse_quote(text: str) -> Quote:
@@ -110,8 +124,7 @@ def _parse_markup_line(line: str, vocabulary: MarkupVocabulary) -> Block:
         point = POINT.fullmatch(line)
         return Points((point[1],)) if point else Paragraph(line)
 
-    tag = tagged[1]
-    text = tagged[2]
+    tag, text = tagged.groups()
     photo = PHOTO.fullmatch(tag)
     if photo:
         return Picture(int(photo[1]), text)
@@ -160,7 +173,8 @@ def _format_block_markup(block: Block, vocabulary: MarkupVocabulary) -> Iterator
         case Heading(text):
             yield f"【{HEADING}】{text}"
         case Quote(text, by):
-            yield f"【{QUOTE}】{text}{SAID_BY + by if by else ''}"
+            attribution = SAID_BY + by if by else ""
+            yield f"【{QUOTE}】{text}{attribution}"
         case Points(items):
             yield from (f"· {item}" for item in items)
         case Picture(photo, caption):

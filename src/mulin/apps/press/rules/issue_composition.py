@@ -27,6 +27,7 @@ PAGE_COUNTS = (1, 2, 4, 8)
 MAX_TITLE_LENGTH = 120
 MAX_DECK_LENGTH = 120
 MAX_BYLINE_LENGTH = 60
+_PHOTO_LEAD_BONUS = 2  # the weight that a photo adds when the lead story is chosen
 
 
 @dataclass(frozen=True)
@@ -100,7 +101,8 @@ def format_photo_caption(text: str, names: str) -> str:
     """
     names_note = f"（照片上：{names}）" if names else ""
     if len(names_note) > MAX_CAPTION_LENGTH:
-        return names_note[: MAX_CAPTION_LENGTH - 2] + "…）"
+        ending = "…）"
+        return names_note[: MAX_CAPTION_LENGTH - len(ending)] + ending
     return text[: MAX_CAPTION_LENGTH - len(names_note)] + names_note
 
 
@@ -108,6 +110,9 @@ def apply_piece_edit(
     piece: news.Story, edit: PieceEdit, *, byline: str = "", photo: PiecePhoto | None = None
 ) -> ComposedPiece:
     """Apply an editor's changes to an offered newspaper piece."""
+    if piece.table or edit.no_photo:
+        photo = None
+
     return ComposedPiece(
         key=piece.key,
         section=piece.section,
@@ -119,7 +124,7 @@ def apply_piece_edit(
         must=edit.must or piece.must,
         number=piece.number,
         link=piece.link,
-        photo=None if piece.table or edit.no_photo else photo,
+        photo=photo,
         table=piece.table,
     )
 
@@ -147,6 +152,16 @@ def _is_story_prioritized_by_editor(edit: PieceEdit) -> bool:
     return bool(edit.must or edit.page or edit.weight or edit.text)
 
 
+def _find_quoting_article(
+    articles: Iterable[news.Story], numbers: Iterable[str], text_by_key: Mapping[str, str]
+) -> news.Story | None:
+    """Return the first article whose text quotes one of these register numbers, or None."""
+    for article in articles:
+        if any(number in text_by_key[article.key] for number in numbers):
+            return article
+    return None
+
+
 def drop_duplicate_stories(
     pieces: Sequence[news.Story], edits: Mapping[str, PieceEdit]
 ) -> tuple[list[news.Story], dict[str, str]]:
@@ -168,13 +183,13 @@ def drop_duplicate_stories(
 
     articles = [piece for piece in included if piece.key.startswith("article:")]
     stories = [piece for piece in included if piece.key.startswith(("matter:", "meeting:"))]
-    stories.sort(
-        key=lambda piece: (
-            not _is_story_prioritized_by_editor(edit_by_key[piece.key]),
-            -max(len(piece.about), 1),
-            -piece.weight,
-        )
-    )
+
+    def rank_story(piece: news.Story) -> tuple[bool, int, int]:
+        is_prioritized = _is_story_prioritized_by_editor(edit_by_key[piece.key])
+        matter_count = max(len(piece.about), 1)
+        return is_prioritized, matter_count, piece.weight
+
+    stories.sort(key=rank_story, reverse=True)
 
     story_by_number: dict[str, news.Story] = {}
     duplicate_titles = {}
@@ -186,31 +201,37 @@ def drop_duplicate_stories(
         numbers = piece.about or (piece.number,)
 
         # For each number the piece is about, the story or article that already covers it.
-        covering_pieces = []
-        for number in numbers:
-            quoting_articles = (
-                article
-                for article in long_articles
-                if number in text_by_key[article.key] or piece.number in text_by_key[article.key]
-            )
-            covering_pieces.append(story_by_number.get(number) or next(quoting_articles, None))
+        covering_pieces = [
+            story_by_number.get(number) or _find_quoting_article(long_articles, (number, piece.number), text_by_key)
+            for number in numbers
+        ]
 
         winner = covering_pieces[0]
-        if winner and all(covering_pieces) and not _is_story_prioritized_by_editor(edit_by_key[piece.key]):
-            duplicate_titles[piece.key] = (edit_by_key[winner.key].title or winner.title).replace("\n", "")
+        is_fully_covered = all(covering_pieces)
+        if winner and is_fully_covered and not _is_story_prioritized_by_editor(edit_by_key[piece.key]):
+            winner_title = edit_by_key[winner.key].title or winner.title
+            duplicate_titles[piece.key] = winner_title.replace("\n", "")
             weights[winner.key] = max(weights[winner.key], piece.weight)
         else:
-            story_by_number = dict.fromkeys(numbers, piece) | story_by_number
+            for number in numbers:
+                story_by_number.setdefault(number, piece)
 
     kept_pieces = [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in duplicate_titles]
     return kept_pieces, duplicate_titles
+
+
+def _rank_as_lead(piece: ComposedPiece) -> tuple[bool, int, int]:
+    """Return a key that is highest for the best lead: one without a table, then by weight, then by length."""
+    is_prose = not piece.table
+    photo_bonus = _PHOTO_LEAD_BONUS if piece.photo else 0
+    return is_prose, piece.weight + photo_bonus, len(piece.text)
 
 
 def choose_lead_story(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     """Choose the lead story, unless an editor did: the highest-weighted piece, favouring one with a photo."""
     if not pieces or any(piece.weight >= LEAD_WEIGHT for piece in pieces):
         return list(pieces)
-    lead = max(pieces, key=lambda piece: (not piece.table, piece.weight + 2 * bool(piece.photo), len(piece.text)))
+    lead = max(pieces, key=_rank_as_lead)
     return [replace(piece, weight=LEAD_WEIGHT) if piece is lead else piece for piece in pieces]
 
 
@@ -222,7 +243,11 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
     BadSheet
         Something in it cannot be printed; the message says what.
     """
-    has_qr_code = site and piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT)
+    is_prominent = piece.must or piece.weight >= QR_CODE_WEIGHT
+    qr_code_link = ""
+    if is_prominent and site and piece.link:
+        qr_code_link = site + piece.link
+
     text_blocks: list[typeset.Heading | typeset.Paragraph] = [
         typeset.Heading(text) if is_heading else typeset.Paragraph(text) for is_heading, text in piece.blocks
     ]
@@ -252,7 +277,7 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
         priority=piece.weight,
         must=piece.must,
         number=piece.number,
-        link=site + piece.link if has_qr_code else "",
+        link=qr_code_link,
         photo=photo,
         table=table,
     )
@@ -272,18 +297,19 @@ def _convert_lists_to_tuples(value: Any) -> Any:
     return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
 
 
+def _load_fields(stored: dict[str, Any]) -> dict[str, Any]:
+    return {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
+
+
 def load_newspaper_pieces(text: str) -> list[ComposedPiece]:
     """Parse stored JSON into an issue's pieces."""
     pieces = []
     for stored in json.loads(text or "[]"):
-        values = {
-            name: _convert_lists_to_tuples(value) for name, value in stored.items() if not isinstance(value, dict)
-        }
-        for name, field_type in (("photo", PiecePhoto), ("table", news.StoryTable)):
-            if isinstance(stored[name], dict):
-                values[name] = field_type(
-                    **{field: _convert_lists_to_tuples(value) for field, value in stored[name].items()}
-                )
+        values = _load_fields(stored)
+        if isinstance(values["photo"], dict):
+            values["photo"] = PiecePhoto(**_load_fields(values["photo"]))
+        if isinstance(values["table"], dict):
+            values["table"] = news.StoryTable(**_load_fields(values["table"]))
         pieces.append(ComposedPiece(**values))
 
     return pieces
