@@ -23,11 +23,20 @@ def _format_map_correction_name(kind: str, name: str) -> str:
     return _("%(what)s（%(name)s）") % {"what": label, "name": name} if name else label
 
 
+def _describe_opened_place(fact: Fact) -> tuple[str, str]:
+    has_no_position = "lat_e7" in fact and fact["lat_e7"] is None
+    sentence = _("已登记设施：%(name)s") if has_no_position else _("地图已新增设施：%(name)s")
+    return sentence % fact, ""
+
+
+def _describe_checked_report(fact: Fact) -> tuple[str, str]:
+    sentence = _("已现场核实%(name)s，情况属实") if fact["right"] else _("已现场核实%(name)s，情况不属实")
+    return sentence % fact, ""
+
+
+# By verb, a function that returns an entry's sentence and its detail text.
 ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
-    "place_opened": lambda fact: (
-        (_("已登记设施：%(name)s") if fact.get("lat_e7", 0) is None else _("地图已新增设施：%(name)s")) % fact,
-        "",
-    ),
+    "place_opened": _describe_opened_place,
     "place_changed": lambda fact: (_("已更新%(name)s的信息") % fact, ""),
     "place_closed": lambda fact: (_("%(name)s已停用") % fact, ""),
     "places_read_in": lambda fact: (_("已从名单或地图导入 %(count)s 处设施") % fact, fact["source"]),
@@ -36,10 +45,7 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
         _("居民反映%(name)s信息有误：%(what)s") % {"name": fact["name"], "what": ReportedProblem(fact["what"]).label},
         "",
     ),
-    "report_looked_at": lambda fact: (
-        (_("已现场核实%(name)s，情况属实") if fact["right"] else _("已现场核实%(name)s，情况不属实")) % fact,
-        "",
-    ),
+    "report_looked_at": _describe_checked_report,
     "errand_listed": lambda fact: (_("%(name)s新增办事项目：%(errand)s") % fact, ""),
     "errand_dropped": lambda fact: (_("%(name)s不再办理：%(errand)s") % fact, ""),
     "coming_offered": lambda fact: (_("已新增上门服务：%(does)s") % fact, ""),

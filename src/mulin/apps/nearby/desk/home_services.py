@@ -38,17 +38,26 @@ from mulin.core.workbench import (
 )
 
 
+def _build_phone_cell(service: HomeService) -> Cell:
+    digits = service.phone.replace(" ", "")
+    href = f"tel:{digits}" if service.phone else ""
+    return Cell(service.phone, href)
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def list_staff_home_services(request: Request) -> HttpResponse:
     """List the current home services; a submitted form adds one."""
     viewer = request.viewer
     now = timezone.now()
     category_choices = list_facility_category_choices()
+
+    def add_home_service(form: HomeServiceForm) -> HomeService:
+        community = form.cleaned_data.pop("community")  # the other fields are named like the action's parameters
+        return actions.add_home_service(place=community, by=viewer, now=now, **form.cleaned_data)
+
     add_action = Action(
         _("新增上门服务"),
-        lambda form: actions.add_home_service(
-            place=form.cleaned_data.pop("community"), by=viewer, now=now, **form.cleaned_data
-        ),
+        add_home_service,
         partial(
             HomeServiceForm, communities=list_permitted_places(viewer, MAP_EDIT_PERMISSION), needs=category_choices
         ),
@@ -73,10 +82,7 @@ def list_staff_home_services(request: Request) -> HttpResponse:
         columns=[
             Column(_("服务内容"), lambda service: Cell(service.work, note=service.title), sort="does"),
             Column(_("服务范围"), lambda service: get_community_title(service.place_path), sort="place_path"),
-            Column(
-                _("电话"),
-                lambda service: Cell(service.phone, f"tel:{service.phone.replace(' ', '')}" if service.phone else ""),
-            ),
+            Column(_("电话"), _build_phone_cell),
             Column(_("服务时间"), lambda service: Cell(service.when if service.hours else "", style="wraps")),
             Column(_("收费"), lambda service: Cell(service.fee, style="wraps")),
             Column(

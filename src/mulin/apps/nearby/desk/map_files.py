@@ -61,11 +61,14 @@ def show_maps(request: Request) -> HttpResponse:
     actions = {}
     if subdistrict and viewer.can(SET_RULES_PERMISSION, subdistrict.path):
         action_arguments: dict[str, Any] = {"place": subdistrict, "by": viewer, "now": timezone.now()}
+
+        def upload_map(form: MapUploadForm) -> str:
+            map_file = map_files.upload_map(**form.cleaned_data, **action_arguments)
+            return _get_map_job_progress_url(map_file, viewer)
+
         actions["upload"] = Action(
             _("上传地图"),
-            lambda form: _get_map_job_progress_url(
-                map_files.upload_map(**form.cleaned_data, **action_arguments), viewer
-            ),
+            upload_map,
             MapUploadForm,
             note=_("上传后可先预览，确认启用后生效。启用后可从地图导入设施和楼栋位置。"),
             success="",
@@ -110,6 +113,10 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         map_files.activate_uploaded_map(based_on=form.cleaned_data["seen"], **action_arguments)
         return list_url
 
+    def reclip_previewed_map(form: MapAreaForm) -> str:
+        reclipped_file = map_files.reclip_map_file(**form.cleaned_data, **action_arguments)
+        return _get_map_job_progress_url(reclipped_file, viewer)
+
     def delete_previewed_map(_form: object) -> str:
         map_files.delete_map_file(**action_arguments)
         return list_url
@@ -126,9 +133,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "clip": Action(
             _("调整范围"),
-            lambda form: _get_map_job_progress_url(
-                map_files.reclip_map_file(**form.cleaned_data, **action_arguments), viewer
-            ),
+            reclip_previewed_map,
             partial(MapAreaForm, initial=area_initial),
             offered=is_unused and map_file.state != MapFile.BROKEN and storage.get_file_size(map_file.stored_as) > 0,
             note=_("将按新的范围重新读取，无需再次上传。"),
@@ -159,9 +164,13 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         },
     )
 
-    upload_link = Link(_("重新上传"), f"{list_url}?do=upload", "upload")
-    has_no_next_step = not is_unused or map_file.state == MapFile.READING
-    next_step = (
-        "" if has_no_next_step else next((name for name in ("adopt", "clip") if actions[name].offered), upload_link)
-    )
+    next_step: str | Link
+    if not is_unused or map_file.state == MapFile.READING:
+        next_step = ""
+    elif actions["adopt"].offered:
+        next_step = "adopt"
+    elif actions["clip"].offered:
+        next_step = "clip"
+    else:
+        next_step = Link(_("重新上传"), f"{list_url}?do=upload", "upload")
     return serve_record(request, record, actions, next_step=next_step)

@@ -47,15 +47,20 @@ def _list_buildings_and_facilities(viewer: Viewer, today: date) -> list[Row]:
 
 
 def _get_coordinates(row: Row) -> Point | None:
-    return None if row.lon_e7 is None or row.lat_e7 is None else (row.lon_e7, row.lat_e7)
+    if row.lon_e7 is None or row.lat_e7 is None:
+        return None
+    return row.lon_e7, row.lat_e7
 
 
 def _get_community_path(row: Row) -> str:
-    return get_community_path(row.path if isinstance(row, Place) else row.place_path)
+    path = row.path if isinstance(row, Place) else row.place_path
+    return get_community_path(path)
 
 
 def _format_building_or_facility_name(row: Row) -> str:
-    return f"{row.parent.title} {row.title}" if isinstance(row, Place) and row.parent else row.title
+    if isinstance(row, Place) and row.parent:
+        return f"{row.parent.title} {row.title}"
+    return row.title
 
 
 def _build_position_editor_url(row: Row, **view: object) -> str:
@@ -65,7 +70,7 @@ def _build_position_editor_url(row: Row, **view: object) -> str:
 def _move_pin(picker: MapPicker, direction: str) -> None:
     """Move the pin one step, starting from the centre if there is none yet; the map follows it."""
     east, north = (axis * picker.half / STEPS_TO_EDGE for axis in DIRECTIONS[direction])
-    (start, *_others) = picker.points or [picker.middle]
+    start = picker.points[0] if picker.points else picker.middle
     x, y = map_svg.project_to_metres(picker.ground, *start)
     picker.middle = map_svg.unproject_from_metres(picker.ground, (x + east, y + north))
     picker.points = [picker.middle]
@@ -76,6 +81,27 @@ def _save_building_or_facility_position(row: Row, point: Point | None, viewer: V
         set_building_position(building=row, point=point, by=viewer, now=timezone.now())
     else:
         set_facility_position(facility=row, point=point, by=viewer, now=timezone.now())
+
+
+def _choose_row(rows: list[Row], requested_uuid: str) -> Row | None:
+    """Return the requested row, else the first without a position, else the first of all; None if there are none."""
+    if requested_uuid:
+        for row in rows:
+            if str(row.uuid) == requested_uuid:
+                return row
+        raise Http404
+
+    for row in rows:
+        if not _get_coordinates(row):
+            return row
+    return rows[0] if rows else None
+
+
+def _find_next_unplaced_row(rows: list[Row], current_row: Row) -> Row | None:
+    """Return the first row without a position after the current one, going on from the start after the last."""
+    index = rows.index(current_row)
+    following_rows = rows[index + 1 :] + rows[:index]
+    return next((row for row in following_rows if not _get_coordinates(row)), None)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
@@ -89,19 +115,14 @@ def edit_map_position(request: Request) -> HttpResponse:
         return render(request, "nearby/no_ways.html")
 
     rows = _list_buildings_and_facilities(viewer, to_local_date(now))
-    requested_uuid = request.GET.get("row", "")
     unplaced_rows = [other for other in rows if not _get_coordinates(other)]
-    requested_row = next((other for other in rows if str(other.uuid) == requested_uuid), None)
-    row = requested_row if requested_uuid else next(iter(unplaced_rows or rows), None)
-    if row is None and requested_uuid:
-        raise Http404
+    row = _choose_row(rows, request.GET.get("row", ""))
     if row is None:
         messages.info(request, _("暂无楼栋和设施，请先登记再定位。"))
         return redirect("nearby:overview")
 
     point = _get_coordinates(row)
-    index = rows.index(row)
-    next_row = next((other for other in (*rows[index + 1 :], *rows[:index]) if not _get_coordinates(other)), None)
+    next_row = _find_next_unplaced_row(rows, row)
     start = point or compute_map_centre(walking_map, find_community_of_path(_get_community_path(row)))
     picker = build_map_picker(walking_map, posted or request.GET, start=start, points=[point] if point else [])
 
@@ -116,7 +137,8 @@ def edit_map_position(request: Request) -> HttpResponse:
             messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
             return redirect(_build_position_editor_url(row, at=picker.at, half=picker.half))
         elif request.method == "POST":
-            require(len(parse_map_points(posted.get("points", "")) or []) == 1, _("请先在地图上点选位置，再保存。"))
+            posted_points = parse_map_points(posted.get("points", "")) or []
+            require(len(posted_points) == 1, _("请先在地图上点选位置，再保存。"))
             _save_building_or_facility_position(row, picker.points[0], viewer)
             messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
             if next_row is None:

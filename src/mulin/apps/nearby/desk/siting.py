@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.contrib import messages
 from django.db.models import QuerySet
@@ -80,6 +81,11 @@ def build_siting_study_list_link() -> Link:
     return Link(_("选址测算"), reverse("nearby:studies"))
 
 
+class _TitledStudy(NamedTuple):
+    study: Study
+    title: str
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_siting_studies(request: Request) -> HttpResponse:
     """List the siting studies and room plans, newest first."""
@@ -87,21 +93,22 @@ def list_siting_studies(request: Request) -> HttpResponse:
         "thread", "place"
     )
 
-    def build_title_cell(titled_study: tuple[Study, str]) -> Cell:
-        study, title = titled_study
-        return Cell(title, reverse("nearby:study", args=[study.thread.number]))
+    def attach_titles(rows: Iterable[Study]) -> list[_TitledStudy]:
+        return [_TitledStudy(study, title) for study, title in attach_siting_study_titles(rows)]
 
-    def build_state_cell(titled_study: tuple[Study, str]) -> Cell:
-        study, _title = titled_study
-        return Cell(rules.STATES[study.thread.state], style=STYLES[study.thread.state])
+    def build_title_cell(row: _TitledStudy) -> Cell:
+        return Cell(row.title, reverse("nearby:study", args=[row.study.thread.number]))
 
-    # `prepare` turns each row into a pair of the study and its title.
+    def build_state_cell(row: _TitledStudy) -> Cell:
+        state = row.study.thread.state
+        return Cell(rules.STATES[state], style=STYLES[state])
+
     listing = Listing(
         title=gettext_lazy("选址测算"),
         subtitle=_("测算新设施的选址和服务中心的功能配置"),
         parent=build_coverage_overview_link(),
         rows=studies.defer("proof", "answer"),
-        prepare=attach_siting_study_titles,
+        prepare=attach_titles,
         views=[
             ListTab(_("全部")),
             ListTab(_("设施选址"), f"?kind={rules.SITING}"),
@@ -117,10 +124,10 @@ def list_siting_studies(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(gettext_lazy("名称"), build_title_cell),
-            Column(gettext_lazy("编号"), lambda row: row[0].thread.number, sort="thread__number"),
-            Column(gettext_lazy("服务范围"), lambda row: row[0].place.title, sort="place_path"),
+            Column(gettext_lazy("编号"), lambda row: row.study.thread.number, sort="thread__number"),
+            Column(gettext_lazy("服务范围"), lambda row: row.study.place.title, sort="place_path"),
             Column(gettext_lazy("状态"), build_state_cell),
-            Column(gettext_lazy("发起日期"), lambda row: to_local_date(row[0].asked_at), sort="asked_at"),
+            Column(gettext_lazy("发起日期"), lambda row: to_local_date(row.study.asked_at), sort="asked_at"),
         ],
         export=Export(NOBODY),
         links=[Link(_("测算中心功能"), reverse("nearby:new_centre"), "building-2")],
@@ -169,7 +176,8 @@ def start_siting_study(request: Request) -> HttpResponse:
     form = StudyForm(request.POST or None, needs=list_facility_category_choices(), places=places, initial=initial)
 
     status = 200
-    if not handle_map_click(request, form, picker) and request.method == "POST":
+    is_map_click = handle_map_click(request, form, picker)
+    if request.method == "POST" and not is_map_click:
         status = INVALID_FORM_STATUS
         if form.is_valid():
             data = form.cleaned_data
@@ -206,13 +214,14 @@ def _build_siting_study_staff_page(study: Study) -> Record:
         }
 
     [(_study, title)] = attach_siting_study_titles([study])
+    is_room_plan = study.thread.kind == rules.ROOMS
     return Record(
         title=title,
         number=number,
         url=reverse("nearby:study", args=[number]),
         parent=build_siting_study_list_link(),
-        template="nearby/centre.html" if study.thread.kind == rules.ROOMS else "nearby/study.html",
-        facts="nearby/centre_facts.html" if study.thread.kind == rules.ROOMS else "nearby/study_facts.html",
+        template="nearby/centre.html" if is_room_plan else "nearby/study.html",
+        facts="nearby/centre_facts.html" if is_room_plan else "nearby/study_facts.html",
         context=build_context,
     )
 
@@ -256,7 +265,10 @@ def show_siting_study_staff_page(request: Request, number: str) -> HttpResponse:
     study = _get_staff_siting_study_or_404(request, number)
     actions = _build_siting_study_actions(viewer, study) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
     links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if study.answer else []
-    next_step = next((name for name, action in actions.items() if action.offered), links[0] if links else "")
+    # The next step is the first action on offer, or else printing.
+    possible_steps: list[str | Link] = [name for name, action in actions.items() if action.offered]
+    possible_steps += links
+    next_step = possible_steps[0] if possible_steps else ""
     return serve_record(request, _build_siting_study_staff_page(study), actions, next_step=next_step, links=links)
 
 
@@ -322,11 +334,13 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
     if walking_map is None:
         return render(request, "nearby/no_ways.html")
 
-    start = tuple(answer["sites"][site - 1]["at"])
+    site_index = site - 1  # the URL counts from 1
+    start = tuple(answer["sites"][site_index]["at"])
     picker = build_map_picker(walking_map, request.GET, start=start, points=[start])
     door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
     with catch_refusal() as address_search:
-        if not picker.apply_map_input(request.GET) and door.strip():
+        is_map_click = picker.apply_map_input(request.GET)
+        if door.strip() and not is_map_click:
             picker.points = [geocode_address(study.place.path, door)]
             picker.middle = picker.points[0]
 
@@ -338,7 +352,7 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
         "door": door if address_search.refusal else "",
         "wrong": address_search.why,
         "spot": f"{lon},{lat}",
-        "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site - 1, (lon, lat), now)),
+        "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site_index, (lon, lat), now)),
         "key": StudyConstraintForm().fields["key"].initial,
     }
     return render(request, "nearby/study_tried.html", context)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property
 
@@ -48,6 +49,9 @@ _STEP_FREE_WORDS = {
     "no": StepFree.NO,
 }
 SOURCE = "名单"
+_MAX_SOURCE_LENGTH = 200
+_MAX_NAME_LENGTH = 120
+_MAX_QUOTE_LENGTH = 40  # of a cell that an error message repeats
 _NEED_SYNONYMS = {
     "market": "菜场 菜市场 农贸市场 集贸市场 生鲜店 生鲜超市",
     "pharmacy": "药房 大药房",
@@ -80,16 +84,18 @@ class FacilitiesImport:
         self._now = now
         self._community = community
         self._coordinates = coordinates
-        self._atlas = PlaceIndex()
+        self._places = PlaceIndex()
 
-        self._needs: dict[str, str] = {}
+        self._need_codes: dict[str, str] = {}
         needs = list(Need.objects.order_by("starts_on"))
-        self._names = list(dict.fromkeys(need.title for need in needs if need.ends_on is None))
+        self._need_titles = list(dict.fromkeys(need.title for need in needs if need.ends_on is None))
         for need in needs:
-            self._needs |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
+            self._need_codes |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
 
         for need in needs:  # a sub-district's own names override the synonyms
-            self._needs |= {build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
+            self._need_codes |= {
+                build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text
+            }
 
         open_facilities = Facility.objects.filter(ends_on=None)
         self._known = {
@@ -114,19 +120,20 @@ class FacilitiesImport:
         return validate_import_rows(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
     def _parse_facility_category(self, text: str) -> str:
-        code = self._needs.get(build_name_key(text), "")
+        code = self._need_codes.get(build_name_key(text), "")
         if not code:
-            placeholders = {"text": text[:40], "names": _("、").join(self._names)}
+            placeholders = {"text": text[:_MAX_QUOTE_LENGTH], "names": _("、").join(self._need_titles)}
             raise Wrong("need", _("没有“%(text)s”这一类别，可填写：%(names)s。") % placeholders)
         return code
 
     def _resolve_community_path(self, text: str) -> str:
-        place = self._atlas.find_place_by_name(text) if text else self._community
-        if place is None or get_community_path(place.path) not in self._atlas.by_path:
-            raise Wrong("community", _("请填写所属社区。") if not text else _("未找到该社区或村。"))
+        place = self._places.find_place_by_name(text) if text else self._community
+        if place is None or get_community_path(place.path) not in self._places.by_path:
+            message = _("未找到该社区或村。") if text else _("请填写所属社区。")
+            raise Wrong("community", message)
 
         path = get_community_path(place.path)
-        if self._atlas.by_path[path].kind not in COMMUNITIES:
+        if self._places.by_path[path].kind not in COMMUNITIES:
             raise Wrong("community", _("请填写所属社区。"))
         if self._by.ref != SYSTEM.ref and not self._by.can("map.edit", path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
@@ -134,6 +141,7 @@ class FacilitiesImport:
         return path
 
     def _plan_facility_row(self, row: ImportRow) -> str:
+        # The second argument is the value that stands in for a faulty cell.
         name = row.parse_field("name", "", clean_place_name, row.text("name"))
         need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
         path = row.parse_field(
@@ -165,20 +173,23 @@ class FacilitiesImport:
             point = stored.point
         lon, lat = point or (None, None)
 
-        # An empty cell keeps what is stored.
+        source = collapse_whitespace(row.text("source"))[:_MAX_SOURCE_LENGTH]
+        if not source and stored is None:
+            source = SOURCE
+
         details = FacilityDetails(
             need=need,
             name=name,
             place_path=path,
             lat_e7=lat,
             lon_e7=lon,
-            source=collapse_whitespace(row.text("source"))[:200] or (stored.source if stored else SOURCE),
-            name_en=collapse_whitespace(row.text("name_en"))[:120] or (stored.name_en if stored else ""),
-            phone=phone or (stored.phone if stored else ""),
-            hours=_merge_opening_hours(hours, stored.hours if stored else ""),
-            capacity=stored.capacity if stored else None,
-            step_free=step_free or (stored.step_free if stored else ""),
-            checked_on=stored.checked_on if stored else None,
+            source=source,
+            name_en=collapse_whitespace(row.text("name_en"))[:_MAX_NAME_LENGTH],
+            phone=phone,
+            hours=hours.text if hours is not None else "",
+            capacity=None,
+            step_free=step_free,
+            checked_on=None,
         )
         if stored is None:
             today = to_local_date(self._now)
@@ -189,6 +200,7 @@ class FacilitiesImport:
             )
             return "new"
 
+        details = _fill_in_from_stored(details, hours, stored)
         if all(getattr(stored, field) == value for field, value in vars(details).items()):
             return "same"
 
@@ -234,6 +246,20 @@ class FacilitiesImport:
                 update_facility(facility=facility, said=details, by=self._by, now=self._now)
 
 
+def _fill_in_from_stored(details: FacilityDetails, hours: OpeningHours | None, stored: Facility) -> FacilityDetails:
+    """Return a row's details with the stored values for its empty cells and for what has no column."""
+    return replace(
+        details,
+        source=details.source or stored.source,
+        name_en=details.name_en or stored.name_en,
+        phone=details.phone or stored.phone,
+        hours=_merge_opening_hours(hours, stored.hours),
+        capacity=stored.capacity,
+        step_free=details.step_free or stored.step_free,
+        checked_on=stored.checked_on,
+    )
+
+
 def _merge_opening_hours(imported: OpeningHours | None, stored: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
     if imported is None:
@@ -245,6 +271,8 @@ def _merge_opening_hours(imported: OpeningHours | None, stored: str) -> str:
 
 def _parse_wheelchair_access(text: str) -> str:
     answer = build_name_key(text)
-    if answer and answer not in _STEP_FREE_WORDS:
+    if not answer:
+        return ""
+    if answer not in _STEP_FREE_WORDS:
         raise Wrong("step_free", _("轮椅能否进入，请填写“是”或“否”。"))
-    return _STEP_FREE_WORDS[answer].value if answer else ""
+    return _STEP_FREE_WORDS[answer].value

@@ -28,13 +28,13 @@ def _convert_wanted_rooms_for_solver(question: RoomPlanQuestion) -> list[siting.
     wanted_rooms = [(code, priority, ROOMS[code]) for code, priority in question.wishes if priority and code in ROOMS]
     return [
         siting.Room(
-            code,
-            str(kind.name),
-            kind.share,
-            kind.least_m2,
-            kind.most_m2,
-            kind.dm2_per_person,
-            sessions=int(priority == FIRST),
+            code=code,
+            name=str(kind.name),
+            share=kind.share,
+            least_m2=kind.least_m2,
+            most_m2=kind.most_m2,
+            dm2_per_person=kind.dm2_per_person,
+            sessions=1 if priority == FIRST else 0,
             priority=priority,
         )
         for code, priority, kind in wanted_rooms
@@ -46,10 +46,11 @@ def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting
     wishes = []
     for room in rooms:
         kind = ROOMS[room.code]
-        visitors = int(people @ np.array(kind.ages, np.int64))
-        wishes += [
-            siting.Wish("", room.code, str(slot), visitors * kind.when[slot] // 100_000) for slot in range(len(SLOTS))
-        ]
+        # `ages` is per thousand residents of each age group, and `when` is in per cent.
+        thousandths_of_visitors = int(people @ np.array(kind.ages, np.int64))
+        for slot in range(len(SLOTS)):
+            visitors = thousandths_of_visitors * kind.when[slot] // (1000 * 100)
+            wishes.append(siting.Wish(who="", room=room.code, slot=str(slot), people=visitors))
 
     return [wish for wish in wishes if wish.people]
 
@@ -57,12 +58,17 @@ def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting
 def compute_community_centre_room_plan(
     walking_map: WalkingMap, people: Ints, place_path: str, question: RoomPlanQuestion
 ) -> tuple[dict[str, Any], bytes]:
-    """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
-    centre = reach.snap(walking_map.net, np.array(question.at[:1], np.int64), np.array(question.at[1:], np.int64))
-    require(centre.edge[0] >= 0 and not centre.island[0], _("该位置无路可达，请在道路旁点选。"))
+    """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof.
+
+    `people` has a row for each building and a column for each age group.
+    """
+    lon, lat = question.at
+    centre = reach.snap(walking_map.net, np.array([lon], np.int64), np.array([lat], np.int64))
+    is_near_a_way = centre.edge[0] >= 0  # -1 if no way is near enough
+    require(is_near_a_way and not centre.island[0], _("该位置无路可达，请在道路旁点选。"))
 
     cost = walking_times.compute_walking_times(walking_map, question.pace).reach.cost
-    seconds = compute_walking_seconds(walking_map, cost, centre)[:, 0]
+    seconds = compute_walking_seconds(walking_map, cost, centre)[:, 0]  # from each building to the one destination
     in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
     in_catchment = in_place & (seconds <= CATCHMENT_SECONDS)
     visitors: Ints = people[in_catchment].sum(axis=0)
@@ -81,7 +87,7 @@ def compute_community_centre_room_plan(
     except siting.Impossible as error:
         raise Refusal(_("面积不足以容纳所有优先设置的功能室，请增加面积或减少优先项。")) from error
 
-    residents_per_building = people.sum(axis=1) * in_place
+    residents_per_building = people.sum(axis=1) * in_place  # 0 outside the place
     inhabited = residents_per_building > 0
     walk_summary = summarize_walking_times(
         seconds[inhabited].clip(max=UNREACHABLE_SECONDS), residents_per_building[inhabited]
@@ -107,8 +113,8 @@ def compute_community_centre_room_plan(
 def _count_people_served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: str) -> int:
     return sum(
         count
-        for (number, _site), count in plan.served.items()
-        if (wishes[number].room, wishes[number].slot) == (code, slot)
+        for (wish_index, _site), count in plan.served.items()
+        if (wishes[wish_index].room, wishes[wish_index].slot) == (code, slot)
     )
 
 

@@ -34,6 +34,7 @@ from mulin.core.web.submit import refusal_as_form_error
 
 HOUSES_PER_PAGE = 60
 MAX_STUDIES = 5
+_HOME_SERVICES_ON_POSTER = 5
 NO_MAP = gettext_lazy("地图尚未导入，暂时无法显示步行时间。")
 
 
@@ -46,13 +47,16 @@ class WalkOptions(NamedTuple):
     @property
     def query(self) -> str:
         """Return the options as a query string for links to other pages."""
-        return f"?pace={self.pace}{'&open=1' if self.open else ''}"
+        open_parameter = "&open=1" if self.open else ""
+        return f"?pace={self.pace}{open_parameter}"
 
 
 def parse_walk_options(request: Request) -> WalkOptions:
     """Read the pace and the open-now flag from the query string; the default is an older person's pace."""
     pace = request.GET.get("pace", "")
-    return WalkOptions(pace if pace in PACES else OLD, request.GET.get("open") == "1")
+    if pace not in PACES:
+        pace = OLD
+    return WalkOptions(pace=pace, open=request.GET.get("open") == "1")
 
 
 @declare_page_access(everybody=True)
@@ -63,7 +67,8 @@ def choose_home_building(request: Request) -> HttpResponse:
     if not has_map:
         form.fields["door"].help_text = _("如 3幢")
 
-    form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
+    *_enclosing_codes, home_code = request.viewer.home.strip("/").split("/")
+    form.initial["community"] = home_code
     houses = None
     facility_context = dict[str, object]()
     if form.is_valid():
@@ -71,7 +76,7 @@ def choose_home_building(request: Request) -> HttpResponse:
         door = form.cleaned_data["door"]
         if door:
             with refusal_as_form_error(form, "door"):
-                building = resolve_address(community.path, door)[0]
+                building, _address = resolve_address(community.path, door)
                 return redirect("nearby:building", building.uuid)
 
         buildings = Place.objects.filter(kind=Kind.BUILDING, path__startswith=community.path, lat_e7__isnull=False)
@@ -85,8 +90,8 @@ def choose_home_building(request: Request) -> HttpResponse:
                 "home": community,
                 "offers": list_community_facilities(community.path, now),
                 "why": NO_MAP,
+                "coming": home_services.list_home_services(community.path, to_local_date(now)),
             }
-            facility_context["coming"] = home_services.list_home_services(community.path, to_local_date(now))
 
     public_studies = (
         Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
@@ -153,6 +158,14 @@ def _draw_ten_minute_walk_map(
     return map_svg.draw_building_surroundings(times.ground, building_number, markers, area, label=label)
 
 
+def _is_beyond_reach(nearest: NearestFacility) -> bool:
+    """Return whether a need that counts is known to have no facility within a ten-minute walk."""
+    if nearest.within or not nearest.need.counts:
+        return False
+    is_only_facility_unplaced = not nearest.facility and nearest.unplaced
+    return not is_only_facility_unplaced
+
+
 @declare_page_access(everybody=True)
 def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's walking time to each need, with a map."""
@@ -166,12 +179,11 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     times = _get_walking_times(walking_map, options, now)
     nearest_facilities = walking_times.list_nearest_facilities(times, building_number)
     within_reach = [nearest for nearest in nearest_facilities if nearest.within]
-    beyond_reach = [
-        nearest
-        for nearest in nearest_facilities
-        if not nearest.within and nearest.need.counts and (nearest.facility or not nearest.unplaced)
-    ]
-    unmapped_facilities = walking_map.list_unmapped_facilities(place.path)
+    beyond_reach = [nearest for nearest in nearest_facilities if _is_beyond_reach(nearest)]
+
+    unmapped_offers = []
+    if unmapped_facilities := walking_map.list_unmapped_facilities(place.path):
+        unmapped_offers = group_facilities_by_service_type(walking_map.needs, unmapped_facilities, now)
 
     context = {
         "place": place,
@@ -182,9 +194,7 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
         "far": beyond_reach,
         "counted": sum(nearest.need.counts for nearest in nearest_facilities),
         "reached": sum(nearest.need.counts for nearest in within_reach),
-        "offers": group_facilities_by_service_type(walking_map.needs, unmapped_facilities, now)
-        if unmapped_facilities
-        else [],
+        "offers": unmapped_offers,
         "map": _draw_ten_minute_walk_map(times, building_number, within_reach),
         "coming": home_services.list_home_services(place.path, walking_map.day),
         "credit": walking_map.credit,
@@ -206,8 +216,10 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     way = walking_times.find_route_to_nearest_facility(times, building_number, need)
     if way is None:
         raise Http404
-    if not way.facility and any(facility.need == need for facility in walking_map.list_unmapped_facilities(place.path)):
-        return redirect("nearby:building", uuid)
+    if not way.facility:
+        unmapped_facilities = walking_map.list_unmapped_facilities(place.path)
+        if any(facility.need == need for facility in unmapped_facilities):  # the building's page lists these
+            return redirect("nearby:building", uuid)
 
     route_map = ""
     if way.facility:
@@ -244,7 +256,7 @@ def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
         "place": place,
         "address": format_full_address(place),
         "rows": nearest_facilities,
-        "coming": home_services.list_home_services(place.path, walking_map.day)[:5],
+        "coming": home_services.list_home_services(place.path, walking_map.day)[:_HOME_SERVICES_ON_POSTER],
         "map": _draw_ten_minute_walk_map(times, building_number, nearest_facilities),
         "credit": walking_map.credit,
         "day": walking_map.day,

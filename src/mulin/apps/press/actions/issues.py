@@ -54,6 +54,10 @@ DEFAULT_MOTTO = "大家的事，大家说，大家办，大家评"
 PIECES_PER_PAGE = 10  # how many pieces are tried per page; those with the lowest weight are left out
 PPI = 110
 QUALITY = 82
+# The lengths of a place's name that leave room for the other words in `Issue.licence` and `Issue.name`.
+_PLACE_NAME_IN_LICENCE = 40
+_PLACE_NAME_IN_TITLE = 10
+_MAX_REASON_LENGTH = 300
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -89,11 +93,14 @@ def create_newspaper_issue(
             _("上一期尚未出版，请先完成再新建。"),
         )
         last_issue = Issue.objects.filter(place=place).aggregate(number=Max("number"), at=Max("laid_at"))
+        if not since:
+            since = last_issue["at"] or now - FIRST_ISSUE_PERIOD
+
         issue = Issue.objects.create(
             place=place,
             place_path=place.path,
             number=(last_issue["number"] or 0) + 1,
-            since=since or last_issue["at"] or now - FIRST_ISSUE_PERIOD,
+            since=since,
             begun_by=by.ref,
             begun_at=now,
             **asdict(shape),
@@ -224,7 +231,12 @@ def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], no
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
     photos = queries.read_photo_files(pieces)
     pinned_pages = {key: page for key, page in issue.slots.values_list("key", "page") if page}
-    ranked_pieces = sorted(pieces, key=lambda piece: (piece.key not in pinned_pages, not piece.must, -piece.weight))
+
+    def rank_piece(piece: ComposedPiece) -> tuple[bool, bool, int]:
+        """Sort pinned pieces first, then required ones, then the heaviest."""
+        return piece.key not in pinned_pages, not piece.must, -piece.weight
+
+    ranked_pieces = sorted(pieces, key=rank_piece)
     chosen_keys = {piece.key for piece in ranked_pieces[: PIECES_PER_PAGE * issue.most_pages]}
 
     refusal_reasons = {}
@@ -240,9 +252,10 @@ def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], no
 
     require(stories, _("暂无可排版的稿件。"))
     story_keys = {story.key for story in stories}
+    page_counts = (issue.pages,) if issue.pages else PAGE_COUNTS
     layout = fit_to_fewest_pages(
         stories,
-        (issue.pages,) if issue.pages else PAGE_COUNTS,
+        page_counts,
         pins={key: page for key, page in pinned_pages.items() if key in story_keys},
         seed=issue.seed,
         node_budget=issue.node_budget,
@@ -256,14 +269,17 @@ def _apply_printing_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
     typed_name = issue.name
     permit = queries.find_permit_for_issue(issue, now)
     issue.permit = permit
-    issue.licence = permit.licence if permit else f"宣传资料　{issue.place.name[:40]}情况介绍　免费取阅"
     if permit:
+        issue.licence = permit.licence
         issue.name = permit.name
-    elif permits.is_reserved_newspaper_name(typed_name):
-        issue.name = f"{issue.place.name[:10]}情况"
+    else:
+        issue.licence = f"宣传资料　{issue.place.name[:_PLACE_NAME_IN_LICENCE]}情况介绍　免费取阅"
+        if permits.is_reserved_newspaper_name(typed_name):
+            issue.name = f"{issue.place.name[:_PLACE_NAME_IN_TITLE]}情况"
 
-    remark = _("“%(typed)s”不是批准的名称，本期按“%(name)s”印刷。") % {"typed": typed_name, "name": issue.name}
-    return [remark] if issue.name != typed_name else []
+    if issue.name == typed_name:
+        return []
+    return [_("“%(typed)s”不是批准的名称，本期按“%(name)s”印刷。") % {"typed": typed_name, "name": issue.name}]
 
 
 def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
@@ -321,7 +337,7 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
         locked_issue.remarks = canon.to_canonical_json(
             [*permit_remarks, *font_remarks, *_warn_about_unchecked_photos(placed_pieces), *fitted.layout.remarks]
         )
-        locked_issue.white = round(fitted.layout.white_percent * 10)
+        locked_issue.white = round(fitted.layout.white_percent * 10)  # per thousand
         locked_issue.sheet = rendered.pdf
         locked_issue.laid = version
         locked_issue.laid_at = now
@@ -337,7 +353,12 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
 
 def map_pieces_to_start_pages(layout: Layout) -> dict[str, int]:
     """Return the page on which each piece begins, in reading order."""
-    return {frame.story.key: number for number, page in enumerate(layout.pages, 1) for frame in page if not frame.part}
+    start_pages = {}
+    for number, page in enumerate(layout.pages, start=1):
+        for frame in page:
+            if frame.part == 0:
+                start_pages[frame.story.key] = number
+    return start_pages
 
 
 def replace_page_images(issue: Issue, pictures: list[bytes]) -> None:
@@ -354,7 +375,7 @@ def _record_newspaper_piece_pages(issue: Issue, pages: dict[str, int], dropped: 
     slots = list(issue.slots.all())
     for slot in slots:
         slot.stands = pages.get(slot.key)
-        slot.why = "" if slot.key in pages else reasons.get(slot.key, "")[:300]
+        slot.why = "" if slot.key in pages else reasons.get(slot.key, "")[:_MAX_REASON_LENGTH]
     Slot.objects.bulk_update(slots, ["stands", "why"])
 
 

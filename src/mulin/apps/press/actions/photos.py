@@ -33,6 +33,9 @@ from mulin.core.refusals import Refusal, require
 
 STATES_OPEN_TO_PHOTOS = (State.DRAFT, State.REVIEW, State.PUBLISHED)
 ALT_AND_CREDIT_REQUIRED = gettext_lazy("请填写照片描述和摄影者。")
+_MAX_ALT_LENGTH = 300
+_MAX_CREDIT_LENGTH = 40
+_MAX_WORDING_LENGTH = 300
 
 
 @dataclass(frozen=True)
@@ -43,7 +46,7 @@ class PhotoDetails:
     credit: str
     people: str = Photo.People.NOBODY
     shown: Sequence[Person] = ()
-    focus: tuple[int, int] = (50, 40)
+    focus: tuple[int, int] = (50, 40)  # per cent from the left and from the top
 
 
 def _record_photo_consent(person: Person, photo: Photo, by: Viewer, now: datetime) -> None:
@@ -54,7 +57,8 @@ def _record_photo_consent(person: Person, photo: Photo, by: Viewer, now: datetim
         require(has_consented(person, Purpose.PHOTO, subject=number, now=now), refusal)
     else:
         wording = _("可以在社区报和社区网上用有我的这张照片，并写上我的名字：%(alt)s") % {"alt": photo.alt}
-        record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording[:300], by=by, now=now)
+        wording = wording[:_MAX_WORDING_LENGTH]
+        record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
 
 
 def _require_pictured_people_named(people: str, shown: Sequence[Person]) -> None:
@@ -81,7 +85,7 @@ def record_people_on_photo(
         if file is None:
             raise Refusal(_("该稿件没有照片。"))
 
-        defaults = {"number": 0, "alt": file.caption[:300], "people": people, "by": by.ref, "at": now}
+        defaults = {"number": 0, "alt": file.caption[:_MAX_ALT_LENGTH], "people": people, "by": by.ref, "at": now}
         photo, _created = Photo.objects.get_or_create(file=file, defaults=defaults)
         recorded_people = list(photo.shown.order_by("pk"))
         new_people = [person for person in dict.fromkeys(shown) if person not in recorded_people]
@@ -118,14 +122,15 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
             raise Refusal(_("只能上传照片。"))
 
         last_number = article.photos.aggregate(last=Max("number"))["last"] or 0
+        focus_x, focus_y = taken.focus
         photo = Photo.objects.create(
             article=article,
             number=last_number + 1,
             file=file,
-            alt=alt[:300],
-            credit=credit[:40],
-            focus_x=taken.focus[0],
-            focus_y=taken.focus[1],
+            alt=alt[:_MAX_ALT_LENGTH],
+            credit=credit[:_MAX_CREDIT_LENGTH],
+            focus_x=focus_x,
+            focus_y=focus_y,
             people=taken.people,
             names="、".join(person.name for person in dict.fromkeys(taken.shown)),
             by=by.ref,
@@ -144,8 +149,8 @@ def update_photo_details(
     *, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by: Viewer, now: datetime
 ) -> None:
     """Update a photo's alternative text, photographer and crop focus."""
-    photo.alt = " ".join(alt.split())[:300]
-    photo.credit = " ".join(credit.split())[:40]
+    photo.alt = " ".join(alt.split())[:_MAX_ALT_LENGTH]
+    photo.credit = " ".join(credit.split())[:_MAX_CREDIT_LENGTH]
     photo.focus_x, photo.focus_y = focus
     if not photo.alt or not photo.credit:
         raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
@@ -172,12 +177,18 @@ def remove_article_photo(*, photo: Photo, by: Viewer, now: datetime) -> None:
         attachments.delete_attachment(photo.file, by=by, now=now)
 
 
+def _build_piece_key(photo: Photo) -> str:
+    """Return the key of the newspaper piece that may print a photo."""
+    kind = "article" if photo.article else "matter"
+    return f"{kind}:{photo.file.thread.number}"
+
+
 def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer, now: datetime) -> None:
     """Remove a person's photos, their captions and the name from those articles, in every edition."""
     if not photos:
         return
 
-    piece_keys = [f"{'article' if photo.article else 'matter'}:{photo.file.thread.number}" for photo in photos]
+    piece_keys = [_build_piece_key(photo) for photo in photos]
 
     # The same picture may be attached to a matter, where the newspaper finds it. Articles have their own consents.
     same_pictures = Attachment.objects.filter(
@@ -202,6 +213,7 @@ def remove_person_name_from_articles(person: Person, *, now: datetime, subject: 
     consent_subjects = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
     numbers = consent_subjects & {subject} if subject else consent_subjects
     if numbers:
+        # A consent's subject is an article's number; one without a subject covers the newspaper's thanks.
         piece_keys = [f"article:{number}" if number else news.THANKS for number in numbers]
         redact_newspaper_issues(names=[person.name], keys=piece_keys, now=now)
 
