@@ -17,7 +17,9 @@ HUES = range(360)
 
 @pytest.mark.parametrize("ground", ["paper", "tint", "soft"])
 def test_text_in_the_main_colour_has_seven_to_one_on_every_ground(ground):
-    assert min(compute_contrast(palette(hue).main, getattr(palette(hue), ground)) for hue in HUES) >= MIN_TEXT_CONTRAST
+    for hue in HUES:
+        colours = palette(hue)
+        assert compute_contrast(colours.main, getattr(colours, ground)) >= MIN_TEXT_CONTRAST, hue
 
 
 def test_white_stands_on_the_main_colour_and_dark_text_on_every_tint():
@@ -26,7 +28,8 @@ def test_white_stands_on_the_main_colour_and_dark_text_on_every_tint():
         assert compute_contrast(WHITE, colours.main) >= MIN_TEXT_CONTRAST
         assert compute_contrast(WHITE, colours.deep) >= MIN_TEXT_CONTRAST
         for text in (colours.ink, colours.quiet):
-            assert min(compute_contrast(text, colours.tint), compute_contrast(text, colours.paper)) >= MIN_TEXT_CONTRAST
+            assert compute_contrast(text, colours.tint) >= MIN_TEXT_CONTRAST
+            assert compute_contrast(text, colours.paper) >= MIN_TEXT_CONTRAST
         assert compute_contrast(colours.ink, colours.gold) >= MIN_TEXT_CONTRAST
 
 
@@ -44,16 +47,19 @@ def test_accent_stands_out_on_the_main_colour_with_colour_blindness():
 def test_neighbouring_hues_are_neighbouring_colours():
     """A step of one degree in hue changes the main colour only slightly."""
     for hue, next_hue in pairwise([*HUES, 0]):
-        assert max(abs(a - b) for a, b in zip(palette(hue).main, palette(next_hue).main, strict=True)) <= 24
+        for channel, next_channel in zip(palette(hue).main, palette(next_hue).main, strict=True):
+            assert abs(channel - next_channel) <= 24, hue
 
 
 def test_the_theme_changes_only_tokens_that_the_pages_have():
     css = CSS.read_text(encoding="utf-8")
-    lines = [line.strip() for line in theme(Face("荷塘村", "", 255, "lotus")).splitlines() if "--" in line]
+    face = Face("荷塘村", name_en="", hue=255, motif="lotus")
+    lines = [line.strip() for line in theme(face).splitlines() if "--" in line]
 
     assert len(lines) == 7
     for line in lines:
-        assert f"{line.split(':')[0]}: #" in css
+        token, _colon, _value = line.partition(":")
+        assert f"{token}: #" in css
 
 
 def test_links_of_every_theme_are_legible_on_the_portals_board():

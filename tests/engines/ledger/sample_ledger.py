@@ -63,17 +63,18 @@ def build_account_openings() -> list[Command]:
 
 def open_accounts(store: Store) -> Store:
     """Open the community's accounts in the store and return it."""
-    assert all(isinstance(result, Posted) for result in post(store, build_account_openings()))
+    results = post(store, build_account_openings())
+    assert all(isinstance(result, Posted) for result in results)
     return store
 
 
 def build_visit(name: str, helper: int, served: str = "elder", begin: int = NOW - 5 * HOUR, minutes: int = 60) -> Visit:
     """Build a valid visit."""
     return Visit(
-        name,
-        "visit",
-        f"p{helper}",
-        served,
+        id=name,
+        service="visit",
+        helper=f"p{helper}",
+        beneficiary=served,
         recorder=f"p{helper}",
         confirmer="neighbour",
         planned_at=begin - 24 * HOUR,

@@ -71,7 +71,9 @@ def post_with_fault(store: SqliteStore | PostgresStore, step: int, *, after: boo
     store.connection = real_connection
     stored_rows = store.find(["a", "b", "c"])
 
-    assert (len(stored_rows), store.head() == head_before) in {(0, True), (3, False)}
+    # All or nothing: the head has moved exactly when the three rows are there.
+    assert len(stored_rows) in {0, 3}
+    assert (store.head() != head_before) == bool(stored_rows)
     assert audit(store.rows(), store.accounts(), store.head()) == []
 
     # Whoever got no answer asks again with the same keys, and again.
@@ -121,7 +123,8 @@ def test_a_fault_at_each_statement_on_postgres(
         if not fault_reached:
             break
 
-    assert steps > (2 if batch_rows > 1 else 3)
+    fewest_steps = 3 if batch_rows > 1 else 4
+    assert steps >= fewest_steps
 
 
 def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> None:
@@ -137,8 +140,10 @@ def test_database_constraints_refuse_invalid_rows(tmp_path: Path) -> None:
     store = sample_ledger.open_accounts(stores.open_sqlite(tmp_path / "l.db"))
     post(store, COMMANDS[:1])
     row = store.find(["a"])["a"]
-    next_row = row._replace(number=store.head()[0] + 1, key="z", visit="other", src_seq=99, dst_seq=99)
-    insert = f"INSERT INTO ledger_row VALUES ({','.join('?' * len(Row._fields))})"  # noqa: S608 - only question marks
+    last_number, _last_hash = store.head()
+    next_row = row._replace(number=last_number + 1, key="z", visit="other", src_seq=99, dst_seq=99)
+    placeholders = ",".join("?" * len(Row._fields))
+    insert = f"INSERT INTO ledger_row VALUES ({placeholders})"  # noqa: S608 - only question marks
 
     for invalid_row in (
         next_row._replace(key="a"),

@@ -38,7 +38,7 @@ DAY = 24 * HOUR
 @pytest.fixture
 def store() -> MemoryStore:
     store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
-    post(store, list(Workload(11).stream(400)))
+    post(store, list(Workload(seed=11).stream(400)))
     return store
 
 
@@ -51,13 +51,22 @@ def test_shares_sum_exactly_and_nobody_gets_more_than_asked(total: int, claims: 
 
     for claim, part in zip(claims, parts, strict=True):
         for other_claim, other_part in zip(claims, parts, strict=True):
-            assert claim <= other_claim or part >= other_part - 1
+            if claim > other_claim:
+                assert part >= other_part - 1  # rounding may cost a minute
 
 
-def test_shares_refuse_nonsense() -> None:
-    for arguments in ((-1, [1]), (1, [-1]), (1, [1], "friends first")):
-        with pytest.raises(ValueError, match=r"negative|rule"):
-            pool_split(*arguments)
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        {"total": -1, "claims": [1]},
+        {"total": 1, "claims": [-1]},
+        {"total": 1, "claims": [1], "rule": "friends first"},
+    ],
+    ids=["negative_total", "negative_claim", "unknown_rule"],
+)
+def test_shares_refuse_nonsense(arguments: dict[str, object]) -> None:
+    with pytest.raises(ValueError, match=r"negative|rule"):
+        pool_split(**arguments)
 
 
 @settings(max_examples=25)
@@ -79,26 +88,27 @@ def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> N
         state = replay(rows[:position])
         for account in state.accounts.values():
             partial_statement = statement(rows[:position], account.id, rows[-1].at)
-            assert (partial_statement.balance, partial_statement.held_out, partial_statement.held_in) == (
-                account.posted,
-                account.held_out,
-                account.held_in,
-            )
+            assert partial_statement.balance == account.posted
+            assert partial_statement.held_out == account.held_out
+            assert partial_statement.held_in == account.held_in
 
     full_statement = statement(rows, ANNA, rows[-1].at)
 
-    assert [line.balance for line in full_statement.lines if line.number][-1] == full_statement.balance
-    assert head(replay(rows)).hex() == store.head()[1]
+    running_balances = [line.balance for line in full_statement.lines if line.number]
+    assert running_balances[-1] == full_statement.balance
+
+    _last_number, last_hash = store.head()
+    assert head(replay(rows)).hex() == last_hash
 
 
 def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
-    commands = [*sample_ledger.build_account_openings(), *Workload(3).stream(300)]
+    commands = [*sample_ledger.build_account_openings(), *Workload(seed=3).stream(300)]
     heads = set()
     for batch_size in (1, 7, 100, len(commands)):
         store = MemoryStore(sample_ledger.POLICIES)
         for start in range(0, len(commands), batch_size):
             post(store, commands[start : start + batch_size])
-        post(store, commands[:50])
+        post(store, commands[:50])  # sent again
         heads.add(store.head())
 
     assert len(heads) == 1
@@ -109,39 +119,41 @@ def test_hours_lapse_oldest_first() -> None:
     post(store, [sample_ledger.build_earning("a", ANNA), sample_ledger.build_earning("b", ANNA, begin=NOW - 9 * HOUR)])
     post(store, [sample_ledger.build_transfer("c", "donate", ANNA, POOL, 70)])
     rows = list(store.rows())
-    policy = sample_ledger.POLICIES[1]
+    _early_policy, policy = sample_ledger.POLICIES  # the city's hours lapse after 365 days
 
     assert lapsing(rows, ANNA, NOW + 365 * DAY, policy) == 0
-    assert lapsing(rows, ANNA, NOW + 366 * DAY, policy) == 50
+    assert lapsing(rows, ANNA, NOW + 366 * DAY, policy) == 50  # two hours earned, 70 minutes given away
     assert lapsing(rows, ANNA, NOW + 999 * DAY, Policy("never", policy.valid_from)) == 0
 
 
 def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
-    post(
-        store,
-        [
-            sample_ledger.build_earning(f"k{days_ago}", ANNA, begin=NOW - days_ago * DAY - 5 * HOUR)
-            for days_ago in range(4)
-        ],
-    )
+    earnings = [
+        sample_ledger.build_earning(f"k{days_ago}", ANNA, begin=NOW - days_ago * DAY - 5 * HOUR)
+        for days_ago in range(4)
+    ]
+    post(store, earnings)
     post(store, [sample_ledger.build_earning("other", BOB), sample_ledger.build_follow_up("r", "reversal", "k1")])
     pending_earning = sample_ledger.build_earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
     post(store, [pending_earning, sample_ledger.build_follow_up("s", "settle", "held")])
     rows = list(store.rows())
     printed_seal = seal(rows)
-    proof = certificate(rows, f"p{ANNA}", NOW - 30 * DAY, NOW)
+    proof = certificate(rows, f"p{ANNA}", since=NOW - 30 * DAY, until=NOW)
 
-    assert (proof.minutes, len(proof.rows)) == (240, 4)
+    # Four hours, less the one that was reversed, plus the one that was held and settled.
+    assert proof.minutes == 240
+    assert len(proof.rows) == 4
     assert proves(proof, printed_seal)
 
-    first_row = proof.rows[0]
+    first_row, *later_rows = proof.rows
     inflated_row = first_row._replace(row=first_row.row._replace(minutes=90))
-    assert not proves(proof._replace(minutes=270, rows=(inflated_row, *proof.rows[1:])), printed_seal)
-    assert not proves(proof._replace(minutes=300, rows=(first_row, *proof.rows)), printed_seal)
+    with_inflated_row = proof._replace(minutes=270, rows=(inflated_row, *later_rows))
+    with_doubled_row = proof._replace(minutes=300, rows=(first_row, first_row, *later_rows))
+    assert not proves(with_inflated_row, printed_seal)
+    assert not proves(with_doubled_row, printed_seal)
     assert not proves(proof._replace(person=f"p{BOB}"), printed_seal)
     assert not proves(proof, seal(rows[:-1]))
-    assert certificate(rows, f"p{ANNA}", NOW, NOW + DAY).minutes == 0
+    assert certificate(rows, f"p{ANNA}", since=NOW, until=NOW + DAY).minutes == 0
 
 
 def forge_row(rows: list[Row], position: int, **changes: object) -> list[Row]:
@@ -168,28 +180,40 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     )
     rows = list(store.rows())
     accounts = store.accounts()
-    first_transfer = len(sample_ledger.build_account_openings())
+    first_earning = len(sample_ledger.build_account_openings())  # positions in the journal
+    second_earning = first_earning + 1
+    donation = first_earning + 2
+    reversal = len(rows) - 1
 
     def audit_codes(journal: list[Row], balances: list[object] = accounts) -> set[str]:
         return {finding.code for finding in audit(journal, balances)}
 
+    def audit_forgery(position: int, **changes: object) -> set[str]:
+        return audit_codes(forge_row(rows, position, **changes))
+
+    assert rows[first_earning].src == ISSUE
     assert audit_codes(rows) == set()
-    assert audit_codes(forge_row(rows, 0)) == set()
-    assert "hash" in {finding.code for finding in audit(forge_row(rows, 3, made_by="x"), accounts, store.head())}
+    assert audit_forgery(0) == set()  # hashed anew, but nothing changed
+
+    # The chain: rewritten but compared with the stored head, changed without new hashes, and with a row missing.
+    findings = audit(forge_row(rows, 3, made_by="x"), accounts, store.head())
+    assert "hash" in {finding.code for finding in findings}
     assert "hash" in audit_codes([rows[0]._replace(made_by="x"), *rows[1:]])
-    assert "gap" in audit_codes(rows[:first_transfer] + rows[first_transfer + 1 :])
-    assert {"balance", "stored"} <= audit_codes(forge_row(rows, first_transfer, minutes=600))
-    assert "sequence" in audit_codes(forge_row(rows, first_transfer, src_seq=9))
-    assert "key" in audit_codes(forge_row(rows, first_transfer + 1, key="a"))
-    assert {"visit", "overlap"} <= audit_codes(
-        forge_row(
-            rows, first_transfer + 1, visit="v-a", began=rows[first_transfer].began, ended=rows[first_transfer].ended
-        )
-    )
-    assert "approval" in audit_codes(forge_row(rows, first_transfer, approved_by="clerk"))
-    assert "reference" in audit_codes(forge_row(rows, len(rows) - 1, reverses=None))
-    assert "account" in audit_codes(forge_row(rows, first_transfer, dst=99))
-    assert "floor" in audit_codes(forge_row(rows, first_transfer + 2, minutes=300))
-    assert "visit" in audit_codes(forge_row(rows, first_transfer, visit=None))
-    assert audit_codes(rows, [*accounts[:5], accounts[5]._replace(posted=999), *accounts[6:]]) == {"stored"}
-    assert rows[first_transfer].src == ISSUE
+    assert "gap" in audit_codes(rows[:first_earning] + rows[second_earning:])
+
+    # Rows that break a rule, although their hashes fit.
+    assert {"balance", "stored"} <= audit_forgery(first_earning, minutes=600)
+    assert "sequence" in audit_forgery(first_earning, src_seq=9)
+    assert "key" in audit_forgery(second_earning, key="a")
+    first_visit = {"visit": "v-a", "began": rows[first_earning].began, "ended": rows[first_earning].ended}
+    assert {"visit", "overlap"} <= audit_forgery(second_earning, **first_visit)
+    assert "approval" in audit_forgery(first_earning, approved_by="clerk")
+    assert "reference" in audit_forgery(reversal, reverses=None)
+    assert "account" in audit_forgery(first_earning, dst=99)
+    assert "floor" in audit_forgery(donation, minutes=300)
+    assert "visit" in audit_forgery(first_earning, visit=None)
+
+    # One stored balance, changed behind the journal's back.
+    forged_accounts = list(accounts)
+    forged_accounts[5] = accounts[5]._replace(posted=999)
+    assert audit_codes(rows, forged_accounts) == {"stored"}

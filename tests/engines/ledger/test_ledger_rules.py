@@ -21,7 +21,22 @@ from mulin.engines.ledger import (
     post,
 )
 from tests.engines.ledger import sample_ledger
-from tests.engines.ledger.sample_ledger import ANNA, BOB, CLEO, DEBT, FUND, HOUR, ISSUE, NOW, PARTNER, POOL
+from tests.engines.ledger.sample_ledger import (
+    ANNA,
+    BOB,
+    CLEO,
+    DEBT,
+    FUND,
+    HOUR,
+    ISSUE,
+    NOW,
+    PARTNER,
+    POOL,
+    build_earning,
+    build_follow_up,
+    build_opening,
+    build_transfer,
+)
 
 
 @pytest.fixture
@@ -29,12 +44,19 @@ def store() -> MemoryStore:
     return sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
 
 
-def post_and_audit(store: MemoryStore, *commands: Command) -> list[str]:
-    result_codes = [sample_ledger.get_result_code(result) for result in post(store, commands)]
+def post_and_expect(store: MemoryStore, *steps: tuple[Command, str]) -> None:
+    """Post the commands as one batch, compare each result's code with the one beside it, and audit the ledger."""
+    results = post(store, [command for command, _code in steps])
+
+    result_codes = [sample_ledger.get_result_code(result) for result in results]
+    assert result_codes == [code for _command, code in steps]
     assert set(result_codes) - {"Posted", "Exists"} <= REFUSALS.keys()
     assert audit(store.rows(), store.accounts(), store.head()) == []
 
-    return result_codes
+
+def post_linked(store: MemoryStore, commands: list[Command], *, start: int, stop: int) -> list[str]:
+    """Post the commands, those from `start` up to `stop` as a chain, and return the codes of the results."""
+    return [sample_ledger.get_result_code(result) for result in post(store, commands, linked=[(start, stop)])]
 
 
 def get_balances(store: MemoryStore) -> dict[int, int]:
@@ -42,217 +64,211 @@ def get_balances(store: MemoryStore) -> dict[int, int]:
 
 
 def test_floor_and_pending_reservation(store: MemoryStore) -> None:
-    pending_donation = sample_ledger.build_transfer("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR)
-
-    assert post_and_audit(
+    # Anna's floor is -60, so with 40 minutes reserved she can give 20 more.
+    post_and_expect(
         store,
-        pending_donation,
-        sample_ledger.build_transfer("a", "donate", ANNA, POOL, 21),
-        sample_ledger.build_transfer("b", "donate", ANNA, POOL, 20),
-        sample_ledger.build_follow_up("s", "settle", "h"),
-        sample_ledger.build_follow_up("t", "settle", "h"),
-        sample_ledger.build_follow_up("s", "settle", "h"),
-    ) == ["Posted", "floor", "Posted", "Posted", "settled", "Exists"]
+        (build_transfer("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR), "Posted"),
+        (build_transfer("a", "donate", ANNA, POOL, 21), "floor"),
+        (build_transfer("b", "donate", ANNA, POOL, 20), "Posted"),
+        (build_follow_up("s", "settle", "h"), "Posted"),
+        (build_follow_up("t", "settle", "h"), "settled"),
+        (build_follow_up("s", "settle", "h"), "Exists"),
+    )
+
     assert get_balances(store) == {ANNA: -60, POOL: 60}
 
 
 def test_a_reservation_lapses(store: MemoryStore) -> None:
-    pending_donation = sample_ledger.build_transfer("h", "donate", ANNA, POOL, 60, pending=NOW + HOUR)
-
-    assert post_and_audit(
+    post_and_expect(
         store,
-        pending_donation,
-        sample_ledger.build_follow_up("e", "expire", "h", at=NOW + HOUR - 1),
-        sample_ledger.build_follow_up("s", "settle", "h", at=NOW + HOUR),
-        sample_ledger.build_follow_up("e", "expire", "h", at=NOW + HOUR),
-        sample_ledger.build_transfer("a", "donate", ANNA, POOL, 60),
-    ) == ["Posted", "not_lapsed", "lapsed", "Posted", "Posted"]
+        (build_transfer("h", "donate", ANNA, POOL, 60, pending=NOW + HOUR), "Posted"),
+        (build_follow_up("e", "expire", "h", at=NOW + HOUR - 1), "not_lapsed"),
+        (build_follow_up("s", "settle", "h", at=NOW + HOUR), "lapsed"),
+        (build_follow_up("e", "expire", "h", at=NOW + HOUR), "Posted"),
+        (build_transfer("a", "donate", ANNA, POOL, 60), "Posted"),
+    )
 
 
 def test_surplus_above_the_store_cap_goes_to_the_pool_and_comes_back(store: MemoryStore) -> None:
     for day in range(3):
-        earning = sample_ledger.build_earning(f"d{day}", ANNA, 240, begin=NOW - (day + 1) * 24 * HOUR)
-        assert post_and_audit(store, earning) == ["Posted"]
+        earning = build_earning(f"d{day}", ANNA, 240, begin=NOW - (day + 1) * 24 * HOUR)
+        post_and_expect(store, (earning, "Posted"))
+    assert get_balances(store) == {ISSUE: -720, ANNA: 600, POOL: 120}  # the policy lets her store 600
 
-    assert get_balances(store) == {ISSUE: -720, ANNA: 600, POOL: 120}
-    assert post_and_audit(store, sample_ledger.build_transfer("g", "gift", BOB, ANNA, 5, relation="child")) == [
-        "store_cap"
-    ]
+    post_and_expect(store, (build_transfer("g", "gift", BOB, ANNA, 5, relation="child"), "store_cap"))
 
-    assert post_and_audit(store, sample_ledger.build_follow_up("r", "reversal", "d2")) == ["Posted"]
+    post_and_expect(store, (build_follow_up("r", "reversal", "d2"), "Posted"))
     assert get_balances(store) == {ISSUE: -480, ANNA: 480}
 
 
 def test_a_reversal_that_would_break_the_floor_becomes_a_debt(store: MemoryStore) -> None:
-    codes = post_and_audit(
+    post_and_expect(
         store,
-        sample_ledger.build_earning("a", ANNA),
-        sample_ledger.build_transfer("spent", "redeem", ANNA, ISSUE, 120, age=70),
-        sample_ledger.build_follow_up("r", "reversal", "a"),
+        (build_earning("a", ANNA), "Posted"),
+        (build_transfer("spent", "redeem", ANNA, ISSUE, 120, age=70), "Posted"),
+        (build_follow_up("r", "reversal", "a"), "Posted"),
     )
-    assert codes == ["Posted"] * 3
     assert get_balances(store) == {ISSUE: 120, ANNA: -60, DEBT: -60}
 
-    assert post_and_audit(
+    # Of the 60 minutes owed, 25 are repaid and 35 written off.
+    post_and_expect(
         store,
-        sample_ledger.build_transfer("p", "repay", ANNA, DEBT, 61),
-        sample_ledger.build_earning("b", ANNA, 90, begin=NOW - 20 * HOUR),
-        sample_ledger.build_transfer("q", "repay", ANNA, DEBT, 25),
-        sample_ledger.build_transfer("w", "writeoff", ISSUE, ANNA, 36),
-        sample_ledger.build_transfer("w", "writeoff", ISSUE, ANNA, 35),
-    ) == ["not_owed", "Posted", "Posted", "not_owed", "Posted"]
-    assert (get_balances(store)[ANNA], DEBT in get_balances(store)) == (5, False)
+        (build_transfer("p", "repay", ANNA, DEBT, 61), "not_owed"),
+        (build_earning("b", ANNA, 90, begin=NOW - 20 * HOUR), "Posted"),
+        (build_transfer("q", "repay", ANNA, DEBT, 25), "Posted"),
+        (build_transfer("w", "writeoff", ISSUE, ANNA, 36), "not_owed"),
+        (build_transfer("w", "writeoff", ISSUE, ANNA, 35), "Posted"),
+    )
+    assert get_balances(store)[ANNA] == 5  # -60 + 90 - 25
+    assert DEBT not in get_balances(store)
 
 
 def test_invalid_reversals_are_refused(store: MemoryStore) -> None:
-    pending_donation = sample_ledger.build_transfer("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR)
-
-    assert post_and_audit(
+    post_and_expect(
         store,
-        pending_donation,
-        sample_ledger.build_transfer("a", "donate", ANNA, POOL, 10),
-        sample_ledger.build_follow_up("r1", "reversal", "h"),
-        sample_ledger.build_follow_up("r2", "reversal", "a", approved_by="clerk"),
-        sample_ledger.build_follow_up("r3", "reversal", "a", minutes=9),
-        sample_ledger.build_follow_up("r4", "reversal", "nothing"),
-        sample_ledger.build_follow_up("r5", "reversal", "a", src=POOL, dst=ANNA, minutes=10),
-        sample_ledger.build_follow_up("r6", "reversal", "r5"),
-        sample_ledger.build_follow_up("r5", "reversal", "a"),
-        sample_ledger.build_follow_up("r5", "reversal", "h"),
-        sample_ledger.build_follow_up("s1", "settle", "a"),
-    ) == [
-        *("Posted", "Posted", "not_reversible", "not_approved", "differs", "no_transfer", "Posted", "not_reversible"),
-        *("Exists", "key_reused", "not_pending"),
-    ]
+        (build_transfer("h", "donate", ANNA, POOL, 40, pending=NOW + HOUR), "Posted"),
+        (build_transfer("a", "donate", ANNA, POOL, 10), "Posted"),
+        (build_follow_up("r1", "reversal", "h"), "not_reversible"),
+        (build_follow_up("r2", "reversal", "a", approved_by="clerk"), "not_approved"),
+        (build_follow_up("r3", "reversal", "a", minutes=9), "differs"),
+        (build_follow_up("r4", "reversal", "nothing"), "no_transfer"),
+        (build_follow_up("r5", "reversal", "a", src=POOL, dst=ANNA, minutes=10), "Posted"),
+        (build_follow_up("r6", "reversal", "r5"), "not_reversible"),
+        (build_follow_up("r5", "reversal", "a"), "Exists"),
+        (build_follow_up("r5", "reversal", "h"), "key_reused"),
+        (build_follow_up("s1", "settle", "a"), "not_pending"),
+    )
 
 
 def test_each_kind_of_transfer_enforces_its_own_rule(store: MemoryStore) -> None:
-    assert post_and_audit(
+    # The ages, relations and caps are those of "city-2026" in `sample_ledger.POLICIES`.
+    post_and_expect(
         store,
-        sample_ledger.build_transfer("1", "gift", ANNA, BOB, 5, relation="friend"),
-        sample_ledger.build_transfer("2", "gift", ANNA, BOB, 5, relation="parent"),
-        sample_ledger.build_transfer("3", "redeem", ANNA, ISSUE, 5, age=59),
-        sample_ledger.build_transfer("4", "redeem", ANNA, ISSUE, 5),
-        sample_ledger.build_transfer("5", "redeem", ANNA, ISSUE, 5, age=60),
-        sample_ledger.build_transfer("6", "carry", ISSUE, CLEO, 301),
-        sample_ledger.build_transfer("7", "carry", ISSUE, CLEO, 300),
-        sample_ledger.build_transfer("8", "carry", ISSUE, CLEO, 1),
-        sample_ledger.build_transfer("9", "issue", ISSUE, FUND, 6001),
-        sample_ledger.build_transfer("10", "issue", ISSUE, FUND, 6000, approved_by=""),
-        sample_ledger.build_transfer("11", "issue", ISSUE, FUND, 6000),
-        sample_ledger.build_transfer("12", "grant", FUND, ANNA, 70, approved_by="clerk"),
-        sample_ledger.build_transfer("13", "grant", FUND, ANNA, 70),
-        sample_ledger.build_transfer("14", "clear", ISSUE, ISSUE, 5),
-        sample_ledger.build_transfer("15", "donate", ANNA, ANNA, 5),
-        sample_ledger.build_transfer("16", "donate", ANNA, 99, 5),
-        sample_ledger.build_transfer("17", "donate", ANNA, POOL, 0),
-        sample_ledger.build_transfer("18", "surplus", ANNA, POOL, 5),
-        sample_ledger.build_transfer("19", "receive", PARTNER, ANNA, 601),
-        sample_ledger.build_transfer("20", "send", ANNA, PARTNER, 5),
-        sample_ledger.build_transfer("21", "clear", PARTNER, ISSUE, 5),
-        sample_ledger.build_transfer("22", "lapse", ANNA, ISSUE, 5),
-        sample_ledger.build_transfer("23", "donate", ANNA, POOL, 5, policy="early"),
-        sample_ledger.build_transfer("24", "donate", ANNA, POOL, 5, policy="city-2026"),
-    ) == [
-        *("relation", "Posted", "age", "age", "Posted", "over_cap", "Posted", "not_new"),
-        *("over_cap", "not_approved", "Posted", "not_approved", "Posted", "same_account", "same_account"),
-        *("no_account", "no_minutes", "unknown_kind", "floor", "Posted", "Posted", "Posted"),
-        *("policy_differs", "Posted"),
-    ]
+        (build_transfer("1", "gift", ANNA, BOB, 5, relation="friend"), "relation"),
+        (build_transfer("2", "gift", ANNA, BOB, 5, relation="parent"), "Posted"),
+        (build_transfer("3", "redeem", ANNA, ISSUE, 5, age=59), "age"),
+        (build_transfer("4", "redeem", ANNA, ISSUE, 5), "age"),
+        (build_transfer("5", "redeem", ANNA, ISSUE, 5, age=60), "Posted"),
+        (build_transfer("6", "carry", ISSUE, CLEO, 301), "over_cap"),
+        (build_transfer("7", "carry", ISSUE, CLEO, 300), "Posted"),
+        (build_transfer("8", "carry", ISSUE, CLEO, 1), "not_new"),
+        (build_transfer("9", "issue", ISSUE, FUND, 6001), "over_cap"),
+        (build_transfer("10", "issue", ISSUE, FUND, 6000, approved_by=""), "not_approved"),
+        (build_transfer("11", "issue", ISSUE, FUND, 6000), "Posted"),
+        (build_transfer("12", "grant", FUND, ANNA, 70, approved_by="clerk"), "not_approved"),
+        (build_transfer("13", "grant", FUND, ANNA, 70), "Posted"),
+        (build_transfer("14", "clear", ISSUE, ISSUE, 5), "same_account"),
+        (build_transfer("15", "donate", ANNA, ANNA, 5), "same_account"),
+        (build_transfer("16", "donate", ANNA, 99, 5), "no_account"),
+        (build_transfer("17", "donate", ANNA, POOL, 0), "no_minutes"),
+        (build_transfer("18", "surplus", ANNA, POOL, 5), "unknown_kind"),
+        (build_transfer("19", "receive", PARTNER, ANNA, 601), "floor"),
+        (build_transfer("20", "send", ANNA, PARTNER, 5), "Posted"),
+        (build_transfer("21", "clear", PARTNER, ISSUE, 5), "Posted"),
+        (build_transfer("22", "lapse", ANNA, ISSUE, 5), "Posted"),
+        (build_transfer("23", "donate", ANNA, POOL, 5, policy="early"), "policy_differs"),
+        (build_transfer("24", "donate", ANNA, POOL, 5, policy="city-2026"), "Posted"),
+    )
 
 
 def test_frozen_and_closed_accounts_limit_what_can_be_posted(store: MemoryStore) -> None:
     def build_status_change(key: str, kind: str) -> Command:
         return Command(key, kind, ANNA, at=NOW, made_by="clerk", approved_by="head")
 
-    post(store, [sample_ledger.build_earning("a", ANNA)])
-    assert post_and_audit(
+    # A frozen account earns but does not spend, and only an empty one closes.
+    post(store, [build_earning("a", ANNA)])
+    post_and_expect(
         store,
-        build_status_change("f", "freeze"),
-        build_status_change("f2", "freeze"),
-        sample_ledger.build_transfer("1", "donate", ANNA, POOL, 5),
-        sample_ledger.build_earning("b", ANNA, begin=NOW - 20 * HOUR),
-        build_status_change("t", "thaw"),
-        build_status_change("c", "close"),
-    ) == ["Posted", "status", "account_frozen", "Posted", "Posted", "not_empty"]
+        (build_status_change("f", "freeze"), "Posted"),
+        (build_status_change("f2", "freeze"), "status"),
+        (build_transfer("1", "donate", ANNA, POOL, 5), "account_frozen"),
+        (build_earning("b", ANNA, begin=NOW - 20 * HOUR), "Posted"),
+        (build_status_change("t", "thaw"), "Posted"),
+        (build_status_change("c", "close"), "not_empty"),
+    )
 
-    chain = [sample_ledger.build_transfer("last", "donate", ANNA, POOL, 120), build_status_change("c", "close")]
-    assert [sample_ledger.get_result_code(result) for result in post(store, chain, [(0, 2)])] == ["Posted", "Posted"]
+    emptying_and_closing = [build_transfer("last", "donate", ANNA, POOL, 120), build_status_change("c", "close")]
+    codes = post_linked(store, emptying_and_closing, start=0, stop=2)
+    assert codes == ["Posted", "Posted"]
 
-    earning = sample_ledger.build_earning("d", ANNA, begin=NOW - 30 * HOUR)
-    reversal = sample_ledger.build_follow_up("r", "reversal", "a")
-    assert post_and_audit(store, earning, reversal) == ["account_closed", "Posted"]
+    # A closed account earns nothing, but a reversal still reaches it.
+    post_and_expect(
+        store,
+        (build_earning("d", ANNA, begin=NOW - 30 * HOUR), "account_closed"),
+        (build_follow_up("r", "reversal", "a"), "Posted"),
+    )
     assert get_balances(store)[ANNA] == -60
 
-    thaw = build_status_change("t2", "thaw")
-    donation = sample_ledger.build_transfer("2", "donate", ANNA, POOL, 1)
-    assert post_and_audit(store, thaw, donation) == ["Posted", "floor"]
+    post_and_expect(
+        store,
+        (build_status_change("t2", "thaw"), "Posted"),
+        (build_transfer("2", "donate", ANNA, POOL, 1), "floor"),
+    )
 
 
 def test_invalid_openings_and_limit_changes_are_refused(store: MemoryStore) -> None:
-    def build_opening(account: int, **settings: object) -> Command:
-        return sample_ledger.build_opening(account, **settings)
-
-    person_settings = {"floor": -60, "ceiling": 900, "pool": POOL, "owner": f"p{ANNA}"}
     limits = Command("l", "limits", ANNA, at=NOW, made_by="clerk", approved_by="head")
-    post(store, [sample_ledger.build_transfer("g", "gift", ANNA, BOB, 50, relation="child")])
 
-    assert post_and_audit(
+    def build_limits(key: str, **changes: object) -> Command:
+        annas_settings = {"floor": -60, "ceiling": 900, "pool": POOL, "owner": f"p{ANNA}"}
+        return limits._replace(key=key, settings=Settings(**annas_settings | changes))
+
+    post(store, [build_transfer("g", "gift", ANNA, BOB, 50, relation="child")])  # Anna now stands at -50
+
+    post_and_expect(
         store,
-        build_opening(ANNA)._replace(key="x1"),
-        build_opening(50, kind="issue", floor=None),
-        build_opening(51, kind="palace"),
-        build_opening(52, floor=5),
-        build_opening(53, ceiling=-1),
-        build_opening(54, pool=FUND),
-        build_opening(55, floor=-10)._replace(approved_by=""),
-        build_opening(56),
-        build_opening(0),
-        limits._replace(key="l1", settings=Settings(**person_settings | {"floor": -49})),
-        limits._replace(key="l2", settings=Settings(**person_settings | {"floor": -50}), approved_by=""),
-        limits._replace(key="l3", settings=Settings(**person_settings | {"floor": -50})),
-        limits._replace(key="l4", settings=Settings(**person_settings | {"owner": "else"})),
-        limits._replace(key="l5"),
-        sample_ledger.build_transfer("d", "donate", ANNA, POOL, 1),
-    ) == [
-        *("account_exists", "one_only", "malformed", "floor", "ceiling", "no_account", "not_approved", "Posted"),
-        *("malformed", "floor", "not_approved", "Posted", "differs", "malformed", "floor"),
-    ]
+        (build_opening(ANNA)._replace(key="x1"), "account_exists"),
+        (build_opening(50, kind="issue", floor=None), "one_only"),
+        (build_opening(51, kind="palace"), "malformed"),
+        (build_opening(52, floor=5), "floor"),
+        (build_opening(53, ceiling=-1), "ceiling"),
+        (build_opening(54, pool=FUND), "no_account"),
+        (build_opening(55, floor=-10)._replace(approved_by=""), "not_approved"),
+        (build_opening(56), "Posted"),
+        (build_opening(0), "malformed"),
+        (build_limits("l1", floor=-49), "floor"),
+        (build_limits("l2", floor=-50)._replace(approved_by=""), "not_approved"),
+        (build_limits("l3", floor=-50), "Posted"),
+        (build_limits("l4", owner="else"), "differs"),
+        (limits._replace(key="l5"), "malformed"),  # no settings
+        (build_transfer("d", "donate", ANNA, POOL, 1), "floor"),
+    )
 
 
 def test_a_chain_is_posted_whole_or_not_at_all(store: MemoryStore) -> None:
-    earning = sample_ledger.build_earning("a", ANNA)
-    overdraft = sample_ledger.build_transfer("b", "donate", BOB, POOL, 999)
+    earning = build_earning("a", ANNA)
+    overdraft = build_transfer("b", "donate", BOB, POOL, 999)
 
-    assert [sample_ledger.get_result_code(result) for result in post(store, [earning, overdraft], [(0, 2)])] == [
-        "linked",
-        "floor",
-    ]
+    codes = post_linked(store, [earning, overdraft], start=0, stop=2)
+    assert codes == ["linked", "floor"]
     assert get_balances(store) == {}
-    assert [sample_ledger.get_result_code(result) for result in post(store, [earning, overdraft], [(1, 2)])] == [
-        "Posted",
-        "floor",
-    ]
+
+    # Outside the chain, the earning is posted.
+    codes = post_linked(store, [earning, overdraft], start=1, stop=2)
+    assert codes == ["Posted", "floor"]
 
     partly_posted_chain = [earning, overdraft._replace(minutes=5)]
-    assert [sample_ledger.get_result_code(result) for result in post(store, partly_posted_chain, [(0, 2)])] == [
-        "linked_partly_known"
-    ] * 2
+    codes = post_linked(store, partly_posted_chain, start=0, stop=2)
+    assert codes == ["linked_partly_known", "linked_partly_known"]
 
+    chain_past_the_end = (1, 3)
     with pytest.raises(ValueError, match="out of order"):
-        apply_batch(State(), partly_posted_chain, [(1, 3)])
+        apply_batch(State(), partly_posted_chain, [chain_past_the_end])
 
 
 def test_apply_leaves_the_old_state_alone(store: MemoryStore) -> None:
     state = State(sample_ledger.POLICIES)
     for command in sample_ledger.build_account_openings():
         state, _ = apply(state, command)
-    new_state, result = apply(state, sample_ledger.build_earning("a", ANNA))
+    new_state, result = apply(state, build_earning("a", ANNA))
 
     assert isinstance(result, Posted)
-    assert (state.accounts[ANNA].posted, new_state.accounts[ANNA].posted) == (0, 60)
-    assert apply(state, sample_ledger.build_earning("a", ANNA)) == (new_state, result)
-    assert apply(state, sample_ledger.build_transfer("b", "donate", ANNA, POOL, 500))[0] is state
+    assert state.accounts[ANNA].posted == 0
+    assert new_state.accounts[ANNA].posted == 60
+    assert apply(state, build_earning("a", ANNA)) == (new_state, result)
+
+    state_after_refusal, _refusal = apply(state, build_transfer("b", "donate", ANNA, POOL, 500))
+    assert state_after_refusal is state
 
 
 @pytest.mark.parametrize(
@@ -270,14 +286,14 @@ def test_apply_leaves_the_old_state_alone(store: MemoryStore) -> None:
     ],
 )
 def test_nonsense_is_refused_not_raised(store: MemoryStore, broken: Command) -> None:
-    assert post_and_audit(store, broken) == ["malformed"]
+    post_and_expect(store, (broken, "malformed"))
 
 
 def test_a_gap_in_the_policies_is_told_and_stops_posting() -> None:
     gap = (Policy("a", date(2020, 1, 1), date(2026, 1, 31)), Policy("b", date(2026, 7, 1)))
     store = sample_ledger.open_accounts(MemoryStore(gap))
 
-    assert post_and_audit(store, sample_ledger.build_transfer("k", "donate", ANNA, POOL, 5)) == ["no_policy"]
+    post_and_expect(store, (build_transfer("k", "donate", ANNA, POOL, 5), "no_policy"))
 
     (flaw,) = flaws(gap)
     assert (flaw.code, flaw.first, flaw.last) == ("gap", date(2026, 2, 1), date(2026, 6, 30))
@@ -287,11 +303,10 @@ def test_a_gap_in_the_policies_is_told_and_stops_posting() -> None:
 
 
 def test_the_soft_floor_warns(store: MemoryStore) -> None:
-    first, second = post(
-        store,
-        [
-            sample_ledger.build_transfer(f"{index}", "donate", ANNA, POOL, minutes)
-            for index, minutes in enumerate((30, 1))
-        ],
-    )
-    assert (first.warnings, second.warnings) == ((), ("soft_floor",))
+    down_to_soft_floor = build_transfer("0", "donate", ANNA, POOL, 30)  # the policy's soft floor is -30
+    below_soft_floor = build_transfer("1", "donate", ANNA, POOL, 1)
+
+    first, second = post(store, [down_to_soft_floor, below_soft_floor])
+
+    assert first.warnings == ()
+    assert second.warnings == ("soft_floor",)

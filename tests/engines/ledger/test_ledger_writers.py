@@ -36,13 +36,19 @@ def populate_store(store: SqliteStore | PostgresStore) -> None:
 
 def read_acknowledged_keys(files: list[Path]) -> list[str]:
     """Whole lines only: the last one may be torn."""
-    return [line for file in files if file.exists() for line in file.read_text().split("\n")[:-1]]
+    keys = []
+    for file in files:
+        if file.exists():
+            *whole_lines, _torn_line = file.read_text().split("\n")
+            keys += whole_lines
+    return keys
 
 
 def assert_nothing_lost_or_doubled(
     store: SqliteStore | PostgresStore, files: list[Path], resend: Callable[[], None]
 ) -> None:
-    lost_keys = set(read_acknowledged_keys(files)) - store.find(read_acknowledged_keys(files)).keys()
+    acknowledged_keys = read_acknowledged_keys(files)
+    lost_keys = set(acknowledged_keys) - store.find(acknowledged_keys).keys()
 
     assert lost_keys == set()
 
@@ -54,9 +60,11 @@ def assert_nothing_lost_or_doubled(
 
 def run_writers_together(bank: Bank, folder: Path, count: int) -> list[Path]:
     files = [folder / f"ack{index}" for index in range(WRITERS)]
-    writers = [start_writer(bank, Job(index, 7, count, file)) for index, file in enumerate(files)]
+    jobs = [Job(writer=index, seed=7, count=count, acknowledged=file) for index, file in enumerate(files)]
+    writers = [start_writer(bank, job) for job in jobs]
 
-    assert [writer.wait(60) for writer in writers] == [0] * WRITERS
+    exit_codes = [writer.wait(timeout=60) for writer in writers]
+    assert exit_codes == [0] * WRITERS
 
     return files
 
@@ -64,20 +72,20 @@ def run_writers_together(bank: Bank, folder: Path, count: int) -> list[Path]:
 def test_writers_together_on_sqlite(tmp_path: Path) -> None:
     store = stores.open_sqlite(tmp_path / "l.db")
     populate_store(store)
-    files = run_writers_together(Bank("sqlite", str(tmp_path / "l.db")), tmp_path, 40)
+    files = run_writers_together(Bank("sqlite", str(tmp_path / "l.db")), tmp_path, count=40)
 
     assert len(read_acknowledged_keys(files)) == 40 * WRITERS
 
-    assert_nothing_lost_or_doubled(store, files, lambda: None)
+    assert_nothing_lost_or_doubled(store, files, resend=lambda: None)
 
 
 def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None:
     with stores.create_temporary_schema(postgres_url) as schema_name:
         store = stores.open_postgres(postgres_url, schema_name, create=True)
         populate_store(store)
-        files = run_writers_together(Bank("postgres", postgres_url, schema_name), tmp_path, 40)
+        files = run_writers_together(Bank("postgres", postgres_url, schema_name), tmp_path, count=40)
         assert len(read_acknowledged_keys(files)) == 40 * WRITERS
-        assert_nothing_lost_or_doubled(store, files, lambda: None)
+        assert_nothing_lost_or_doubled(store, files, resend=lambda: None)
         store.connection.close()
 
 
@@ -86,25 +94,26 @@ def kill_writers(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
     rng = random.Random(seed)
     files = []
     kills_left = kills
-    running_writers: list[subprocess.Popen] = []
+    running_writers: list[tuple[subprocess.Popen, Path]] = []
     while kills_left or running_writers:
         while kills_left and len(running_writers) < 2:
-            files.append(folder / f"ack{seed}-{kills_left}")
-            running_writers.append(start_writer(bank, Job(kills_left, seed, 10_000, files[-1])))
+            file = folder / f"ack{seed}-{kills_left}"
+            files.append(file)
+            job = Job(writer=kills_left, seed=seed, count=10_000, acknowledged=file)
+            running_writers.append((start_writer(bank, job), file))
             kills_left -= 1
 
-        writer = running_writers.pop(0)
-        file = files[len(files) - len(running_writers) - 1]
+        # Wait for its first answer, so that it is killed under load and not while starting.
+        writer, file = running_writers.pop(0)
         deadline = time.monotonic() + 30
-        while (
-            not read_acknowledged_keys([file]) and time.monotonic() < deadline
-        ):  # killed under load, not while starting
+        while not read_acknowledged_keys([file]) and time.monotonic() < deadline:
             time.sleep(0.002)
 
         time.sleep(rng.random() * 0.08)
         writer.send_signal(signal.SIGKILL)
 
-        assert writer.wait(30) == -signal.SIGKILL
+        exit_code = writer.wait(timeout=30)
+        assert exit_code == -signal.SIGKILL
 
     return files
 
@@ -113,10 +122,11 @@ def resend_commands(store: SqliteStore | PostgresStore, folder: Path, seed: int,
     """Everybody asks again for all that was answered and for what was not, twice, with the same keys."""
     for _ in range(2):
         for writer in range(1, kills + 1):
-            sent_count = len(read_acknowledged_keys([folder / f"ack{seed}-{writer}"])) + 1
-            answers = post(store, list(generate_commands(seed, writer, sent_count)))
-            assert all(isinstance(answer, Exists) for answer in answers[:-1])
-            assert isinstance(answers[-1], Exists | Posted)
+            answered_count = len(read_acknowledged_keys([folder / f"ack{seed}-{writer}"]))
+            commands = list(generate_commands(seed, writer, answered_count + 1))
+            *repeated_answers, answer_to_unanswered = post(store, commands)
+            assert all(isinstance(answer, Exists) for answer in repeated_answers)
+            assert isinstance(answer_to_unanswered, Exists | Posted)
 
 
 def run_kills(bank: Bank, folder: Path, *, seed: int, kills: int) -> None:
@@ -167,10 +177,8 @@ def test_terminated_backend_leaves_nothing_of_its_post(postgres_url: str) -> Non
         for attempt in range(100):
             store = stores.open_postgres(postgres_url, schema_name)
             store.connection.execute("BEGIN")
-            post(
-                store,
-                [sample_ledger.build_transfer(f"t{attempt}", "donate", 100 + attempt % PEOPLE, sample_ledger.POOL, 5)],
-            )
+            donor = 100 + attempt % PEOPLE  # one of the accounts that `populate_store` opened
+            post(store, [sample_ledger.build_transfer(f"t{attempt}", "donate", donor, sample_ledger.POOL, 5)])
             keeper.connection.execute("SELECT pg_terminate_backend(%s, 2000)", (store.connection.info.backend_pid,))
             with pytest.raises(psycopg.OperationalError):
                 store.connection.execute("COMMIT")

@@ -23,11 +23,11 @@ class Workload:
         self.clock = sample_ledger.NOW
         self.counter = 0
 
-    def _key(self) -> str:
+    def _make_key(self) -> str:
         self.counter += 1
         return f"w{self.counter}"
 
-    def _known(self) -> str:
+    def _draw_recent_key(self) -> str:
         return self.random.choice(self.keys[-60:]) if self.keys else "none"
 
     def next(self) -> Command:
@@ -36,14 +36,12 @@ class Workload:
         self.clock += rng.randrange(600)
         if self.sent and rng.random() < 0.06:
             repeated_command = rng.choice(self.sent[-100:])
-            return (
-                repeated_command
-                if rng.random() < 0.8
-                else repeated_command._replace(minutes=repeated_command.minutes + 1)
-            )
+            if rng.random() < 0.8:
+                return repeated_command
+            return repeated_command._replace(minutes=repeated_command.minutes + 1)  # the same key, other content
 
-        builders = (self._earn, self._move, self._reverse, self._second, self._account)
-        (build_command,) = rng.choices(builders, weights=(24, 46, 16, 11, 3))
+        weights = {self._earn: 24, self._move: 46, self._reverse: 16, self._end_pending: 11, self._change_status: 3}
+        (build_command,) = rng.choices(list(weights), weights=list(weights.values()))
         command = build_command()
         self.sent.append(command)
         self.keys.append(command.key)
@@ -60,10 +58,11 @@ class Workload:
         minutes = rng.choice((15, 30, 60, 90, 120))
         begin = self.clock - rng.randrange(1, 40) * 2 * sample_ledger.HOUR
         served = rng.choice(("elder", "widow", f"p{rng.choice(self.people)}"))
-        command = sample_ledger.build_earning(self._key(), helper, minutes, begin=begin, served=served)
+        command = sample_ledger.build_earning(self._make_key(), helper, minutes, begin=begin, served=served)
         command = command._replace(at=self.clock)
         if rng.random() < 0.15 and self.keys:
-            command = command._replace(visit=command.visit._replace(id=f"v-{self._known()}"))
+            used_visit_id = f"v-{self._draw_recent_key()}"
+            command = command._replace(visit=command.visit._replace(id=used_visit_id))
 
         self.earned.append(command.key)
         if rng.random() < 0.1:
@@ -96,27 +95,34 @@ class Workload:
                 ("earn", sample_ledger.ISSUE, person),
             )
         )
-        pending = self.clock + rng.randrange(-5, 9000) if rng.random() < 0.3 else None
+        pending = None
+        if rng.random() < 0.3:
+            pending = self.clock + rng.randrange(-5, 9000)
+
         if kind == "exchange":
             begin = self.clock - rng.randrange(1, 90) * sample_ledger.HOUR
-            evidence = sample_ledger.build_visit(f"x{self.counter}", person, f"p{other_person}", begin, 60)
-            return sample_ledger.build_transfer(self._key(), kind, src, dst, 60, at=self.clock, visit=evidence)
+            evidence = sample_ledger.build_visit(f"x{self.counter}", person, f"p{other_person}", begin, minutes=60)
+            return sample_ledger.build_transfer(self._make_key(), kind, src, dst, 60, at=self.clock, visit=evidence)
 
+        minutes = rng.choice((0, 5, 60, 60, 200, 300))
+        relation = rng.choice(("parent", "friend"))
+        age = rng.choice((50, 70))
         return sample_ledger.build_transfer(
-            self._key(), kind, src, dst, rng.choice((0, 5, 60, 60, 200, 300)),
-            at=self.clock, pending=pending, relation=rng.choice(("parent", "friend")), age=rng.choice((50, 70)),
-        )  # fmt: skip
+            self._make_key(), kind, src, dst, minutes, at=self.clock, pending=pending, relation=relation, age=age
+        )
 
     def _reverse(self) -> Command:
         approver = self.random.choice(("chair", "chair", "clerk"))
         aims_at_earning = bool(self.earned) and self.random.random() < 0.6
-        target = self.random.choice(self.earned[-30:]) if aims_at_earning else self._known()
-        return sample_ledger.build_follow_up(self._key(), "reversal", target, at=self.clock, approved_by=approver)
+        target = self.random.choice(self.earned[-30:]) if aims_at_earning else self._draw_recent_key()
+        return sample_ledger.build_follow_up(self._make_key(), "reversal", target, at=self.clock, approved_by=approver)
 
-    def _second(self) -> Command:
+    def _end_pending(self) -> Command:
         kind = self.random.choice(("settle", "settle", "void", "expire"))
-        return sample_ledger.build_follow_up(self._key(), kind, self._known(), at=self.clock)
+        return sample_ledger.build_follow_up(self._make_key(), kind, self._draw_recent_key(), at=self.clock)
 
-    def _account(self) -> Command:
+    def _change_status(self) -> Command:
         kind = self.random.choice(("freeze", "thaw", "thaw", "close"))
-        return sample_ledger.build_follow_up(self._key(), kind, "x", src=self.random.choice(self.people), settles=None)
+        person = self.random.choice(self.people)
+        # A change of status refers to no row, so `settles=None` takes the target away again.
+        return sample_ledger.build_follow_up(self._make_key(), kind, target="x", src=person, settles=None)

@@ -9,33 +9,42 @@ from mulin.engines.pairing import Problem
 
 
 def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted: int = 1, lowest: int = 0) -> Problem:
-    """A random town: each household knows some helpers at some distance."""
+    """A random town: each household (a row) knows up to `near` helpers (columns), at a cost from `lowest`."""
     rng = np.random.default_rng(seed)
     rows = []
     cols = []
     for row in range(households):
-        known_helpers = rng.choice(helpers, size=min(helpers, int(rng.integers(0, near + 1))), replace=False)
+        known_count = min(helpers, int(rng.integers(0, near + 1)))
+        known_helpers = rng.choice(helpers, size=known_count, replace=False)
         rows += [row] * len(known_helpers)
         cols += sorted(known_helpers.tolist())
 
-    current = np.zeros(len(rows), bool)
-    current[rng.random(len(rows)) < 0.2] = True
+    current = rng.random(len(rows)) < 0.2
+    cost = rng.integers(lowest, 1800, len(rows)).astype(np.int64)
+    capacity = rng.integers(0, 4, helpers).astype(np.int64)
+    risk = rng.integers(1, 5, households).astype(np.int64)
+    wanted_helpers = None if wanted == 1 else rng.integers(0, wanted + 1, households).astype(np.int64)
+    node_count = max(1, helpers // 2)
     return Problem(
-        [f"h{number}" for number in range(helpers)],
-        [f"k{number}" for number in range(households)],
-        np.array(rows, np.int64),
-        np.array(cols, np.int64),
-        rng.integers(lowest, 1800, len(rows)).astype(np.int64),
-        rng.integers(0, 4, helpers).astype(np.int64),
-        rng.integers(1, 5, households).astype(np.int64),
-        None if wanted == 1 else rng.integers(0, wanted + 1, households).astype(np.int64),
+        helpers=[f"h{number}" for number in range(helpers)],
+        households=[f"k{number}" for number in range(households)],
+        rows=np.array(rows, np.int64),
+        cols=np.array(cols, np.int64),
+        cost=cost,
+        capacity=capacity,
+        risk=risk,
+        wanted=wanted_helpers,
         current=current,
-        nodes=[int(number) for number in rng.integers(0, max(1, helpers // 2), helpers)],
+        nodes=rng.integers(0, node_count, helpers).tolist(),
     )
 
 
 def solve_with_networkx(problem: Problem, stability: int = 0) -> int:
-    """Return the least objective, as found by networkx's network simplex."""
+    """Return the least objective, as found by networkx's network simplex.
+
+    Each wanted helper is a unit that flows from its household ("k") to the sink: through a helper ("h") and one of
+    her slots, or unmet through "out".
+    """
     net = nx.DiGraph()
     net.add_node("sink", demand=int(problem.demand.sum()))
     cost = problem.cost - stability * problem.current.astype(np.int64)
@@ -44,7 +53,8 @@ def solve_with_networkx(problem: Problem, stability: int = 0) -> int:
         net.add_node(("k", row), demand=-int(problem.demand[row]))
         for unit in range(int(problem.demand[row])):
             is_last_of_several = wants_several and unit == problem.demand[row] - 1
-            weight = (int(problem.risk[row]) + (4 if is_last_of_several else 0)) * problem.unmet
+            surcharge = 4 if is_last_of_several else 0  # being left with nobody outweighs all four classes of risk
+            weight = (int(problem.risk[row]) + surcharge) * problem.unmet
             net.add_edge(("k", row), ("out", row, unit), capacity=1, weight=weight)
             net.add_edge(("out", row, unit), "sink", capacity=1, weight=0)
 
@@ -56,18 +66,21 @@ def solve_with_networkx(problem: Problem, stability: int = 0) -> int:
     for row, col, seconds in zip(problem.rows.tolist(), problem.cols.tolist(), cost.tolist(), strict=True):
         net.add_edge(("k", row), ("h", col), capacity=1, weight=seconds)
 
-    return int(nx.network_simplex(net)[0])
+    objective, _flows = nx.network_simplex(net)
+    return int(objective)
 
 
 def pair_greedily(problem: Problem) -> list[int]:
     """Pair as people do by hand: riskiest household first, each with the nearest helper who has room."""
     load = np.zeros(len(problem.helpers), np.int64)
     chosen_edges = []
-    for row in np.argsort(-problem.risk, kind="stable").tolist():
-        edges = np.arange(problem.start[row], problem.start[row + 1])
-        for edge in edges[np.argsort(problem.cost[edges], kind="stable")].tolist():
-            if load[problem.cols[edge]] < problem.capacity[problem.cols[edge]]:
-                load[problem.cols[edge]] += 1
+    riskiest_first = np.argsort(-problem.risk, kind="stable").tolist()
+    for row in riskiest_first:
+        edges = range(problem.start[row], problem.start[row + 1])
+        for edge in sorted(edges, key=lambda edge: problem.cost[edge]):
+            helper = problem.cols[edge]
+            if load[helper] < problem.capacity[helper]:
+                load[helper] += 1
                 chosen_edges.append(edge)
                 break
 

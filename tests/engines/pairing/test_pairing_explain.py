@@ -36,26 +36,26 @@ def build_helper(name: str, node: int = 0, **values: object) -> Helper:
 def test_hard_rules_refuse_with_a_reason() -> None:
     helpers = [
         build_helper("good", skills=frozenset({"bath"}), sex="f", slots=frozenset({"mon"})),
-        build_helper("far", 1),
-        build_helper("lost", 2),
+        build_helper("far", node=1),
+        build_helper("lost", node=2),
         build_helper("banned"),
         build_helper("away", active=False),
         build_helper("full", capacity=0),
-        Helper("raw", 0),
-        Helper("stale", 0, trained_until=date(2026, 4, 30)),
+        Helper("raw", node=0),
+        Helper("stale", node=0, trained_until=date(2026, 4, 30)),
         build_helper("man", sex="m", skills=frozenset({"bath"}), slots=frozenset({"mon"})),
         build_helper("unskilled", sex="f", slots=frozenset({"mon"})),
         build_helper("busy", sex="f", skills=frozenset({"bath"}), slots=frozenset({"tue"})),
     ]
     households = [
-        Household("a", 0, 4, frozenset({"bath"}), only_sex="f", slots=frozenset({"mon"})),
-        Household("secret", 0, consent=False),
-        Household("old", 0, assessed_until=date(2026, 4, 30)),
+        Household("a", node=0, risk=4, needs=frozenset({"bath"}), only_sex="f", slots=frozenset({"mon"})),
+        Household("secret", node=0, consent=False),
+        Household("old", node=0, assessed_until=date(2026, 4, 30)),
     ]
-    selection = candidates(
-        helpers, households, np.array([[60, 1801, -1]]), day=DAY, weights=Weights(required=frozenset({"bath"})),
-        bans=frozenset({("banned", "a")}),
-    )  # fmt: skip
+    walk = np.array([[60, 1801, -1]])  # seconds to nodes 0, 1 and 2: near, just too far, no way
+    weights = Weights(required=frozenset({"bath"}))
+
+    selection = candidates(helpers, households, walk, day=DAY, weights=weights, bans=frozenset({("banned", "a")}))
 
     assert selection.problem.helpers[selection.problem.cols[0]] == "good"
     assert len(selection.problem.rows) == 1
@@ -67,28 +67,34 @@ def test_hard_rules_refuse_with_a_reason() -> None:
 
 
 def test_cost_is_walking_time_plus_penalties_in_seconds() -> None:
-    households = [Household("a", 0, needs=frozenset({"bath", "read"}), dialect="wu", helper="b")]
+    households = [Household("a", node=0, needs=frozenset({"bath", "read"}), dialect="wu", helper="b")]
     helpers = [
         build_helper("a", skills=frozenset({"read"}), dialects=frozenset({"wu"})),
-        build_helper("b", 1, skills=frozenset({"bath", "read"})),
+        build_helper("b", node=1, skills=frozenset({"bath", "read"})),
     ]
     selection = candidates(helpers, households, np.array([[100, 400]]), day=DAY)
 
+    # The walk, plus 300 for a missing skill or 120 for another dialect, less 600 for the current helper.
     assert selection.problem.cost.tolist() == [100 + 300, 400 + 120 - 600]
     assert selection.problem.current.tolist() == [False, True]
     assert verify(selection.problem, solve(selection.problem)).optimal
 
 
 def test_only_the_nearest_helpers_and_the_current_one_are_kept() -> None:
-    helpers = [build_helper(f"h{number}", number) for number in range(6)]
-    households = [Household("a", 0, helper="h5"), Household("b", 0)]
+    helpers = [build_helper(f"h{number}", node=number) for number in range(6)]
+    households = [Household("a", node=0, helper="h5"), Household("b", node=0)]
     selection = candidates(helpers, households, np.array([[10, 20, 30, 40, 50, 1700]]), day=DAY, k=3)
     problem = selection.problem
-    kept_helpers = [{problem.helpers[col] for col in problem.cols[problem.rows == row]} for row in (0, 1)]
 
-    assert kept_helpers == [{"h0", "h1", "h5"}, {"h0", "h1", "h2"}]
+    def get_kept_helpers(row: int) -> set[str]:
+        return {problem.helpers[col] for col in problem.cols[problem.rows == row]}
+
+    assert get_kept_helpers(row=0) == {"h0", "h1", "h5"}
+    assert get_kept_helpers(row=1) == {"h0", "h1", "h2"}
     assert selection.counts["b"] == {"beyond_nearest": 3}
-    assert candidates([], households, np.zeros((1, 0), np.int64), day=DAY).nobody() == ["a", "b"]
+
+    without_helpers = candidates([], households, np.zeros((1, 0), np.int64), day=DAY)
+    assert without_helpers.nobody() == ["a", "b"]
 
 
 def test_each_pair_is_explained() -> None:
@@ -118,27 +124,36 @@ def test_each_pair_is_explained() -> None:
         explain(problem, plan, "nobody")
 
 
+def add_twin_of_helper(problem: Problem, col: int) -> Problem:
+    """Return the problem with one more helper, who has the edges of helper `col` and room for one household."""
+    helper_edges = np.flatnonzero(problem.cols == col)
+    twin_col = len(problem.helpers)
+    rows = np.concatenate((problem.rows, problem.rows[helper_edges]))
+    cols = np.concatenate((problem.cols, np.full(len(helper_edges), twin_col)))
+    cost = np.concatenate((problem.cost, problem.cost[helper_edges]))
+
+    by_household = np.argsort(rows, kind="stable")  # the order that `Problem` requires
+    return replace(
+        problem,
+        helpers=[*problem.helpers, "one more"],
+        rows=rows[by_household],
+        cols=cols[by_household],
+        cost=cost[by_household],
+        capacity=np.append(problem.capacity, 1),
+        current=np.zeros(len(rows), bool),
+        nodes=None,
+    )
+
+
 @pytest.mark.parametrize("seed", range(4))
 def test_a_shadow_price_is_what_one_more_helper_really_saves(seed: int) -> None:
-    problem = generate_town(seed, 10, 14, 5)
+    problem = generate_town(seed, helpers=10, households=14, near=5)
     plan = solve(problem)
     prices = shadow_prices(problem, plan)
     savings: dict[int, int] = {}
     for col, node in enumerate(problem.nodes):
-        helper_edges = np.flatnonzero(problem.cols == col)
-        rows = np.concatenate((problem.rows, problem.rows[helper_edges]))
-        order = np.argsort(rows, kind="stable")
-        with_extra_helper = replace(
-            problem,
-            helpers=[*problem.helpers, "one more"],
-            rows=rows[order],
-            cols=np.concatenate((problem.cols, np.full(len(helper_edges), len(problem.helpers))))[order],
-            cost=np.concatenate((problem.cost, problem.cost[helper_edges]))[order],
-            capacity=np.append(problem.capacity, 1),
-            current=np.zeros(len(rows), bool),
-            nodes=None,
-        )
-        savings[node] = max(savings.get(node, 0), solve_with_networkx(problem) - solve_with_networkx(with_extra_helper))
+        saving = solve_with_networkx(problem) - solve_with_networkx(add_twin_of_helper(problem, col))
+        savings[node] = max(savings.get(node, 0), saving)
 
     assert prices == savings
 

@@ -9,6 +9,7 @@ import pytest
 
 from mulin.engines.pairing import Route, Slot, Wish, rota, route
 
+# Six slots of an hour, "1a" to "3b": on three days, at 9:00 (minute 540) and at 14:00 (minute 840).
 WEEK = [Slot(f"{day}{part}", day, begin, begin + 60) for day in (1, 2, 3) for part, begin in (("a", 540), ("b", 840))]
 
 
@@ -17,12 +18,12 @@ def find_best_risk_by_brute_force(wishes: list[Wish]) -> int:
     units = [wish for wish in wishes for _ in range(wish.visits)]
     best = 0
     for slots in product([None, *WEEK], repeat=len(units)):
-        placements = [(wish.household, slot.day, slot.id) for wish, slot in zip(units, slots, strict=True) if slot]
-        allowed = all(slot is None or slot.id in wish.slots for wish, slot in zip(units, slots, strict=True))
-        no_slot_twice = len({slot for _, _, slot in placements}) == len(placements)
-        no_day_twice = len({(household, day) for household, day, _ in placements}) == len(placements)
+        placements = [(wish, slot) for wish, slot in zip(units, slots, strict=True) if slot]
+        allowed = all(slot.id in wish.slots for wish, slot in placements)
+        no_slot_twice = len({slot.id for _wish, slot in placements}) == len(placements)
+        no_day_twice = len({(wish.household, slot.day) for wish, slot in placements}) == len(placements)
         if allowed and no_slot_twice and no_day_twice:
-            best = max(best, sum(wish.risk for wish, slot in zip(units, slots, strict=True) if slot))
+            best = max(best, sum(wish.risk for wish, _slot in placements))
 
     return best
 
@@ -30,31 +31,34 @@ def find_best_risk_by_brute_force(wishes: list[Wish]) -> int:
 @pytest.mark.parametrize("seed", range(6))
 def test_the_rota_places_as_much_risk_as_can_be(seed: int) -> None:
     rng = random.Random(seed)
+    slot_ids = [slot.id for slot in WEEK]
     wishes = [
         Wish(
-            "h",
-            f"k{number}",
-            rng.randrange(1, 3),
-            frozenset(rng.sample([slot.id for slot in WEEK], 2)),
-            rng.randrange(1, 5),
+            helper="h",
+            household=f"k{number}",
+            visits=rng.randrange(1, 3),
+            slots=frozenset(rng.sample(slot_ids, 2)),
+            risk=rng.randrange(1, 5),
         )
         for number in range(3)
     ]
     week_rota = rota(wishes, WEEK)
     by_household = {wish.household: wish for wish in wishes}
 
-    assert sum(by_household[duty.household].risk for duty in week_rota.duties) == find_best_risk_by_brute_force(wishes)
-    assert sum(wish.visits for wish in wishes) == len(week_rota.duties) + sum(
-        missing_visits for _, _, missing_visits in week_rota.missing
-    )
+    placed_risk = sum(by_household[duty.household].risk for duty in week_rota.duties)
+    assert placed_risk == find_best_risk_by_brute_force(wishes)
+
+    missing_visits = sum(count for _helper, _household, count in week_rota.missing)
+    assert sum(wish.visits for wish in wishes) == len(week_rota.duties) + missing_visits
 
 
 def test_no_helper_is_in_two_places_and_last_week_is_kept() -> None:
-    slots_with_twin = [*WEEK, Slot("1a-again", 1, 540, 600)]
+    slots_with_twin = [*WEEK, Slot("1a-again", day=1, begin=540, end=600)]
+    other_helpers_wish = Wish("other", "a", visits=1, slots=frozenset({"1a"}))
     wishes = [
-        Wish("h", "a", 1, frozenset({"1a", "2a"}), usual=frozenset({"2a"})),
-        Wish("h", "b", 1, frozenset({"1a-again", "2a"})),
-        Wish("other", "a", 1, frozenset({"1a"})),
+        Wish("h", "a", visits=1, slots=frozenset({"1a", "2a"}), usual=frozenset({"2a"})),
+        Wish("h", "b", visits=1, slots=frozenset({"1a-again", "2a"})),
+        other_helpers_wish,
     ]
     week_rota = rota(wishes, slots_with_twin)
 
@@ -62,25 +66,33 @@ def test_no_helper_is_in_two_places_and_last_week_is_kept() -> None:
         ("h", "a", "2a"), ("h", "b", "1a-again"), ("other", "a", "1a"),
     }  # fmt: skip
 
-    contested_rota = rota(
-        [Wish("h", "a", 1, frozenset({"1a"}), 2), Wish("h", "b", 1, frozenset({"1a-again"}), 4)], slots_with_twin
-    )
-    assert ([duty.household for duty in contested_rota.duties], contested_rota.missing) == (["b"], (("h", "a", 1),))
-    assert rota(wishes[2:], slots_with_twin, away={("other", "1a")}).missing == (("other", "a", 1),)
+    # Two households want the helper at the same hour; the higher risk gets her.
+    rival_wishes = [
+        Wish("h", "a", visits=1, slots=frozenset({"1a"}), risk=2),
+        Wish("h", "b", visits=1, slots=frozenset({"1a-again"}), risk=4),
+    ]
+    contested_rota = rota(rival_wishes, slots_with_twin)
+    assert [duty.household for duty in contested_rota.duties] == ["b"]
+    assert contested_rota.missing == (("h", "a", 1),)
+
+    rota_with_absence = rota([other_helpers_wish], slots_with_twin, away={("other", "1a")})
+    assert rota_with_absence.missing == (("other", "a", 1),)
 
 
 def test_slots_that_overlap_in_part_are_refused() -> None:
     with pytest.raises(ValueError, match="in part"):
-        rota([], [Slot("a", 1, 540, 600), Slot("b", 1, 570, 630)])
+        rota([], [Slot("a", day=1, begin=540, end=600), Slot("b", day=1, begin=570, end=630)])
     with pytest.raises(ValueError, match="before it begins"):
-        rota([], [Slot("a", 1, 600, 600)])
+        rota([], [Slot("a", day=1, begin=600, end=600)])
 
 
 def compute_round_end(
     order: tuple[int, ...], stops: list[int], walk: list[list[int]], windows: list[tuple[int, int]]
 ) -> int | None:
+    """Return when the helper is home again, or None if this order misses a window."""
+    home = len(stops)  # the last row and column of `walk`
     clock = 0
-    position = len(stops)
+    position = home
     for stop in order:
         opens, closes = windows[stop]
         clock = max(clock + walk[position][stop], opens)
@@ -89,7 +101,7 @@ def compute_round_end(
         clock = clock + stops[stop]
         position = stop
 
-    return clock + walk[position][len(stops)]
+    return clock + walk[position][home]
 
 
 @pytest.mark.parametrize("seed", range(12))
@@ -107,22 +119,25 @@ def test_a_round_ends_as_early_as_any_order_allows(seed: int) -> None:
     ends = [end for end in all_ends if end is not None]
     best_route = route(stops, walk, windows)
 
-    assert (best_route.end if best_route else None) == (min(ends) if ends else None)
-    if best_route:
+    if ends:
+        assert best_route.end == min(ends)
         assert compute_round_end(best_route.order, stops, walk, windows) == best_route.end
+    else:
+        assert best_route is None
 
 
 def test_impossible_rounds_give_none_and_bad_input_is_refused() -> None:
-    assert route([], [[0]]) == Route((), (), 0)
-    assert route([60], [[0, 5], [-1, 0]]) is None
-    assert route([60], [[0, -1], [5, 0]]) is None
-    assert route([60, 60], [[0, 5, 5], [5, 0, 5], [5, 5, 0]], [(0, 10), (0, 10)]) is None
+    # Home is the last row and column of `walk`, and -1 means that there is no way.
+    assert route(stops=[], walk=[[0]]) == Route(order=(), arrivals=(), end=0)
+    assert route(stops=[60], walk=[[0, 5], [-1, 0]]) is None
+    assert route(stops=[60], walk=[[0, -1], [5, 0]]) is None
+    assert route(stops=[60, 60], walk=[[0, 5, 5], [5, 0, 5], [5, 5, 0]], windows=[(0, 10), (0, 10)]) is None
 
     with pytest.raises(ValueError, match="12"):
-        route([1] * 13, [[0] * 14] * 14)
+        route(stops=[1] * 13, walk=[[0] * 14] * 14)
 
     with pytest.raises(ValueError, match="walk"):
-        route([1], [[0]])
+        route(stops=[1], walk=[[0]])
 
     with pytest.raises(ValueError, match="windows"):
-        route([1], [[0, 1], [1, 0]], [])
+        route(stops=[1], walk=[[0, 1], [1, 0]], windows=[])

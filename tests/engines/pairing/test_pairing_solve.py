@@ -8,14 +8,35 @@ from itertools import product
 import numpy as np
 import pytest
 
-from mulin.engines.pairing import Problem, solve, verify
+from mulin.engines.pairing import Plan, Problem, solve, verify
 from tests.engines.pairing.sample_problems import generate_town, pair_greedily, solve_with_networkx
 
+RISKS = (4, 3, 2, 1)  # highest first
+# Helpers, households, and the most helpers that a household knows.
 SIZES = [(4, 6, 3), (10, 8, 4), (12, 30, 6), (40, 40, 12), (3, 30, 3), (60, 40, 20)]
 
 
 def int_array(*values: int) -> np.ndarray:
     return np.array(values, np.int64)
+
+
+def build_single_edge_problem(capacity: int) -> Problem:
+    return Problem(
+        helpers=["h"],
+        households=["a"],
+        rows=int_array(0),
+        cols=int_array(0),
+        cost=int_array(5),
+        capacity=int_array(capacity),
+        risk=int_array(3),
+    )
+
+
+def count_covered_by_risk(problem: Problem, plan: Plan) -> tuple[int, ...]:
+    """Return how many households of each risk have a helper, highest risk first."""
+    cover = verify(problem, plan).cover
+    covered_and_all = [cover[risk] for risk in RISKS]
+    return tuple(covered for covered, _all in covered_and_all)
 
 
 @pytest.mark.parametrize("backend", ["csgraph", "pure"])
@@ -42,18 +63,13 @@ def test_several_helpers_each_are_solved_and_proven(seed: int) -> None:
 
 def find_best_cover_by_brute_force(problem: Problem) -> tuple[int, ...]:
     """Best cover by risk, highest risk first, over every choice there is."""
-    choices = [
-        [None, *problem.cols[problem.start[row] : problem.start[row + 1]].tolist()]
-        for row in range(len(problem.households))
-    ]
+    choices = [[None, *problem.cols[problem.rows == row].tolist()] for row in range(len(problem.households))]
     best_cover = (-1,)
     for assignment in product(*choices):
         load = np.bincount([helper for helper in assignment if helper is not None], minlength=len(problem.helpers))
         if (load <= problem.capacity).all():
-            cover = tuple(
-                sum(helper is not None and problem.risk[row] == risk for row, helper in enumerate(assignment))
-                for risk in (4, 3, 2, 1)
-            )
+            covered_risks = [problem.risk[row] for row, helper in enumerate(assignment) if helper is not None]
+            cover = tuple(covered_risks.count(risk) for risk in RISKS)
             best_cover = max(best_cover, cover)
 
     return best_cover
@@ -61,77 +77,77 @@ def find_best_cover_by_brute_force(problem: Problem) -> tuple[int, ...]:
 
 @pytest.mark.parametrize("seed", range(8))
 def test_cover_is_lexicographically_greatest(seed: int) -> None:
-    problem = generate_town(seed, 4, 7, 3)
-    cover = verify(problem, solve(problem)).cover
-    assert tuple(cover[risk][0] for risk in (4, 3, 2, 1)) == find_best_cover_by_brute_force(problem)
+    problem = generate_town(seed, helpers=4, households=7, near=3)
+    plan = solve(problem)
+    assert count_covered_by_risk(problem, plan) == find_best_cover_by_brute_force(problem)
 
 
 def test_solver_is_never_worse_than_greedy_pairing() -> None:
     for seed in range(5):
-        problem = generate_town(seed, 120, 100, 8)
-        solver_proof = verify(problem, solve(problem))
-        greedy_plan = replace(solve(problem), edges=np.array(pair_greedily(problem), np.int64))
+        problem = generate_town(seed, helpers=120, households=100, near=8)
+        solver_plan = solve(problem)
+        solver_proof = verify(problem, solver_plan)
+        greedy_plan = replace(solver_plan, edges=np.array(pair_greedily(problem), np.int64))
         greedy_proof = verify(problem, greedy_plan)
 
         assert greedy_proof.feasible
         assert solver_proof.objective <= greedy_proof.objective
-        solver_cover, greedy_cover = (
-            tuple(proof.cover[risk][0] for risk in (4, 3, 2, 1)) for proof in (solver_proof, greedy_proof)
-        )
-        assert solver_cover >= greedy_cover
+        assert count_covered_by_risk(problem, solver_plan) >= count_covered_by_risk(problem, greedy_plan)
 
 
 def test_everybody_gets_a_first_helper_before_anybody_a_second() -> None:
     problem = Problem(
-        ["h1", "h2"],
-        ["a", "b"],
-        int_array(0, 0, 1),
-        int_array(0, 1, 1),
-        int_array(10, 10, 900),
-        int_array(1, 1),
-        int_array(4, 1),
-        int_array(2, 1),
+        helpers=["h1", "h2"],
+        households=["a", "b"],
+        rows=int_array(0, 0, 1),
+        cols=int_array(0, 1, 1),
+        cost=int_array(10, 10, 900),
+        capacity=int_array(1, 1),
+        risk=int_array(4, 1),
+        wanted=int_array(2, 1),
     )
     plan = solve(problem)
 
-    assert plan.edges.tolist() == [0, 2]
+    assert plan.edges.tolist() == [0, 2]  # a with h1, b with h2
     assert verify(problem, plan).optimal
 
 
 def test_continuity_and_stability_keep_a_pair() -> None:
     problem = Problem(
-        ["old", "near"],
-        ["a"],
-        int_array(0, 0),
-        int_array(0, 1),
-        int_array(500, 300),
-        int_array(1, 1),
-        int_array(2),
+        helpers=["old", "near"],
+        households=["a"],
+        rows=int_array(0, 0),
+        cols=int_array(0, 1),
+        cost=int_array(500, 300),
+        capacity=int_array(1, 1),
+        risk=int_array(2),
         current=np.array([True, False]),
     )
 
     assert solve(problem).edges.tolist() == [1]
-    assert solve(problem, stability=201).edges.tolist() == [0]
+    assert solve(problem, stability=201).edges.tolist() == [0]  # just over the 200 seconds that "near" saves
 
 
 def test_problems_without_possible_pairs_are_solved() -> None:
     no_values = int_array()
-    empty_problem = Problem([], [], no_values, no_values, no_values, no_values, no_values)
+    empty_problem = Problem(
+        helpers=[], households=[], rows=no_values, cols=no_values, cost=no_values, capacity=no_values, risk=no_values
+    )
 
     assert verify(empty_problem, solve(empty_problem)).optimal
 
-    without_helpers = Problem([], ["a"], no_values, no_values, no_values, no_values, int_array(3))
+    without_helpers = replace(empty_problem, households=["a"], risk=int_array(3))
     proof = verify(without_helpers, solve(without_helpers))
     assert proof.optimal
-    assert proof.cover[3] == (0, 1)
+    assert proof.cover[3] == (0, 1)  # none of the one household of risk 3
 
-    without_capacity = Problem(["h"], ["a"], int_array(0), int_array(0), int_array(5), int_array(0), int_array(3))
+    without_capacity = build_single_edge_problem(capacity=0)
     assert verify(without_capacity, solve(without_capacity)).optimal
     assert solve(without_capacity).edges.tolist() == []
 
 
 def test_a_forged_plan_is_not_proven() -> None:
-    problem = generate_town(1, 40, 40, 8)
+    problem = generate_town(seed=1, helpers=40, households=40, near=8)
     plan = solve(problem)
 
     assert verify(problem, plan).gap == 0
@@ -144,7 +160,8 @@ def test_a_forged_plan_is_not_proven() -> None:
     assert verify(problem, with_forged_prices).gap > 0
     assert verify(problem, replace(plan, household_price=plan.household_price * 3)).gap >= 0
 
-    for edges in ([0, 0], [-1], [10**6], list(range(len(problem.rows)))):
+    all_edges = list(range(len(problem.rows)))
+    for edges in ([0, 0], [-1], [10**6], all_edges):
         proof = verify(problem, replace(plan, edges=np.array(edges, np.int64)))
         assert not proof.feasible
         assert proof.problems
@@ -167,13 +184,13 @@ def test_a_forged_plan_is_not_proven() -> None:
     ],
 )
 def test_invalid_problem_is_refused(changes: dict[str, object], message: str) -> None:
-    problem = Problem(["h"], ["a"], int_array(0), int_array(0), int_array(5), int_array(1), int_array(3))
+    problem = build_single_edge_problem(capacity=1)
     with pytest.raises(ValueError, match=message):
         replace(problem, **changes)
 
 
 def test_unknown_or_unsuitable_backend_is_refused() -> None:
-    problem = generate_town(2, 5, 5, 3, wanted=2)
+    problem = generate_town(seed=2, helpers=5, households=5, near=3, wanted=2)
     with pytest.raises(ValueError, match="backend"):
         solve(problem, backend="luck")
     with pytest.raises(ValueError, match="one helper"):
@@ -181,7 +198,8 @@ def test_unknown_or_unsuitable_backend_is_refused() -> None:
 
 
 def test_costs_too_large_for_floats_are_solved_in_integers() -> None:
-    problem = replace(generate_town(3, 12, 20, 6), cost=generate_town(3, 12, 20, 6).cost * 10**10 + 1)
+    town = generate_town(seed=3, helpers=12, households=20, near=6)
+    problem = replace(town, cost=town.cost * 10**10 + 1)
     plan = solve(problem)
 
     assert plan.backend == "pure"
