@@ -28,6 +28,7 @@ NEWCOMERS = "newcomers"
 LANDLESS = "landless"
 BOUNDARY_CHANGE_DIVISOR = 5  # a place whose population changed by more than a fifth counts as another place
 ADDITIVE_COLUMNS = ("good", "n", "silent", "noted", "noted_good", "rushed")
+_REST = ""  # in place of a path: the part of a total that belongs to none of the named places
 
 
 class IndicatorCell(NamedTuple):
@@ -53,7 +54,9 @@ class IndicatorCell(NamedTuple):
         """Return the confidence interval, or None if the sample is too small."""
         if self.value is None:
             return Rate(self.good, self.n).interval
-        return None if self.low is None or self.high is None else (self.low, self.high)
+        if self.low is None or self.high is None:
+            return None
+        return self.low, self.high
 
     def compare_significantly(self, other: IndicatorCell) -> int:
         """Return 1 or -1 if this value is significantly above or below the other, otherwise 0."""
@@ -64,7 +67,11 @@ class IndicatorCell(NamedTuple):
 
         own_low, own_high = own_interval
         other_low, other_high = other_interval
-        return (own_low > other_high) - (own_high < other_low)
+        if own_low > other_high:
+            return 1
+        if own_high < other_low:
+            return -1
+        return 0
 
 
 @dataclass
@@ -94,28 +101,52 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
     cells = {}
     for place, place_cells in cells_by_place.items():
         columns = list(zip(*place_cells, strict=True))
-        cells[place] = IndicatorCell(*map(sum, columns[: len(ADDITIVE_COLUMNS)]))
+        additive_columns = columns[: len(ADDITIVE_COLUMNS)]  # they come first in a cell
+        cells[place] = IndicatorCell(*map(sum, additive_columns))
 
     last_month = counts[-1]
     last_counted = max(counts, key=lambda count: count.at)
     return IndicatorCount(
-        last_month.month,
-        last_month.version,
-        counts[0].first,
-        last_month.last,
-        "",
-        last_counted.at,
-        last_counted.erased,
-        cells,
+        month=last_month.month,
+        version=last_month.version,
+        first=counts[0].first,
+        last=last_month.last,
+        number="",
+        at=last_counted.at,
+        erased=last_counted.erased,
+        cells=cells,
     )
 
 
 def _find_extra_places_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
     """Return further places to hide, so that subtracting from a total cannot reveal a suppressed small count."""
-    if sizes.get("", 0) >= MIN_SAMPLE_SIZE:  # the unpublished rest of the total is large enough to cover them
+    if sizes.get(_REST, 0) >= MIN_SAMPLE_SIZE:  # the unpublished rest of the total is large enough to cover them
         return set()
-    counts = [min(size, MIN_SAMPLE_SIZE - 1) if place in hidden else size for place, size in sizes.items()]
-    return {place for place, hide in zip(sizes, cover_list(counts, MIN_SAMPLE_SIZE), strict=True) if hide}
+
+    counts = []
+    for place, size in sizes.items():
+        if place in hidden:
+            counts.append(min(size, MIN_SAMPLE_SIZE - 1))  # so that `cover_list` treats it as a small count
+        else:
+            counts.append(size)
+
+    must_hide = cover_list(counts, MIN_SAMPLE_SIZE)
+    return {place for place, hide in zip(sizes, must_hide, strict=True) if hide}
+
+
+def _get_north_to_south_key(place: Place) -> tuple[bool, int, int, str]:
+    is_unmapped = place.lat_e7 is None
+    latitude = place.lat_e7 or 0
+    longitude = place.lon_e7 or 0
+    return is_unmapped, -latitude, longitude, place.path
+
+
+def _count_smallest_group(indicator: IndicatorDefinition, good: int, total: int) -> int:
+    """Return the number of people in the smallest group that a published figure would reveal."""
+    if not total or indicator.shape is not Aggregation.ASKED:
+        return total
+    # In a survey, both those who said yes and the others must be enough.
+    return min(part for part in (good, total - good) if part)
 
 
 class IndicatorHistory:
@@ -150,7 +181,7 @@ class IndicatorHistory:
             count = IndicatorCount(
                 row_month, version, first, last, number, counted_at, erased, cells[key, row_month, turn]
             )
-            if turn:
+            if turn:  # a recount; the month's first count has turn 0 and was read before it
                 self.counts[key][count.month].again = count
             else:
                 self.counts[key][count.month] = count
@@ -169,9 +200,7 @@ class IndicatorHistory:
     def communities(self) -> list[Place]:
         """Return the communities from north to south, never ranked by result; unmapped ones come last."""
         communities = (place for place in self._places if place.kind in COMMUNITIES)
-        return sorted(
-            communities, key=lambda place: (place.lat_e7 is None, -(place.lat_e7 or 0), place.lon_e7 or 0, place.path)
-        )
+        return sorted(communities, key=_get_north_to_south_key)
 
     @cached_property
     def _estates(self) -> dict[str, set[str]]:
@@ -180,9 +209,11 @@ class IndicatorHistory:
         for place in self._places:
             if place.kind == Kind.COMPOUND:
                 estates_by_community[get_community_path(place.path)].add(place.estate)
-        return estates_by_community | {
-            place.path: {VILLAGE} for place in self.communities if place.kind == Kind.VILLAGE
-        }
+
+        for place in self.communities:
+            if place.kind == Kind.VILLAGE:
+                estates_by_community[place.path] = {VILLAGE}
+        return estates_by_community
 
     def find_current_count(self, indicator: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""
@@ -190,8 +221,10 @@ class IndicatorHistory:
         counts = self.counts[indicator.key]
         if indicator.shape is Aggregation.ASKED:
             oldest_month = shift_month(month, -SURVEY_VALID_MONTHS)
-            valid_months = (count_month for count_month in reversed(counts) if oldest_month < count_month <= month)
-            return next((counts[count_month] for count_month in valid_months), None)
+            for count_month in reversed(counts):
+                if oldest_month < count_month <= month:
+                    return counts[count_month]
+            return None
 
         if indicator.shape is not Aggregation.SUMMED or month not in counts:
             return counts.get(month)
@@ -212,13 +245,18 @@ class IndicatorHistory:
         """Return an indicator's count of a year earlier, or that of the previous survey."""
         if indicator.shape is not Aggregation.ASKED:
             return self.find_current_count(indicator, shift_month(self.month, -YEAR))
-        return next(
-            (count for count in reversed(self.counts[indicator.key].values()) if count is not current_count), None
-        )
+
+        for count in reversed(self.counts[indicator.key].values()):
+            if count is not current_count:
+                return count
+        return None
 
     def _find_population_nearest_month(self, month: date) -> IndicatorCount | None:
         counts = self.counts[RESIDENTS]
-        return counts[min(counts, key=lambda count_month: abs(count_month - month))] if counts else None
+        if not counts:
+            return None
+        nearest_month = min(counts, key=lambda count_month: abs(count_month - month))
+        return counts[nearest_month]
 
     def has_boundary_changed(self, place: str, count: IndicatorCount, other_count: IndicatorCount) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
@@ -232,63 +270,68 @@ class IndicatorHistory:
 
     def compute_suppressed_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
-        street_path = self.top.path
-        population = self._find_population_nearest_month(count.month)
-
-        def count_smallest_respondent_group(good: int, total: int) -> int:
-            if not total or indicator.shape is not Aggregation.ASKED:
-                return total
-            # In a survey, both those who said yes and the others must be enough.
-            return min(part for part in (good, total - good) if part)
-
-        def count_smallest_group_per_place(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
-            """Return the size of each place's smallest counted group of people; key "" is the rest of the total."""
-            cells = {place: count[place] for place in places}
-            named_cells = [*cells.values(), *(count[place] for place in beside)]
-            rest = count_smallest_respondent_group(
-                count[street_path].good - sum(cell.good for cell in named_cells),
-                count[street_path].n - sum(cell.n for cell in named_cells),
-            )
-            sizes = {place: count_smallest_respondent_group(cell.good, cell.n) for place, cell in cells.items()}
-            return sizes | {"": rest}
-
-        hidden_places = {
-            place
-            for place, cell in count.cells.items()
-            if 0 < count_smallest_respondent_group(cell.good, cell.n) < MIN_SAMPLE_SIZE
-        }
-        hidden_places |= {
-            place
-            for place in (street_path, *self._estates)
-            if population and population[place].n < MIN_SAMPLE_SIZE and count[place].n
-        }
-        if street_path in hidden_places:
+        hidden_places = self._find_small_places(indicator, count)
+        if self.top.path in hidden_places:
             return set(count.cells)
 
+        def hide_more_among(places: Iterable[str], beside: Iterable[str] = ()) -> None:
+            sizes = self._count_smallest_group_per_place(indicator, count, places, beside)
+            hidden_places.update(_find_extra_places_to_hide(sizes, hidden_places) - {_REST})
+
+        # The villages' own total is published too, so villages and other communities must each cover their own.
         if VILLAGE in count.cells:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
-            hidden_places |= _find_extra_places_to_hide({place: count[place].n for place in villages}, hidden_places)
-            hidden_places |= _find_extra_places_to_hide(
-                count_smallest_group_per_place((place for place in self._estates if place not in villages), villages),
-                hidden_places,
-            )
-        hidden_places |= _find_extra_places_to_hide(count_smallest_group_per_place(self._estates), hidden_places - {""})
+            village_sizes = {place: count[place].n for place in villages}
+            hidden_places |= _find_extra_places_to_hide(village_sizes, hidden_places)
+            hide_more_among([place for place in self._estates if place not in villages], beside=villages)
+        hide_more_among(self._estates)
 
         for estate in Estate.values:
-            pure_communities = [
-                place for place, kinds in self._estates.items() if kinds == {estate} and place not in hidden_places
-            ]
-            communities_with_estate = [place for place, kinds in self._estates.items() if estate in kinds]
-            remainders = [
-                abs(count[estate].n - sum(count[place].n for place in communities))
-                for communities in (pure_communities, communities_with_estate)
-            ]
-            if any(0 < remainder < MIN_SAMPLE_SIZE for remainder in remainders):
+            if self._leaves_small_remainder(estate, count, hidden_places):
                 hidden_places.add(estate)
 
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            hidden_places |= _find_extra_places_to_hide(count_smallest_group_per_place(places), hidden_places - {""})
-        return hidden_places - {""}
+            hide_more_among(places)
+        return hidden_places
+
+    def _find_small_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
+        """Return the places where too few people were counted, or too few live."""
+        small_places = set()
+        for place, cell in count.cells.items():
+            if 0 < _count_smallest_group(indicator, cell.good, cell.n) < MIN_SAMPLE_SIZE:
+                small_places.add(place)
+
+        population = self._find_population_nearest_month(count.month)
+        for place in (self.top.path, *self._estates):
+            if population and population[place].n < MIN_SAMPLE_SIZE and count[place].n:
+                small_places.add(place)
+        return small_places
+
+    def _count_smallest_group_per_place(
+        self, indicator: IndicatorDefinition, count: IndicatorCount, places: Iterable[str], beside: Iterable[str]
+    ) -> dict[str, int]:
+        """Return the size of each place's smallest group, and that of the total less `places` and `beside`."""
+        cells = {place: count[place] for place in places}
+        sizes = {place: _count_smallest_group(indicator, cell.good, cell.n) for place, cell in cells.items()}
+
+        named_cells = [*cells.values(), *(count[place] for place in beside)]
+        street_cell = count[self.top.path]
+        rest_good = street_cell.good - sum(cell.good for cell in named_cells)
+        rest_total = street_cell.n - sum(cell.n for cell in named_cells)
+        sizes[_REST] = _count_smallest_group(indicator, rest_good, rest_total)
+        return sizes
+
+    def _leaves_small_remainder(self, estate: str, count: IndicatorCount, hidden_places: set[str]) -> bool:
+        """Return whether a kind of estate differs by only a few people from the communities that have it."""
+        shown_pure_communities = [
+            place for place, kinds in self._estates.items() if kinds == {estate} and place not in hidden_places
+        ]
+        communities_with_estate = [place for place, kinds in self._estates.items() if estate in kinds]
+        for communities in (shown_pure_communities, communities_with_estate):
+            remainder = abs(count[estate].n - sum(count[place].n for place in communities))
+            if 0 < remainder < MIN_SAMPLE_SIZE:
+                return True
+        return False
 
     def list_monthly_counts(self, indicator: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
         """Return an indicator's months, latest first, and whether each may be shown; summed ones hide each other."""

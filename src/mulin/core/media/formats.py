@@ -14,19 +14,23 @@ OTHER = "other"
 HEVC = {b"hvc1", b"hev1", b"dvh1", b"dvhe"}
 PLAYABLE = {b"avc1", b"avc3"}
 _OTHER_SIGNATURES = (
-    b"\x1aE\xdf\xa3",
-    b"\x00\x00\x01\xba",
+    b"\x1aE\xdf\xa3",  # Matroska and WebM
+    b"\x00\x00\x01\xba",  # MPEG program stream
     b"FLV",
     b"OggS",
     b"fLaC",
     b"#!AMR",
-    b"0&\xb2u",
-    b"\xff\xf1",
-    b"\xff\xf9",
+    b"0&\xb2u",  # Windows Media
+    b"\xff\xf1",  # AAC, MPEG-4
+    b"\xff\xf9",  # AAC, MPEG-2
 )
+_PICTURE_BRANDS = {b"heic", b"heix", b"mif1", b"avif"}  # photographs that use the same container as MP4
 _CONTAINER_BOXES = {b"moov", b"trak", b"mdia", b"minf", b"stbl"}
 _MOST_BOXES = 100_000
-_DEEPEST = 6
+_MAX_BOX_DEPTH = 6
+_HEADER_BYTES = 8  # of a box: four for its size, four for its name
+_LONG_HEADER_BYTES = 16
+_BLANKING_CHUNK_BYTES = 2**20
 
 
 def detect_container_format(head: bytes) -> str:
@@ -35,12 +39,20 @@ def detect_container_format(head: bytes) -> str:
     >>> detect_container_format(b"ID3 and so on"), detect_container_format(b"%PDF-1.7")
     ('mp3', '')
     """
-    if head[4:8] in {b"ftyp", b"moov", b"mdat", b"wide"}:
-        return "" if head[8:12] in {b"heic", b"heix", b"mif1", b"avif"} else MP4
-    if head.startswith(b"ID3") or (len(head) > 1 and head[0] == 0xFF and head[1] & 0xE6 == 0xE2):
+    first_box_name = head[4:8]
+    subtype = head[8:12]  # the brand of an MP4, the form type of a RIFF file
+    if first_box_name in {b"ftyp", b"moov", b"mdat", b"wide"}:
+        return "" if subtype in _PICTURE_BRANDS else MP4
+
+    # An MP3 frame starts with eleven set bits; the mask also tests the two bits that mean layer III.
+    starts_with_mp3_frame = len(head) > 1 and head[0] == 0xFF and head[1] & 0xE6 == 0xE2
+    if head.startswith(b"ID3") or starts_with_mp3_frame:
         return MP3
-    is_riff = head.startswith(b"RIFF") and head[8:12] in {b"AVI ", b"WAVE"}
-    return OTHER if is_riff or head.startswith(_OTHER_SIGNATURES) else ""
+
+    is_riff = head.startswith(b"RIFF") and subtype in {b"AVI ", b"WAVE"}
+    if is_riff or head.startswith(_OTHER_SIGNATURES):
+        return OTHER
+    return ""
 
 
 class Broken(ValueError):  # noqa: N818 - named by what it is
@@ -50,20 +62,20 @@ class Broken(ValueError):  # noqa: N818 - named by what it is
 def _iter_mp4_boxes(file: IO[bytes], start: int, end: int, depth: int = 0) -> Iterator[tuple[bytes, int, int, int]]:
     """Yield the name, start, content start and end of each MP4 box, depth first."""
     for _count in range(_MOST_BOXES):
-        if start + 8 > end:
+        if start + _HEADER_BYTES > end:
             return
 
         file.seek(start)
-        head = file.read(16)
+        head = file.read(_LONG_HEADER_BYTES)
         size = int.from_bytes(head[:4])
-        name = head[4:8]
-        content_start = start + 8
+        name = head[4:_HEADER_BYTES]
+        content_start = start + _HEADER_BYTES
         if size == 1:  # the real size follows as 64 bits
-            size = int.from_bytes(head[8:])
-            content_start = start + 16
+            size = int.from_bytes(head[_HEADER_BYTES:])
+            content_start = start + _LONG_HEADER_BYTES
 
-        box_end = start + size if size else end
-        if not content_start <= box_end <= end or depth > _DEEPEST:
+        box_end = start + size if size else end  # size 0 means "to the end"
+        if not content_start <= box_end <= end or depth > _MAX_BOX_DEPTH:
             raise Broken
 
         yield name, start, content_start, box_end
@@ -94,17 +106,21 @@ def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
     codecs_by_track_type: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
     track_type = b""
     has_index = False
-    for name, _start, content_start, _end in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
-        has_index |= name == b"moov"
-        if name in {b"hdlr", b"stsd"}:
+    file_size = file.seek(0, io.SEEK_END)
+    for name, _start, content_start, _end in _iter_mp4_boxes(file, 0, file_size):
+        if name == b"moov":
+            has_index = True
+        elif name == b"trak":
+            track_type = b""
+        elif name in {b"hdlr", b"stsd"}:
             file.seek(content_start)
             content = file.read(16)
             if name == b"hdlr":
-                track_type = track_type or content[8:12]  # QuickTime has a second one further in
+                handler_type = content[8:12]
+                track_type = track_type or handler_type  # QuickTime has a second one further in
             elif track_type in codecs_by_track_type:
-                codecs_by_track_type[track_type].add(content[12:16])
-        elif name == b"trak":
-            track_type = b""
+                codec = content[12:16]  # the name of the first sample description
+                codecs_by_track_type[track_type].add(codec)
 
     if not has_index:
         raise Broken
@@ -114,13 +130,16 @@ def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
 
 def blank_mp4_metadata(file: IO[bytes]) -> None:
     """Overwrite an MP4's location and device metadata in place, keeping box sizes so that nothing moves."""
-    for name, start, content_start, end in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
+    file_size = file.seek(0, io.SEEK_END)
+    for name, start, content_start, end in _iter_mp4_boxes(file, 0, file_size):
         if name in {b"udta", b"meta", b"uuid"}:
-            file.seek(start + 4)
-            file.write(b"free")
+            file.seek(start + 4)  # the name follows the size
+            file.write(b"free")  # a box that players skip
+
             file.seek(content_start)
-            for offset in range(content_start, end, 2**20):
-                file.write(bytes(min(2**20, end - offset)))
+            for offset in range(content_start, end, _BLANKING_CHUNK_BYTES):
+                chunk_size = min(_BLANKING_CHUNK_BYTES, end - offset)
+                file.write(bytes(chunk_size))
 
 
 def parse_range_header(size: int, header: str) -> range | None:
@@ -149,4 +168,5 @@ def parse_range_header(size: int, header: str) -> range | None:
     if last and int(last) < int(first):
         return None
 
-    return range(int(first), min(int(last) + 1, size) if last else size)
+    stop = min(int(last) + 1, size) if last else size
+    return range(int(first), stop)

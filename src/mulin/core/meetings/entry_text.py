@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.records.writing import EntryData
 
+_MATERIAL_EXCERPT_LENGTH = 200
 _ANSWER_SENTENCES = {
     "comes": lambda: _("受邀方答复参会"),
     "sends": lambda: _("受邀方答复派人参会"),
@@ -21,6 +22,12 @@ def _describe_adjournment(fact: dict[str, Any]) -> tuple[str, str]:
     return _("到会人数不足，会议改期"), _("应到 %(entitled)s 人，在场 %(present)s 人") % fact
 
 
+def _describe_material_sent(fact: dict[str, Any]) -> tuple[str, str]:
+    headline = _("已补录此前发放的纸质材料") if "handed_at" in fact else _("已发送议题材料")
+    return headline, fact["text"][:_MATERIAL_EXCERPT_LENGTH]
+
+
+# By the entry's verb, the function that turns its payload into a headline and a detail text.
 _ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "wanted": lambda fact: (_("拟召开会议"), fact.get("title", "")),
     "called": lambda fact: (_("已确定会议时间和地点"), fact.get("room", "")),
@@ -29,10 +36,7 @@ _ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "item_struck": lambda fact: (_("已删除议题“%(title)s”") % fact, fact["reason"]),
     "item_classified": lambda fact: (_("已确定议题类别"), str(SUBJECTS[fact["subject"]])),
     "consent_noted": lambda fact: (_("各方同意公开调解") if fact["given"] else _("调解改为不公开"), ""),
-    "material_sent": lambda fact: (
-        _("已补录此前发放的纸质材料") if "handed_at" in fact else _("已发送议题材料"),
-        fact["text"][:200],
-    ),
+    "material_sent": _describe_material_sent,
     "enlisted": lambda fact: (_("名单新增 %(count)s 人") % {"count": len(fact["lines"])}, ""),
     "struck_off": lambda _fact: (_("1 人移出名单"), ""),
     "invited": lambda fact: (_("已邀请任职人员参会") if fact["office"] else _("已邀请单位参会"), ""),

@@ -30,6 +30,7 @@ from mulin.core.refusals import Refusal
 
 LONGEST_ANSWER = 1000
 MOST_LINES = 2000
+_LONGEST_NAME = 120
 
 
 @dataclass(frozen=True)
@@ -51,12 +52,18 @@ class NewRollLine:
 
 def _get_roll_display_name(typed_name: str, person: Person | None) -> str:
     """Return the name for a roll line; a guest keeps the "not registered" mark, to differ from a namesake."""
-    return person.name if person and not (person.guest and typed_name) else typed_name
+    if person is None:
+        return typed_name
+    if person.guest and typed_name:
+        return typed_name
+    return person.name
 
 
 def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
     name = parse_unregistered_name(line.name)
-    return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now) if name else None
+    if not name:
+        return None
+    return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now)
 
 
 def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved_lines: Sequence[Listed]) -> bool:
@@ -81,14 +88,15 @@ def _exclude_people_already_on_roll(
     for line in old_and_new_lines:
         person = resolve_person(line)
         name_key = build_name_key(_get_roll_display_name(line.name, person))
-        is_listed = (person in listed_people or name_key in name_only_keys) if person else (name_key in name_keys)
-
-        name_keys.add(name_key)
         if person:
+            is_listed = person in listed_people or name_key in name_only_keys
             listed_people.add(person)
             name_only_keys.discard(name_key)  # the typed line is this person's; a namesake gets another line
-        elif not is_listed:
-            name_only_keys.add(name_key)
+        else:
+            is_listed = name_key in name_keys
+            if not is_listed:
+                name_only_keys.add(name_key)
+        name_keys.add(name_key)
 
         if isinstance(line, NewRollLine) and not is_listed:
             yield replace(line, person=person)
@@ -113,7 +121,7 @@ def add_to_meeting_roll(
             if person and not line.person and _is_on_meeting_roll(person, locked.meeting, new_lines):
                 continue  # the telephone number led to somebody who is listed already
 
-            name = clean_place_name(_get_roll_display_name(line.name, person), 120)
+            name = clean_place_name(_get_roll_display_name(line.name, person), _LONGEST_NAME)
             eligibility.require_voting_eligibility(locked, person, line.capacity, of_age=line.of_age)
             new_lines.append(
                 Listed(
@@ -199,8 +207,10 @@ def answer_invitation(
             return invitations.get()
 
         meeting = locked.meeting
-        ends_at = meeting.starts_at and meeting.starts_at + timedelta(hours=meeting.hours)
-        is_over = ends_at and ends_at <= now and meeting.state == Meeting.State.NOTICED
+        is_over = False
+        if meeting.starts_at and meeting.state == Meeting.State.NOTICED:
+            is_over = meeting.starts_at + timedelta(hours=meeting.hours) <= now
+
         # Whoever manages the meeting may still write down an answer that was given earlier.
         if is_over and not by.can("meeting.call", path):
             raise Refusal(_("会议时间已过，无需答复。"))
@@ -232,7 +242,10 @@ def enlist_branch_members(*, number: str, by: Viewer, now: datetime) -> list[Lis
     is_for_members = (
         state.procedure and state.procedure.eligible == "party" and state.procedure.code != "branch_proposes"
     )
-    if not is_for_members or state.roll or state.entitled or branch is None or branch.kind != GroupKind.BRANCH:
+    is_already_stated = state.roll or state.entitled
+    if not is_for_members or is_already_stated:
+        return []
+    if branch is None or branch.kind != GroupKind.BRANCH:
         return []
 
     memberships = filter_memberships_on(branch.memberships.all(), to_local_date(state.starts_at or now))

@@ -21,13 +21,14 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.refusals import require
 
 CONTINUATION_PREFIX = "接着议："
+_LONGEST_REASON = 2000
 
 
 def cancel_meeting(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Cancel a meeting; agenda items about matters then wait for another meeting."""
     with meeting_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            locked.apply_entry("cancelled", {"reason": clean_long_text(reason, 2000)})
+            locked.apply_entry("cancelled", {"reason": clean_long_text(reason, _LONGEST_REASON)})
             request_follow_up_meetings(locked)
     return locked.meeting
 
@@ -58,11 +59,11 @@ def request_follow_up_meetings(locked: MeetingTransaction) -> None:
     """
     items = locked.state.items
     was_called = locked.state.starts_at is not None
-    postponed_orders = [
-        order
-        for order, item in items.items()
-        if item.postponed or (was_called and item.earlier and not item.disposition)
-    ]
+    postponed_orders = []
+    for order, item in items.items():
+        is_still_carried_over = item.earlier and not item.disposition
+        if item.postponed or (was_called and is_still_carried_over):
+            postponed_orders.append(order)
     carry_agenda_items_to_new_meeting(locked, postponed_orders)
 
     if _is_statutory_meeting(locked):
@@ -85,12 +86,15 @@ def carry_agenda_items_to_new_meeting(locked: MeetingTransaction, orders: Iterab
     """Put agenda items on one new meeting of the same kind and convenor, unless another meeting has them."""
     old_meeting = locked.meeting
     items = locked.state.items
-    kind = old_meeting.kind if _is_statutory_meeting(locked) else ""
-    carried_orders = [
-        order
-        for order in orders
-        if not (items[order].about and find_pending_meeting(items[order].about, besides=old_meeting, kind=kind))
-    ]
+    # Only a meeting of the same kind can take over from a statutory one.
+    required_kind = old_meeting.kind if _is_statutory_meeting(locked) else ""
+    carried_orders = []
+    for order in orders:
+        about = items[order].about
+        is_on_another_agenda = about and find_pending_meeting(about, besides=old_meeting, kind=required_kind)
+        if not is_on_another_agenda:
+            carried_orders.append(order)
+
     if not carried_orders:
         return
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -42,6 +41,7 @@ from mulin.core.refusals import Changed, Refusal, require_max_length
 LONGEST_TITLE = 120
 LONGEST_ROOM = 80
 LONGEST_TEXT = 20_000
+_LONGEST_NOTICE = 2000
 ACCEPTING_ANSWERS = (Answer.COMES, Answer.SENDS)
 VERSIONED_FIELDS = ("kind", "title", "room", "starts_at", "convenor_id", "notice", "state")
 
@@ -149,16 +149,15 @@ def _get_community(path: str) -> Place:
 
 def find_pending_meeting(number: str, *, besides: Meeting | None = None, kind: str = "") -> Meeting | None:
     """Find an upcoming meeting, other than `besides`, with an undecided item about a register number."""
-    item = (
-        AgendaItem.objects.filter(
-            about=number, disposition="", meeting__state__in=[Meeting.State.WANTED, Meeting.State.NOTICED]
-        )
-        .filter(Q(meeting__kind=kind) if kind else Q())
-        .exclude(meeting=besides.pk if besides else None)
-        .select_related("meeting__thread")
-        .order_by("pk")
-        .first()
+    items = AgendaItem.objects.filter(
+        about=number, disposition="", meeting__state__in=[Meeting.State.WANTED, Meeting.State.NOTICED]
     )
+    if kind:
+        items = items.filter(meeting__kind=kind)
+    if besides:
+        items = items.exclude(meeting=besides.pk)
+
+    item = items.select_related("meeting__thread").order_by("pk").first()
     return item.meeting if item else None
 
 
@@ -271,23 +270,29 @@ def call_meeting(
         applicable_procedure = find_applicable_procedure(locked.state, procedure, starts_at)
         require_valid_place_and_convenor(applicable_procedure, new_convenor, meeting.place)
 
-        meeting_kind = applicable_procedure.kind if applicable_procedure else (kind or meeting.kind)
+        if applicable_procedure:
+            meeting_kind = applicable_procedure.kind
+        elif kind:
+            meeting_kind = kind
+        else:
+            meeting_kind = meeting.kind
+
         payload: dict[str, Any] = {
             "kind": meeting_kind,
             "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请填写会议名称。")),
             "starts_at": starts_at.isoformat(),
             "room": clean_required_line(room, LONGEST_ROOM, _("请填写会议地点。")),
             "convenor": str(new_convenor.uuid) if new_convenor else "",
-            "notice": clean_long_text(notice, 2000),
+            "notice": clean_long_text(notice, _LONGEST_NOTICE),
             "procedure": applicable_procedure.facts() if applicable_procedure else None,
             "entitled": locked.state.entitled if entitled is None else entitled,
             "material_by": compute_meeting_papers_deadline(applicable_procedure, starts_at),
             **build_convening_details_payload(particulars, locked.state),
         }
 
-        reopened_invitation_uuids = (
-            _list_accepted_invitations(locked.state) if _is_rescheduled(locked.state, starts_at) else []
-        )
+        reopened_invitation_uuids = []
+        if _is_rescheduled(locked.state, starts_at):
+            reopened_invitation_uuids = _list_accepted_invitations(locked.state)
         if reopened_invitation_uuids:
             payload["ask_again"] = reopened_invitation_uuids
 

@@ -22,6 +22,8 @@ from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key, clean_typed_name
 from mulin.core.refusals import Refusal
 
+_LONGEST_NAME = 120
+
 
 class AlreadyThere(Refusal):
     """A refusal because the person is already signed in, perhaps by another recorder; `seat` is that row."""
@@ -120,9 +122,11 @@ class SignInBatch:
         if not person and line:
             person = line.person
 
-        display_name = clean_place_name(_get_arrival_name(arrival, person, line), 120)
-        capacity = arrival.capacity or (line.capacity if line else _get_default_attendee_role(office, unit))
-        if capacity not in Capacity.values or (capacity == Capacity.OFFICE) != (office is not None):
+        display_name = clean_place_name(_get_arrival_name(arrival, person, line), _LONGEST_NAME)
+        capacity = _get_arrival_capacity(arrival, line)
+        comes_as_office_holder = capacity == Capacity.OFFICE
+        has_office = office is not None
+        if capacity not in Capacity.values or comes_as_office_holder != has_office:
             raise Refusal(_("请选择参会身份；任职人员请选择职务。"))
         if office is not None and not _is_in_office_at_time(office, came_at):
             raise Refusal(_("%(name)s 在会议当天不担任该职务。") % {"name": display_name})
@@ -181,9 +185,13 @@ class SignInBatch:
                 raise Refusal(_("名单中没有此人。"))
             return line
 
-        line = next((line for line in self.roll if arrival.person and line.person_id == arrival.person.pk), None)
-        if line or arrival.office or arrival.unit or arrival.another:
-            return line
+        if arrival.person:
+            for line in self.roll:
+                if line.person_id == arrival.person.pk:
+                    return line
+
+        if arrival.office or arrival.unit or arrival.another:
+            return None
         return self._find_roll_line_by_name(arrival.person, arrival.name)
 
     def _find_roll_line_by_name(self, person: Person | None, name: str) -> Listed | None:
@@ -198,15 +206,17 @@ class SignInBatch:
             return None
 
         is_taken = any(seat.listed == str(line.uuid) for seat in self.locked.state.sitting_seats.values())
-        return None if is_taken and person else line
+        if is_taken and person:
+            return None
+        return line
 
     def _refuse_same_name_sign_in(self, person: Person | None, line: Listed | None, name: str) -> None:
         """Refuse a sign-in that may duplicate another of the same name, one as a resident and one not."""
         name_key = build_name_key(name)
         for seat in self.seats:
-            is_known_to_differ = (person and seat.person_id) or (
-                line and self.locked.state.seats[str(seat.uuid)].listed
-            )
+            both_are_residents = person and seat.person_id
+            both_are_on_roll = line and self.locked.state.seats[str(seat.uuid)].listed
+            is_known_to_differ = both_are_residents or both_are_on_roll
             if seat.left_at is None and not is_known_to_differ and build_name_key(seat.name) == name_key:
                 message = _(
                     "已有同名人员%(name)s签到（%(capacity)s）。如为同一人，无需重复签到；如身份有误，"
@@ -224,11 +234,12 @@ class SignInBatch:
             if not (person or arrival.office or line):
                 unit_id = arrival.unit.pk if arrival.unit else None
                 return (seat.name, seat.person_id, seat.office_id, seat.unit_id) == (name, None, None, unit_id)
-            return bool(
-                (person and seat.person_id == person.pk)
-                or (arrival.office and seat.office_id == arrival.office.pk)
-                or (line and state.seats[str(seat.uuid)].listed == str(line.uuid))
-            )
+
+            if person and seat.person_id == person.pk:
+                return True
+            if arrival.office and seat.office_id == arrival.office.pk:
+                return True
+            return line is not None and state.seats[str(seat.uuid)].listed == str(line.uuid)
 
         earlier_seats = (
             seat for seat in reversed(self.seats) if is_same_attendee(seat) and self._is_in_current_sitting(seat)
@@ -253,8 +264,12 @@ class SignInBatch:
         """Return the seat of the first arrival from the same flat, where each household has one vote."""
         if person is None or not self.by_household or person.place.kind != Kind.DOOR:
             return ""
-        household_seats = (seat for seat in self.seats if seat.person and seat.person.place_id == person.place_id)
-        return next((str(seat.uuid) for seat in household_seats if self._is_in_current_sitting(seat)), "")
+
+        for seat in self.seats:
+            is_same_flat = seat.person and seat.person.place_id == person.place_id
+            if is_same_flat and self._is_in_current_sitting(seat):
+                return str(seat.uuid)
+        return ""
 
 
 def _get_arrival_name(arrival: SignInLine, person: Person | None, line: Listed | None) -> str:
@@ -265,10 +280,14 @@ def _get_arrival_name(arrival: SignInLine, person: Person | None, line: Listed |
     return line.name if line else arrival.name
 
 
-def _get_default_attendee_role(office: Office | None, unit: Group | None) -> str:
-    if office:
+def _get_arrival_capacity(arrival: SignInLine, line: Listed | None) -> str:
+    if arrival.capacity:
+        return arrival.capacity
+    if line:
+        return line.capacity
+    if arrival.office:
         return Capacity.OFFICE
-    return Capacity.UNIT if unit else Capacity.RESIDENT
+    return Capacity.UNIT if arrival.unit else Capacity.RESIDENT
 
 
 def _is_in_office_at_time(office: Office, at: datetime) -> bool:

@@ -143,14 +143,31 @@ def _make_fraction_field_formatter(name: str) -> Callable[[Procedure], str]:
     return format_field
 
 
-def _make_optional_field_formatter(name: str, template: object) -> Callable[[Procedure], str]:
-    """Return a function that formats a text with a procedure field's value as `n`, if that field is set."""
+def _make_optional_field_formatter(name: str, template: object, placeholder: str = "n") -> Callable[[Procedure], str]:
+    """Return a function that formats a text with a procedure field's value, if that field is set."""
 
     def format_field(procedure: Procedure) -> str:
         value = getattr(procedure, name)
-        return str(template) % {"n": value} if value else ""
+        return str(template) % {placeholder: value} if value else ""
 
     return format_field
+
+
+def _make_period_field_formatter(name: str, template: object) -> Callable[[Procedure], str]:
+    """Return a function that formats a text with one of a procedure's periods as `days`, if that period is set."""
+
+    def format_field(procedure: Procedure) -> str:
+        if not getattr(procedure, name):
+            return ""
+        return str(template) % {"days": describe_day_count(procedure, name)}
+
+    return format_field
+
+
+def _describe_quorum_rule(procedure: Procedure) -> str:
+    if not procedure.quorum:
+        return _("不作要求")
+    return _("应到人员%(share)s") % {"share": describe_required_fraction(procedure.quorum)}
 
 
 # Each rule's field name, its title and the function that puts it into words; a rule without words is not shown.
@@ -191,11 +208,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "notice_days",
         gettext_lazy("会议通知"),
-        lambda procedure: (
-            _("提前 %(days)s张贴") % {"days": describe_day_count(procedure, "notice_days")}
-            if procedure.notice_days
-            else ""
-        ),
+        _make_period_field_formatter("notice_days", gettext_lazy("提前 %(days)s张贴")),
     ),
     (
         "short_notice",
@@ -205,35 +218,19 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "material_days",
         gettext_lazy("材料"),
-        lambda procedure: (
-            _("提前 %(days)s送达") % {"days": describe_day_count(procedure, "material_days")}
-            if procedure.material_days
-            else ""
-        ),
+        _make_period_field_formatter("material_days", gettext_lazy("提前 %(days)s送达")),
     ),
     (
         "representatives_least",
         gettext_lazy("代表人数"),
-        lambda procedure: (
-            _("至少 %(count)s 名") % {"count": procedure.representatives_least}
-            if procedure.representatives_least
-            else ""
-        ),
+        _make_optional_field_formatter("representatives_least", gettext_lazy("至少 %(count)s 名"), placeholder="count"),
     ),
     (
         "affected_share",
         gettext_lazy("利害关系人代表比例"),
         _make_fraction_field_formatter("affected_share"),
     ),
-    (
-        "quorum",
-        gettext_lazy("法定出席人数"),
-        lambda procedure: (
-            _("应到人员%(share)s") % {"share": describe_required_fraction(procedure.quorum)}
-            if procedure.quorum
-            else _("不作要求")
-        ),
-    ),
+    ("quorum", gettext_lazy("法定出席人数"), _describe_quorum_rule),
     ("majority", gettext_lazy("通过条件"), _describe_majority_rule),
     (
         "by_area",
@@ -249,48 +246,41 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "speeches_each",
         gettext_lazy("每人发言次数上限"),
-        lambda procedure: (
-            _("每人最多 %(count)s 次") % {"count": procedure.speeches_each} if procedure.speeches_each else ""
-        ),
+        _make_optional_field_formatter("speeches_each", gettext_lazy("每人最多 %(count)s 次"), placeholder="count"),
     ),
     (
         "answer_opinions",
         gettext_lazy("意见"),
-        lambda procedure: _("逐条答复采纳、部分采纳或不采纳；不采纳的须说明理由") if procedure.answer_opinions else "",
+        _make_optional_field_formatter(
+            "answer_opinions", gettext_lazy("逐条答复采纳、部分采纳或不采纳；不采纳的须说明理由")
+        ),
     ),
     (
         "proxies",
         gettext_lazy("委托参会"),
-        lambda procedure: _("每人最多接受 %(most)s 人委托") % {"most": procedure.proxies} if procedure.proxies else "",
+        _make_optional_field_formatter("proxies", gettext_lazy("每人最多接受 %(most)s 人委托"), placeholder="most"),
     ),
     (
         "summary_days",
         gettext_lazy("纪要"),
-        lambda procedure: (
-            _("散会后 %(days)s内公布") % {"days": describe_day_count(procedure, "summary_days")}
-            if procedure.summary_days
-            else ""
-        ),
+        _make_period_field_formatter("summary_days", gettext_lazy("散会后 %(days)s内公布")),
     ),
     (
         "posting_days",
         gettext_lazy("决议"),
-        lambda procedure: (
-            _("公示 %(days)s") % {"days": describe_day_count(procedure, "posting_days")}
-            if procedure.posting_days
-            else ""
-        ),
+        _make_period_field_formatter("posting_days", gettext_lazy("公示 %(days)s")),
     ),
 )
 
 
 def _find_rule_value_start_date(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
     """Return the day since which a procedure's rule has had its value, or None if it never changed."""
+    oldest_with_value = procedure
     for earlier_version in earlier:
         if getattr(earlier_version, name) != getattr(procedure, name):
             break
-        procedure = earlier_version
-    return None if procedure.starts_on == SINCE else procedure.starts_on
+        oldest_with_value = earlier_version
+    return None if oldest_with_value.starts_on == SINCE else oldest_with_value.starts_on
 
 
 def list_procedure_rules_for_display(
@@ -311,10 +301,12 @@ def list_procedure_rules_for_display(
             continue
 
         is_checked = not source.startswith(UNVERIFIED)
-        source_label = _(source) if is_checked and source != LOCAL else ""
+        has_named_source = is_checked and source != LOCAL
+        source_label = _(source) if has_named_source else ""
 
         # A stricter local figure is still bound by the law that the shipped figure cites.
-        law = parse_citation(SHIPPED.get(procedure.code, procedure).source(name))
+        shipped_procedure = SHIPPED.get(procedure.code, procedure)
+        law = parse_citation(shipped_procedure.source(name))
         binds = bool(source_label and procedure.edition and law and law.binds)
         if binds:
             source_label = f"{source_label} · {law}"
