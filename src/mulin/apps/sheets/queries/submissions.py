@@ -24,8 +24,9 @@ from mulin.core.gate import Viewer
 from mulin.core.people.encryption import decrypt_file, encrypt_file
 from mulin.core.places.models import Place
 from mulin.core.refusals import require
+from mulin.engines.workbook import Layout
 
-_OPTIONAL = re.compile("备注|说明")
+_OPTIONAL_COLUMN_LABEL = re.compile("备注|说明")
 
 
 class SubmissionGaps(NamedTuple):
@@ -37,7 +38,10 @@ class SubmissionGaps(NamedTuple):
     @classmethod
     def from_json(cls, text: str) -> SubmissionGaps:
         """Parse stored gaps; a submission of an earlier release has none."""
-        return cls(*json.loads(text)) if text else cls({})
+        if not text:
+            return cls(empty={})
+        empty, unlisted = json.loads(text)
+        return cls(empty, unlisted)
 
 
 def open_collected_form(collection: Collection, viewer: Viewer, now: datetime) -> OpenForm:
@@ -51,13 +55,14 @@ def open_collected_form(collection: Collection, viewer: Viewer, now: datetime) -
 def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
     """Refuse a completed file whose columns, or rows of counts, are not those of the form that was sent."""
 
-    def list_labels(opened: OpenForm) -> Counter[str]:
-        layout = opened.layout
+    def list_labels(form: OpenForm) -> Counter[str]:
+        layout = form.layout
         if layout is None:
             return Counter()
 
-        rows = list_count_table_rows(layout) if blank.layout and blank.layout.kind == "counts" else []
-        heads = [*(column.heads for column in layout.columns), *(row.heads for row in rows)]
+        heads = [column.heads for column in layout.columns]
+        if blank.layout and blank.layout.kind == "counts":
+            heads += [row.heads for row in list_count_table_rows(layout)]
         return Counter(map("/".join, heads))
 
     expected_labels = list_labels(blank)
@@ -80,41 +85,45 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
     if layout is None or blank.layout is None:
         return []
     if layout.kind == "counts":
-        return _list_submitted_counts(blank, opened, plan)
+        return _list_submitted_counts(blank, opened, layout, plan)
 
     rows = {row.number: row for row in layout.rows}
     submitted_rows = []
     for line in plan.lines:
-        cells = read_row_cells(opened, rows[line.row], line) if line.row else line.cells
-        part = find_part_of_row(layout, line.row) if line.row else line.part
+        if line.row:
+            cells = read_row_cells(opened, rows[line.row], line)
+            part = find_part_of_row(layout, line.row)
+        else:
+            cells = line.cells
+            part = line.part
         submitted_rows.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), part=part))
     return submitted_rows
 
 
-def _list_submitted_counts(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
+def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
     """Return a count table's rows under the numbers that they have in the blank form, or as new ones."""
-    layout = opened.layout
-    row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
+    blank_row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
+    column_numbers: dict[str, int] = {}
+    if not blank_row_numbers:  # the blank form names no rows, so the columns that label them are submitted too
+        column_numbers = {"/".join(column.heads): column.number for column in layout.columns}
+    column_numbers |= {slot.key: slot.column.number for slot in opened.slots if slot.column}
+
     row_slots = [slot for slot in opened.slots if slot.row]
     submitted_rows = []
-
-    for slot, row, line in zip(row_slots, list_count_table_rows(layout) if layout else (), plan.lines, strict=True):
-        is_total = layout is not None and row in layout.total_rows
-        if slot.key in plan.elsewhere or (is_total and not row_numbers):
+    for slot, row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
+        is_total = row in layout.total_rows
+        if slot.key in plan.elsewhere or (is_total and not blank_row_numbers):
             continue
 
         used_columns = {*row.values, *row.results, *row.open}
         typed_values = {**row.results, **row.values}
-        column_numbers = (
-            {"/".join(column.heads): column.number for column in layout.columns} if layout and not row_numbers else {}
-        )
-        column_numbers |= {column.key: column.column.number for column in opened.slots if column.column}
-
         cells: dict[str, WrittenValue] = {
             key: typed_values.get(number) for key, number in column_numbers.items() if number in used_columns
         }
         cells |= {key: value for key, value in line.cells.items() if value is not None or opened.setup.replace_rows}
-        submitted_rows.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), row_numbers.get(slot.key, 0)))
+
+        kept_cells = _keep_cells_for(blank, cells, plan)
+        submitted_rows.append(PlannedRow(line.item, kept_cells, row=blank_row_numbers.get(slot.key, 0)))
     return submitted_rows
 
 
@@ -127,16 +136,22 @@ def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> d
 
 def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[PlannedRow]) -> SubmissionGaps:
     """Count a submission's empty cells, and the residents who meet the office's conditions and are not listed."""
-    expected_slots = [slot for slot in opened.slots if slot.column and slot.heads and slot.writable]
+    writable_slots = [slot for slot in opened.slots if slot.heads and slot.writable]
     expected_slots = [
-        slot for slot in expected_slots if not (slot.column and slot.column.tick) and not _OPTIONAL.search(slot.label)
+        slot
+        for slot in writable_slots
+        if slot.column and not slot.column.tick and not _OPTIONAL_COLUMN_LABEL.search(slot.label)
     ]
-    empty_counts = {slot.label: sum(row.cells.get(slot.key, "") is None for row in rows) for slot in expected_slots}
+    empty_counts = {
+        slot.label: sum(slot.key in row.cells and row.cells[slot.key] is None for row in rows)
+        for slot in expected_slots
+    }
 
     is_own_list = opened.has_rows and opened.setup.mode != RowMode.SOURCE
     changes = compare_with_previous_list(fill, opened, plan) if is_own_list else None
     return SubmissionGaps(
-        {label: count for label, count in empty_counts.items() if count}, len(changes.new) if changes else 0
+        empty={label: count for label, count in empty_counts.items() if count},
+        unlisted=len(changes.new) if changes else 0,
     )
 
 
@@ -161,7 +176,9 @@ def serialize_figures(rows: list[PlannedRow]) -> str:
 def parse_figures(text: str) -> list[PlannedRow]:
     """Parse the rows of `serialize_figures`."""
     return [
-        PlannedRow(RowSubject("", ""), {key: _decode_value(value) for key, value in cells.items()}, number)
+        PlannedRow(
+            RowSubject(label="", url=""), {key: _decode_value(value) for key, value in cells.items()}, row=number
+        )
         for number, cells in json.loads(text)
     ]
 
@@ -181,7 +198,7 @@ def decrypt_rows(data: bytes) -> list[PlannedRow] | None:
 
     return [
         PlannedRow(
-            RowSubject("", "", people=tuple(map(UUID, people))),
+            RowSubject(label="", url="", people=tuple(map(UUID, people))),
             {key: _decode_value(value) for key, value in cells.items()},
             part=part,
         )

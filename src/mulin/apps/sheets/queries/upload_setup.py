@@ -20,6 +20,8 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import catch_refusal, require
 from mulin.engines.workbook import Document, Layout
 
+_MAX_TITLE_LENGTH = 120  # that of the models' `title`
+
 
 class Proposal(NamedTuple):
     """An opened form with its proposed setup and reference date; `form` is the remembered form that it is."""
@@ -33,29 +35,36 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
     """Parse an upload; if it matches no remembered form, retry with remembered sheets and header rows."""
     setup = FormSetup(head_rows=(head_row, head_row) if head_row else None)
     opened = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, to_local_date(now), viewer, now)
-    if opened.layout is None or head_row or initial_setup.find_remembered_form(opened, ""):
+    if opened.layout is None or head_row or initial_setup.find_remembered_form(opened, title=""):
         return opened
 
     stored_setups = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
     setups = map(FormSetup.from_json, stored_setups)
-    layouts = dict.fromkeys((stored.sheet, tuple(stored.head_rows or ())) for stored in setups)
-    for sheet, head_rows in layouts:
-        if (sheet or head_rows) and sheet in {"", *opened.layout.sheets}:
+    table_positions = dict.fromkeys((stored.sheet, tuple(stored.head_rows or ())) for stored in setups)
+    for sheet, head_rows in table_positions:
+        overrides_detection = sheet or head_rows
+        fits_file = not sheet or sheet in opened.layout.sheets
+        if overrides_detection and fits_file:
             with catch_refusal():
                 setup = FormSetup(sheet=sheet, head_rows=head_rows or None)
                 retried = replace(opened, form=parse_form_file(data, setup, viewer), setup=setup)
-                if initial_setup.find_remembered_form(retried, ""):
+                if initial_setup.find_remembered_form(retried, title=""):
                     return retried
     return opened
 
 
 def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
     """Propose how to fill an upload; a list that this place has filled before is brought up to date."""
-    title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or file_title)[:120]
+    printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.form.title))
+    title = (printed_title or file_title)[:_MAX_TITLE_LENGTH]
     similar_form = initial_setup.find_remembered_form(opened, title)
-    form = similar_form if similar_form and similar_form.title_key == strip_dates_from_title(title) else None
+    has_same_title = similar_form and similar_form.title_key == strip_dates_from_title(title)
+    form = similar_form if has_same_title else None
+
     last_fill = initial_setup.list_completed_form_fills(form, opened.place).first()
-    is_own_list = bool(form and last_fill and (form.blank or FormSetup.from_json(last_fill.setup).update_rows))
+    is_own_list = False
+    if form and last_fill:
+        is_own_list = bool(form.blank) or FormSetup.from_json(last_fill.setup).update_rows
 
     if similar_form:
         opened = _apply_remembered_setup(opened, similar_form, title, last_fill)
@@ -63,9 +72,11 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
         opened = replace(opened, setup=initial_setup.propose_form_setup(opened, title))
         opened = replace(opened, setup=replace(opened.setup, others=other_sheets.propose_other_setups(opened)))
 
-    if last_fill is None and opened.came_filled and (last_fill := _find_last_fill_by_title(title, opened.place)):
-        opened = _take_over_selection(opened, FormSetup.from_json(last_fill.setup))
-        is_own_list = True
+    if last_fill is None and opened.came_filled:
+        last_fill = _find_last_fill_by_title(title, opened.place)
+        if last_fill:
+            opened = _take_over_selection(opened, FormSetup.from_json(last_fill.setup))
+            is_own_list = True
 
     opened = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last_fill, opened.now))
     if is_own_list or is_stored_blank:
@@ -90,13 +101,15 @@ def _take_over_selection(opened: OpenForm, last_setup: FormSetup) -> OpenForm:
         return opened
 
     slots = {key: last_setup.slots.get(key, assignment) for key, assignment in opened.setup.slots.items()}
-    taken_fields = {
-        "mode": last_setup.mode,
-        "query": last_setup.query,
-        "recipient": last_setup.recipient,
-        "purpose": last_setup.purpose,
-    }
-    return replace(opened, setup=replace(opened.setup, slots=slots, **taken_fields))  # type: ignore[arg-type]
+    setup = replace(
+        opened.setup,
+        slots=slots,
+        mode=last_setup.mode,
+        query=last_setup.query,
+        recipient=last_setup.recipient,
+        purpose=last_setup.purpose,
+    )
+    return replace(opened, setup=setup)
 
 
 def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> FormSetup:
@@ -116,17 +129,18 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last_fill: Fill | None) -> OpenForm:
     """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
     setup = FormSetup.from_json(last_fill.setup if last_fill else form.setup)
-    if (opened.layout is None) != (setup.mode == RowMode.ONE) and setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
+    is_form_for_one = opened.layout is None
+    was_form_for_one = setup.mode == RowMode.ONE
+    if is_form_for_one != was_form_for_one and setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
-    # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
-    came_filled = opened.layout is not None and opened.layout.kind == "rows"
     if setup.sheet and setup.sheet != opened.form.sheet:  # another sheet with the same headings lists other people
         setup = replace(setup, query=None)
     setup = replace(_forget_last_month(setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
 
-    if came_filled and setup.example_rows:
-        examples = [row for row in (opened.layout.rows if opened.layout else ()) if row.number in setup.example_rows]
+    # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
+    if opened.layout and opened.layout.kind == "rows" and setup.example_rows:
+        examples = [row for row in opened.layout.rows if row.number in setup.example_rows]
         setup = replace(setup, checked=setup.checked and not examples, example_rows=None)
     if opened.layout and "example" in opened.layout.doubts:
         setup = replace(setup, checked=False)
@@ -160,7 +174,8 @@ def propose_completed_form(
         blank.setup, kind="counts" if is_counts else "rows", example_rows=None, is_submission=True, replace_rows=False
     )
     opened = replace(blank, data=data, form=_parse_completed_sheet(data, blank, setup), place=place)
-    setup = replace(setup, sheet=opened.form.sheet, checked=not opened.layout or "example" not in opened.layout.doubts)
+    doubts_examples = opened.layout and "example" in opened.layout.doubts
+    setup = replace(setup, sheet=opened.form.sheet, checked=not doubts_examples)
     opened = replace(opened, setup=setup)
     submissions.require_same_headings(blank, opened)
 

@@ -22,8 +22,8 @@ _THIRD_PARTY_WORDS = re.compile(
     "(?:填[表报]|登记|录入|调查|走访|经办|审核|采集|照[料护]|领取|开户|推荐)[人员]|成员[一二三四五六\\d]|工作单位|所在单位|"
     "牺牲|死者|逝者|病故"
 )
-_RELATIVES = re.compile("[父母]亲|父母|家长|监护人|配偶")
-_SUBJECTS = re.compile(f"^(?:{SUBJECTS})(?:的)?")
+_RELATIVE_WORD = re.compile("[父母]亲|父母|家长|监护人|配偶")
+_SUBJECT_PREFIX = re.compile(f"^(?:{SUBJECTS})(?:的)?")
 _EMPLOYER = re.compile(".*单位(?:名称|及职务|职务或职业)?")
 # Lists name these people, but seldom have their details.
 _ONLY_NAMED = re.compile(r".*(?:介绍|证明|担保|推荐|培养|填[表报]|登记|录入|经办|审核)[人员](?:姓名)?\d?")
@@ -34,7 +34,7 @@ _NOTICE = re.compile("公示|公告|通知|通告")
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age", "phone")
 _NEUTRAL_GROUP = re.compile("(?:家庭|身份|户籍|居住|联系)?(?:基[本础])?(?:信息|情况|资料|方式)?")
 _HOUSEHOLD_NUMBER = re.compile("(?:家庭|户)序号|户次")
-_KINDS = re.compile("(?:人员|家庭|对象|困难|身份)(?:类[别型]|属性)|有关情况|特殊身份")
+_KIND_OF_RESIDENT_HEADING = re.compile("(?:人员|家庭|对象|困难|身份)(?:类[别型]|属性)|有关情况|特殊身份")
 # The words before a line in the sentence of a certificate
 _IN_A_SENTENCE = {
     "兹证明": "姓名",
@@ -45,7 +45,7 @@ _IN_A_SENTENCE = {
     "家住": "住址",
     "出生于": "出生日期",
 }
-_OF_THE_SOURCE = re.compile("^(?:12345)?(?:热线)?(?:(?:市民|群众|来电人|诉求人)(?=是否|满意))?|说明$")
+_HOTLINE_AFFIX = re.compile("^(?:12345)?(?:热线)?(?:(?:市民|群众|来电人|诉求人)(?=是否|满意))?|说明$")
 _ASKS_OTHERWISE = re.compile("自评|[(（](?:天|工作日|小时)[)）]|结果[(（]已")  # the unit's own view, a span, a choice
 _HUKOU_CHOICES = {
     FACT + "hukou": re.compile("本地|流动|外来|人户|境外"),
@@ -63,9 +63,11 @@ _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 def is_about_third_party(slot: Slot) -> bool:
     """Return whether a form field's headings or hint refer to somebody other than the row's resident."""
-    short_hint = slot.hint if re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint) and "本人" not in slot.hint else ""
+    is_hint_short = re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint)
+    short_hint = slot.hint if is_hint_short and "本人" not in slot.hint else ""
 
-    if slot.blank and (slot.blank.line or "家庭成员" in "".join(slot.heads[:-1])):
+    group_headings = "".join(slot.heads[:-1])
+    if slot.blank and (slot.blank.line or "家庭成员" in group_headings):
         return True
     return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, short_hint))) is not None
 
@@ -81,8 +83,10 @@ def _infer_data_source_from_heading(slot: Slot, find: FindFact) -> str:
         return EMPTY
 
     offers_marks = any(_is_resident_mark_key(find(strip_choice_code(choice))) for choice in slot.choices)
-    if _KINDS.fullmatch(heading) or find(heading) == "mark" or (offers_marks and _may_ask_for_marks(heading, find)):
-        return MARKS if offers_marks or not slot.choices else EMPTY
+    is_marks_heading = _KIND_OF_RESIDENT_HEADING.fullmatch(heading) or find(heading) == "mark"
+    if is_marks_heading or (offers_marks and _may_ask_for_marks(heading, find)):
+        offers_other_choices = slot.choices and not offers_marks
+        return EMPTY if offers_other_choices else MARKS
 
     source = _infer_fact_source(groups, heading, find)
     if source in _HUKOU_CHOICES:
@@ -104,19 +108,27 @@ def _choose_hukou_source(slot: Slot) -> str:
 
 def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> str:
     if groups and (heading == "本人" or (heading in DAY_PARTS and find(groups[-1]) == "birth_date")):
-        *groups, heading = groups  # 联系方式 / 本人, 出生 / 月
+        *groups, heading = groups  # the group above names the fact: 联系方式 / 本人, 出生 / 月
 
     heading = _IN_A_SENTENCE.get(heading, heading)
-    spellings = ("".join((*groups[-1:], heading)), heading, _SUBJECTS.sub("", heading.removesuffix("本人")))
-    key = next(filter(None, map(find, spellings)), "")
+    with_nearest_group = "".join((*groups[-1:], heading))
+    without_subject = _SUBJECT_PREFIX.sub("", heading.removesuffix("本人"))
+    key = next(filter(None, map(find, (with_nearest_group, heading, without_subject))), "")
 
-    if not key and (core_heading := find_core_heading(heading)) and is_main_person_role(core_heading.owner):
-        key = find(core_heading.word)
-    if not key and heading.startswith("户主") and is_fact_of_anybody(head_key := find(heading[2:].removeprefix("的"))):
-        return HEAD + head_key
+    if not key:
+        core_heading = find_core_heading(heading)
+        if core_heading and is_main_person_role(core_heading.owner):
+            key = find(core_heading.word)
+    if not key and heading.startswith("户主"):
+        head_key = find(heading.removeprefix("户主").removeprefix("的"))
+        if is_fact_of_anybody(head_key):
+            return HEAD + head_key
+
     if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
         return FACT + "head_name" if key == "name" else HEAD + key
-    if is_fact_of_anybody(key) and not all(_NEUTRAL_GROUP.fullmatch(_SUBJECTS.sub("", group)) for group in groups):
+
+    are_groups_neutral = all(_NEUTRAL_GROUP.fullmatch(_SUBJECT_PREFIX.sub("", group)) for group in groups)
+    if is_fact_of_anybody(key) and not are_groups_neutral:
         return EMPTY
 
     return FACT + key if key else EMPTY
@@ -149,16 +161,17 @@ def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: F
     corrected_sources = dict(sources)
     for slot in slots:
         owner = _get_owner(slot)
-        source = FACT + find(_get_core_word(slot))
-        if not owner or len(slot.heads) > 1 or is_about_third_party(slot) or source == FACT:
+        fact_key = find(_get_core_word(slot))
+        source = FACT + fact_key
+        if not owner or len(slot.heads) > 1 or is_about_third_party(slot) or not fact_key:
             continue
 
-        is_only_one = (
-            source not in corrected_sources.values() and _PERSON_NOUN.fullmatch(owner) and source != FACT + "name"
+        is_only_field_for_fact = (
+            source not in corrected_sources.values() and _PERSON_NOUN.fullmatch(owner) and fact_key != "name"
         )
         if any(other_owner.endswith(owner) for other_owner in other_owners):
             corrected_sources[slot.key] = EMPTY
-        elif not sources[slot.key] and (owner == own_owner or is_only_one):
+        elif not sources[slot.key] and (owner == own_owner or is_only_field_for_fact):
             corrected_sources[slot.key] = source
     return corrected_sources
 
@@ -184,7 +197,9 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
 
     own_name_follows = FACT + "name" in sources.values()
     proposed: dict[str, str] = {}
-    owner = ""  # whose the plain headings that follow are: "" (the resident's), "head", "head-again" or "other"
+    # Whose the plain headings that follow are: "" (the resident's), "other", "head" (the head is named before the
+    # resident) or "head-again" (the head is named otherwise, and gets only headings that come a second time).
+    owner = ""
     previous_heading = ""
     for previous, slot in zip((None, *slots), slots, strict=False):
         source = sources[slot.key]
@@ -194,7 +209,8 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
             owner = ""
             own_name_follows = False
         elif key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot)):
-            owner = "" if _ONLY_NAMED.fullmatch(heading) and slot.column else "other"
+            is_named_without_details = _ONLY_NAMED.fullmatch(heading) and slot.column
+            owner = "" if is_named_without_details else "other"
             source = EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else "head-again"
@@ -213,7 +229,9 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
 
 def _is_home_after_relative(slot: Slot, previous: Slot | None) -> bool:
     """Return whether 家庭住址 follows a column such as 母亲电话, where it is most likely the listed resident's."""
-    return slot.label in {"家庭住址", "家庭地址"} and previous is not None and bool(_RELATIVES.match(previous.label))
+    return (
+        slot.label in {"家庭住址", "家庭地址"} and previous is not None and bool(_RELATIVE_WORD.match(previous.label))
+    )
 
 
 def _choose_owners_source(key: str, owner: str, *, is_repeated: bool) -> str:
@@ -272,15 +290,15 @@ def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_househol
 
 def drop_contacts_of_notice(slots: Sequence[Slot], proposed: Mapping[str, str], title: str) -> dict[str, str]:
     """Leave empty the telephone and address below a notice, which are those of the office that posts it."""
+    if not _NOTICE.search(title):
+        return dict(proposed)
+
     contact_sources = {FACT + "phone", FACT + "address"}
     footer_keys = {
-        slot.key
-        for slot in slots
-        if _NOTICE.search(title) and slot.blank and not slot.blank.in_table and slot.heads[-1] not in _IN_A_SENTENCE
+        slot.key for slot in slots if slot.blank and not slot.blank.in_table and slot.heads[-1] not in _IN_A_SENTENCE
     }
-    return {
-        key: EMPTY if key in footer_keys and source in contact_sources else source for key, source in proposed.items()
-    }
+    emptied = {key: EMPTY for key, source in proposed.items() if key in footer_keys and source in contact_sources}
+    return {**proposed, **emptied}
 
 
 def propose_contacts_of_emergency_list(slots: Sequence[Slot], title: str) -> dict[str, str]:
@@ -288,12 +306,12 @@ def propose_contacts_of_emergency_list(slots: Sequence[Slot], title: str) -> dic
     if not _EMERGENCY_LIST.search(title):
         return {}
 
-    return {
-        slot.key: FACT + key
-        for slot in slots
-        for pattern, key in _CONTACT_HEADINGS
-        if slot.writable and pattern.fullmatch("".join(slot.heads))
-    }
+    proposed = {}
+    for slot in slots:
+        for pattern, key in _CONTACT_HEADINGS:
+            if slot.writable and pattern.fullmatch("".join(slot.heads)):
+                proposed[slot.key] = FACT + key
+    return proposed
 
 
 def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
@@ -302,7 +320,8 @@ def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[st
     previous_key = ""
     for slot in slots:
         heading = slot.heads[-1] if slot.heads else ""
-        key = find("".join(slot.heads)) if slot.writable and "及" not in heading else ""
+        asks_for_one_value = "及" not in heading
+        key = find("".join(slot.heads)) if slot.writable and asks_for_one_value else ""
         if previous_key == _CONTACT and slot.writable and find(heading) == "phone":
             key = "" if _is_heading_about_listed_resident(slot) else _CONTACT_PHONE
 
@@ -320,7 +339,7 @@ def _is_third_party_name(slot: Slot) -> bool:
 
 
 def _is_heading_about_listed_resident(slot: Slot) -> bool:
-    return any(_SUBJECTS.match(head) for head in slot.heads) or "本人" in slot.label + slot.hint
+    return any(_SUBJECT_PREFIX.match(head) for head in slot.heads) or "本人" in slot.label + slot.hint
 
 
 def infer_person_or_household_rows(sources: Iterable[str], texts: str) -> RowMode:
@@ -349,12 +368,12 @@ def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -
     proposed = {}
     for slot in slots:
         heading = slot.heads[-1] if slot.heads else ""
-        spellings = ("".join(slot.heads[-2:]), heading, _OF_THE_SOURCE.sub("", heading))
-        key = (
-            None
-            if _ASKS_OTHERWISE.search(slot.printed)
-            else next(filter(None, map(key_by_heading.get, spellings)), None)
-        )
+        key = None
+        if not _ASKS_OTHERWISE.search(slot.printed):
+            with_nearest_group = "".join(slot.heads[-2:])
+            spellings = (with_nearest_group, heading, _HOTLINE_AFFIX.sub("", heading))
+            key = next(filter(None, map(key_by_heading.get, spellings)), None)
+
         if slot.column and slot.column.serial and slot.writable:
             proposed[slot.key] = SERIAL
         elif slot.writable and not slot.row:

@@ -15,7 +15,7 @@ from mulin.core.people.facts.criteria import parse_number_range
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"
 _EXCLUDED = r"\(不含\d*(?:周岁|岁)?\)"
-_AGES = (
+_AGE_RANGE_PATTERNS = (
     re.compile(rf"(?P<low>\d{{1,3}}){_YEARS}?{_INCLUDED}[-~至到](?P<under>\d{{1,3}}){_YEARS}?{_EXCLUDED}{_YEARS}?"),
     re.compile(rf"(?P<over>\d{{1,3}}){_YEARS}(?:{_EXCLUDED}以上|以上{_EXCLUDED})"),
     re.compile(rf"(?P<low>\d{{1,3}}){_YEARS}?{_INCLUDED}[-~至到](?P<high>\d{{1,3}}){_INCLUDED}{_YEARS}{_INCLUDED}"),
@@ -38,15 +38,17 @@ _FILLERS = re.compile(
     "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
     "结构|构成|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
 )
-_OF_TITLES = re.compile(
+_TITLE_FILLERS = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
     "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|(?:免费|健康)*体检|"
     "成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[-_\\d]"
 )
 # What a bracket may say without changing who is counted: a unit, a formula, a day, how to fill the cell.
-_HARMLESS = re.compile(
+_NEUTRAL_BRACKET = re.compile(
     r"(?:单位:)?[人名户个]|[必选]填|.*(?:数字|整数|自动|公式).*|[-+=≥≤\d栏列]+|截[至止].*|周岁|不?含\d*(?:周?岁)?|[一二三四五六七八九十]"
 )
+# What a heading has around the name of a group: 是否 in front, or 户, 人员 and the like after two characters or more.
+_AROUND_GROUP_NAME = re.compile("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$")
 # A group heading that says nothing about who is counted below it.
 GROUP = re.compile("(?:居住|经济|健康|身体)(?:情况|状况)?|(?:特殊|重点)(?:群体|人群|人员)")
 TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
@@ -68,12 +70,10 @@ class Measure:
 def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
     """Return a mapping from words to the resident conditions they name, longest word first."""
     words: dict[str, Condition] = {}
+    # Yes-or-no facts come last, so they win where a word also names a choice.
     for fact in sorted(catalogue, key=lambda fact: fact.type == FactType.YES_NO):
         if fact.criterion and fact.type == FactType.YES_NO:
-            names = (
-                re.sub("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$", "", heading)
-                for heading in fact.headings
-            )
+            names = (_AROUND_GROUP_NAME.sub("", heading) for heading in fact.headings)
             words |= dict.fromkeys(filter(None, names), Condition(fact.key, ("yes",)))
         elif fact.criterion and fact.key in _COUNTED_BY:
             for choice in fact.choices:
@@ -81,11 +81,19 @@ def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition
                 words |= {name: Condition(fact.key, (choice.code,)) for name in names if not _VAGUE.match(name)}
 
     words |= {word: words[synonym] for word, synonym in _SYNONYMS.items() if synonym in words}
-    return dict(sorted(words.items(), key=lambda entry: -len(entry[0])))
+    return {word: words[word] for word in sorted(words, key=len, reverse=True)}
+
+
+def _match_filler(text: str, *, is_title: bool) -> re.Match[str] | None:
+    """Match a word at the start of a text that says nothing about who is counted."""
+    if is_title and (match := _TITLE_FILLERS.match(text)):
+        return match
+    return _FILLERS.match(text)
 
 
 def _parse_age_range(text: str) -> tuple[Condition, int] | None:
-    for pattern in _AGES:
+    """Return the condition for the age range that a text starts with, and how many characters it takes."""
+    for pattern in _AGE_RANGE_PATTERNS:
         if match := pattern.match(text):
             limits = {name: int(digits) for name, digits in match.groupdict().items()}
             high = limits["under"] - 1 if "under" in limits else limits.get("high")
@@ -114,7 +122,7 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
         elif word:
             measure = measure.combine_with(Measure((vocabulary[word],)))
             length = len(word)
-        elif match := (title and _OF_TITLES.match(text)) or _FILLERS.match(text):
+        elif match := _match_filler(text, is_title=title):
             length = match.end()
         elif match := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
             measure = replace(measure, households=match.re is _HOUSEHOLDS)
@@ -126,11 +134,15 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
 
     # A word such as 高龄 implies an age range only when the label states none in figures.
     if age_words and not any(condition.key == "age" for condition in measure.conditions):
-        measure = measure.combine_with(Measure((Condition.between("age", *_AGE_WORDS[age_words[0]]),)))
+        youngest, oldest = _AGE_WORDS[age_words[0]]
+        measure = measure.combine_with(Measure((Condition.between("age", youngest, oldest),)))
 
     keys = [condition.key for condition in measure.conditions if condition.key != "age"]
-    is_either_or = len(set(keys)) < len(keys) or (len(keys) > 1 and re.search("[/,，／]", label))  # 男女, 低保/残疾
-    return None if is_either_or else measure
+    repeats_a_fact = len(set(keys)) < len(keys)  # 男女
+    lists_alternatives = len(keys) > 1 and re.search("[/,，／]", label)  # 低保/残疾
+    if repeats_a_fact or lists_alternatives:
+        return None
+    return measure
 
 
 def add_age_unit(label: str) -> str:
@@ -150,7 +162,9 @@ def list_bracketed_qualifiers(printed: str, heads: Sequence[str]) -> list[str]:
     """
     texts = re.findall(r"[(\[【]([^()\[\]【】]+)[)\]】]", "".join(normalize_input(printed).split()))
 
-    return [text for text in texts if not _HARMLESS.fullmatch(text) and text not in normalize_input("".join(heads))]
+    return [
+        text for text in texts if not _NEUTRAL_BRACKET.fullmatch(text) and text not in normalize_input("".join(heads))
+    ]
 
 
 def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
@@ -160,12 +174,12 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     ['65周岁以上人员']
     """
     name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)
-    text = normalize_input("。".join(notes))
-    meanings = re.findall(
-        rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)", text
-    )
     if len(name) <= 1:
         return []
+
+    text = normalize_input("。".join(notes))
+    definition_pattern = rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)"
+    meanings = re.findall(definition_pattern, text)
     return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings]
 
 
@@ -191,7 +205,10 @@ def parse_title_conditions(
         if measure and (measure.conditions or counting):
             return measure.conditions
 
-    if re.fullmatch("(?:全体|全部|实有|常住)?(?:居民|人口|住户)(?:基本)?(?:信息|情况)?(?:花?名册|登记表|台账)", text):
+    lists_everybody = re.fullmatch(
+        "(?:全体|全部|实有|常住)?(?:居民|人口|住户)(?:基本)?(?:信息|情况)?(?:花?名册|登记表|台账)", text
+    )
+    if lists_everybody:
         return ()
     return None
 
@@ -220,21 +237,19 @@ def find_age_band(age: int, choices: Sequence[str]) -> str | None:
 
 def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
     """Read 60-70岁 as 60 to 69 when another band starts at 70, so that nobody is counted twice."""
-    spans = {
-        condition.values[0]
-        for measure in measures
-        if measure
-        for condition in measure.conditions
-        if condition.key == "age"
-    }
-    starts = {span.partition("..")[0] for span in spans}
+    starts = set()
+    for measure in filter(None, measures):
+        for condition in measure.conditions:
+            if condition.key == "age":
+                low, _dots, _high = condition.values[0].partition("..")
+                starts.add(low)
 
     def trim_overlapping_band(condition: Condition) -> Condition:
         low, _dots, high = condition.values[0].partition("..")
         overlaps = condition.key == "age" and high and high != low and high in starts
         return Condition("age", (f"{low}..{int(high) - 1}",)) if overlaps else condition
 
-    return [
-        measure and replace(measure, conditions=tuple(map(trim_overlapping_band, measure.conditions)))
-        for measure in measures
-    ]
+    def trim_measure(measure: Measure) -> Measure:
+        return replace(measure, conditions=tuple(map(trim_overlapping_band, measure.conditions)))
+
+    return [trim_measure(measure) if measure else None for measure in measures]

@@ -33,12 +33,13 @@ def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
         if not (slot.heads and earlier_slots):
             continue
 
-        whole = (
-            _find_enclosing_row(slot, earlier_slots) if slot.row else _find_marked_whole(slot, earlier_slots, wholes)
-        )
-        whole = whole or _find_unmarked_whole(
-            slot, earlier_slots[-1], wholes, is_repeated=heading_counts[slot.heads] > 1
-        )
+        if slot.row:
+            whole = _find_enclosing_row(slot, earlier_slots)
+        else:
+            whole = _find_marked_whole(slot, earlier_slots, wholes)
+        if whole is None:
+            is_repeated = heading_counts[slot.heads] > 1
+            whole = _find_unmarked_whole(slot, earlier_slots[-1], wholes, is_repeated=is_repeated)
         if whole:
             wholes[slot.key] = whole
     return wholes
@@ -60,9 +61,10 @@ def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[s
     if level is None or previous.heads[:level] != slot.heads[:level]:
         return None
 
-    sibling = wholes.get(previous.key)
-    is_sibling = sibling is not None and sibling.is_certain and sibling.shared >= level
-    return Whole(sibling.slot if sibling and is_sibling else previous, level)
+    previous_whole = wholes.get(previous.key)
+    if previous_whole and previous_whole.is_certain and previous_whole.shared >= level:
+        return Whole(previous_whole.slot, shared=level)  # the previous column is another part of the same whole
+    return Whole(previous, shared=level)
 
 
 def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
@@ -70,18 +72,20 @@ def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *
     heading = slot.heads[-1]
     previous_heading = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
     pattern = next((pattern for pattern in (_BARE_SEX, _BARE_AGE) if pattern.fullmatch(heading)), None)
-    sibling = wholes.get(previous.key)
     if pattern is None:
         return None
 
-    if sibling and pattern.fullmatch(previous_heading) and slot.heads[:-1] == previous.heads[: len(slot.heads) - 1]:
-        return sibling._replace(shared=len(slot.heads) - 1)
+    previous_whole = wholes.get(previous.key)
+    groups = slot.heads[:-1]
+    if previous_whole and pattern.fullmatch(previous_heading) and groups == previous.heads[: len(groups)]:
+        return previous_whole._replace(shared=len(groups))
 
     is_beside_group = not (
         _POPULATION.fullmatch(previous_heading)
         or _BARE_SEX.fullmatch(previous_heading)
         or _BARE_AGE.fullmatch(previous_heading)
     )
-    if pattern is _BARE_SEX and is_beside_group and slot.heads[:-1] == previous.heads[:-1]:
-        return Whole(sibling.slot if sibling else previous, len(slot.heads) - 1, is_certain=is_repeated)
+    if pattern is _BARE_SEX and is_beside_group and groups == previous.heads[:-1]:
+        whole_slot = previous_whole.slot if previous_whole else previous
+        return Whole(whole_slot, shared=len(groups), is_certain=is_repeated)
     return None

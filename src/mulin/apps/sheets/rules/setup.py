@@ -48,11 +48,12 @@ OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
 AS_LABELLED = "as-labelled"
 COUNT = "count:"
-_LOCAL = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
-_DATED = re.compile(
+_PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
+_DATE_OR_BATCH_NUMBER = re.compile(
     r"[\d〇○零一二三四五六七八九]{4}年度?|[\d一二三四五六七八九十]+(?:月份?|日)|第?[\d一二三四]+(?:季度|批|期)|[上下]半年|"
     r"\d{4}[-./]?\d{1,2}(?:[-./]?\d{1,2})?|\(\d+\)|\s"
 )
+_MAX_TITLE_KEY_LENGTH = 120  # that of `RememberedForm.title_key`
 
 
 @dataclass(frozen=True)
@@ -83,7 +84,9 @@ class Slot:
     @property
     def writable(self) -> bool:
         """Return whether the form field takes a value: not a formula, locked, or kept for a seal or signature."""
-        return self.column.writable if self.column else not (self.blank and self.blank.reserved)
+        if self.column:
+            return self.column.writable
+        return not (self.blank and self.blank.reserved)
 
 
 @dataclass(frozen=True)
@@ -101,7 +104,10 @@ class SlotAssignment:
     @property
     def fact(self) -> str:
         """Return the key of the resident data field that fills this form field, or an empty string."""
-        return self.source.split(":")[1] if self.source.startswith((FACT, HEAD, MEMBER, OR_NO, IS)) else ""
+        if not self.source.startswith((FACT, HEAD, MEMBER, OR_NO, IS)):
+            return ""
+        _prefix, key, *_condition = self.source.split(":")
+        return key
 
 
 @dataclass(frozen=True)
@@ -170,13 +176,13 @@ class FormSetup:
         """Return the setup for other communities: no typed values, places, or "no" for unrecorded status flags."""
         slots = {}
         for key, assignment in self.slots.items():
-            if _LOCAL.search(assignment.source):
+            if _PLACE_CONDITION.search(assignment.source):
                 slots[key] = SlotAssignment(AS_LABELLED)
             else:
                 source = assignment.source.replace(OR_NO, FACT)
-                slots[key] = SlotAssignment(source, "", assignment.codes, assignment.guessed)
+                slots[key] = SlotAssignment(source, text="", codes=assignment.codes, guessed=assignment.guessed)
 
-        query = None if _LOCAL.search(self.query or "") else self.query
+        query = None if _PLACE_CONDITION.search(self.query or "") else self.query
         others = {name: setup.strip_local_values() for name, setup in self.others.items()}
         return replace(self, slots=slots, query=query, update_rows=False, title="", others=others)
 
@@ -193,20 +199,26 @@ def list_fillable_form_fields(form: Layout | Document) -> list[Slot]:
             label=mask_identity_numbers_in_text(raw_slot.label),
         )
         key_counts[slot.key] += 1
-        slots.append(slot if key_counts[slot.key] == 1 else replace(slot, key=f"{slot.key}#{key_counts[slot.key]}"))
+        occurrence = key_counts[slot.key]
+        if occurrence > 1:
+            slot = replace(slot, key=f"{slot.key}#{occurrence}")
+        slots.append(slot)
 
     return slots
 
 
 def list_count_table_rows(form: Layout) -> list[Row]:
     """Return a count table's rows and total rows from the top; a table in two halves has two per row number."""
-    return sorted((*form.rows, *form.total_rows), key=lambda row: row.number) if form.kind == "counts" else []
+    if form.kind != "counts":
+        return []
+    return sorted((*form.rows, *form.total_rows), key=lambda row: row.number)
 
 
 def _iter_fields_from_form_layout(form: Layout | Document) -> Iterator[Slot]:
     if isinstance(form, Layout):
         for column in form.columns:
-            if column.number not in form.label_columns and not (form.kind == "counts" and column.heading == "单位"):
+            is_unit_column = form.kind == "counts" and column.heading == "单位"
+            if column.number not in form.label_columns and not is_unit_column:
                 label = " / ".join(column.heads) or column.letter
                 yield Slot("/".join(column.heads), column.heads, label, column=column, printed=column.label)
         for row in list_count_table_rows(form):
@@ -234,4 +246,4 @@ def strip_dates_from_title(title: str) -> str:
     >>> july == strip_dates_from_title("2026年6月份高龄津贴花名册（第2批）")
     True
     """
-    return _DATED.sub("", normalize_input(title))[:120]
+    return _DATE_OR_BATCH_NUMBER.sub("", normalize_input(title))[:_MAX_TITLE_KEY_LENGTH]

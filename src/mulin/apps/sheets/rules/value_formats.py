@@ -14,14 +14,14 @@ from mulin.core.people import phone
 
 _CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")
 _CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")
-_ENDING = re.compile("(?<=.)(?:社区居委会|居委会|村委会|社区|人员|对象|家庭|户口|户籍|[族户性人])$")
+_GENERIC_ENDING = re.compile("(?<=.)(?:社区居委会|居委会|村委会|社区|人员|对象|家庭|户口|户籍|[族户性人])$")
 _NUMERALS = {word: str(number) for number, word in enumerate("一二三四五六七八九", 1)}
 _QUOTED_INSTRUCTION = re.compile(r"""(?:写|填)[成为作]?\s*[“"‘「]([^”"’」]{1,8})[”"’」]""")
-_DAY = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d{1,2})日?)?)?")
-_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")
+_FULL_OR_PARTIAL_DATE = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d{1,2})日?)?)?")
+_PLAIN_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")
 _ACCOUNT_NUMBER = re.compile(r"(?<![\d*])(\d{4})((?: ?\d){4,22}?) ?((?:\d ?){3}\d)(?! ?\d)")
 # The import reads these as a relation or a kind of 户籍, but they say more than the roll knows.
-_NARROWER = re.compile(
+_NARROWER_SPELLING = re.compile(
     "[长次三养继][子女]|独生.|妻(?:子)?|丈?夫|[兄弟姐妹哥]{1,2}|外?祖[父母]|租客|保姆|.在.不在|人户一致|外籍"
 )
 YES = ("是", "有", "√", "✓", "y", "yes")
@@ -66,11 +66,15 @@ def strip_choice_code(choice: str) -> str:
     """
     text = _normalize_text(choice)
     match = _CODE_FIRST.fullmatch(text) or _CODE_LAST.fullmatch(text)
-    return match[1] if match and not re.fullmatch(r"\d+[级岁类人]", text) else text
+    is_figure_with_unit = re.fullmatch(r"\d+[级岁类人]", text)
+    if match and not is_figure_with_unit:
+        return match[1]
+    return text
 
 
 def _normalize_for_loose_match(text: str) -> str:
-    return "".join(_NUMERALS.get(character, character) for character in _ENDING.sub("", text).removeprefix("第"))
+    stem = _GENERIC_ENDING.sub("", text).removeprefix("第")
+    return "".join(_NUMERALS.get(character, character) for character in stem)
 
 
 def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
@@ -81,14 +85,15 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     >>> find_matching_choice(Word("孙"), ["01-户主", "99-其他"]) is None
     True
     """
-    spellings = [spelling for spelling in word.spellings if not _NARROWER.fullmatch(spelling)]
+    spellings = [spelling for spelling in word.spellings if not _NARROWER_SPELLING.fullmatch(spelling)]
     words = [_normalize_text(spelling) for spelling in (word.label, *spellings)]
     entries = {choice: strip_choice_code(choice) for choice in choices}
 
     # Exact label first, then other spellings, then a loose match. An ambiguous level gives no match at all.
-    for wanted_words, compare in (([words[0]], str), (words, str), (words, _normalize_for_loose_match)):
-        wanted_forms = {compare(wanted_word) for wanted_word in wanted_words}
-        if matches := [choice for choice, text in entries.items() if compare(text) in wanted_forms]:
+    exact_label = words[0]
+    for wanted_words, normalize in (([exact_label], str), (words, str), (words, _normalize_for_loose_match)):
+        wanted_forms = {normalize(wanted_word) for wanted_word in wanted_words}
+        if matches := [choice for choice, text in entries.items() if normalize(text) in wanted_forms]:
             return matches[0] if len(matches) == 1 else None
 
     partial_matches = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
@@ -97,8 +102,11 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
 
 def has_code_in_example_row(slot: Slot) -> bool:
     """Return whether the example row shows a code although the form has no code list."""
-    example = _normalize_text(str(slot.column.example)) if slot.column and slot.column.example is not None else ""
-    return not slot.choices and bool(example) and (example.isdigit() or strip_choice_code(example) != example)
+    if slot.choices or not slot.column or slot.column.example is None:
+        return False
+
+    example = _normalize_text(str(slot.column.example))
+    return example.isdigit() or strip_choice_code(example) != example
 
 
 def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
@@ -120,7 +128,9 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
     if word.label in printed_words:
         return FormattedValue(word.label)
 
-    spellings = (printed for printed in printed_words if printed in word.spellings and not _NARROWER.fullmatch(printed))
+    spellings = (
+        printed for printed in printed_words if printed in word.spellings and not _NARROWER_SPELLING.fullmatch(printed)
+    )
     return FormattedValue(next(spellings, word.label))
 
 
@@ -128,7 +138,7 @@ def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value:
     if slot.column and slot.column.tick:
         return FormattedValue(value)
     word = Word("是", (*YES, title)) if value else Word("否", (*NO, f"非{title}"))
-    return _format_choice_value_for_form(word, slot, assignment, "")
+    return _format_choice_value_for_form(word, slot, assignment, notes="")
 
 
 def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
@@ -145,7 +155,7 @@ def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignmen
 
     # A cell holds one entry; which of several marks it names is for the worker to say.
     word = fitting_words[0] if len(fitting_words) == 1 else Word("、".join(word.label for word in fitting_words))
-    return _format_choice_value_for_form(word, slot, assignment, "")
+    return _format_choice_value_for_form(word, slot, assignment, notes="")
 
 
 def format_value_for_form_field(
@@ -158,8 +168,10 @@ def format_value_for_form_field(
         formatted = _format_choice_value_for_form(value, slot, assignment, notes)
     elif isinstance(value, tuple):
         formatted = _format_resident_status_flags(value, slot, assignment)
+    elif isinstance(value, NotRecorded) or value == "":
+        return FormattedValue(None)
     else:
-        return FormattedValue(None if isinstance(value, NotRecorded) or value == "" else value)
+        return FormattedValue(value)
 
     if slot.blank and slot.blank.kind == "boxes" and isinstance(formatted.value, str):
         return FormattedValue([formatted.value], formatted.word, formatted.asks)
@@ -169,7 +181,7 @@ def format_value_for_form_field(
 
 def parse_typed_cell_value(text: str) -> str | Decimal | None:
     """Parse typed text as a number, so that sums include it; texts like 007 and 1940.10 stay texts."""
-    if _NUMBER.fullmatch(text):
+    if _PLAIN_NUMBER.fullmatch(text):
         return Decimal(text)
     return text or None
 
@@ -193,7 +205,12 @@ def mask_account_numbers(text: str) -> str:
     >>> mask_account_numbers("农行 6200 0000 0000 0000 123"), mask_account_numbers("13800000001")
     ('农行 6200********0123', '13800000001')
     """
-    return _ACCOUNT_NUMBER.sub(lambda number: f"{number[1]}********{number[3].replace(' ', '')}", text)
+
+    def mask_middle(match: re.Match[str]) -> str:
+        first_four, _middle, last_four = match.groups()
+        return f"{first_four}********{last_four.replace(' ', '')}"
+
+    return _ACCOUNT_NUMBER.sub(mask_middle, text)
 
 
 def is_masked(text: str) -> bool:
@@ -203,7 +220,7 @@ def is_masked(text: str) -> bool:
 
 def _matches_date(text: str, day: date) -> bool:
     """Return whether a text names a day, or only its month or year."""
-    match = _DAY.match(_normalize_text(text))
+    match = _FULL_OR_PARTIAL_DATE.match(_normalize_text(text))
     if match is None:
         return False
 
@@ -228,9 +245,9 @@ def matches_resident_roll_value(cell_value: object, ours: object, key: str = "")
     if key in {"address", "door", "building"}:
         return is_same_address(their_text, our_text)
 
-    return _normalize_for_loose_match(strip_choice_code(their_text)) == _normalize_for_loose_match(
-        strip_choice_code(our_text)
-    )
+    their_word = _normalize_for_loose_match(strip_choice_code(their_text))
+    our_word = _normalize_for_loose_match(strip_choice_code(our_text))
+    return their_word == our_word
 
 
 def is_same_address(cell_text: str, ours: str) -> bool:

@@ -39,6 +39,7 @@ from mulin.core.refusals import Refusal, require
 STAFF_CHANNELS = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
 RECORD_PERMISSION = "voice.record"
 MOST_ADULTS = 20
+_MAX_NAME_LENGTH = 120  # that of `SurveyAnswer.name`
 
 
 @dataclass(frozen=True)
@@ -104,13 +105,26 @@ def _lock_invitation(survey: Survey, code: str) -> Invitation:
     # Codes are stored only as MACs; trying the fallback keys keeps printed codes valid after a rotation.
     secret_keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
     macs = [codes.compute_code_mac(code, key) for key in secret_keys]
-    invitation = Invitation.objects.select_for_update().filter(code_mac__in=macs).first() if code.strip() else None
+    invitation = None
+    if code.strip():
+        invitation = Invitation.objects.select_for_update().filter(code_mac__in=macs).first()
 
     if invitation is None:
         raise Refusal(_("问卷码不正确，请核对纸上的八位字符。如果看不清，可以打电话给我们。"))
     if invitation.survey_id != survey.pk:
         raise Refusal(_("这是另一份问卷的问卷码，请核对纸上的问卷名称。"))
     return invitation
+
+
+def _require_community_for_open_answer(survey: Survey, filled: FilledForm) -> str:
+    """Return the path of the community chosen for an answer without a code, if the survey takes such answers."""
+    if not survey.open_door:
+        raise Refusal(_("填写本问卷需要纸上的问卷码。如未收到，可以到窗口领取。"))
+
+    path = filled.community.path if filled.community else ""
+    if not path or not path.startswith(survey.place_path):
+        raise Refusal(_("请选择您所在的社区。"))
+    return path
 
 
 def record_survey_answer(
@@ -132,6 +146,7 @@ def record_survey_answer(
     A proxy's answer is replaced by the respondent's own, and that one by an answer a worker enters
     `instead` on request; the earlier one remains as history. A repeated form token returns the first result.
     """
+    is_entered_by_staff = door in STAFF_CHANNELS
     with transaction.atomic():
         earlier_uuid = idempotency.claim_form_token(key, now=now)
         if earlier_uuid is not None:
@@ -139,7 +154,7 @@ def record_survey_answer(
 
         public_surveys = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
         survey = next(iter(public_surveys), None)
-        if survey is None or (door in STAFF_CHANNELS and not by.can_somewhere(RECORD_PERMISSION)):
+        if survey is None or (is_entered_by_staff and not by.can_somewhere(RECORD_PERMISSION)):
             raise Http404
 
         _require_accepting_answers(survey, door, now)
@@ -147,17 +162,13 @@ def record_survey_answer(
 
         invitation = None
         if door == SurveyAnswer.Door.OPEN:
-            if not survey.open_door:
-                raise Refusal(_("填写本问卷需要纸上的问卷码。如未收到，可以到窗口领取。"))
-            path = filled.community.path if filled.community else ""
-            if not path or not path.startswith(survey.place_path):
-                raise Refusal(_("请选择您所在的社区。"))
+            path = _require_community_for_open_answer(survey, filled)
         else:
             invitation = _lock_invitation(survey, code)
             path = invitation.place_path
-            if door in STAFF_CHANNELS and not by.can(RECORD_PERMISSION, path):
+            if is_entered_by_staff and not by.can(RECORD_PERMISSION, path):
                 raise Http404
-            _supersede_earlier_answer(invitation, proxy=proxy, instead=instead and door in STAFF_CHANNELS, now=now)
+            _supersede_earlier_answer(invitation, proxy=proxy, instead=instead and is_entered_by_staff, now=now)
 
         answer = SurveyAnswer.objects.create(
             survey=survey,
@@ -169,16 +180,16 @@ def record_survey_answer(
             adults=filled.adults if survey.counting == CountingUnit.PERSON else 1,
             values=canon.to_canonical_json(values),
             person=person if survey.named else None,
-            name=filled.name.strip()[:120] if survey.named else "",
+            name=filled.name.strip()[:_MAX_NAME_LENGTH] if survey.named else "",
             proxy=proxy,
-            by=by.ref if door in STAFF_CHANNELS else "",
+            by=by.ref if is_entered_by_staff else "",
             stack=stack,
             at=now,
         )
 
-        voice_number = (
-            _record_text_as_voice(survey, answer, words, by=by, now=now, key=key) if filled.reply and words else ""
-        )
+        voice_number = ""
+        if filled.reply and words:
+            voice_number = _record_text_as_voice(survey, answer, words, by=by, now=now, key=key)
         SurveyWords.objects.bulk_create(
             SurveyWords(answer=answer, question=question_key, text=text, voice=voice_number)
             for question_key, text in words.items()
@@ -196,8 +207,9 @@ def _record_text_as_voice(
     survey: Survey, answer: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str
 ) -> str:
     """Record free-text answers as a report (voice), anonymous but for its receipt unless the survey asks names."""
+    recorder = by if answer.by or survey.named else ANONYMOUS
     receipt = intake.record_voice(
-        by=by if answer.by or survey.named else ANONYMOUS,
+        by=recorder,
         now=now,
         words="\n".join(words.values()),
         channel=Channel.SURVEY,
@@ -224,7 +236,8 @@ def _supersede_earlier_answer(invitation: Invitation, *, proxy: bool, instead: b
     if earlier_answer is None:
         return
 
-    if not instead and (proxy or not earlier_answer.proxy):
+    own_answer_follows_proxy = earlier_answer.proxy and not proxy
+    if not instead and not own_answer_follows_proxy:
         raise Answered(
             _("该问卷码已于%(day)s提交过答卷，谢谢您。每户限答一份，如需修改，请打电话或到窗口办理。")
             % {"day": format_short_date(to_local_date(earlier_answer.at))}
