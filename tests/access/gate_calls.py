@@ -21,14 +21,23 @@ import mulin
 from tests.source_code import list_nodes
 
 SOURCE = Path(mulin.__file__).parent
-# For each function of the gate: its kind of question, and the positions of the rows and of the purpose or verb.
+
+
+class Signature(NamedTuple):
+    """The kind of question that a function of the gate answers, and where its arguments stand."""
+
+    kind: str
+    rows_position: int
+    word_position: int  # of the purpose or verb
+
+
 SIGNATURES = {
-    "gate.filter_visible": ("visible", 0, 2),
-    "gate.get_visible_or_404": ("visible", 0, 2),
-    "gate.has_permission": ("may", 2, 1),
-    "gate.require_permission": ("may", 2, 1),
+    "gate.filter_visible": Signature("visible", rows_position=0, word_position=2),
+    "gate.get_visible_or_404": Signature("visible", rows_position=0, word_position=2),
+    "gate.has_permission": Signature("may", rows_position=2, word_position=1),
+    "gate.require_permission": Signature("may", rows_position=2, word_position=1),
 }
-PARAMETERS = {"purpose": "visible", "verb": "may"}
+KIND_BY_POLICY_PARAMETER = {"purpose": "visible", "verb": "may"}
 
 
 class GateCall(NamedTuple):
@@ -42,9 +51,10 @@ def _resolve_dotted_name(node: ast.expr, names: dict[str, Any]) -> Any:
     """The object that a dotted name stands for in a module."""
     if isinstance(node, ast.Name):
         return names.get(node.id)
-    return (
-        getattr(_resolve_dotted_name(node.value, names), node.attr, None) if isinstance(node, ast.Attribute) else None
-    )
+    if isinstance(node, ast.Attribute):
+        owner = _resolve_dotted_name(node.value, names)
+        return getattr(owner, node.attr, None)
+    return None
 
 
 def _list_possible_strings(node: ast.expr, names: dict[str, Any]) -> list[str]:
@@ -63,10 +73,13 @@ def _find_annotated_class(annotation: Any, names: dict[str, Any]) -> type | None
         return annotation
     if isinstance(annotation, str):
         annotation = ast.parse(annotation, mode="eval").body
-    if not isinstance(annotation, ast.expr):
-        return next((argument for argument in getattr(annotation, "__args__", ()) if isinstance(argument, type)), None)
-    if isinstance(annotation, ast.BinOp | ast.Subscript):
-        return _find_annotated_class(annotation.left if isinstance(annotation, ast.BinOp) else annotation.slice, names)
+    if not isinstance(annotation, ast.expr):  # an annotation that Python has already evaluated
+        type_arguments = getattr(annotation, "__args__", ())
+        return next((argument for argument in type_arguments if isinstance(argument, type)), None)
+    if isinstance(annotation, ast.BinOp):
+        return _find_annotated_class(annotation.left, names)
+    if isinstance(annotation, ast.Subscript):
+        return _find_annotated_class(annotation.slice, names)
 
     target = _resolve_dotted_name(annotation, names)
     return target if isinstance(target, type) else None
@@ -80,7 +93,10 @@ def _find_attribute_class(owner: type | None, name: str) -> type | None:
         with suppress(FieldDoesNotExist):
             return owner._meta.get_field(name).related_model
         return owner
-    return _find_annotated_class(inspect.get_annotations(owner).get(name), vars(import_module(owner.__module__)))
+
+    annotation = inspect.get_annotations(owner).get(name)
+    module_names = vars(import_module(owner.__module__))
+    return _find_annotated_class(annotation, module_names)
 
 
 class _Function:
@@ -95,39 +111,45 @@ class _Function:
             if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
                 name = statement.targets[0].id
                 inferred = self.infer(statement.value)
-                self.known[name] = inferred if self.known.get(name, inferred) is inferred else None
+                # A name that is bound to different classes has no known class.
+                is_in_conflict = name in self.known and self.known[name] is not inferred
+                self.known[name] = None if is_in_conflict else inferred
 
     def infer(self, node: ast.expr) -> type | None:
         if isinstance(node, ast.Name) and node.id in self.known:
             return self.known[node.id]
 
         if isinstance(node, ast.Call):
-            if ast.unparse(node.func) in {"gate.get_visible_or_404", "gate.filter_visible"}:
-                return self.infer(node.args[0])
-            return self.infer(node.func)
+            filters_first_argument = ast.unparse(node.func) in {"gate.get_visible_or_404", "gate.filter_visible"}
+            source_of_class = node.args[0] if filters_first_argument else node.func
+            return self.infer(source_of_class)
 
         target = _resolve_dotted_name(node, self.names)
         if isinstance(target, type):
             return target
         if inspect.isfunction(target):
-            return _find_annotated_class(target.__annotations__.get("return"), inspect.unwrap(target).__globals__)
-
-        return _find_attribute_class(self.infer(node.value), node.attr) if isinstance(node, ast.Attribute) else None
+            return_annotation = target.__annotations__.get("return")
+            return _find_annotated_class(return_annotation, inspect.unwrap(target).__globals__)
+        if isinstance(node, ast.Attribute):
+            return _find_attribute_class(self.infer(node.value), node.attr)
+        return None
 
 
 def _find_calls_in(function: ast.FunctionDef, module: str) -> Iterator[GateCall]:
     names = vars(import_module(module))
     for call in ast.walk(function):
-        if isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute):
-            signature = SIGNATURES.get(f"{getattr(call.func.value, 'id', '')}.{call.func.attr}")
-            if signature and len(call.args) == 3:
-                kind, rows_position, word_position = signature
-                inferred = _Function(function, names).infer(call.args[rows_position])
-                model = inferred if inferred and issubclass(inferred, Model) else None
-                yield from (
-                    GateCall(kind, text, model, module)
-                    for text in _list_possible_strings(call.args[word_position], names)
-                )
+        if not isinstance(call, ast.Call) or not isinstance(call.func, ast.Attribute):
+            continue
+        owner_name = getattr(call.func.value, "id", "")
+        signature = SIGNATURES.get(f"{owner_name}.{call.func.attr}")
+        if signature is None or len(call.args) != 3:
+            continue
+
+        inferred = _Function(function, names).infer(call.args[signature.rows_position])
+        is_model = inferred is not None and issubclass(inferred, Model)
+        model = inferred if is_model else None
+        for word in _list_possible_strings(call.args[signature.word_position], names):
+            yield GateCall(signature.kind, word, model, module)
 
 
 def find_gate_calls() -> set[GateCall]:
@@ -136,7 +158,8 @@ def find_gate_calls() -> set[GateCall]:
     for path in SOURCE.rglob("*.py"):
         text = path.read_text(encoding="utf-8")
         if any(f"{name}(" in text for name in SIGNATURES):
-            module = ".".join(path.relative_to(SOURCE.parent).with_suffix("").parts).removesuffix(".__init__")
+            module_path = path.relative_to(SOURCE.parent).with_suffix("")
+            module = ".".join(module_path.parts).removesuffix(".__init__")
             for node in list_nodes(text):
                 if isinstance(node, ast.FunctionDef):
                     calls.update(_find_calls_in(node, module))
@@ -146,8 +169,14 @@ def find_gate_calls() -> set[GateCall]:
 
 def find_special_cases(policy: object) -> Iterator[tuple[str, str]]:
     """The purposes and verbs that a policy compares its argument with, each with its kind of question."""
-    for cls in type(policy).__mro__[:-1]:
+    *policy_classes, _object = type(policy).__mro__
+    for cls in policy_classes:
         names = vars(import_module(cls.__module__))
-        for node in ast.walk(ast.parse(textwrap.dedent(inspect.getsource(cls)))):
-            if isinstance(node, ast.Compare) and (kind := PARAMETERS.get(getattr(node.left, "id", ""))):
-                yield from ((kind, text) for text in _list_possible_strings(node.comparators[0], names))
+        source = textwrap.dedent(inspect.getsource(cls))
+        for node in ast.walk(ast.parse(source)):
+            if not isinstance(node, ast.Compare) or not isinstance(node.left, ast.Name):
+                continue
+            kind = KIND_BY_POLICY_PARAMETER.get(node.left.id)
+            if kind:
+                for word in _list_possible_strings(node.comparators[0], names):
+                    yield kind, word

@@ -43,7 +43,10 @@ Question = tuple[str, str]  # its kind, and the purpose, verb or function
 
 
 def parse_roles(text: str) -> set[str]:
-    roles = {role for word in text.split() for role in GROUPS.get(word, {word})}
+    roles: set[str] = set()
+    for word in text.split():
+        roles |= GROUPS.get(word, {word})
+
     assert roles <= ROLES.keys(), f"unknown roles: {roles - ROLES.keys()}"
     return roles
 
@@ -51,19 +54,21 @@ def parse_roles(text: str) -> set[str]:
 def parse_table(text: str) -> dict[Question, dict[str, set[str]]]:
     """For each question, the roles that get a yes for each row."""
     table: dict[Question, dict[str, set[str]]] = {}
-    lines: dict[str, set[str]] = {}
-    for line in filter(None, map(str.strip, text.splitlines())):
-        if re.match(r"(visible|may|query|check):", line):
-            lines = {}
+    roles_by_row: dict[str, set[str]] = {}
+    lines = [line.strip() for line in text.splitlines() if line.strip()]
+    for line in lines:
+        is_heading = re.match(r"(visible|may|query|check):", line)
+        if is_heading:
+            roles_by_row = {}  # shared by the heading's questions; the lines below it fill it
             for kind, words in re.findall(r"(\w+): ([^|]+)", line):
                 for word in words.split():
                     assert (kind, word) not in table, f"asked twice: {kind} {word}"
-                    table[kind, word] = lines
+                    table[kind, word] = roles_by_row
         else:
             row, roles = re.split(r" {2,}", line, maxsplit=1)
             row = "any" if row == "any other" else row
-            assert row not in lines, f"two lines for {row}"
-            lines[row] = parse_roles(roles)
+            assert row not in roles_by_row, f"two lines for {row}"
+            roles_by_row[row] = parse_roles(roles)
 
     return table
 
@@ -82,10 +87,10 @@ class Table:
         for (kind, word), lines in self.expected.items():
             assert lines.keys() - {"any"} <= rows.keys(), f"no such row: {lines.keys() - rows.keys()}"
             assert "any" in lines or lines.keys() == rows.keys(), f"no line for {rows.keys() - lines.keys()}"
-            answers = {role: self._ask(kind, word, viewer, rows) for role, viewer in viewers.items()}
+            granted_rows_by_role = {role: self._ask(kind, word, viewer, rows) for role, viewer in viewers.items()}
             for name in rows:
                 expected_roles = lines[name] if name in lines else lines["any"]
-                admitted_roles = {role for role, names in answers.items() if name in names}
+                admitted_roles = {role for role, granted_rows in granted_rows_by_role.items() if name in granted_rows}
                 if admitted_roles != expected_roles:
                     let_in = sorted(admitted_roles - expected_roles)
                     kept_out = sorted(expected_roles - admitted_roles)
@@ -111,31 +116,36 @@ def _call_unless_404(function: Callable[..., Any], *arguments: object) -> Any:
 
 
 def _find_visible(model: type[Model], purpose: str, viewer: Viewer, rows: Rows) -> list[str]:
-    names = {row.pk: name for name, row in rows.items() if type(row) is model}
-    offered_rows = model._default_manager.filter(pk__in=list(names))
+    name_by_id = {row.pk: name for name, row in rows.items() if type(row) is model}
+    offered_rows = model._default_manager.filter(pk__in=list(name_by_id))
     visible_rows = gate.filter_visible(offered_rows, viewer, purpose)
-    visible_ids = list(names if visible_rows is offered_rows else visible_rows.values_list("pk", flat=True))
+    if visible_rows is offered_rows:  # nothing was filtered out, so no query is needed
+        return list(name_by_id.values())
 
-    assert len(visible_ids) == len(names.keys() & visible_ids), (
-        f"{purpose} gives a row twice, or one that was not offered"
-    )
+    visible_ids = list(visible_rows.values_list("pk", flat=True))
+    distinct_offered_ids = name_by_id.keys() & visible_ids
+    assert len(visible_ids) == len(distinct_offered_ids), f"{purpose} gives a row twice, or one that was not offered"
 
-    return [names[row_id] for row_id in visible_ids]
+    return [name_by_id[row_id] for row_id in visible_ids]
 
 
 def access_table(
     models: type[Model] | tuple[type[Model], ...], text: str, **functions: Callable[..., Any]
 ) -> Callable[[Callable[[Town], Rows]], Callable[[], None]]:
     """Turn a function that makes named rows into the test of a table. `functions` are its queries and checks."""
-    table = Table(models if isinstance(models, tuple) else (models,), parse_table(text), functions)
+    if not isinstance(models, tuple):
+        models = (models,)
+    table = Table(models, parse_table(text), functions)
 
     def decorate(make_rows: Callable[[Town], Rows]) -> Callable[[], None]:
         @pytest.mark.django_db
         def test() -> None:
             with time_machine.travel(NOW, tick=False):
                 town = Town()
-                rows = {name: type(row)._default_manager.get(pk=row.pk) for name, row in make_rows(town).items()}
-                if faults := list(table.find_faults(town.viewers, rows)):
+                made_rows = make_rows(town)
+                stored_rows = {name: type(row)._default_manager.get(pk=row.pk) for name, row in made_rows.items()}
+                faults = list(table.find_faults(town.viewers, stored_rows))
+                if faults:
                     pytest.fail("\n".join(faults), pytrace=False)
 
         test.table = table  # type: ignore[attr-defined]

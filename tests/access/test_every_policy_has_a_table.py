@@ -25,7 +25,8 @@ def table_questions() -> dict[type[Model], set[Question]]:
     """The questions that the tables put about each model."""
     questions_by_model = defaultdict(set)
     for path in ROOT.glob("tests/**/test_policies*.py"):
-        module = import_module(".".join(path.relative_to(ROOT).with_suffix("").parts))
+        module_path = path.relative_to(ROOT).with_suffix("")
+        module = import_module(".".join(module_path.parts))
         for name, test in vars(module).items():
             if name.startswith("test_") and hasattr(test, "table"):
                 for model in test.table.models:
@@ -34,11 +35,15 @@ def table_questions() -> dict[type[Model], set[Question]]:
 
 
 def test_every_policy_has_a_table_for_seeing_and_for_doing(table_questions):
-    kinds = {
-        model._meta.label: {kind for kind, _word in table_questions[model]} for model in gate.get_registered_policies()
-    }
-    assert len(kinds) > 90
-    assert [label for label, model_kinds in kinds.items() if not model_kinds >= {"visible", "may"}] == []
+    models = gate.get_registered_policies()
+    incomplete_models = []
+    for model in models:
+        kinds = {kind for kind, _word in table_questions[model]}
+        if "visible" not in kinds or "may" not in kinds:
+            incomplete_models.append(model._meta.label)
+
+    assert len(models) > 90
+    assert incomplete_models == []
 
 
 def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(table_questions):
@@ -47,30 +52,32 @@ def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(table_questi
         for model, policy in gate.get_registered_policies().items()
         for question in find_special_cases(policy)
     }
+    missing_questions = [
+        (model._meta.label, question) for model, question in special_cases if question not in table_questions[model]
+    ]
+
     assert (Visit, ("visible", "confirm")) in special_cases
-    assert (
-        sorted(
-            (model._meta.label, *question)
-            for model, question in special_cases
-            if question not in table_questions[model]
-        )
-        == []
-    )
+    assert sorted(missing_questions) == []
 
 
 def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(table_questions):
     """Where the model of a call is unknown, a table of the same app or of core must have the question."""
     calls = find_gate_calls()
-    assert {("visible", "export", Visit), ("may", "answer", Matter)} <= {call[:3] for call in calls}
+    asked_questions = {(call.kind, call.word, call.model) for call in calls}
+    assert ("visible", "export", Visit) in asked_questions
+    assert ("may", "answer", Matter) in asked_questions
     assert all(name.removeprefix("gate.") in vars(gate) for name in SIGNATURES)
 
-    def candidates(module: str) -> list[type[Model]]:
-        app = ".".join(module.split(".")[:3]) if module.startswith("mulin.apps.") else "mulin"
-        return [model for model in table_questions if model.__module__.startswith((app, "mulin.core."))]
+    def list_candidate_models(module: str) -> list[type[Model]]:
+        package = "mulin"
+        if module.startswith("mulin.apps."):
+            app_name = module.removeprefix("mulin.apps.").split(".")[0]
+            package = f"mulin.apps.{app_name}"
+        return [model for model in table_questions if model.__module__.startswith((package, "mulin.core."))]
 
     missing_questions = []
     for call in calls:
-        models = [call.model] if call.model else candidates(call.module)
+        models = [call.model] if call.model else list_candidate_models(call.module)
         if not any((call.kind, call.word) in table_questions[model] for model in models):
             label = call.model._meta.label if call.model else "some model"
             missing_questions.append(f"{call.module}: {call.kind} {call.word} of {label}")
@@ -81,12 +88,14 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(table_questio
 def test_a_table_names_who_is_wrongly_let_in_or_kept_out(db):
     town = Town()
     rows = {"card": town.make(Card, person=town.resident)}
-    wrong_table = Table((Card,), parse_table("visible: read | may: read\n card  worker secretary unit"), {})
+    expected = parse_table("visible: read | may: read\n card  worker secretary unit")
+    wrong_table = Table(models=(Card,), expected=expected, functions={})
 
     assert list(wrong_table.find_faults(town.viewers, rows)) == [
         "visible read, card: let in ['office'], kept out ['unit']",
         "may read, card: let in ['office'], kept out ['unit']",
     ]
 
+    rows["second card"] = town.make(Card)
     with pytest.raises(AssertionError, match="no line for"):
-        list(wrong_table.find_faults(town.viewers, {**rows, "second card": town.make(Card)}))
+        list(wrong_table.find_faults(town.viewers, rows))

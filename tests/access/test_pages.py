@@ -7,7 +7,7 @@ from configparser import ConfigParser
 from pathlib import Path
 
 import pytest
-from django.http import Http404
+from django.http import Http404, HttpRequest
 from django.test import RequestFactory
 from django.urls import URLResolver, get_resolver
 
@@ -61,16 +61,15 @@ def read_expected_audiences() -> dict[str, str]:
     """The audience of each URL name."""
     table = ConfigParser()
     table.read(Path(__file__).with_name("pages.ini"), encoding="utf-8")
-    lines = [
-        (f"{namespace}:{name}", audience)
-        for namespace in table.sections()
-        for audience, names in table[namespace].items()
-        for name in names.split()
-    ]
+    audience_by_url_name = {}
+    for namespace in table.sections():
+        for audience, names in table[namespace].items():
+            for name in names.split():
+                url_name = f"{namespace}:{name}"
+                assert url_name not in audience_by_url_name, "a name has two lines"
+                audience_by_url_name[url_name] = audience
 
-    assert len(lines) == len(dict(lines)), "a name has two lines"
-
-    return dict(lines)
+    return audience_by_url_name
 
 
 def find_views(resolver: URLResolver, namespace: str = "portal") -> Iterator[tuple[str, View]]:
@@ -89,7 +88,11 @@ def describe_audience(view: View) -> str:
     words += [verb for verb in (admission.verb, admission.or_verb) if verb]
 
     audience = " or ".join(words)
-    return f"program of {audience}".removesuffix(" of everybody") if view.csrf_exempt else audience
+    if not view.csrf_exempt:
+        return audience
+    if audience == "everybody":
+        return "program"
+    return f"program of {audience}"
 
 
 def test_every_address_declares_the_audience_of_its_line():
@@ -100,13 +103,22 @@ def test_every_address_declares_the_audience_of_its_line():
     assert not expected - declared, "these lines of pages.ini have no such address"
 
 
+def get_redirect_or_404(view: View, request: HttpRequest) -> str:
+    """Call the view and return where it redirects, or "404"."""
+    try:
+        return view(request).headers["Location"]
+    except Http404:
+        return "404"
+
+
 def test_every_view_admits_its_audience_and_turns_away_the_others(db):
     """A visitor who is not signed in is sent to the sign-in page; everybody else, and every form, gets 404."""
     viewers = Town().viewers
     expected = read_expected_audiences()
     requests = {"GET": RequestFactory().get("/"), "POST": RequestFactory().post("/")}
     for name, view in find_views(get_resolver()):
-        admitted_roles = parse_roles(AUDIENCES[expected.get(name, describe_audience(view))])
+        audience = expected.get(name, describe_audience(view))
+        admitted_roles = parse_roles(AUDIENCES[audience])
 
         assert {role for role, viewer in viewers.items() if view.admission.admits(viewer)} == admitted_roles, name
 
@@ -114,12 +126,11 @@ def test_every_view_admits_its_audience_and_turns_away_the_others(db):
             for role in ROLES.keys() - admitted_roles:
                 request = requests[method]
                 request.viewer = viewers[role]
-                try:
-                    location = view(request).headers["Location"]
-                except Http404:
-                    location = "404"
+                location = get_redirect_or_404(view, request)
+
                 goes_to_sign_in = method == "GET" and role in {"passer_by", "slip_holder"}
-                assert location == ("/in/?next=/" if goes_to_sign_in else "404"), (name, method, role)
+                expected_location = "/in/?next=/" if goes_to_sign_in else "404"
+                assert location == expected_location, (name, method, role)
 
 
 def test_a_link_is_offered_only_to_whom_its_page_admits(db):
@@ -128,7 +139,12 @@ def test_a_link_is_offered_only_to_whom_its_page_admits(db):
 
 
 def test_a_page_that_names_no_audience_admits_nobody(db):
+    @declare_page_access()
+    def view(_request):
+        pytest.fail("the view ran")
+
     request = RequestFactory().get("/")
     request.viewer = Town().viewers["office"]
+
     with pytest.raises(Http404):
-        declare_page_access()(lambda _request: pytest.fail("the view ran"))(request)
+        view(request)

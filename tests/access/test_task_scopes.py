@@ -13,10 +13,11 @@ from tests.world import NOON
 PLACE = "BG/ZZ/"
 UNIT = "0123456789abcdef0123456789abcdef"
 LOGIN = "login:someone"
+ALL_VERBS = {verb for role in ROLES.values() for verb in role.verbs}
 VIEWER = Viewer(
     ref=LOGIN,
     groups=frozenset({UNIT}),
-    grants=tuple(Grant(verb, PLACE) for verb in sorted({verb for role in ROLES.values() for verb in role.verbs})),
+    grants=tuple(Grant(verb, PLACE) for verb in sorted(ALL_VERBS)),
 )
 NARROWED_BY = {
     "meetings.attend": UNIT,
@@ -36,11 +37,15 @@ WHOLE_STREET = {
 
 
 def is_narrowed(kind: tasks.TaskType) -> bool:
+    """Whether the query for these tasks mentions the viewer's place, or what `NARROWED_BY` names instead."""
     try:
         _sql, values = kind.rows(VIEWER, NOON).query.sql_with_params()
     except EmptyResultSet:
         return True
-    return any(NARROWED_BY.get(kind.name, PLACE) in str(value).replace("-", "") for value in values)
+
+    narrowing_value = NARROWED_BY.get(kind.name, PLACE)
+    # UNIT is a UUID written without hyphens.
+    return any(narrowing_value in str(value).replace("-", "") for value in values)
 
 
 @pytest.mark.django_db

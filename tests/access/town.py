@@ -66,7 +66,7 @@ class Town:
 
     def __init__(self) -> None:
         self._serial = count(1)
-        self.street = self.add_place("street", "BG", None)
+        self.street = self.add_place("street", "BG", parent=None)
         self.here = self.add_place("community", "GH", self.street)
         self.there = self.add_place("community", "GHX", self.street)  # its code begins like the first
         self.building = self.add_place("building", "3", self.here)
@@ -94,27 +94,40 @@ class Town:
     def make(self, model: type[Row], /, **fields: Any) -> Row:
         """Store a row. What it needs beyond the given fields is filled in, and lies in the resident's community."""
         for field in model._meta.concrete_fields:
+            is_optional = field.null or field.has_default() or field.auto_created
             if field.name == "place_path":
                 fields.setdefault("place_path", self._path_of(fields))
-            elif field.name not in fields and not (field.null or field.has_default() or field.auto_created):
+            elif field.name not in fields and not is_optional:
                 fields[field.name] = self._fill(field)
         return model._default_manager.create(**fields)
 
     def _path_of(self, fields: dict[str, Any]) -> str:
         if isinstance(fields.get("place"), Place):
             return fields["place"].path
-        return fields["person"].place_path if fields.get("person") else self.here.path
+        if fields.get("person"):
+            return fields["person"].place_path
+        return self.here.path
 
     def _fill(self, field: models.Field) -> Any:
+        if field.related_model is Place:
+            return self.here
         if field.related_model:
-            return self.here if field.related_model is Place else self.make(field.related_model)
+            return self.make(field.related_model)
         if isinstance(field, models.CharField | models.TextField):
             return f"n{next(self._serial)}" if field.unique else ""
-        fixed_values = {"DateTimeField": NOW, "DateField": TODAY, "UUIDField": uuid4(), "BooleanField": False}
-        return {**fixed_values, "BinaryField": b""}.get(field.get_internal_type(), next(self._serial))
+
+        value_by_field_type = {
+            "DateTimeField": NOW,
+            "DateField": TODAY,
+            "UUIDField": uuid4(),
+            "BooleanField": False,
+            "BinaryField": b"",
+        }
+        return value_by_field_type.get(field.get_internal_type(), next(self._serial))
 
     def add_place(self, kind: str, code: str, parent: Place | None) -> Place:
-        return Place.objects.create(kind=kind, code=code, path=f"{parent.path if parent else ''}{code}/", parent=parent)
+        parent_path = parent.path if parent else ""
+        return Place.objects.create(kind=kind, code=code, path=f"{parent_path}{code}/", parent=parent)
 
     def add_person(
         self, name: str = "somebody", *, lives_with: Person | None = None, at: Place | None = None, **more: Any
@@ -134,7 +147,9 @@ class Town:
             more = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW - 9 * HOUR, "next_due": TODAY, **more}
         if state == "ended":
             more.setdefault("ended_at", NOW - HOUR)
-        helper_record = Helper.objects.filter(person=helper).first() or self.make(Helper, person=helper, capacity=3)
+        helper_record = Helper.objects.filter(person=helper).first()
+        if helper_record is None:
+            helper_record = self.make(Helper, person=helper, capacity=3)
         return self.make(Pair, helper=helper_record, person=person, state=state, **more)
 
     def add_role(self, role: str, granted: str, place: Place) -> None:
@@ -169,6 +184,7 @@ class Town:
     def _add_staff(self) -> None:
         self._add_login("unit", "unit", group=self.unit)
         self._add_login("other_unit", "unit", group=self.other_unit)
+        # The viewer's key in `ROLES`, the role that is granted, where, and the dates that differ from "since long ago".
         grants: list[tuple[str, str, Place, dict[str, Any]]] = [
             ("worker", "worker", self.here, {"starts_on": TODAY}),
             ("secretary", "secretary", self.here, {"ends_on": TODAY}),
@@ -184,5 +200,7 @@ class Town:
             ("local_steward", "steward", self.here, {}),
         ]
         for role, granted_role, place, dates in grants:
-            login = self.logins.get(role) or self._add_login(role, "staff", place=place, resident=self.people.get(role))
-            RoleGrant.objects.create(login=login, role=granted_role, place=place, **{"starts_on": LONG_AGO, **dates})
+            if role not in self.logins:
+                self._add_login(role, "staff", place=place, resident=self.people.get(role))
+            grant_dates = {"starts_on": LONG_AGO, **dates}
+            RoleGrant.objects.create(login=self.logins[role], role=granted_role, place=place, **grant_dates)

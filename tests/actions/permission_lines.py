@@ -33,6 +33,7 @@ HERE = "BG/GH/"
 ELSEWHERE = "BG/YX/"
 SIGNED_IN = "signed in"
 EVERY_VERB = tuple(Grant(verb, path) for verb in PERMISSIONS for path in (STREET, HERE))
+# For each way in which a line places a verb ("" is here), the places at which holding it is not enough.
 TOO_NARROW = {"": (ELSEWHERE,), "at street": (HERE, ELSEWHERE), "anywhere": (), "elsewhere": (HERE,)}
 
 
@@ -62,11 +63,12 @@ class Verb:
     where: str
 
     def is_held_by(self, viewer: Viewer) -> bool:
-        path = {"at street": STREET, "elsewhere": ELSEWHERE}.get(self.where, HERE)
-        return any(
-            grant.verb == self.name and (self.where == "anywhere" or path.startswith(grant.path))
-            for grant in viewer.grants
-        )
+        held_at = [grant.path for grant in viewer.grants if grant.verb == self.name]
+        if self.where == "anywhere":
+            return bool(held_at)
+
+        needed_at = {"at street": STREET, "elsewhere": ELSEWHERE}.get(self.where, HERE)
+        return any(needed_at.startswith(path) for path in held_at)
 
 
 @dataclass(frozen=True)
@@ -77,7 +79,9 @@ class Way:
     verbs: tuple[Verb, ...]
 
     def is_open_to(self, name: str, viewer: Viewer) -> bool:
-        return self.party in {"", name} or (self.party == SIGNED_IN and bool(viewer.ref))
+        if not self.party or self.party == name:
+            return True
+        return self.party == SIGNED_IN and bool(viewer.ref)
 
 
 class Line:
@@ -91,12 +95,14 @@ class Line:
 
     @property
     def parties(self) -> set[str]:
-        return {*self.barred, *(way.party for way in self.ways)} - {"", SIGNED_IN}
+        way_parties = {way.party for way in self.ways}
+        return (way_parties | set(self.barred)) - {"", SIGNED_IN}
 
     def allows(self, name: str, viewer: Viewer) -> bool:
-        return name not in self.barred and any(
-            way.is_open_to(name, viewer) and all(verb.is_held_by(viewer) for verb in way.verbs) for way in self.ways
-        )
+        if name in self.barred:
+            return False
+        open_ways = [way for way in self.ways if way.is_open_to(name, viewer)]
+        return any(all(verb.is_held_by(viewer) for verb in way.verbs) for way in open_ways)
 
     def near_misses(self, name: str, viewer: Viewer) -> dict[str, tuple[Grant, ...]]:
         """Return the widest grants with which the viewer must still be refused, keyed by what they lack.
@@ -104,22 +110,34 @@ class Line:
         They hold every other verb in the whole street, so a check of the wrong verb passes. They hold the lacking
         verbs in the wrong place, so a check that ignores the place passes too.
         """
+        open_ways = [way for way in self.ways if way.is_open_to(name, viewer)]
         misses = {}
-        for lacking_verbs in product(*(way.verbs for way in self.ways if way.is_open_to(name, viewer))):
+        # To be refused, the viewer has to lack one verb of every way that is open to them.
+        for lacking_verbs in product(*(way.verbs for way in open_ways)):
             lacking_names = {verb.name for verb in lacking_verbs}
             other_grants = [grant for grant in EVERY_VERB if grant.verb not in lacking_names]
-            misplaced_grants = [
-                Grant(verb_name, path)
-                for verb_name, path in product(lacking_names, (HERE, ELSEWHERE))
-                if all(path in TOO_NARROW[verb.where] for verb in lacking_verbs if verb.name == verb_name)
-            ]
-            description = ", ".join(sorted({f"{verb.name} {verb.where or 'here'}" for verb in lacking_verbs}))
-            misses[f"every verb but {description}" if description else "every verb"] = (
-                *other_grants,
-                *misplaced_grants,
-            )
+            misses[_describe_near_miss(lacking_verbs)] = (*other_grants, *_list_misplaced_grants(lacking_verbs))
 
         return misses
+
+
+def _list_misplaced_grants(verbs: tuple[Verb, ...]) -> list[Grant]:
+    """Return grants of these verbs in the communities where holding them satisfies none of the verbs."""
+    grants = []
+    for verb_name in {verb.name for verb in verbs}:
+        needed_places = [verb.where for verb in verbs if verb.name == verb_name]
+        for path in (HERE, ELSEWHERE):
+            is_too_narrow = all(path in TOO_NARROW[where] for where in needed_places)
+            if is_too_narrow:
+                grants.append(Grant(verb_name, path))
+    return grants
+
+
+def _describe_near_miss(lacking_verbs: tuple[Verb, ...]) -> str:
+    if not lacking_verbs:
+        return "every verb"
+    descriptions = {f"{verb.name} {verb.where or 'here'}" for verb in lacking_verbs}
+    return "every verb but " + ", ".join(sorted(descriptions))
 
 
 def _parse_way(text: str) -> Way:

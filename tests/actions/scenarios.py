@@ -32,6 +32,8 @@ from tests import world
 from tests.actions.permission_lines import EVERY_VERB, Action, Line
 from tests.world import _create_viewer
 
+NO_PARTY = ""  # stands where a party's name is asked for and the caller is none of the parties
+
 
 def get_action_name(action: Action) -> str:
     return f"{action.__module__}.{action.__name__}"
@@ -53,17 +55,22 @@ class Scene:
         self.worker = town.worker
         self.colleague = town.colleague
         self.clerk = town.clerk
-        self.secretary = _create_viewer("gh-secretary", "secretary", town.gh, None)
-        self.steward = _create_viewer("steward", "steward", town.street, None)
+        self.secretary = _create_viewer("gh-secretary", "secretary", town.gh, group=None)
+        self.steward = _create_viewer("steward", "steward", town.street, group=None)
         self._staff = town.stranger
         other_units = {str(town.water.uuid), str(Group.objects.get(key="YX:committee").uuid)}
+        neighbour = build_resident_viewer(self.person("邻居老孙"))
         self._parties = {
             "passer-by": ANONYMOUS,
-            "neighbour": replace(build_resident_viewer(self.person("邻居老孙")), home=town.gh.path),
+            "neighbour": replace(neighbour, home=town.gh.path),
             "other unit": replace(town.water_unit, groups=frozenset(other_units)),
         }
         self.faults: list[str] = []
-        self._unplayed = {(action, party) for action, text in table.items() for party in {"", *Line(text).parties}}
+
+        # Each action has to be called at all, and also while each party of its line is there.
+        self._unplayed: set[tuple[Action, str]] = set()
+        for action, text in table.items():
+            self._unplayed |= {(action, party) for party in (NO_PARTY, *Line(text).parties)}
 
     @property
     def today(self) -> date:
@@ -114,28 +121,29 @@ class Scene:
         if allowed:
             assert line.parties <= set(self._parties), f"{allowed}: no such party"
         else:
-            self._unplayed -= {(action, party) for party in ("", *self._parties)}
+            self._unplayed -= {(action, party) for party in (NO_PARTY, *self._parties)}
 
-        for label, viewer, expected in self._callers(line):
-            if expected and viewer == by:
-                continue
+        for label, viewer, is_allowed in self._callers(line):
+            if is_allowed and viewer == by:
+                continue  # the real call below is this viewer's
             with transaction.atomic():
                 own_args, own_kwargs = deepcopy((args, kwargs))  # actions change the rows they are given
                 try:
-                    accepted = bool(succeeded(action(*own_args, by=viewer, **own_kwargs)))
+                    trial_result = action(*own_args, by=viewer, **own_kwargs)
+                    accepted = bool(succeeded(trial_result))
                     reason = ""
                 except (Http404, Refusal) as refusal:
                     accepted = False
                     reason = f" ({refusal!r})"
                 transaction.set_rollback(True)
-            if accepted != expected:
+            if accepted != is_allowed:
                 outcome = "accepted" if accepted else "refused"
                 self.faults.append(
                     f'{get_action_name(action)} {outcome} {label}{reason}, but its line is "{line.text}"'
                 )
 
         names_of_caller = [name for name, party in self._parties.items() if party == by]
-        if not any(line.allows(name, by) for name in ("", *names_of_caller)):
+        if not any(line.allows(name, by) for name in (NO_PARTY, *names_of_caller)):
             self.faults.append(f'{get_action_name(action)} is played by {by.name}, but its line is "{line.text}"')
 
         result = action(*args, by=by, **kwargs)
@@ -153,7 +161,7 @@ class Scene:
                 for label, grants in line.near_misses(name, viewer).items():
                     yield f"{name} with {label}", replace(viewer, grants=grants), False
 
-        for label, grants in line.near_misses("", self._staff).items():
+        for label, grants in line.near_misses(NO_PARTY, self._staff).items():
             yield f"staff with {label}", replace(self._staff, grants=grants), False
 
     def unplayed(self) -> list[str]:

@@ -8,6 +8,7 @@ from collections import Counter
 from functools import cache
 from importlib import import_module
 from pathlib import Path
+from types import ModuleType
 
 from tests.actions.permission_lines import Action, Open, Step
 from tests.actions.scenarios import get_action_name
@@ -15,21 +16,25 @@ from tests.source_code import parse_module
 
 ROOT = Path(__file__).parents[2]
 ONLY_RUN_BY_THE_OPERATOR = ("mulin.bench.", "mulin.demo.")
-LAZY = ("Iterator[", "Generator[", "AbstractContextManager[")
+LAZY_RETURN_TYPES = ("Iterator[", "Generator[", "AbstractContextManager[")
 
 
 def get_module_name(path: Path, root: Path) -> str:
-    return ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
+    module_path = path.relative_to(root).with_suffix("")
+    return ".".join(module_path.parts).removesuffix(".__init__")
 
 
 def is_action(function: ast.FunctionDef) -> bool:
     """Whether it is public and takes the keyword `by: Viewer`; one that yields is a block or rows for a table."""
-    takes_by = any(
-        argument.arg == "by" and argument.annotation and ast.unparse(argument.annotation).endswith("Viewer")
-        for argument in function.args.kwonlyargs
-    )
-    returns = ast.unparse(function.returns) if function.returns else ""
-    return takes_by and not function.name.startswith("_") and not returns.startswith(LAZY)
+    if function.name.startswith("_"):
+        return False
+    if function.returns and ast.unparse(function.returns).startswith(LAZY_RETURN_TYPES):
+        return False
+
+    for argument in function.args.kwonlyargs:
+        if argument.arg == "by" and argument.annotation:
+            return ast.unparse(argument.annotation).endswith("Viewer")
+    return False
 
 
 @cache
@@ -48,14 +53,17 @@ def find_actions_in_source() -> set[str]:
 def list_permission_lines() -> list[tuple[Action, str | Open | Step]]:
     permission_lines = []
     for path in (ROOT / "tests").rglob("test_action_permissions.py"):
-        module = vars(import_module(get_module_name(path, ROOT)))
-        tables = [test.table for name, test in module.items() if name.startswith("test_")]
-        permission_lines += [line for table in (*tables, module.get("UNCHECKED", {})) for line in table.items()]
+        module = import_module(get_module_name(path, ROOT))
+        for name, test in vars(module).items():
+            if name.startswith("test_"):
+                permission_lines += test.table.items()
+        permission_lines += getattr(module, "UNCHECKED", {}).items()
     return permission_lines
 
 
 def test_every_action_has_a_line() -> None:
-    missing = sorted(find_actions_in_source() - {get_action_name(action) for action, _line in list_permission_lines()})
+    actions_with_a_line = {get_action_name(action) for action, _line in list_permission_lines()}
+    missing = sorted(find_actions_in_source() - actions_with_a_line)
 
     assert not missing, (
         "Give each of these a line in the test_action_permissions.py of its package "
@@ -80,17 +88,23 @@ def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
     }
 
 
+def find_names_used_in(module: ModuleType) -> set[str]:
+    names = set()
+    for node in ast.walk(ast.parse(inspect.getsource(module))):
+        if isinstance(node, ast.Attribute):
+            names.add(node.attr)
+        elif isinstance(node, ast.Name):
+            names.add(node.id)
+    return names
+
+
 def test_the_caller_of_a_step_calls_it() -> None:
     faults = []
     for action, line in list_permission_lines():
         if isinstance(line, Step):
             caller = inspect.unwrap(line.caller)
-            names = {
-                node.attr if isinstance(node, ast.Attribute) else node.id
-                for node in ast.walk(ast.parse(inspect.getsource(line.through or inspect.getmodule(caller))))
-                if isinstance(node, ast.Attribute | ast.Name)
-            }
-            if action.__name__ not in names:
+            calling_module = line.through or inspect.getmodule(caller)
+            if action.__name__ not in find_names_used_in(calling_module):
                 faults.append(f"{get_action_name(caller)} does not call {get_action_name(action)}")
 
     assert faults == []

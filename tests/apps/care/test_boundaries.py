@@ -39,23 +39,22 @@ def list_task_due_days(world: World, kind: str, now: str) -> list[str]:
     return [str(task.due) for task in list_tasks_of_kind(world.worker, kind, moment(now))]
 
 
-def is_listed(world: World, tab: str, *days: str) -> list[bool]:
-    return [pairs.select_pairs_for_staff_list(world.worker, tab, day(day_text)).exists() for day_text in days]
+def is_listed(world: World, tab: str, on: str) -> bool:
+    return pairs.select_pairs_for_staff_list(world.worker, tab, day(on)).exists()
 
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
-    starts = ("2026-03-02 12:00", "2026-03-02 12:01", "2026-06-02 12:01", "2026-06-02 12:00")
-    assert ["今后三个月内" in refusal_of(plan_visit_at, world, pair, start) for start in starts] == [
-        True,
-        False,
-        True,
-        False,
-    ]
+    # It is noon on 2 March. `refusal_of` gives "" for a call that succeeds.
+    assert "今后三个月内" in refusal_of(plan_visit_at, world, pair, "2026-03-02 12:00")
+    assert refusal_of(plan_visit_at, world, pair, "2026-03-02 12:01") == ""
+    assert "今后三个月内" in refusal_of(plan_visit_at, world, pair, "2026-06-02 12:01")
+    assert refusal_of(plan_visit_at, world, pair, "2026-06-02 12:00") == ""
 
-    lengths = {9: "2026-03-03 09:00", 10: "2026-03-04 09:00", 480: "2026-03-05 09:00", 481: "2026-03-06 09:00"}
-    assert [
-        minutes for minutes, start in lengths.items() if not refusal_of(plan_visit_at, world, pair, start, minutes)
-    ] == [10, 480]
+    assert refusal_of(plan_visit_at, world, pair, "2026-03-03 09:00", minutes=9) != ""
+    assert refusal_of(plan_visit_at, world, pair, "2026-03-04 09:00", minutes=10) == ""
+    assert refusal_of(plan_visit_at, world, pair, "2026-03-05 09:00", minutes=480) == ""
+    assert refusal_of(plan_visit_at, world, pair, "2026-03-06 09:00", minutes=481) != ""
+
     assert Visit.objects.count() == 4
 
 
@@ -71,30 +70,31 @@ def test_a_visit_begins_on_its_day_ends_within_twelve_hours_and_sets_the_next_du
     assert get_next_due_day() == "2026-03-09"
 
     end_visit_at(world, visit, "2026-03-05 07:00")
-    assert (get_next_due_day(), list_task_due_days(world, "care.confirm", "2026-03-05 08:00")) == (
-        "2026-03-12",
-        ["2026-03-08"],
-    )
+    assert get_next_due_day() == "2026-03-12"
+    assert list_task_due_days(world, "care.confirm", now="2026-03-05 08:00") == ["2026-03-08"]
 
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=world.colleague, now=moment("2026-03-06 07:00"))
     assert get_next_due_day() == "2026-03-06"
 
 
 def test_a_worker_records_a_forgotten_end_of_up_to_eight_hours(world: World, pair: Pair) -> None:
-    visit = begin_visit_at(world, plan_visit_at(world, pair, "2026-03-04 09:00"), "2026-03-04 09:00")
+    visit = plan_visit_at(world, pair, "2026-03-04 09:00")
+    visit = begin_visit_at(world, visit, "2026-03-04 09:00")
 
-    def end_late(left_time: str, now: str) -> str:
-        times = {"left_at": moment(f"2026-03-04 {left_time}"), "now": moment(f"2026-03-04 {now}")}
+    def try_ending_late(*, left: str, now: str) -> str:
+        times = {"left_at": moment(f"2026-03-04 {left}"), "now": moment(f"2026-03-04 {now}")}
         return refusal_of(visits.end_visit_retroactively, visit=visit, outcome="well", by=world.worker, **times)
 
-    assert "不能早于到达时间" in end_late("09:00", "18:00")
-    assert "八小时" in end_late("17:01", "18:00")
-    assert "服务尚未结束" in end_late("17:00", "16:59")
-    assert end_late("17:00", "17:00") == ""
+    assert "不能早于到达时间" in try_ending_late(left="09:00", now="18:00")
+    assert "八小时" in try_ending_late(left="17:01", now="18:00")
+    assert "服务尚未结束" in try_ending_late(left="17:00", now="16:59")
+    assert try_ending_late(left="17:00", now="17:00") == ""
 
 
 def test_open_visit_gets_a_follow_up_after_an_hour_and_lapses_after_twelve(world: World, pair: Pair) -> None:
-    begin_visit_at(world, plan_visit_at(world, pair, "2026-03-04 09:00", 90), "2026-03-04 09:10")
+    visit = plan_visit_at(world, pair, "2026-03-04 09:00", minutes=90)
+    begin_visit_at(world, visit, "2026-03-04 09:10")  # so the 90 minutes are over at 10:40
+
     for now, follow_up_count, state in (
         ("11:40", 0, "begun"),
         ("11:41", 1, "begun"),
@@ -102,58 +102,63 @@ def test_open_visit_gets_a_follow_up_after_an_hour_and_lapses_after_twelve(world
         ("21:11", 1, "cancelled"),
     ):
         visits.cancel_lapsed_visits(now=moment(f"2026-03-04 {now}"))
-        actual_count = FollowUp.objects.filter(kind=FollowUp.Kind.LEFT_OPEN).count()
-        assert (actual_count, Visit.objects.get().state) == (follow_up_count, state), now
+
+        assert FollowUp.objects.filter(kind=FollowUp.Kind.LEFT_OPEN).count() == follow_up_count, now
+        assert Visit.objects.get().state == state, now
 
 
 def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World, pair: Pair) -> None:
     plan_visit_at(world, pair, "2026-03-04 06:00")
 
-    due_days = [list_task_due_days(world, "care.slip", now) for now in ("2026-03-04 06:59", "2026-03-04 07:00")]
-    assert due_days == [[], ["2026-03-10"]]
+    # The visit is upcoming until it starts; its slip is awaited from its planned end.
+    assert list_task_due_days(world, "care.slip", now="2026-03-04 06:59") == []
+    assert list_task_due_days(world, "care.slip", now="2026-03-04 07:00") == ["2026-03-10"]
+    assert weekly_visits.select_upcoming_visits(world.worker, moment("2026-03-04 05:59")).count() == 1
+    assert weekly_visits.select_upcoming_visits(world.worker, moment("2026-03-04 06:00")).count() == 0
 
-    upcoming_counts = [
-        weekly_visits.select_upcoming_visits(world.worker, moment(now)).count()
-        for now in ("2026-03-04 05:59", "2026-03-04 06:00")
-    ]
-    assert upcoming_counts == [1, 0]
+    cancelled_after_seven_days = visits.cancel_lapsed_visits(now=moment("2026-03-11 06:00"))
+    cancelled_a_minute_later = visits.cancel_lapsed_visits(now=moment("2026-03-11 06:01"))
 
-    assert [visits.cancel_lapsed_visits(now=moment(now)) for now in ("2026-03-11 06:00", "2026-03-11 06:01")] == [0, 1]
+    assert cancelled_after_seven_days == 0
+    assert cancelled_a_minute_later == 1
 
 
 def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(world: World, pair: Pair) -> None:
-    unplanned_counts = [
-        weekly_visits.select_pairs_needing_visit_planned(world.worker, day(day_text)).count()
-        for day_text in ("2026-03-01", "2026-03-02")
-    ]
-    assert unplanned_counts == [0, 1]
+    # The first visit is due on 9 March.
+    assert weekly_visits.select_pairs_needing_visit_planned(world.worker, day("2026-03-01")).count() == 0
+    assert weekly_visits.select_pairs_needing_visit_planned(world.worker, day("2026-03-02")).count() == 1
 
-    listed_as_soon = is_listed(world, "soon", "2026-03-05", "2026-03-06", "2026-03-09", "2026-03-10")
-    assert listed_as_soon == [False, True, True, False]
-    assert is_listed(world, "late", "2026-03-09", "2026-03-10") == [False, True]
-    assert is_listed(world, "long", "2026-03-16", "2026-03-17") == [False, True]
-    assert pairs.count_managed_pairs(world.worker, day("2026-03-10")) == pairs.PairCounts(
-        active=1, late=1, asked=0, due=1, found=0, far=0
-    )
+    assert not is_listed(world, "soon", on="2026-03-05")
+    assert is_listed(world, "soon", on="2026-03-06")
+    assert is_listed(world, "soon", on="2026-03-09")
+    assert not is_listed(world, "soon", on="2026-03-10")
+
+    assert not is_listed(world, "late", on="2026-03-09")
+    assert is_listed(world, "late", on="2026-03-10")
+
+    assert not is_listed(world, "long", on="2026-03-16")
+    assert is_listed(world, "long", on="2026-03-17")
+
+    counts = pairs.count_managed_pairs(world.worker, day("2026-03-10"))
+    assert counts == pairs.PairCounts(active=1, late=1, asked=0, due=1, found=0, far=0)
 
 
 def test_assessment_and_training_are_listed_30_days_and_a_task_14_days_before_they_end(
     world: World, pair: Pair
 ) -> None:
-    Pair.objects.update(next_due=day("2026-12-01"))
+    Pair.objects.update(next_due=day("2026-12-01"))  # so that no visit is due soon
 
-    assert is_listed(world, "soon", "2026-07-01", "2026-07-02") == [False, True]
-    assert [list_task_due_days(world, "care.assess", now) for now in ("2026-07-17 23:59", "2026-07-18")] == [
-        [],
-        ["2026-08-01"],
-    ]
+    # The assessment ends on 1 August.
+    assert not is_listed(world, "soon", on="2026-07-01")
+    assert is_listed(world, "soon", on="2026-07-02")
+    assert list_task_due_days(world, "care.assess", now="2026-07-17 23:59") == []
+    assert list_task_due_days(world, "care.assess", now="2026-07-18") == ["2026-08-01"]
 
     Helper.objects.update(trained_until=day("2026-06-01"))
-    assert is_listed(world, "soon", "2026-05-01", "2026-05-02") == [False, True]
-    assert [list_task_due_days(world, "care.training", now) for now in ("2026-05-17 23:59", "2026-05-18")] == [
-        [],
-        ["2026-06-01"],
-    ]
+    assert not is_listed(world, "soon", on="2026-05-01")
+    assert is_listed(world, "soon", on="2026-05-02")
+    assert list_task_due_days(world, "care.training", now="2026-05-17 23:59") == []
+    assert list_task_due_days(world, "care.training", now="2026-05-18") == ["2026-06-01"]
 
 
 def test_a_new_assessment_brings_the_next_visit_forward_but_never_puts_it_off(world: World, pair: Pair) -> None:
@@ -166,10 +171,8 @@ def test_a_helper_is_to_be_found_within_a_week_and_the_riskiest_household_is_fir
     record_need(world.wang, world.worker, risk=2)
     record_need(world.li, world.worker, risk=3)
 
-    assert [assessment.person for assessment in pairs.select_unpaired_assessments(world.worker)] == [
-        world.li,
-        world.wang,
-    ]
+    unpaired_people = [assessment.person for assessment in pairs.select_unpaired_assessments(world.worker)]
+    assert unpaired_people == [world.li, world.wang]
     assert list_task_due_days(world, "care.alone", "2026-03-03") == ["2026-03-09"] * 2
 
 
@@ -196,10 +199,8 @@ def test_an_absence_reaches_183_days_each_way(world: World, pair: Pair) -> None:
     assert "半年以内" in try_recording_absence(world, "2026-03-01", "2026-03-01")
     assert "半年以内" in try_recording_absence(world, "2026-03-02", "2026-09-02")
     assert "开始日期过早" in try_recording_absence(world, "2025-08-30", "2026-03-02")
-    assert [
-        try_recording_absence(world, "2026-03-02", "2026-03-02"),
-        try_recording_absence(world, "2025-08-31", "2026-09-01"),
-    ] == ["", ""]
+    assert try_recording_absence(world, "2026-03-02", "2026-03-02") == ""
+    assert try_recording_absence(world, "2025-08-31", "2026-09-01") == ""
 
 
 def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world: World, pair: Pair) -> None:
@@ -216,7 +217,7 @@ def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world
 
 
 def test_visits_are_published_from_ten_households_on_with_both_days_counted(world: World, pair: Pair) -> None:
-    def record(visited_pair: Pair, ended: str) -> None:
+    def record_visit(visited_pair: Pair, ended: str) -> None:
         ended_at = moment(ended)
         times = {
             "planned_at": NOON,
@@ -227,20 +228,20 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
         }
         Visit.objects.create(pair=visited_pair, state="confirmed", recorder="a", confirmer="b", **times)
 
+    # Two of the first household's visits end in April.
     for ended in ("2026-03-31 23:59", "2026-04-01 00:00", "2026-04-02 09:00", "2026-05-01 00:00"):
-        record(pair, ended)
+        record_visit(pair, ended)
+
+    # Nine more households have a visit each, one of them in the last minute of April.
     for number in range(9):
-        home = Pair.objects.create(
-            helper=pair.helper, person=add_neighbour(world, f"邻居{number}"), walk=60, made_at=NOON
-        )
-        record(home, "2026-04-15 09:00" if number else "2026-04-30 23:59")
+        neighbour = add_neighbour(world, f"邻居{number}")
+        neighbours_pair = Pair.objects.create(helper=pair.helper, person=neighbour, walk=60, made_at=NOON)
+        ended = "2026-04-30 23:59" if number == 0 else "2026-04-15 09:00"
+        record_visit(neighbours_pair, ended)
 
-    counts = [
-        figures.find_quotable_figure("visits").ask("BG/GH/", day("2026-04-01"), day(last))
-        for last in ("2026-04-29", "2026-04-30")
-    ]
-
-    assert counts == [None, 11]
+    visit_figure = figures.find_quotable_figure("visits")
+    assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-29")) is None  # only nine households
+    assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-30")) == 11
 
 
 def test_an_emergency_opens_a_door_for_24_hours(world: World) -> None:
@@ -248,7 +249,7 @@ def test_an_emergency_opens_a_door_for_24_hours(world: World) -> None:
     assert emergency_access.until == moment("2026-03-03 12:00")
 
 
-def test_how_long_records_of_care_are_kept(world: World, pair: Pair) -> None:
+def test_records_of_care_expire_when_their_retention_period_ends(world: World, pair: Pair) -> None:
     emergency.open_emergency_access(person=world.wang, reason="silent", by=world.stranger, now=NOON)
     Pair.objects.update(state="ended", ended_at=NOON)
     Assessment.objects.update(ended_at=NOON)
@@ -258,7 +259,8 @@ def test_how_long_records_of_care_are_kept(world: World, pair: Pair) -> None:
     last_days = {"emergencies": "2027-03-03", "runs": "2028-03-02", "pairs": "2056-03-02", "assessments": "2056-03-02"}
     for name, last_day in last_days.items():
         category = retention.find_retention_category(f"care.{name}")
-        expired_counts = [
-            len(retention.list_expired_rows(category, now=moment(f"{last_day} {time}"))) for time in ("12:00", "12:01")
-        ]
-        assert expired_counts == [0, 1], name
+        expired_at_noon = retention.list_expired_rows(category, now=moment(f"{last_day} 12:00"))
+        expired_a_minute_later = retention.list_expired_rows(category, now=moment(f"{last_day} 12:01"))
+
+        assert len(expired_at_noon) == 0, name
+        assert len(expired_a_minute_later) == 1, name
