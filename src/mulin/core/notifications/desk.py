@@ -154,24 +154,28 @@ def download_visit_list(request: Request) -> HttpResponse:
         messages.info(request, _("暂无需要上门通知的居民，无需打印。"))
         return redirect("notifications:waiting")
 
+    # The sheet is headed by the first place where the viewer may edit residents.
     path = next((grant.path for grant in viewer.grants if grant.verb == "people.edit"), "")
     community = find_community_of_path(path) or find_subdistrict()
+
+    rows = []
+    for recipient in recipients:
+        message = "".join(text.text for text in recipient.texts)
+        parts = textwrap.wrap(message, MAX_CELL_LENGTH)
+        rows += [(recipient.contact.door, recipient.contact.name, part, "□") for part in parts]
+
     sheet = typeset.ListSheet(
         title=_("上门通知单"),
         community=community.name if community else _("睦邻"),
         phone=get_duty_phone(community),
         day=today,
         columns=[
-            typeset.Column(_("门牌"), 3),
-            typeset.Column(_("姓名"), 3),
-            typeset.Column(_("通知内容"), 12),
-            typeset.Column(pgettext("notification", "已通知"), 3),
+            typeset.Column(_("门牌"), share=3),
+            typeset.Column(_("姓名"), share=3),
+            typeset.Column(_("通知内容"), share=12),
+            typeset.Column(pgettext("notification", "已通知"), share=3),
         ],
-        rows=[
-            (recipient.contact.door, recipient.contact.name, words, "□")
-            for recipient in recipients
-            for words in textwrap.wrap("".join(text.text for text in recipient.texts), MAX_CELL_LENGTH)
-        ],
+        rows=rows,
         intro=[_("以下居民需上门通知。通知后请在系统中标为已通知。")],
         row_mm=12,
         english=is_english_active(),
@@ -201,8 +205,10 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
 
     if reached and shown_ids and queries.has_pending_messages(request.viewer, number):
         messages.warning(request, _("已标为已通知。其间有新的变动，请一并告知本人。"))
+    elif reached:
+        messages.success(request, _("已标为已通知。"))
     else:
-        messages.success(request, _("已标为已通知。") if reached else _("已标为未联系上，请稍后再联系。"))
+        messages.success(request, _("已标为未联系上，请稍后再联系。"))
     return redirect(_get_return_url(request))
 
 
@@ -212,11 +218,12 @@ def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     lookup = {"first": number}
     pending_row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**lookup).first()
-    recipients = queries.build_recipient_rows([pending_row] if pending_row else [], viewer, timezone.now())
-    recipient = next(iter(recipients), None)
-    if recipient is None:
+    pending_rows = [pending_row] if pending_row else []
+    recipients = queries.build_recipient_rows(pending_rows, viewer, timezone.now())
+    if not recipients:
         raise Http404
 
+    recipient = recipients[0]
     with log_access(
         subjects=[recipient.contact.subject],
         field="phone",

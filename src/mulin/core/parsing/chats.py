@@ -14,6 +14,7 @@ from mulin.core.refusals import require
 
 LONGEST = 30_000
 MOST_MESSAGES = 120
+_MAX_HEADER_LENGTH = 240
 
 _DAY = (
     r"(?:(?P<year>20\d\d)[-/.年])?(?P<month>\d{1,2})[-/.月](?P<day>\d{1,2})(?:日|/(?P<late_year>(?:20)?\d\d),?)?"
@@ -27,20 +28,21 @@ _STAMP = rf"[\[(]?(?:(?:{_DAY}) ?)?{_TIME}[\])]?"
 _NAME = r"(?P<name>[^:,。!?]{1,40}?)"
 _STAMP_ALONE = re.compile(_STAMP)
 _DAY_ALONE = re.compile(rf"[-= ]*(?:{_DAY})(?: ?(?:星期|周).)?[-= ]*")
-_WECOM = re.compile(r"@微信(?:@微信联系人)?$")
-_HEADS = (
-    re.compile(rf"{_NAME}(?::? |(?<=@微信)|(?<=@微信联系人)){_STAMP}:?"),
-    re.compile(rf"{_STAMP} {_NAME}(?:\(\d{{5,}}\))?(?::(?P<words>.*))?"),
-    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?!\d))(?P<words>.+)"),
+_WECOM_NAME_SUFFIX = re.compile(r"@微信(?:@微信联系人)?$")
+_MESSAGE_HEADERS = (
+    re.compile(rf"{_NAME}(?::? |(?<=@微信)|(?<=@微信联系人)){_STAMP}:?"),  # name, time
+    re.compile(rf"{_STAMP} {_NAME}(?:\(\d{{5,}}\))?(?::(?P<words>.*))?"),  # time, name, perhaps words
+    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?!\d))(?P<words>.+)"),  # name, time, words
 )
-_ANY_NAME_HEAD = re.compile(rf"(?P<name>.{{1,40}}?) {_STAMP}")  # a nickname may be 。 or 加油!
+_ANY_NAME_HEADER = re.compile(rf"(?P<name>.{{1,40}}?) {_STAMP}")  # a nickname may be 。 or 加油!
 _NAME_ALONE = re.compile(rf"{_NAME} ?:")
 _NAME_AND_WORDS = re.compile(r"\s*(?P<name>[^:：，。！？「」]{1,24}?)\s*[:：](?!//|\d\d(?!\d))\s*(?P<words>\S.*)")
-_LABEL = re.compile(
+# What may stand before a colon without being a speaker's name, such as 电话 or 各位邻居.
+_LABEL_OR_ADDRESS = re.compile(
     r"(?:联系)?(?:电话|手机|地址|地点|位置|时间|门牌|原因|问题|备注|注意|注|人)|.*(?:如下|问题|反映|说|时间|通知|提醒)"
     r"|各位.*|[“「\"].*|引用.*|这是一条引用.*"
 )
-_SYSTEM = re.compile(
+_SYSTEM_NOTICE = re.compile(
     r"(?:你|[\"“].{1,40}[\"”] ?|\S{1,20} ?)(?:撤回了一条消息(?: ?重新编辑)?|拍了拍 ?(?:我|自己|[\"“]).*|修改群名为.*)"
     r"|(?:你|[\"“]).{1,200}(?:加入了?群聊|移出了群聊|都不是朋友关系.*)|以[上下]是?(?:历史|新)消息"
 )
@@ -76,7 +78,7 @@ def _parse_chat_date(match: re.Match[str], today: date) -> date | None:
     if match["year"]:
         year = int(match["year"])
     elif match["late_year"]:
-        year = int(f"20{match['late_year'][-2:]}")
+        year = 2000 + int(match["late_year"][-2:])  # written as 26 or 2026
     elif (month, day) > (today.month, today.day):
         year = today.year - 1
     else:
@@ -88,7 +90,8 @@ def _parse_chat_timestamp(match: re.Match[str], day: date | None, now: datetime)
     """Return the datetime in a regex match, or None if invalid; a time without a date is the latest such time."""
     hour = int(match["hour"])
     part_of_day = match["half"] or match["pm"]
-    if part_of_day in {"下午", "傍晚", "晚上", "PM"} or (part_of_day == "中午" and hour < 3):
+    is_early_afternoon = part_of_day == "中午" and hour < 3  # 中午 1:30, but not 中午 11:30
+    if part_of_day in {"下午", "傍晚", "晚上", "PM"} or is_early_afternoon:
         hour = hour % 12 + 12
     elif part_of_day in {"凌晨", "AM"}:
         hour %= 12
@@ -99,12 +102,14 @@ def _parse_chat_timestamp(match: re.Match[str], day: date | None, now: datetime)
     except ValueError:
         return None
 
-    return at - timedelta(days=1) if day is None and at > now else at
+    if day is None and at > now:
+        return at - timedelta(days=1)
+    return at
 
 
 def is_system_line(line: str) -> bool:
     """Return whether a chat line is a system notice, such as a member joining or a message being recalled."""
-    return _SYSTEM.fullmatch(line.strip()) is not None
+    return _SYSTEM_NOTICE.fullmatch(line.strip()) is not None
 
 
 def is_timestamp_line(line: str) -> bool:
@@ -118,16 +123,23 @@ def _is_machine_timestamp(match: re.Match[str]) -> bool:
 
 
 def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str] | None:
-    if len(line) > 240 or _STAMP_ALONE.fullmatch(line):
+    if len(line) > _MAX_HEADER_LENGTH or _STAMP_ALONE.fullmatch(line):
         return None
 
-    match = next(filter(None, (pattern.fullmatch(line) for pattern in _HEADS)), None)
+    match = None
+    for pattern in _MESSAGE_HEADERS:
+        match = pattern.fullmatch(line)
+        if match:
+            break
+
     if match is None and any_name:
-        match = _ANY_NAME_HEAD.fullmatch(line)
-        return match if match and _is_machine_timestamp(match) else None
+        match = _ANY_NAME_HEADER.fullmatch(line)
+        if match and _is_machine_timestamp(match):
+            return match
+        return None
 
     # A label such as 时间 before a time that somebody typed is not a speaker.
-    if match and not _is_machine_timestamp(match) and _LABEL.fullmatch(match["name"]):
+    if match and not _is_machine_timestamp(match) and _LABEL_OR_ADDRESS.fullmatch(match["name"]):
         return None
     return match
 
@@ -137,7 +149,7 @@ def parse_speaker_name(line: str) -> str:
     match = _match_message_header(normalize_input(line))
     if match is None or not _is_machine_timestamp(match) or match.groupdict().get("words"):
         return ""
-    return _WECOM.sub("", match["name"])
+    return _WECOM_NAME_SUFFIX.sub("", match["name"])
 
 
 def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> set[int]:
@@ -148,14 +160,17 @@ def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> se
         if match:
             stamps[index] = match
 
-    if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[index - 1])) for index in stamps):
+    starts_with_stamp = 0 in stamps
+    lines_above_stamps = (normalize_input(lines[index - 1]) for index in stamps)
+    if not starts_with_stamp and all(re.fullmatch(f"{_NAME}:?", line) for line in lines_above_stamps):
         return set(stamps)
 
+    starts_with_name_and_stamp = 1 in stamps
     positions = set()
     for index, stamp in stamps.items():
         if index == 0 or index - 1 in stamps:  # there is no name above it
             continue
-        if _is_machine_timestamp(stamp) and (follows_blank[index - 1] or 1 in stamps):
+        if _is_machine_timestamp(stamp) and (follows_blank[index - 1] or starts_with_name_and_stamp):
             positions.add(index)
     return positions
 
@@ -177,7 +192,8 @@ def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
             continue
         if follows_blank[index]:
             paragraph_starts.add(len(joined_lines))
-        joined_lines.append(f"{line} {lines[index + 1]}" if index + 1 in stamp_positions else line)
+        is_above_stamp = index + 1 in stamp_positions
+        joined_lines.append(f"{line} {lines[index + 1]}" if is_above_stamp else line)
 
     return joined_lines, paragraph_starts
 
@@ -185,9 +201,10 @@ def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
 def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
     """Return the message that a line with a speaker's name begins, or None, in a paste without timestamps."""
     match = _NAME_AND_WORDS.fullmatch(line) if inline else _NAME_ALONE.fullmatch(normalize_input(line))
-    if match is None or _LABEL.fullmatch(match["name"]):
+    if match is None or _LABEL_OR_ADDRESS.fullmatch(match["name"]):
         return None
-    return ChatMessage(match["name"], lines=[match["words"]] if inline else [])
+    first_lines = [match["words"]] if inline else []
+    return ChatMessage(match["name"], lines=first_lines)
 
 
 def _get_date_layout(match: re.Match[str]) -> str:
@@ -211,18 +228,15 @@ def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[
         if match is None:
             continue
 
-        is_dated_alike = (
-            last_header
-            and last_header["month"]
-            and match["month"]
-            and _get_date_layout(match) == _get_date_layout(last_header)
-        )
-        follows_header = last_header and index - 1 in headers and not last_header.groupdict().get("words")
-        is_dated_otherwise = (
-            last_header
-            and index not in paragraph_starts
-            and (last_header["year"] or (last_header["month"] and match["month"]))
-        )
+        is_dated_alike = False
+        is_dated_otherwise = False
+        follows_header = False
+        if last_header:
+            both_have_dates = bool(last_header["month"] and match["month"])
+            is_dated_alike = both_have_dates and _get_date_layout(match) == _get_date_layout(last_header)
+            is_dated_otherwise = index not in paragraph_starts and bool(last_header["year"] or both_have_dates)
+            follows_header = index - 1 in headers and not last_header.groupdict().get("words")
+
         has_text = match.groupdict().get("words") or index + 1 < len(lines)
         looks_like_header = _is_machine_timestamp(match) or not (follows_header or is_dated_otherwise)
         if is_dated_alike or (has_text and looks_like_header):
@@ -244,10 +258,13 @@ def _parse_chat_date_separator_line(line: str, now: datetime) -> date | None:
 def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | None = None) -> None:
     """Append a line to the last speaker's message; a system notice becomes a message without a speaker."""
     last_message = messages[-1] if messages else None
-    if last_message and last_message.name and not (last_message.lines and is_system_line(line)):
-        last_message.lines.append(line)
-    else:
-        messages.append(ChatMessage(at=at, lines=[line]))
+    if last_message and last_message.name:
+        is_first_line = not last_message.lines  # it is the speaker's, even if it reads like a system notice
+        if is_first_line or not is_system_line(line):
+            last_message.lines.append(line)
+            return
+
+    messages.append(ChatMessage(at=at, lines=[line]))
 
 
 def _parse_timestamped_messages(
@@ -258,7 +275,7 @@ def _parse_timestamped_messages(
     for index, line in enumerate(lines):
         header = headers.get(index)
         if header:
-            name = _WECOM.sub("", header["name"]).strip()
+            name = _WECOM_NAME_SUFFIX.sub("", header["name"]).strip()
             message = ChatMessage(name, _parse_chat_timestamp(header, day, now))
             if header.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
                 colon_count = header.string.count(":", 0, header.start("words"))
@@ -320,11 +337,10 @@ def parse_chat_messages(text: str, now: datetime) -> list[ChatMessage]:
 
     lines, paragraph_starts = _split_chat_lines(text)
     headers = _find_message_headers(lines, paragraph_starts)
-    messages = (
-        _parse_timestamped_messages(lines, headers, now)
-        if headers
-        else _parse_untimed_messages(lines, paragraph_starts, now)
-    )
+    if headers:
+        messages = _parse_timestamped_messages(lines, headers, now)
+    else:
+        messages = _parse_untimed_messages(lines, paragraph_starts, now)
 
     require(len(messages) <= MOST_MESSAGES, _("每次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
     return [message for message in messages if message.lines]

@@ -9,13 +9,13 @@ from django.utils.translation import gettext as _
 
 from mulin.core.parsing.text import LONGEST, build_invalid_input_refusal, normalize_for_parsing
 
-_SPOKEN = "零〇○一二三四五六七八九两"
-_RECEIPT = "壹贰貳叁參肆伍陆陸柒捌玖拾佰仟萬億兩"
-NUMERAL_SIGNS = f"0-9{_SPOKEN}十廿卅百千万亿{_RECEIPT}"  # for a character class
+_SPOKEN_DIGITS = "零〇○一二三四五六七八九两"
+_RECEIPT_SIGNS = "壹贰貳叁參肆伍陆陸柒捌玖拾佰仟萬億兩"
+NUMERAL_SIGNS = f"0-9{_SPOKEN_DIGITS}十廿卅百千万亿{_RECEIPT_SIGNS}"  # for a character class
 
-_AS_SPOKEN = str.maketrans(dict(zip(_RECEIPT, "一二二三三四五六六七八九十百千万亿两", strict=True)))
+_AS_SPOKEN = str.maketrans(dict(zip(_RECEIPT_SIGNS, "一二二三三四五六六七八九十百千万亿两", strict=True)))
 _TENS = str.maketrans({"廿": "二十", "卅": "三十"})
-_AS_DIGITS = str.maketrans(_SPOKEN, "0001234567892")
+_AS_DIGITS = str.maketrans(_SPOKEN_DIGITS, "0001234567892")
 _UNITS = {"亿": 10**8, "万": 10**4, "千": 1000, "百": 100, "十": 10}
 _FIGURE = re.compile(r"(?:[1-9][0-9]{0,2}(?:,[0-9]{3})+|[0-9]+)(?:\.[0-9]+)?|\.[0-9]+")
 _DIGIT = re.compile("[1-9一二三四五六七八九]")
@@ -23,7 +23,10 @@ _DIGIT = re.compile("[1-9一二三四五六七八九]")
 _DIGIT_BY_DIGIT = re.compile("[一二三四五六七八九]+[零〇○][零〇○一二三四五六七八九]*")
 _DECIMALS = re.compile("[0-9]+|[零〇○一二三四五六七八九]+")
 _NOT_A_COUNT = re.compile(r"^[1-9]\d{0,2}\.000$|\d[万亿]")  # 3.000 may be 3,000; 10万 is a sum in the wrong field
-_IN_TEXT = re.compile(rf"(?<![\d{_SPOKEN}十百千])[{_SPOKEN}十百千][0{_SPOKEN}十百千万]*+(?!\d)")
+_NUMERAL_IN_TEXT = re.compile(
+    rf"(?<![\d{_SPOKEN_DIGITS}十百千])[{_SPOKEN_DIGITS}十百千][0{_SPOKEN_DIGITS}十百千万]*+(?!\d)"
+)
+_COUNT_LIMIT = 10**15
 
 
 def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
@@ -46,7 +49,7 @@ def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
 
 def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fraction | None:
     """Parse a numeral by splitting at its largest unit, into a multiplier before and a remainder after."""
-    if _FIGURE.fullmatch(numeral) or (len(numeral) == 1 and numeral in _SPOKEN):
+    if _FIGURE.fullmatch(numeral) or (len(numeral) == 1 and numeral in _SPOKEN_DIGITS):
         return Fraction(numeral.translate(_AS_DIGITS).replace(",", ""))
     if "点" in numeral and "万" not in numeral and "亿" not in numeral:
         return _parse_decimal(numeral)
@@ -55,6 +58,10 @@ def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fract
     if not sign or numeral.count(sign) > 1:
         return None
 
+    return _parse_numeral_around_unit(numeral, sign, clipped=clipped)
+
+
+def _parse_numeral_around_unit(numeral: str, sign: str, *, clipped: bool) -> Fraction | None:
     multiplier_text, _sign, remainder_text = numeral.partition(sign)
     unit = _UNITS[sign]
     implied_multiplier = "一" if sign == "十" else ""  # 十二 is 一十二
@@ -67,7 +74,9 @@ def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fract
 
     remainder = _parse_numeral_after_magnitude(remainder_text, unit, clipped=clipped)
     is_whole = multiplier.denominator == 1
-    return multiplier * unit + remainder if is_whole and remainder and remainder < unit else None
+    if not is_whole or not remainder or remainder >= unit:
+        return None
+    return multiplier * unit + remainder
 
 
 def _is_valid_numeral_multiplier(multiplier_text: str, sign: str, *, alone: bool) -> bool:
@@ -83,14 +92,18 @@ def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) ->
     """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千."""
     if _DIGIT.fullmatch(numeral):
         value = Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10)  # the 二 of 一万二 counts thousands
-        return value if clipped or unit == 10 else None
+        is_unambiguous = clipped or unit == 10  # after 十 a digit has no unit to leave out
+        return value if is_unambiguous else None
     if unit == 10 or numeral.endswith("两"):
         return None
+    # A zero says that places are skipped, as in 一万零五 and 1万0五.
     if numeral[0] in "零〇○" or (numeral[0] == "0" and not _FIGURE.fullmatch(numeral)):
         return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
 
     if _FIGURE.fullmatch(numeral):
-        fills_all_places = len(numeral.partition(".")[0]) == len(str(unit)) - 1
+        whole_digits, _point, _decimals = numeral.partition(".")
+        places_below_unit = len(str(unit)) - 1
+        fills_all_places = len(whole_digits) == places_below_unit
         return _parse_chinese_numeral_by_magnitude(numeral, clipped=False) if fills_all_places else None
 
     if unit == 10**8 and "万" not in numeral:
@@ -119,7 +132,7 @@ def convert_chinese_numerals(text: str) -> str:
     >>> convert_chinese_numerals("一百二")
     '120'
     """
-    return _IN_TEXT.sub(lambda match: _numeral_to_digits(match[0]), text.translate(_TENS))
+    return _NUMERAL_IN_TEXT.sub(lambda match: _numeral_to_digits(match[0]), text.translate(_TENS))
 
 
 def _numeral_to_digits(numeral: str) -> str:
@@ -132,8 +145,8 @@ def _numeral_to_digits(numeral: str) -> str:
 def parse_int(text: str) -> int:
     """Parse a whole number such as 12, １２, 1,200 or 十二, refusing ambiguous ones such as 七八 and 3.000."""
     signed_text = normalize_for_parsing(text).removesuffix("个")  # any other unit may be the wrong one for its field
-    unsigned_text = signed_text[1:] if signed_text[:1] in {"+", "-"} else signed_text
+    unsigned_text = signed_text[1:] if signed_text.startswith(("+", "-")) else signed_text
     value = parse_number(unsigned_text)
-    if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned_text):
+    if value is None or value.denominator != 1 or value >= _COUNT_LIMIT or _NOT_A_COUNT.search(unsigned_text):
         raise build_invalid_input_refusal(_("“%(text)s”不是整数，请只填写数字，例如 12。"), text)
-    return -int(value) if signed_text[0] == "-" else int(value)
+    return -int(value) if signed_text.startswith("-") else int(value)

@@ -31,12 +31,14 @@ _AREA_WORDS = {
 }
 _AREA_WORD = "|".join(map(re.escape, sorted(_AREA_WORDS, key=len, reverse=True)))
 _AREA_IN_TEXT = re.compile(rf"(?<![a-z])(?:{_AREA_WORD})")
-_AREA_TIMES = re.compile(r"(?<!\d)(?<!\d )[万千](?:平|亩|公顷|m)")  # the unit 万亩, not the figure in 1.2万亩
+# The unit 万亩, not the figure in 1.2万亩.
+_MAGNITUDE_OF_AREA_UNIT = re.compile(r"(?<!\d)(?<!\d )[万千](?:平|亩|公顷|m)")
 
 _NUMBER = rf"[点{NUMERAL_SIGNS}.,]+"
 _DIGIT = "[1-9一二两三四五六七八九壹贰叁肆伍陆柒捌玖]"
-_APART = re.compile(rf"[{NUMERAL_SIGNS}.,] [.,0-9零一二两三四五六七八九]")  # two numbers, or one with a slip in it
-_SHORTHAND = re.compile(r"(?<=\d)[wk](?![a-z])")
+# Two numbers, or one with a slip in it.
+_SPACE_WITHIN_NUMBER = re.compile(rf"[{NUMERAL_SIGNS}.,] [.,0-9零一二两三四五六七八九]")
+_LATIN_MAGNITUDE = re.compile(r"(?<=\d)[wk](?![a-z])")  # 3w is 3万, 5k is 5千
 _CURRENCY = re.compile(r"(?:(?:人民币|rmb|cny):?)?¥?")
 _SUM = re.compile(rf"(?P<number>{_NUMBER})(?P<yuan>[元圆块]钱?(?:人民币)?|人民币|yuan|rmb)?[整正]?")
 _WITH_CHANGE = re.compile(  # 35块5, 35元5角2分, 5毛
@@ -68,9 +70,9 @@ class Quantity:
 def _normalize_quantity_text(text: str) -> str:
     """Normalise a quantity for parsing; a space between two digits stays, so that no pattern matches it."""
     normalized_text = re.sub(r"(?<=\d)。(?=\d)", ".", normalize_for_parsing(text))
-    if _APART.search(normalized_text):
+    if _SPACE_WITHIN_NUMBER.search(normalized_text):
         return normalized_text
-    return _SHORTHAND.sub(lambda match: "万" if match[0] == "w" else "千", normalized_text.replace(" ", ""))
+    return _LATIN_MAGNITUDE.sub(lambda match: "万" if match[0] == "w" else "千", normalized_text.replace(" ", ""))
 
 
 def _build_unreadable_amount_error(text: str) -> Refusal:
@@ -87,15 +89,16 @@ def _parse_number_part(number_text: str | None, text: str, *, clipped: bool = Tr
 
 def _round_quantity_to_hundredths(value: Fraction, own_unit: str, text: str) -> Quantity:
     hundredths = int(value * 100 + Fraction(1, 2))
-    if hundredths > LARGEST or (value and not hundredths):
+    is_rounded_to_zero = value != 0 and hundredths == 0
+    if hundredths > LARGEST or is_rounded_to_zero:
         raise _build_unreadable_amount_error(text)
     return Quantity(hundredths, own_unit, rounded=hundredths != value * 100)
 
 
 def _find_largest_chinese_magnitude(number: str) -> str:
-    for variants in ("亿億", "万萬", "千仟"):
-        if any(sign in number for sign in variants):
-            return variants[0]
+    for sign, variant in (("亿", "億"), ("万", "萬"), ("千", "仟")):
+        if sign in number or variant in number:
+            return sign
     return ""
 
 
@@ -115,13 +118,13 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
 
     value = _parse_number_part(match["number"], text)
     magnitude = _find_largest_chinese_magnitude(match["number"])
-    own_unit = f"{magnitude}元" if magnitude or match["yuan"] else ""
-    if not own_unit and not unit:
-        raise build_invalid_input_refusal(
-            _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
-        )
+    names_unit = bool(magnitude or match["yuan"])
+    own_unit = f"{magnitude}元" if names_unit else ""
 
-    if magnitude == "千" and not match["yuan"] and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]:  # 三千 under 万元
+    lacks_unit = not own_unit and not unit
+    is_bare_thousands = magnitude == "千" and not match["yuan"]
+    may_multiply_unit = is_bare_thousands and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]  # 三千 under 万元
+    if lacks_unit or may_multiply_unit:
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
         )
@@ -129,7 +132,8 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     if (own_unit or unit) == "元" and _THREE_DECIMALS.search(match["number"]):
         raise _build_unreadable_amount_error(text)
 
-    return _round_quantity_to_hundredths(value if own_unit else value * MONEY_UNITS[unit], own_unit, text)
+    yuan = value if own_unit else value * MONEY_UNITS[unit]
+    return _round_quantity_to_hundredths(yuan, own_unit, text)
 
 
 def _parse_yuan_jiao_fen(normalized_text: str, text: str) -> Fraction:
@@ -174,8 +178,11 @@ def parse_area(text: str, unit: str = "") -> Quantity:
 
 def _parse_area_in_mu(normalized_text: str, text: str) -> Fraction:
     match = _MU_AND_PARTS.fullmatch(normalized_text)
-    mu = _parse_number_part(match["number"], text, clipped=False) if match else Fraction(0)
-    if match is None or mu.denominator != 1:
+    if match is None:
+        raise _build_unreadable_amount_error(text)
+
+    mu = _parse_number_part(match["number"], text, clipped=False)
+    if mu.denominator != 1:
         raise _build_unreadable_amount_error(text)
 
     tenths = Fraction(5) if match["half"] else _parse_number_part(match["fen"] or match["last"], text)
@@ -195,7 +202,7 @@ def find_area_unit(text: str) -> str:
         return ""
 
     unit = named_units.pop()
-    magnitude_match = _AREA_TIMES.search(normalized_text)
+    magnitude_match = _MAGNITUDE_OF_AREA_UNIT.search(normalized_text)
     if magnitude_match:
         magnitude = magnitude_match[0][0]  # 万 or 千
         unit = magnitude + unit
@@ -209,9 +216,14 @@ def parse_percent(text: str, unit: str = "") -> Quantity:
     [500, 250, 50, 300]
     """
     match = _PERCENT.fullmatch(_normalize_quantity_text(text))
-    value = parse_number(match["number"]) if match else None
-    signs = [sign for sign in (match["before"], match["sign"]) if sign] if match else []
-    lacks_sign = not signs and (not unit or (value is not None and 0 < value < 1))
+    value = None
+    signs = []
+    if match:
+        value = parse_number(match["number"])
+        signs = [sign for sign in (match["before"], match["sign"]) if sign]
+
+    may_be_fraction = value is not None and 0 < value < 1
+    lacks_sign = not signs and (not unit or may_be_fraction)
     if value is None or len(signs) > 1 or lacks_sign:
         raise build_invalid_input_refusal(_("无法识别“%(text)s”，请加上百分号，例如 5%%。"), text)
 

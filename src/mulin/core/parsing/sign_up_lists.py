@@ -16,37 +16,45 @@ from mulin.core.refusals import require
 LONGEST = 30_000
 MOST_LINES = 300
 
-# Maps the code point of each circled number to its plain form.
-_CIRCLED = {
-    code_point + offset: f" {value + offset}、"
-    for code_point, value, count in (
-        *((code_point, 1, 20) for code_point in (0x2460, 0x2474, 0x2488)),  # ① ⑴ ⒈
-        *((code_point, 1, 10) for code_point in (0x2776, 0x2780, 0x278A, 0x3220)),  # ❶ ➀ ➊ ㈠
-        *((0x24EB, 11, 10), (0x3251, 21, 15), (0x32B1, 36, 15), (0x1F51F, 10, 1)),  # ⓫ ㉑ ㊱ 🔟
-    )
-    for offset in range(count)
+# Runs of circled numbers in Unicode: the first code point, its number, and the length of the run.
+_CIRCLED_RUNS = (
+    (0x2460, 1, 20),  # ①
+    (0x2474, 1, 20),  # ⑴
+    (0x2488, 1, 20),  # ⒈
+    (0x2776, 1, 10),  # ❶
+    (0x2780, 1, 10),  # ➀
+    (0x278A, 1, 10),  # ➊
+    (0x3220, 1, 10),  # ㈠
+    (0x24EB, 11, 10),  # ⓫
+    (0x3251, 21, 15),  # ㉑
+    (0x32B1, 36, 15),  # ㊱
+    (0x1F51F, 10, 1),  # 🔟
+)
+_CIRCLED_TO_PLAIN = {
+    code_point + offset: f" {value + offset}、" for code_point, value, count in _CIRCLED_RUNS for offset in range(count)
 }
-_NUMBER = re.compile(
+# The number at the start of an entry: group 1 holds it in digits, group 2 in Chinese numerals.
+_LIST_NUMBER = re.compile(
     r"[(\[【]?(\d{1,3})(?:\u20e3|[.、。,:)\]】]|$|\s(?![\d\s]*$|[幢栋号楼])|(?=[一-鿿])(?![幢栋号楼座组队单室月点人位]|一\d))"
     rf"|({SPOKEN}{{1,3}})[、.]"
 )
-_NO_NUMBER = re.compile(r"\d{1,2}(?::\d\d(?!\d*[幢栋号-])|\.\d{1,2}(?:日|号(?!楼)| |$))")  # 9:30 and 10.1
+_TIME_OR_DATE = re.compile(r"\d{1,2}(?::\d\d(?!\d*[幢栋号-])|\.\d{1,2}(?:日|号(?!楼)| |$))")  # 9:30 and 10.1
 _NUMBER_OR_DOOR = re.compile(r"\d{1,2}[. ]\d{3,4}(?!\d)|\d{3}(?![\d.、])")
-_RUN_ON = re.compile(
+_LIST_NUMBER_WITHIN_LINE = re.compile(
     r"(?<=[\s,，;；])(\d{1,3})(?:、|[.．](?!\d)|[.．](?=\d{1,3}(?:[幢栋#-]|号楼)))|(?<=[一-鿿])(\d{1,3})[.．](?!\d)"
 )
 _EXAMPLE = re.compile(
     r"(?:例如?|示例|举例|比如|(?:接龙|报名)?格式|e\.?g\.?)(?:[\s:\d]|$)|如:|.*[(【]示?例[)】]"
     r"|\D*姓名\D*(?:电话|门牌|房号|人数)\D*$|[xX×\s]+$"
 )
-_SENTENCE = re.compile(
+_ANNOUNCEMENT_WORDS = re.compile(
     r"接龙|请(?!假)|须|务必|自带|不得|禁止|谢绝|为止|先到先得|名额|限报?\d|仅限|每[户人位家]|免费|截止|集合|签到|欢迎|大家"
     r"|各位|注意|以上|以下|联系人|负责人|咨询|[上下]午场|^(?:周|星期)[一二三四五六日天]\S{2}|^[今明后]天|^[本下]周|活动|报名(?:表|啦|开始)"
     r"|\S{2}[课班]报名|名单|:$"
 )
-_RULES = re.compile(r"(?:注意|须知|要求|规则|说明|提示|提醒|事项|安排|流程|内容)(?:如下)?\W*$")
-_MEDIA = re.compile(r"\[[^\]]{1,4}\][\d\s\"′]*")
-_COMING = re.compile(r"报名|参加|我也?[去来]|\+1|算我")
+_RULES_HEADING = re.compile(r"(?:注意|须知|要求|规则|说明|提示|提醒|事项|安排|流程|内容)(?:如下)?\W*$")
+_MEDIA_PLACEHOLDER = re.compile(r"\[[^\]]{1,4}\][\d\s\"′]*")
+_SAYS_COMING = re.compile(r"报名|参加|我也?[去来]|\+1|算我")
 _HEADING = re.compile(
     r"#|(?:活动|报名|上课|集合|截止)?(?:时间|地点|地址|内容|对象|名额|要求|费用|日期|注意事项|备注|说明) ?:"
 )
@@ -83,7 +91,8 @@ class _PastedLine:
     @property
     def is_sentence(self) -> bool:
         """Whether the line reads like a heading or a rule rather than a sign-up."""
-        return bool(_SENTENCE.search(self.text) or _HEADING.match(self.text)) and not self.has_door
+        reads_like_announcement = bool(_ANNOUNCEMENT_WORDS.search(self.text) or _HEADING.match(self.text))
+        return reads_like_announcement and not self.has_door
 
     @property
     def is_personal(self) -> bool:
@@ -100,21 +109,24 @@ class _PastedLine:
 
 def _split_sign_ups_on_one_line(line: str) -> list[str]:
     """Split a line that holds several entries, as when line breaks were lost: 1.张三 2.李四 3.王五."""
-    leading_match = _NUMBER.match(normalize_input(line))
-    last_number = int(leading_match[1]) if leading_match and leading_match[1] else 0
-    cuts = [0]
-    for match in _RUN_ON.finditer(line):
+    leading_match = _LIST_NUMBER.match(normalize_input(line))
+    last_number = 0
+    if leading_match and leading_match[1]:
+        last_number = int(leading_match[1])
+
+    inner_cuts: list[int] = []
+    for match in _LIST_NUMBER_WITHIN_LINE.finditer(line):
         number = int(match[1] or match[2])
-        if number == last_number + 1 or (
-            len(cuts) > 1 and last_number <= number <= last_number + 3
-        ):  # people double and skip numbers
-            cuts.append(match.start())
+        is_next = number == last_number + 1
+        is_nearly_next = last_number <= number <= last_number + 3  # people double and skip numbers
+        if is_next or (inner_cuts and is_nearly_next):
+            inner_cuts.append(match.start())
             last_number = number
 
-    if not leading_match and len(cuts) < 3:  # a heading may mention one number
+    if not leading_match and len(inner_cuts) < 2:  # a heading may mention one number
         return [line]
 
-    return [line[start:end].strip() for start, end in pairwise([*cuts, len(line)])]
+    return [line[start:end].strip() for start, end in pairwise([0, *inner_cuts, len(line)])]
 
 
 def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
@@ -123,9 +135,13 @@ def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
     last_number = 0
     for raw_line in raw_lines:
         text = normalize_input(raw_line)
-        match = None if _NO_NUMBER.match(text) else _NUMBER.match(text)
-        number = int(numerals.convert_chinese_numerals(match[1] or match[2])) if match else None
-        if match is None or number is None or (_NUMBER_OR_DOOR.match(text) and number != last_number + 1):
+        match = None if _TIME_OR_DATE.match(text) else _LIST_NUMBER.match(text)
+        if match is None:
+            lines.append(_PastedLine(raw_line, None, text))
+            continue
+
+        number = int(numerals.convert_chinese_numerals(match[1] or match[2]))
+        if _NUMBER_OR_DOOR.match(text) and number != last_number + 1:
             lines.append(_PastedLine(raw_line, None, text))
         else:
             lines.append(_PastedLine(raw_line, number, text[match.end() :].lstrip(" .、,")))
@@ -140,9 +156,11 @@ def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
     names_before_colon = {
         index: line.text[:-1]
         for index, line in unnumbered_lines.items()
-        if line.text.endswith(":") and not _SENTENCE.search(line.text[:-1])
+        if line.text.endswith(":") and not _ANNOUNCEMENT_WORDS.search(line.text[:-1])
     }
-    speakers = names_before_colon if 0 in names_before_colon and len(names_before_colon) > 1 else {}
+    # Such lines name speakers only if the paste starts with one and has more of them.
+    has_speaker_lines = 0 in names_before_colon and len(names_before_colon) > 1
+    speakers = names_before_colon if has_speaker_lines else {}
 
     for index, line in unnumbered_lines.items():
         name = chats.parse_speaker_name(line.text)
@@ -166,10 +184,10 @@ def _classify_pasted_chat_messages(lines: list[_PastedLine]) -> None:
     for index, line in enumerate(lines):
         if line.number is not None or line.aside:
             continue
-        if chats.is_system_line(line.written) or _MEDIA.fullmatch(line.text):
+        if chats.is_system_line(line.written) or _MEDIA_PLACEHOLDER.fullmatch(line.text):
             line.aside = True
         elif index - 1 in speakers and not line.is_sentence:
-            line.unsure = not _COMING.search(line.text)
+            line.unsure = not _SAYS_COMING.search(line.text)
             line.text = f"{speakers[index - 1]} {line.text}"
 
 
@@ -183,7 +201,8 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
             unnumbered_lines.append(line)
             continue
 
-        if not runs or (line.number == 1 and (last_number > 1 or unnumbered_lines)):
+        restarts_numbering = line.number == 1 and (last_number > 1 or bool(unnumbered_lines))
+        if not runs or restarts_numbering:
             runs.append((unnumbered_lines, [line]))
         else:
             _lines_above, current_run = runs[-1]
@@ -200,23 +219,32 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
     return runs
 
 
+def _is_continuation(line: _PastedLine, line_above: _PastedLine) -> bool:
+    if line.number is not None or line.aside or line_above.aside or line.is_sentence:
+        return False
+    if not line_above.text:
+        return True
+
+    party_above = parse_sign_up_line(line_above.text)
+    party = parse_sign_up_line(line.text)
+    if party.words or party.doubt or line.text.startswith("+"):
+        return False
+
+    adds_detail = bool(party.door or party.phone) or party.size > 1
+    repeats_detail = (party.door and party_above.door) or (party.phone and party_above.phone)
+    return adds_detail and not repeats_detail
+
+
 def _join_continuation_lines(run: list[_PastedLine]) -> None:
     """Join to a sign-up the lines below it that only add a door, phone or party size, or fill an empty number."""
     line_above = None
     for line in list(run):
-        if line_above and line.number is None and not (line.aside or line_above.aside or line.is_sentence):
-            party_above = parse_sign_up_line(line_above.text)
-            party = parse_sign_up_line(line.text)
-            adds_detail = (party.door or party.phone or party.size > 1) and not (party.words or party.doubt)
-            repeats_detail = (
-                (party.door and party_above.door) or (party.phone and party_above.phone) or line.text.startswith("+")
-            )
-            if not line_above.text or (adds_detail and not repeats_detail):
-                line_above.text = f"{line_above.text} {line.text}".strip()
-                run[:] = [other_line for other_line in run if other_line is not line]
-                continue
-
-        line_above = line
+        if line_above and _is_continuation(line, line_above):
+            line_above.text = f"{line_above.text} {line.text}".strip()
+            # `remove` would take the first equal line, which may be another one.
+            run[:] = [other_line for other_line in run if other_line is not line]
+        else:
+            line_above = line
 
 
 def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLine]) -> bool:
@@ -225,9 +253,10 @@ def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLin
     if any(line.is_personal and not line.is_sentence for line in numbered_lines):
         return False
 
-    if 2 * sum(line.is_sentence for line in numbered_lines) >= len(numbered_lines):
+    sentence_count = sum(line.is_sentence for line in numbered_lines)
+    if 2 * sentence_count >= len(numbered_lines):
         return True
-    return bool(lines_above and _RULES.search(lines_above[-1].text))
+    return bool(lines_above and _RULES_HEADING.search(lines_above[-1].text))
 
 
 def _mark_heading_lines(lines_above: list[_PastedLine], run: list[_PastedLine], *, first: bool) -> None:
@@ -235,14 +264,17 @@ def _mark_heading_lines(lines_above: list[_PastedLine], run: list[_PastedLine], 
     first_number = run[0].number if run else None
     missing_count = (first_number or 1) - 1  # whoever wrote above number 3 may be 1 and 2
     for distance, line in enumerate(reversed(lines_above)):
-        line.aside |= line.is_sentence or (first and distance >= missing_count and not line.has_door)
+        is_above_list = first and distance >= missing_count
+        line.aside |= line.is_sentence or (is_above_list and not line.has_door)
 
+    is_at_top = first  # no line has been kept as a sign-up yet
     for line in [*lines_above, *run]:
-        if _HEADING.match(line.text) and not line.text.startswith("地址"):
-            line.aside |= line.number is None or (first and line.text[0] != "#")
-        if first and not line.aside:
-            line.unsure |= line.number is None and not line.is_personal  # the title of a list without numbers
-            first = False
+        is_unnumbered = line.number is None
+        if _HEADING.match(line.text) and not line.text.startswith("地址"):  # 地址: may give a sign-up's door
+            line.aside |= is_unnumbered or (is_at_top and not line.text.startswith("#"))
+        if is_at_top and not line.aside:
+            line.unsure |= is_unnumbered and not line.is_personal  # the title of a list without numbers
+            is_at_top = False
 
 
 def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
@@ -266,12 +298,10 @@ def parse_sign_up_list(text: str) -> SignUpList:
     ([(1, ('王桂芳',), 1), (2, ('李志强',), 2)], ('#接龙', '剪纸课', '例 3-201 张三', '3.'))
     """
     require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
-    raw_lines = [
-        part
-        for line in text.translate(_CIRCLED).splitlines()
-        if normalize_input(line)
-        for part in _split_sign_ups_on_one_line(line.strip())
-    ]
+    raw_lines = []
+    for pasted_line in text.translate(_CIRCLED_TO_PLAIN).splitlines():
+        if normalize_input(pasted_line):
+            raw_lines += _split_sign_ups_on_one_line(pasted_line.strip())
     require(len(raw_lines) <= MOST_LINES, _("每次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
 
     lines = _split_off_line_numbers(raw_lines)
@@ -282,7 +312,8 @@ def parse_sign_up_list(text: str) -> SignUpList:
     heading_texts = set[str]()
     for index, (lines_above, run) in enumerate(runs):
         for line in [*lines_above, *run]:
-            line.aside |= bool(_EXAMPLE.match(line.text)) or (line.number is None and line.text in heading_texts)
+            repeats_heading = line.number is None and line.text in heading_texts
+            line.aside |= repeats_heading or bool(_EXAMPLE.match(line.text))
 
         _join_continuation_lines(run)
         _mark_heading_lines(lines_above, run, first=not entries)
@@ -290,11 +321,12 @@ def parse_sign_up_list(text: str) -> SignUpList:
 
         heading_texts |= {line.text for line in lines_above if line.aside}
         earlier_texts = {entry.text for entry in entries}
-        is_copy = 2 * sum(line.text in earlier_texts for line in run) > len(earlier_texts)
+        repeated_count = sum(line.text in earlier_texts for line in run)
+        is_copy = 2 * repeated_count > len(earlier_texts)  # it repeats most of the entries so far
         for line in run:
-            line.aside |= (
-                not line.text or (is_copy and line.text in earlier_texts) or (is_rule_list and not line.has_door)
-            )
+            is_copied = is_copy and line.text in earlier_texts
+            is_rule = is_rule_list and not line.has_door
+            line.aside |= not line.text or is_copied or is_rule
 
         run_entries = _build_sign_up_lines(run)
         if earlier_texts and run_entries and not is_copy:

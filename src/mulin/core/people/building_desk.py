@@ -147,21 +147,23 @@ def _count_building_residents_by_badge(
 
 def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
     by_code = {cell.door.code: cell for cell in cells}
-    wings, others = arrange_doors_by_floor(by_code, has_floors=address.has_numbered_entrances(building.name))
+    wings, unplaced_codes = arrange_doors_by_floor(by_code, has_floors=address.has_numbered_entrances(building.name))
+
+    def find_cell_and_flat_number(code: str) -> tuple[DoorCell | None, str]:
+        _unit, _dash, flat_number = code.rpartition("-")
+        return by_code.get(code), flat_number
+
     return {
         "wings": [
             {
                 "units": wing.units,
                 "width": sum(width for _unit, width in wing.units),
                 "has_units": any(unit for unit, _width in wing.units),
-                "floors": [
-                    (floor, [(by_code.get(code), code.rpartition("-")[2]) for code in codes])
-                    for floor, codes in wing.floors
-                ],
+                "floors": [(floor, list(map(find_cell_and_flat_number, codes))) for floor, codes in wing.floors],
             }
             for wing in wings
         ],
-        "other_doors": [by_code[code] for code in others],
+        "other_doors": [by_code[code] for code in unplaced_codes],
     }
 
 
@@ -194,14 +196,18 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
 
     tone_counts = Counter(cell.tone for cell in cells)
     occupied = [cell for cell in cells if cell.people]
-    visited = tone_counts["brand"] + tone_counts["gold"]
+    visited = tone_counts["brand"] + tone_counts["gold"]  # within `STALE` days
+    visited_percent = 100 * visited // len(occupied) if occupied else 0
+    households = {(cell.door.pk, person.household_id) for cell in occupied for person in cell.people}
 
     people = list({person.pk: person for household in residents.values() for person in household}.values())
     badges = list_resident_badges(people, viewer, now)
     by_marks = request.GET.get("by") == "marks"
     cells = _add_resident_badges_to_door_cells(cells, badges, coloured=by_marks)
 
+    registered_here = [person for person in people if person.place_path.startswith(building.path)]
     grid = GridMap().find_grid(building.path)
+    grid_link = Link(get_grid_title(grid), reverse("grid", args=[grid.uuid])) if grid else None
     siblings = Place.objects.filter(
         viewer.build_scope_filter("people.read", "path"), parent=building.parent, kind=Kind.BUILDING
     )
@@ -210,20 +216,18 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         "building": building,
         "by_marks": by_marks,
         "marks": _count_building_residents_by_badge(building, people, badges),
-        "without_age": sum(
-            person.birth_year is None and person.place_path.startswith(building.path) for person in people
-        ),
+        "without_age": sum(person.birth_year is None for person in registered_here),
         "without_age_url": reverse("people:list", query={"building": building.path, "age": "unknown"}),
-        "grid": grid and Link(get_grid_title(grid), reverse("grid", args=[grid.uuid])),
+        "grid": grid_link,
         "doors": len(cells),
-        "households": len({(cell.door.pk, person.household_id) for cell in occupied for person in cell.people}),
+        "households": len(households),
         "residents": len(people),
         "without_door": residents.get(building.pk, []),
         "legend": [(tone, label, tone_counts[tone]) for tone, label in TONES.items() if tone_counts[tone]],
         "open_cases": sum(cell.has_open_case for cell in cells),
         "sees_visits": profile.may_see_visits(viewer, building.path),
         "visited": visited,
-        "visited_percent": 100 * visited // len(occupied) if occupied else 0,
+        "visited_percent": visited_percent,
         "siblings": sorted(siblings.defer("shape"), key=lambda place: build_natural_sort_key(place.path)),
         "residents_url": reverse("people:list", query={"building": building.path}),
     }

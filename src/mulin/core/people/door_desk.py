@@ -38,6 +38,11 @@ from mulin.core.workbench.action_pages import get_requested_action
 NO_HOUSEHOLD = "none"
 
 
+class _Event(NamedTuple):
+    at: datetime
+    item: TimelineItem
+
+
 def _list_household_events(people: list[Person], visits: dict[int, datetime]) -> list[TimelineItem]:
     events = []
     for person in people:
@@ -46,14 +51,15 @@ def _list_household_events(people: list[Person], visits: dict[int, datetime]) ->
         departure_label = person.departure_label
         if person.left_day_unknown:
             departure_label = _("登记为%(state)s，日期不详") % {"state": departure_label}
-        moments.append((start_of_day(person.left_on) if person.left_on else None, departure_label, "door-open"))
+        left_at = start_of_day(person.left_on) if person.left_on else None
+        moments.append((left_at, departure_label, "door-open"))
 
         events += [
-            (at, TimelineItem(to_local_date(at), label, person.name, href=url, icon=icon))
+            _Event(at, TimelineItem(to_local_date(at), label, person.name, href=url, icon=icon))
             for at, label, icon in moments
             if at
         ]
-    return [timeline_item for _at, timeline_item in sorted(events, key=lambda event: event[0], reverse=True)]
+    return [event.item for event in sorted(events, key=lambda event: event.at, reverse=True)]
 
 
 class HouseholdPanel(NamedTuple):
@@ -85,9 +91,11 @@ def _build_door_actions(request: Request, dwelling: Dwelling, residents: Sequenc
         return {}
 
     actions = {"use": build_dwelling_action(request, dwelling)}
+    if "household" not in request.GET:
+        return actions
+
     registered_here = [person for person in residents if person.place_id == door.pk]
-    groups = _group_by_household(registered_here, door) if "household" in request.GET else {}
-    for household, members in groups.items():
+    for household, members in _group_by_household(registered_here, door).items():
         if _get_household_key(household) == request.GET["household"]:
             actions["move"] = build_move_action(request, members)
             if household:
@@ -119,12 +127,11 @@ def _build_door_context(dwelling: Dwelling, residents: list[Person], viewer: Vie
         parts = [relation, describe_age(person, today), *(badge.title for badge in badges[person.pk])]
         return " · ".join(filter(None, parts))
 
-    panels = [
-        HouseholdPanel(
-            _get_household_key(household), household, [(resident, describe_member(resident)) for resident in members]
-        )
-        for household, members in _group_by_household(residents, door).items()
-    ]
+    panels = []
+    for household, members in _group_by_household(residents, door).items():
+        member_lines = [(resident, describe_member(resident)) for resident in members]
+        panels.append(HouseholdPanel(_get_household_key(household), household, member_lines))
+
     owner = dwelling.owner
     return {
         "door": door,
@@ -150,9 +157,9 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     residents = group_residents_by_door(door, viewer).get(door.pk, [])
     dwelling = Dwelling.objects.filter(door=door).select_related("door", "owner").first() or Dwelling(door=door)
 
-    building = door.parent if door.parent and door.parent.kind == Kind.BUILDING else None
+    building = door.parent
     parent = Link(_("楼栋房屋"), reverse("places:buildings"))
-    if building and viewer.can("people.read", building.path):
+    if building and building.kind == Kind.BUILDING and viewer.can("people.read", building.path):
         parent = Link(building.title, reverse("people:building", args=[building.uuid]))
     record = Record(
         title=door.title,
@@ -163,7 +170,8 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     )
 
     actions = _build_door_actions(request, dwelling, residents)
-    if actions and get_requested_action(request) in {"move", "edit"} - actions.keys():
+    missing_household_actions = {"move", "edit"} - actions.keys()
+    if actions and get_requested_action(request) in missing_household_actions:
         messages.warning(request, _("该户成员已有变动，请刷新页面。"))
         return redirect(request.path)
     next_step, links = list_place_action_links(door, viewer)

@@ -50,14 +50,17 @@ def _build_door_rows(doors: list[Place]) -> list[DoorRow]:
         for door_id, household_id in list_current_residents().filter(place__in=batch).values_list("place", "household"):
             household_ids[door_id].append(household_id)
 
-    return [
-        DoorRow(door, dwellings.get(door.pk), len(set(household_ids[door.pk])), len(household_ids[door.pk]))
-        for door in doors
-    ]
+    rows = []
+    for door in doors:
+        ids = household_ids[door.pk]  # one for each resident
+        rows.append(DoorRow(door, dwellings.get(door.pk), households=len(set(ids)), residents=len(ids)))
+    return rows
 
 
 def _build_use_condition(use: str) -> Q:
-    return Q(dwelling__isnull=True) | Q(dwelling__use="") if use == UNKNOWN else Q(dwelling__use=use)
+    if use == UNKNOWN:
+        return Q(dwelling__isnull=True) | Q(dwelling__use="")
+    return Q(dwelling__use=use)
 
 
 @declare_page_access(verb="people.read", post=True)
@@ -91,7 +94,7 @@ def list_doors(request: Request) -> HttpResponse:
             Column(gettext_lazy("房东"), "dwelling__owner__name"),
             Column(
                 _("房东电话"),
-                lambda row: build_call_cell(row.dwelling and row.dwelling.owner, viewer),
+                lambda row: build_call_cell(row.dwelling.owner if row.dwelling else None, viewer),
                 shown=may_edit,
                 exported=False,
             ),

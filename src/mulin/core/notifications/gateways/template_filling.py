@@ -44,18 +44,28 @@ def _join_sentences(*parts: str) -> str:
     return text
 
 
-def _list_ways_to_split_text(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
-    """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma."""
+def _list_ways_to_split_text(text: str, template: Template, note_start: int) -> Iterator[dict[str, str]]:
+    """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma.
+
+    A comma will do only within the note, which begins at `note_start`.
+    """
     text_variables = [name for name in ("news", "note") if template.uses_variables(name)]
     text = text.removesuffix("。")
     if not text:
         yield {}
-    elif text_variables:
-        yield {text_variables[0]: text}
-        cut_positions = [pause.start() for pause in PAUSE.finditer(text)] if len(text_variables) > 1 else []
-        for cut in reversed(cut_positions):
-            if cut < len(text) and (cut > typed_from or text[cut - 1] in "。；！？"):
-                yield {"news": text[:cut].rstrip("。，；"), "note": text[cut:]}
+        return
+    if not text_variables:
+        return
+
+    yield {text_variables[0]: text}
+    if len(text_variables) == 1:
+        return
+
+    cut_positions = [pause.start() for pause in PAUSE.finditer(text) if pause.start() < len(text)]
+    for cut in reversed(cut_positions):
+        ends_sentence = text[cut - 1] in "。；！？"
+        if ends_sentence or cut > note_start:
+            yield {"news": text[:cut].rstrip("。，；"), "note": text[cut:]}
 
 
 def _list_message_bodies(message: Message, template: Template, values: Mapping[str, str]) -> list[str]:
@@ -63,7 +73,8 @@ def _list_message_bodies(message: Message, template: Template, values: Mapping[s
     bodies = []
     filled_names = [name for name in ("when", "place") if values[name]]
     if values["event"] and template.uses_variables(*filled_names):
-        former_time = f"原定{values['was']}" if values["was"] and not template.uses_variables("was") else ""
+        must_say_former_time = values["was"] and not template.uses_variables("was")
+        former_time = f"原定{values['was']}" if must_say_former_time else ""
         says_cancelled = template.dedicated and message.form == TemplateKind.CANCELLED
         if not template.uses_variables("event") and not says_cancelled:
             bodies.append(_join_sentences(values["event"], former_time))
@@ -140,7 +151,8 @@ def fill_template_variables(message: Message, template: Template, accepts: Accep
         value = _collapse_to_one_line(message.variables.get(mulin_name, ""))
         stand_ins = ("有新消息",) if mulin_name == "event" else ()
         choices = (value, *stand_ins, *FILLERS, message.variables["time"])
-        values[name] = next((choice for choice in choices if choice and accepts(name, mulin_name, choice)), FILLERS[0])
+        accepted = (choice for choice in choices if choice and accepts(name, mulin_name, choice))
+        values[name] = next(accepted, FILLERS[0])
     return values
 
 
