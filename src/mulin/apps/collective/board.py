@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Case, Exists, OuterRef, Q, Sum, Value, When
 
@@ -37,7 +37,15 @@ LOADED_FIELDS = (
     *("thread__number", "thread__opened_at", "thread__changed_at"),
 )
 ASSET_FIELDS = ("name", "kind", "area", "fen", "where", "state", "keeper", "note")
-Price = tuple[int, str, int]  # a contract's id, its community, its price
+_PAYOUTS_SHOWN = 3
+
+
+class Price(NamedTuple):
+    """A running lease's price, in fen per square metre and year."""
+
+    contract_id: int
+    community: str
+    fen: int
 
 
 def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
@@ -82,7 +90,7 @@ def load_comparison_prices(contracts: Sequence[Contract], today: date) -> dict[s
     prices_by_kind: dict[str, list[Price]] = defaultdict(list)
     for contract_id, kind, path, area, *terms in other_leases.values_list("pk", "kind", "place_path", "area", *TERMS):
         price = rent.compute_unit_price(build_rent_terms(*terms), area, today)
-        prices_by_kind[kind].append((contract_id, get_community_path(path), price))
+        prices_by_kind[kind].append(Price(contract_id, get_community_path(path), price))
 
     return prices_by_kind
 
@@ -92,15 +100,9 @@ def list_comparable_prices(contract: Contract, prices_by_kind: Mapping[str, list
     if not (contract.kind and contract.area):
         return []
 
-    other_prices = [
-        (contract_id, community, price)
-        for contract_id, community, price in prices_by_kind.get(contract.kind, ())
-        if contract_id != contract.pk
-    ]
+    other_prices = [price for price in prices_by_kind.get(contract.kind, ()) if price.contract_id != contract.pk]
     own_community = get_community_path(contract.place_path)
-    nearby_prices = [
-        (contract_id, community, price) for contract_id, community, price in other_prices if community == own_community
-    ]
+    nearby_prices = [price for price in other_prices if price.community == own_community]
     return nearby_prices if len(nearby_prices) >= MIN_COMPARABLE_LEASES else other_prices
 
 
@@ -108,7 +110,7 @@ def serialize_lease(
     contract: Contract, paid: Mapping[date, int], prices_by_kind: Mapping[str, list[Price]], today: date
 ) -> BoardData:
     """Return a contract as the public board shows it, given its payments and the comparison prices."""
-    other_prices = [price for _contract_id, _community, price in list_comparable_prices(contract, prices_by_kind)]
+    other_prices = [price.fen for price in list_comparable_prices(contract, prices_by_kind)]
     terms = contract.terms
     optional_values = {
         "rise_fen": contract.rise_fen,
@@ -152,7 +154,9 @@ def _is_contract_on_public_board(contract: Contract, today: date) -> bool:
     listed_on = to_local_date(contract.thread.opened_at)
     dropped_on = to_local_date(contract.thread.changed_at)
     was_long_public = contract.ground == Contract.Ground.BEFORE and (dropped_on - listed_on).days > law.MISTAKE_DAYS
-    return (was_long_public or contract.called_off_on is not None) and (today - dropped_on).days <= law.DROPPED_DAYS
+    was_called_off = contract.called_off_on is not None
+    is_recent = (today - dropped_on).days <= law.DROPPED_DAYS
+    return is_recent and (was_long_public or was_called_off)
 
 
 def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
@@ -173,32 +177,39 @@ def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
     ]
 
 
+def _serialize_asset(asset: Mapping[str, Any]) -> BoardData:
+    data = {name: asset[name] for name in (*ASSET_FIELDS, "let")}
+    data["missing"] = asset["missing_on"] is not None
+    return data
+
+
+def _serialize_payout(payout: Payout) -> BoardData:
+    data: BoardData = {
+        "number": payout.thread.number,
+        "title": payout.title,
+        "state": payout.state,
+        "fen": payout.payable,
+    }
+    if payout.unpaid:
+        data["unpaid"] = payout.unpaid
+    data["day"] = payout.pay_on.isoformat()
+    return data
+
+
 def build_public_accounts_content(books: Books, first: date, last: date, today: date) -> BoardData:
     """Return a period's accounts together with today's assets, contracts and latest payouts."""
     running_leases = Contract.objects.filter(
         assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today
     )
     assets = books.assets.annotate(let=Exists(running_leases)).order_by("pk").values(*ASSET_FIELDS, "let", "missing_on")
-    payouts = books.payouts.exclude(state=Payout.State.DROPPED).select_related("thread").order_by("-pk")[:3]
+    assets_with_disposed_last = sorted(assets, key=lambda asset: asset["state"] == Asset.State.GONE)
+    payouts = books.payouts.exclude(state=Payout.State.DROPPED).select_related("thread").order_by("-pk")
     return {
         "day": today.isoformat(),
         "first": first.isoformat(),
         "last": last.isoformat(),
         **compute_account_summary(books, first, last),
-        "assets": [
-            {**{name: asset[name] for name in (*ASSET_FIELDS, "let")}, "missing": asset["missing_on"] is not None}
-            for asset in sorted(assets, key=lambda asset: asset["state"] == Asset.State.GONE)
-        ],
+        "assets": [_serialize_asset(asset) for asset in assets_with_disposed_last],
         "leases": list_public_board_leases(books, today),
-        "payouts": [
-            {
-                "number": payout.thread.number,
-                "title": payout.title,
-                "state": payout.state,
-                "fen": payout.payable,
-                **({"unpaid": payout.unpaid} if payout.unpaid else {}),
-                "day": payout.pay_on.isoformat(),
-            }
-            for payout in payouts
-        ],
+        "payouts": [_serialize_payout(payout) for payout in payouts[:_PAYOUTS_SHOWN]],
     }

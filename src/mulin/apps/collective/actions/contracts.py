@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from datetime import date, datetime
-from itertools import takewhile
 
 from django.db.models import F
 from django.utils.translation import gettext_lazy as _
@@ -31,6 +30,7 @@ ContractWithAssets = tuple[Contract, Sequence[Asset]]
 OLDEST = date(1950, 1, 1)
 LONGEST_LISTED = 100
 MOST_FEN = 10**15
+_MAX_TEXT_LENGTH = 120  # of `Contract.what` and `Amendment.dropped_why`
 
 
 class ContractValidator:
@@ -40,7 +40,7 @@ class ContractValidator:
         self.books = books
         self.today = today
         self.board = [office.holder_name for office in list_office_holders(books.group, today)]
-        self.of: dict[int, list[Contract]] = defaultdict(list)
+        self.of: dict[int, list[Contract]] = defaultdict(list)  # the signed leases of each asset, by its id
         for contract in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
             self.of[contract.asset].append(contract)
 
@@ -55,9 +55,8 @@ class ContractValidator:
         )
         self._validate_legal_basis(contract, assets)
 
-        reserved_assets = (
-            [] if contract.state == State.DROPPED else assets
-        )  # an old contract that is listed as ended takes nothing
+        # An old contract that is listed as ended takes nothing.
+        reserved_assets = [] if contract.state == State.DROPPED else assets
         for asset in reserved_assets:
             for other_contract in self.of[asset.pk]:
                 if other_contract.starts_on < contract.ends_on and contract.starts_on < other_contract.ends_on:
@@ -67,18 +66,25 @@ class ContractValidator:
         contract.books = self.books
         contract.place_path = self.books.place_path
         if contract.pk is None:
-            contract.what = truncate_text("、".join(asset.name for asset in assets), 120)
+            contract.what = truncate_text("、".join(asset.name for asset in assets), _MAX_TEXT_LENGTH)
             contract.kind = kinds.pop() if len(kinds) == 1 else ""
-            contract.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
+            areas = [asset.area for asset in assets]
+            contract.area = sum(areas) if all(areas) else 0
 
-        tenant_key = build_name_key(contract.tenant)
-        insider_names = (
-            name for name in self.board if len(build_name_key(name)) > 1 and build_name_key(name) in tenant_key
-        )
-        contract.insider = contract.insider or next(insider_names, "")
+        if not contract.insider:
+            contract.insider = self._find_board_member_in(contract.tenant)
 
         for asset in reserved_assets:
             self.of[asset.pk].append(contract)
+
+    def _find_board_member_in(self, tenant: str) -> str:
+        """Return the first board member whose name, of two characters or more, is part of the tenant's, or ""."""
+        tenant_key = build_name_key(tenant)
+        for name in self.board:
+            name_key = build_name_key(name)
+            if len(name_key) > 1 and name_key in tenant_key:
+                return name
+        return ""
 
     def _validate_legal_basis(self, contract: Contract, assets: Sequence[Asset]) -> None:
         if contract.ground == Ground.HOUSEHOLDS:
@@ -100,8 +106,9 @@ def truncate_text(text: str, most: int) -> str:
 
 
 def _describe_lease(contract: Contract) -> str:
+    tenant = f"{contract.thread.number} {contract.tenant}" if contract.pk else contract.tenant
     return _("%(tenant)s（%(first)s至%(last)s）") % {
-        "tenant": f"{contract.thread.number} {contract.tenant}" if contract.pk else contract.tenant,
+        "tenant": tenant,
         "first": format_full_date(contract.starts_on),
         "last": format_full_date(contract.ends_on),
     }
@@ -120,15 +127,16 @@ def compute_rent_tracking_start(contract: Contract, paid_through: date | None, t
     if paid_through is None:
         return today
 
+    # Start more than one period back, so that the instalment that covers `paid_through` is listed.
     since = add_months(paid_through, -contract.months - 1) if contract.months else None
-    for instalment in takewhile(
-        lambda instalment: instalment.day < paid_through, rent.list_instalments(contract.terms, since)
-    ):
+    for instalment in rent.list_instalments(contract.terms, since):
+        if instalment.day >= paid_through:
+            break
         if paid_through < instalment.until:
             message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
+            previous_end = instalment.day - rent.DAY
             raise Refusal(
-                message
-                % {"one": format_full_date(instalment.day - rent.DAY), "other": format_full_date(instalment.until)}
+                message % {"one": format_full_date(previous_end), "other": format_full_date(instalment.until)}
             )
     return paid_through
 
@@ -149,15 +157,19 @@ def _build_contract_terms_payload(contract: Contract) -> dict[str, int | str]:
 
 def compute_arrears_before_rent_tracking(contract: Contract, arrears: int, today: date) -> int:
     """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
+    if not arrears:
+        return 0
+
     instalments = rent.list_instalments(contract.terms, contract.counts_from)
     tracked_arrears = rent.compute_rent_balance(instalments, {}, today - rent.DAY).owed
 
     message = _(
         "按“已交至”计算，欠租为 %(owed)s，高于所填金额，请核对。如已部分交纳，请将欠租留空，登记合同后再登记该笔租金。"
     )
-    require(not arrears or arrears >= tracked_arrears, message % {"owed": format_yuan(tracked_arrears)})
-    require(not arrears or (contract.counts_from or today) <= today, _("租金已交至今天之后，不应有欠租，请核对。"))
-    return arrears - tracked_arrears if arrears else 0
+    require(arrears >= tracked_arrears, message % {"owed": format_yuan(tracked_arrears)})
+    is_paid_ahead = contract.counts_from is not None and contract.counts_from > today
+    require(not is_paid_ahead, _("租金已交至今天之后，不应有欠租，请核对。"))
+    return arrears - tracked_arrears
 
 
 def create_contracts(
@@ -174,7 +186,7 @@ def create_contracts(
             if contract.state != State.DROPPED:
                 contract.state = State.DRAFT if contract.ground == Ground.RESOLUTION else State.SIGNED
             contract.arrears_on = locked.today if contract.arrears else None
-            update_next_rent_due_date(contract, {})
+            update_next_rent_due_date(contract, paid={})
 
         new_contracts = [contract for contract, _assets in contracts]
         threads = locked.open_threads(
@@ -189,12 +201,8 @@ def create_contracts(
             link_model(contract_id=contract.pk, asset_id=asset.pk) for contract, assets in contracts for asset in assets
         )
         for contract in new_contracts:
-            locked.record_row_hashes(
-                contract.thread,
-                "contract_drafted" if contract.state == State.DRAFT else "contract_listed",
-                [contract],
-                terms=_build_contract_terms_payload(contract),
-            )
+            verb = "contract_drafted" if contract.state == State.DRAFT else "contract_listed"
+            locked.record_row_hashes(contract.thread, verb, [contract], terms=_build_contract_terms_payload(contract))
 
     return new_contracts
 
@@ -202,11 +210,11 @@ def create_contracts(
 def is_small_contract(contract: Contract, rule: LocalRule) -> bool:
     """Return whether a contract is cheap and short enough for board minutes to replace a resolution."""
     is_short = contract.ends_on <= rent.compute_term_end(contract.starts_on, rule.small_years)
-    return (
-        bool(rule.small_fen)
-        and is_short
-        and sum(instalment.fen for instalment in rent.list_instalments(contract.terms)) <= rule.small_fen
-    )
+    if not rule.small_fen or not is_short:
+        return False
+
+    total_rent = sum(instalment.fen for instalment in rent.list_instalments(contract.terms))
+    return total_rent <= rule.small_fen
 
 
 def _has_conflicted_board_member_recused(contract: Contract) -> bool:
@@ -224,12 +232,13 @@ def _has_conflicted_board_member_recused(contract: Contract) -> bool:
 
 
 def _require_signing_approval(
-    locked: BooksTransaction, contract: Contract, minutes: str, minutes_on: date | None, *, aside: bool
+    locked: BooksTransaction, contract: Contract, minutes: str, minutes_on: date | None, *, has_recused: bool
 ) -> date:
     """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
     if contract.in_force_on:
         approved_on = contract.in_force_on
-        aside = bool(contract.insider) and _has_conflicted_board_member_recused(contract)
+        # For a resolution, the meeting's record counts and not what the bookkeeper states.
+        has_recused = bool(contract.insider) and _has_conflicted_board_member_recused(contract)
     else:
         require(
             is_small_contract(contract, LocalRule.get_in_force(locked.today)),
@@ -244,7 +253,7 @@ def _require_signing_approval(
         contract.decided_on = minutes_on
 
     message = _("%(name)s在本组织任职且为承租方，纪要须载明本人已回避，方可签订合同。")
-    require(aside or not contract.insider, message % {"name": contract.insider})
+    require(has_recused or not contract.insider, message % {"name": contract.insider})
     return approved_on
 
 
@@ -273,13 +282,13 @@ def sign_contract(
         contract.starts_on = starts_on
         ContractValidator(locked.books, locked.today).validate_and_reserve(contract, list(contract.assets.all()))
 
-        approved_on = _require_signing_approval(locked, contract, minutes, minutes_on, aside=aside)
+        approved_on = _require_signing_approval(locked, contract, minutes, minutes_on, has_recused=aside)
         message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
         require(min(signed_on, starts_on) >= approved_on, message % {"day": format_full_date(approved_on)})
 
         contract.state = State.SIGNED
         contract.signed_on = signed_on
-        update_next_rent_due_date(contract, {})
+        update_next_rent_due_date(contract, paid={})
         paper_hash = _attach_signed_copy(contract, paper, now)
         locked.save_with_entry(
             contract, "contract_signed", paper=paper_hash, terms=_build_contract_terms_payload(contract)
@@ -314,8 +323,10 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
         require(
             contract.state == State.DRAFT or is_listed_and_unpaid, _("已签订或已收取租金的合同不能作废，只能提前终止。")
         )
-        if is_listed_and_unpaid and (locked.today - to_local_date(contract.thread.opened_at)).days > law.MISTAKE_DAYS:
-            require_actor_not_tenant(contract, by)
+        if is_listed_and_unpaid:
+            days_listed = (locked.today - to_local_date(contract.thread.opened_at)).days
+            if days_listed > law.MISTAKE_DAYS:
+                require_actor_not_tenant(contract, by)
 
         contract.state = State.DROPPED
         contract.why = why
@@ -329,7 +340,7 @@ def drop_pending_amendment(locked: BooksTransaction, contract: Contract, reason:
     amendment = queries.find_pending_amendment(contract)
     if amendment:
         amendment.state = Amendment.State.DROPPED
-        amendment.dropped_why = reason[:120]
+        amendment.dropped_why = reason[:_MAX_TEXT_LENGTH]
         amendment.save()
         locked.record_row_hashes(contract.thread, "amendment_dropped", [amendment], order=amendment.order, why=reason)
     return amendment is not None
@@ -369,12 +380,12 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         require_actor_not_tenant(contract, by)
         old_end = contract.ends_on
         agreed_end = queries.get_agreed_end_date(contract)
-        require(
-            contract.state == State.SIGNED and contract.starts_on <= on <= agreed_end and on != old_end,
-            _("终止日期须在租期内。"),
-        )
+        is_within_term = contract.state == State.SIGNED and contract.starts_on <= on <= agreed_end
+        require(is_within_term and on != old_end, _("终止日期须在租期内。"))
+
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
-        require(on > old_end or on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期最多可往前追溯一个月。"))
+        if on < old_end:
+            require(on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期最多可往前追溯一个月。"))
         require_no_overlapping_lease(contract, on)
 
         is_correction = old_end != agreed_end

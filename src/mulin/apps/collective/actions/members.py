@@ -53,6 +53,15 @@ def parse_bank_account(text: str) -> str:
     return digits
 
 
+def _may_be_same_member(stake: Stake, namesake_stake: Stake) -> bool:
+    """Return whether two stakes under one name are told apart neither by their residents nor by their households."""
+    if stake.person_id and namesake_stake.person_id:
+        return False
+    if stake.household and namesake_stake.household:
+        return stake.household == namesake_stake.household
+    return True
+
+
 class StakeValidator:
     """A validator of new shareholdings (stakes) against some or all people's existing ones in every village.
 
@@ -61,8 +70,8 @@ class StakeValidator:
 
     def __init__(self, people: Sequence[int] | None = None, before: date = date.max) -> None:
         self._before = before
-        self.of: dict[int | None, list[Stake]] = defaultdict(list)
-        self._named: dict[int, dict[str, list[Stake]]] = {}
+        self.of: dict[int | None, list[Stake]] = defaultdict(list)  # the stakes of each person, by id
+        self._named: dict[int, dict[str, list[Stake]]] = {}  # by the books' id, then by name key
         stakes = Stake.objects.exclude(person=None) if people is None else Stake.objects.filter(person__in=people)
         for stake in stakes.filter(starts_on__lt=before).order_by("pk"):
             self.of[stake.person_id].append(stake)
@@ -80,17 +89,15 @@ class StakeValidator:
 
         Unless both are linked to residents, namesakes are told apart only by different households.
         """
-        linked_stakes = (
-            [other_stake for other_stake in self.of[stake.person_id] if other_stake.books_id == books.pk]
-            if stake.person_id
-            else []
-        )
-        return linked_stakes or [
-            other_stake
-            for other_stake in self.list_namesakes(books, stake.name)
-            if not (other_stake.person_id and stake.person_id)
-            and (other_stake.household == stake.household or not (other_stake.household and stake.household))
-        ]
+        if stake.person_id:
+            linked_stakes = [
+                other_stake for other_stake in self.of[stake.person_id] if other_stake.books_id == books.pk
+            ]
+            if linked_stakes:
+                return linked_stakes
+
+        namesake_stakes = self.list_namesakes(books, stake.name)
+        return [other_stake for other_stake in namesake_stakes if _may_be_same_member(stake, other_stake)]
 
     def validate_new_stake(self, books: Books, stake: Stake) -> None:
         """Refuse a second shareholding in this collective or another village; hamlet plus own village is allowed."""
@@ -110,7 +117,7 @@ class StakeValidator:
             if other_stake.ends_on is None or other_stake.ends_on >= stake.starts_on
         ]
         require(not overlapping_stakes, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": stake.name})
-        self.list_namesakes(books, stake.name).append(stake)
+        self.list_namesakes(books, stake.name).append(stake)  # the list is cached, so later stakes meet this one
         if stake.person_id is None:
             return
 
@@ -128,27 +135,29 @@ class StakeValidator:
 
 def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
     """Refuse an actor who holds the stake or has the holder's name; staff logins are seldom linked to a resident."""
-    is_own_stake = by.person and stake.person and str(stake.person.uuid) == by.person
-    require(not is_own_stake, NOT_OWN_STAKE)
+    if by.person and stake.person:
+        require(str(stake.person.uuid) != by.person, NOT_OWN_STAKE)
 
-    if stake.pk or not stake.person:
+    is_new_and_linked = not stake.pk and stake.person is not None
+    if not is_new_and_linked:
         require(build_name_key(stake.name) != build_name_key(by.name), NOT_OWN_STAKE)
 
 
 def validate_stake_start(stake: Stake, old_start: date, by: Viewer) -> None:
     """Check a stake's corrected start date against the member's earlier stakes, as for a new stake."""
     _require_actor_not_member(stake, by)
-    StakeValidator([stake.person_id] if stake.person_id else [], before=old_start).validate_new_stake(
-        stake.books, stake
-    )
+    person_ids = [stake.person_id] if stake.person_id else []
+    StakeValidator(person_ids, before=old_start).validate_new_stake(stake.books, stake)
 
 
 def _choose_household_payees(books: Books, stakes: Sequence[Stake]) -> None:
     """Choose a payee for each new household: the marked member, else one with an account, else the first."""
     payees = households.get_household_payees(books)
-    for stake in sorted(stakes, key=lambda stake: (not stake.payee, not stake.account)):
-        if stake.household and not stake.kind:
+    by_preference = sorted(stakes, key=lambda stake: (bool(stake.payee), bool(stake.account)), reverse=True)
+    for stake in by_preference:
+        if stake.household and stake.kind == Stake.Kind.MEMBER:
             payees.setdefault(stake.household, stake)
+
         payee = payees.get(stake.household)
         stake.payee = payee is stake
         if payee and not stake.payee:
@@ -201,7 +210,9 @@ def _create_successor_stake(stake: Stake, last_day: date, reason: str, **changes
 def _list_stake_history(stake: Stake) -> list[Stake]:
     """Return all rows of one member's stake, through every change."""
     stakes = Stake.objects.filter(books=stake.books_id, person=stake.person_id).order_by("pk")
-    return list(stakes if stake.person_id else stakes.filter(name=stake.name, household=stake.household))
+    if not stake.person_id:
+        stakes = stakes.filter(name=stake.name, household=stake.household)
+    return list(stakes)
 
 
 def _notify_other_household_members(locked: BooksTransaction, stake: Stake, text: str) -> None:
@@ -219,7 +230,7 @@ def leave_deceased_stake_to_household(
             return
 
         _require_actor_not_member(stake, by)
-        require(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
+        require(stake.ends_on is None and stake.kind == Stake.Kind.MEMBER, CHANGED_ALREADY)
         require(stake.household, NO_HOUSEHOLD)
         require(stake.starts_on <= on <= locked.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
         successor = _create_successor_stake(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
@@ -240,13 +251,15 @@ def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datet
         if payee:
             _require_actor_not_member(payee, by)
 
+        becomes_payee = bool(household) and payee is None and stake.kind == Stake.Kind.MEMBER
         for version in stake_history:
             version.household = household
-            version.payee = bool(household) and payee is None and not stake.kind
+            version.payee = becomes_payee
             version.save()
 
         locked.record_row_hashes(locked.books.thread, "household_changed", stake_history)
-        _notify_member(locked, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
+        text = f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。"
+        _notify_member(locked, stake, text)
 
 
 def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -296,26 +309,27 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
         if locked.is_replay:
             return
 
-        require(not stake.kind, _("集体股和已故成员的份额不单独登记账号。"))
-        takes_over = bool(account and stake.household and stake.ends_on is None and not stake.payee)
-        if account == stake.account and not takes_over:
+        require(stake.kind == Stake.Kind.MEMBER, _("集体股和已故成员的份额不单独登记账号。"))
+        is_in_household = bool(stake.household) and stake.ends_on is None
+        becomes_payee = bool(account) and is_in_household and not stake.payee
+        if account == stake.account and not becomes_payee:
             return
 
         _require_actor_not_member(stake, by)
         Stake.objects.filter(pk__in=[version.pk for version in _list_stake_history(stake)]).update(account=account)
         changed_stakes = [stake]
-        if takes_over:
+        if becomes_payee:
             changed_stakes += locked.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
             for changed_stake in changed_stakes:
                 changed_stake.payee = changed_stake is stake
                 changed_stake.save(update_fields=["payee"])
 
         locked.record_row_hashes(locked.books.thread, "account_changed", changed_stakes)
-        _notify_member(
-            locked, stake, f"您的分红账号已变更为尾号 {account[-4:]}。" if account else "您的分红账号已删除。"
-        )
+        last_digits = account[-4:]
+        text = f"您的分红账号已变更为尾号 {last_digits}。" if account else "您的分红账号已删除。"
+        _notify_member(locked, stake, text)
         if stake.payee and account:
-            _notify_other_household_members(locked, stake, f"您家的分红改由{stake.name}领取，账号尾号 {account[-4:]}。")
+            _notify_other_household_members(locked, stake, f"您家的分红改由{stake.name}领取，账号尾号 {last_digits}。")
 
 
 def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:

@@ -74,15 +74,21 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
 
     def build_name_cell(books: Books) -> Cell:
         url_name = "desk" if by.can(KEEPER_PERMISSION, books.place_path) else "board"
-        return Cell(
-            books.group.title, reverse(f"collective:{url_name}", args=[books.thread.number]), books.thread.number
-        )
+        number = books.thread.number
+        return Cell(books.group.title, href=reverse(f"collective:{url_name}", args=[number]), note=number)
 
     def build_overdue_rent_cell(books: Any) -> Cell:
         href = f"{components.build_account_books_tab_link(books, 'contracts').href}?due=late"
         if books.late:
             return Cell(books.late, href, style="late")
-        return Cell(0 if by.can(KEEPER_PERMISSION, books.place_path) else "")
+        if by.can(KEEPER_PERMISSION, books.place_path):
+            return Cell(0)
+        return Cell("")
+
+    def build_period_end_cell(books: Books) -> Cell:
+        if books.next_on < today:
+            return Cell(books.next_on, tags=((labels["account"], "gold"),))
+        return Cell(books.next_on)
 
     return Listing(
         title=_("集体资产"),
@@ -93,11 +99,7 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
             Column(_("履行中的合同"), "running", sort="running", numeric=True),
             Column(_("欠租合同"), build_overdue_rent_cell, sort="late", numeric=True),
             Column(_("公布周期"), lambda books: books.get_months_display()),
-            Column(
-                _("本期截止"),
-                lambda books: Cell(books.next_on, tags=((labels["account"], "gold"),) if books.next_on < today else ()),
-                sort="next_on",
-            ),
+            Column(_("本期截止"), build_period_end_cell, sort="next_on"),
         ],
         views=[ListTab(_("全部")), *(ListTab(label, f"?only={name}") for name, label in labels.items())],
         filters=[

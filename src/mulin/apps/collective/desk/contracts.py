@@ -27,18 +27,23 @@ def build_contract_actions(
     build_action = partial(components.build_form_action, request)
     is_draft = contract.state == Contract.State.DRAFT
     is_signed = contract.state == Contract.State.SIGNED
-    is_small = (
-        is_draft and not contract.in_force_on and contracts.is_small_contract(contract, LocalRule.get_in_force(today))
+    is_approved = contract.in_force_on is not None
+    may_sign_by_minutes = (
+        is_draft and not is_approved and contracts.is_small_contract(contract, LocalRule.get_in_force(today))
     )
-    sign_initial = {"starts_on": max(contract.starts_on, contract.in_force_on or contract.starts_on)}
     is_listed = is_signed and contract.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
+    is_listed_and_unpaid = is_listed and not any(paid.values())
+
+    earliest_start = contract.starts_on
+    if contract.in_force_on:
+        earliest_start = max(earliest_start, contract.in_force_on)
 
     return {
         "sign": build_action(
             _("登记签订"),
-            partial(contract_forms.SignForm, by_minutes=is_small, initial=sign_initial),
+            partial(contract_forms.SignForm, by_minutes=may_sign_by_minutes, initial={"starts_on": earliest_start}),
             partial(contracts.sign_contract, contract=contract),
-            offered=is_draft and (is_small or contract.in_force_on is not None),
+            offered=is_draft and (is_approved or may_sign_by_minutes),
             note=_("签订后开始计租。合同原件仅工作人员可见。"),
             icon="handshake",
         ),
@@ -70,7 +75,7 @@ def build_contract_actions(
             _("作废"),
             forms.PublicReasonForm,
             partial(contracts.void_contract, contract=contract),
-            offered=is_draft or (is_listed and not any(paid.values())),
+            offered=is_draft or is_listed_and_unpaid,
             note=_("原因公开，作废后不能恢复。"),
             icon="trash-2",
         ),
@@ -86,6 +91,12 @@ def build_contract_change_actions(
     agreed_end = queries.get_agreed_end_date(contract)
     was_ended_early = agreed_end != contract.ends_on
     is_amendable = contract.earns and pending_amendment is None
+
+    month_ago = rent.get_public_arrears_cutoff(today)
+    may_change_end = was_ended_early or contract.ends_on >= month_ago
+    # A contract that began on the day it was signed has no day on which it could have been called off.
+    may_call_off = contract.starts_on > month_ago and contract.starts_on != contract.signed_on
+    is_carried_over = contract.earns and contract.ground == Contract.Ground.BEFORE
 
     correction_note = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
         "day": board_text.format_full_date(agreed_end)
@@ -123,7 +134,7 @@ def build_contract_change_actions(
             _("更正终止日期") if was_ended_early else _("提前终止"),
             contract_forms.TerminateContractForm,
             partial(contracts.terminate_contract, contract=contract),
-            offered=is_signed and (was_ended_early or contract.ends_on >= rent.get_public_arrears_cutoff(today)),
+            offered=is_signed and may_change_end,
             note=correction_note if was_ended_early else _("原因公开。租金计至终止日期，欠租继续保留。"),
             icon="circle-x",
         ),
@@ -131,9 +142,7 @@ def build_contract_change_actions(
             _("起租前解除"),
             contract_forms.CancelContractForm,
             partial(settlements.cancel_contract_before_start, contract=contract),
-            offered=is_signed
-            and contract.starts_on > rent.get_public_arrears_cutoff(today)
-            and contract.starts_on != contract.signed_on,
+            offered=is_signed and may_call_off,
             note=_("原因公开，解除后不能恢复。不再计租，已收租金可退还。"),
             icon="circle-x",
         ),
@@ -149,9 +158,7 @@ def build_contract_change_actions(
             _("补录旧欠"),
             partial(contract_forms.ArrearsForm, initial={"fen": contract.arrears or None}),
             partial(settlements.set_carried_over_arrears, contract=contract),
-            offered=contract.earns
-            and contract.ground == Contract.Ground.BEFORE
-            and queries.get_arrears_due_date(contract) < today,
+            offered=is_carried_over and queries.get_arrears_due_date(contract) < today,
             note=_("金额和依据均公开。登记满一周后，调减须经会议表决减免。"),
             icon="file-text",
         ),
@@ -159,6 +166,7 @@ def build_contract_change_actions(
 
 
 def suggest_next_contract_step(contract: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
+    """Return a hint for the bookkeeper, which may be empty, and the action or link to offer first."""
     today = timezone.localdate()
     if actions["sign"].offered:
         return _("合同已获批准，签订后请登记并上传原件。"), "sign"
@@ -171,7 +179,8 @@ def suggest_next_contract_step(contract: Contract, actions: dict[str, Action]) -
         hint = _("合同将于%(day)s到期，请确定续租或重新招租。") % {"day": board_text.format_full_date(contract.ends_on)}
         return hint, build_renewal_link(contract)
 
-    return "", "rent" if contract.next_due else "paper"
+    action_name = "rent" if contract.next_due else "paper"
+    return "", action_name
 
 
 def build_renewal_link(contract: Contract) -> Link:

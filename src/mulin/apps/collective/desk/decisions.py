@@ -37,15 +37,19 @@ def _find_pending_resolution(draft: motions.Draft) -> Thread | None:
 def build_meeting_decision_context(thread: Thread, pending_draft: motions.Draft | None) -> dict[str, Any]:
     """Return the template context for a contract's or payout's agenda items, changes and pending motion."""
     lines = list(parse_entry_rows(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
-    refusal_line = lines[-1] if pending_draft and lines and lines[-1].verb == "left_undecided" else None
-    return {
-        "items": list(AgendaItem.objects.filter(about=thread.number).select_related("meeting__thread").order_by("pk")),
-        "changes": [
-            (line.at, entry_text.ENTRY_TITLES[line.verb], entry_text.describe_collective_entry(line)) for line in lines
-        ],
-        "motion": motions.format_draft_motion(pending_draft) if pending_draft else "",
-        "undecided": entry_text.describe_collective_entry(refusal_line) if refusal_line else "",
-    }
+    items = list(AgendaItem.objects.filter(about=thread.number).select_related("meeting__thread").order_by("pk"))
+    changes = [
+        (line.at, entry_text.ENTRY_TITLES[line.verb], entry_text.describe_collective_entry(line)) for line in lines
+    ]
+
+    motion = ""
+    undecided_text = ""
+    if pending_draft:
+        motion = motions.format_draft_motion(pending_draft)
+        if lines and lines[-1].verb == "left_undecided":
+            undecided_text = entry_text.describe_collective_entry(lines[-1])
+
+    return {"items": items, "changes": changes, "motion": motion, "undecided": undecided_text}
 
 
 def get_next_approval_step(draft: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:

@@ -84,13 +84,18 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     contracts = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
     paid_by_thread = queries.get_rent_paid_by_thread(books)
 
-    states = {
+    state_conditions = {
         "draft": Q(state="draft", in_force_on=None),
         "allowed": Q(state="draft", in_force_on__isnull=False),
         "running": Q(state="signed", ends_on__gte=today),
         "ended": Q(state="signed", ends_on__lt=today),
         "dropped": Q(state="dropped"),
     }
+    state_options: dict[str, tuple[Text, Q]] = {}
+    for name, condition in state_conditions.items():
+        label, _style = components.CONTRACT_STATES[name]
+        state_options[name] = (label, condition)
+
     due_options: dict[str, tuple[Text, Q]] = {
         "late": (_("有欠租"), Q(next_due__lte=today)),
         "ending": (
@@ -98,6 +103,10 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
             Q(pk__in=queries.filter_expiring_leases(books.contracts.all(), today).values("pk")),
         ),
     }
+
+    def build_rent_owed_cell(contract: Contract) -> Cell:
+        owed_fen = queries.compute_rent_owed(contract, paid_by_thread[contract.thread_id], today)
+        return components.build_money_cell(owed_fen, style="late")
 
     return serve_account_books_tab(
         request,
@@ -122,13 +131,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
                 numeric=True,
             ),
             Column(_("应收日期"), "next_due", sort="next_due"),
-            Column(
-                _("欠租"),
-                lambda contract: components.build_money_cell(
-                    queries.compute_rent_owed(contract, paid_by_thread[contract.thread_id], today), "late"
-                ),
-                numeric=True,
-            ),
+            Column(_("欠租"), build_rent_owed_cell, numeric=True),
         ],
         views=[
             ALL,
@@ -138,11 +141,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("资产、承租方或编号"), ["what", "tenant", "thread__number"]),
-            _build_multi_choice_filter(
-                "state",
-                _("状态"),
-                {name: (components.CONTRACT_STATES[name][0], condition) for name, condition in states.items()},
-            ),
+            _build_multi_choice_filter("state", _("状态"), state_options),
             _build_multi_choice_filter("due", _("只看"), due_options),
             DateFilter(_("到期日期"), "ends_on"),
         ],
@@ -159,6 +158,11 @@ def _build_asset_usage_state_cell(asset: Any) -> Cell:
     return Cell(asset.get_state_display(), note=asset.note)
 
 
+def _convert_area_to_square_metres(asset: Asset) -> Decimal | None:
+    """Return an asset's area, which is stored in hundredths of a square metre, or None if it has none."""
+    return Decimal(asset.area) / 100 if asset.area else None
+
+
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
@@ -167,6 +171,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     running_leases = Contract.objects.filter(
         assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today
     )
+    assets = gate.filter_visible(books.assets.annotate(let=Exists(running_leases)), request.viewer, "list")
     actions = build_bookkeeping_actions(request, books)
 
     def change_state(ticked: list[Asset]) -> Action:
@@ -183,9 +188,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
         books,
         "assets",
         ("asset",),
-        rows=gate.filter_visible(books.assets.annotate(let=Exists(running_leases)), request.viewer, "list").order_by(
-            "pk"
-        ),
+        rows=assets.order_by("pk"),
         columns=[
             Column(
                 _("资产名称"), lambda asset: Cell(asset.name, f"?do=asset&asset={asset.uuid}", asset.code), sort="name"
@@ -193,7 +196,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
             Column(_("资产编号"), "code", shown=False),
             Column(_("类别"), lambda asset: asset.get_kind_display(), sort="kind"),
             Column(_("使用情况"), _build_asset_usage_state_cell, sort="state"),
-            Column(_("面积（平方米）"), lambda asset: Decimal(asset.area) / 100 or None, sort="area", numeric=True),
+            Column(_("面积（平方米）"), _convert_area_to_square_metres, sort="area", numeric=True),
             Column(_("账面价值"), lambda asset: components.build_money_cell(asset.fen), sort="fen", numeric=True),
             Column(_("坐落"), "where"),
             Column(_("保管人"), "keeper"),
@@ -223,13 +226,24 @@ def list_assets(request: Request, number: str) -> HttpResponse:
 
 
 def _build_money_line_cell(line: Any) -> Cell:
-    href = "" if line.thread.kind == "books" else reverse(f"collective:{line.thread.kind}", args=[line.thread.number])
+    href = ""
+    if line.thread.kind != "books":
+        href = reverse(f"collective:{line.thread.kind}", args=[line.thread.number])
+
     text = line.what or KINDS[line.kind].title
     if line.counters_id:
         return Cell(text, href, tags=((_("冲销"), ""),))
     if line.cancelled:
         return Cell(text, href, tags=((_("已冲销"), ""),))
     return Cell(text, href, tags=())
+
+
+def _build_income_cell(line: Any) -> Cell:
+    return components.build_money_cell(line.fen) if line.incoming else Cell()
+
+
+def _build_spending_cell(line: Any) -> Cell:
+    return Cell() if line.incoming else components.build_money_cell(line.fen)
 
 
 def _build_receipt_cell(line: Money) -> Cell:
@@ -252,8 +266,8 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
             Column(_("摘要"), _build_money_line_cell),
             Column(_("日期"), "day", sort="day"),
             Column(_("类别"), lambda line: KINDS[line.kind].title, sort="kind"),
-            Column(_("收入"), lambda line: components.build_money_cell(line.fen if line.incoming else 0), numeric=True),
-            Column(_("支出"), lambda line: components.build_money_cell(0 if line.incoming else line.fen), numeric=True),
+            Column(_("收入"), _build_income_cell, numeric=True),
+            Column(_("支出"), _build_spending_cell, numeric=True),
             Column(_("票据"), _build_receipt_cell, exported=False),
         ],
         views=[ALL, *(ListTab(label, f"?way={name}") for name, (label, _condition) in directions.items())],
@@ -267,9 +281,9 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
 
 
 def _build_posting_state_cell(statement: Statement) -> Cell:
-    return (
-        Cell(_("已张贴"), style=components.DONE) if statement.posted_on else Cell(_("待张贴"), style=components.WAITING)
-    )
+    if statement.posted_on:
+        return Cell(_("已张贴"), style=components.DONE)
+    return Cell(_("待张贴"), style=components.WAITING)
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
