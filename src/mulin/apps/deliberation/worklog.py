@@ -44,6 +44,7 @@ KINDS = {
 }
 PARTY_FORMS = {"branch_proposes": PartyForm.COMMITTEE.value, "members_review": PartyForm.ASSEMBLY.value}
 WORK_KINDS = (Meeting.Kind.WORK, Meeting.Kind.PARTY, Meeting.Kind.SUPERVISORS)
+_EVENT_ORDER = 0  # a meeting is the only event of its thread
 
 
 def _list_loggable_meetings(viewer: Viewer) -> QuerySet[Meeting]:
@@ -56,19 +57,26 @@ def _list_loggable_meetings(viewer: Viewer) -> QuerySet[Meeting]:
 
 
 def _build_event(meeting: Meeting, seat_count: int) -> Event:
-    party_form = PARTY_FORMS.get(meeting.procedure.partition("@")[0])
-    category = Category.WORK if meeting.kind in WORK_KINDS else Category.TALK
+    procedure_code, _at, _version = meeting.procedure.partition("@")
+    party_form = PARTY_FORMS.get(procedure_code)
+    if party_form:
+        category = Category.PARTY_MEETING
+    elif meeting.kind in WORK_KINDS:
+        category = Category.WORK
+    else:
+        category = Category.TALK
+
     return Event(
         source=SOURCE,
         thread=meeting.thread,
-        order=0,
+        order=_EVENT_ORDER,
         title=meeting.title,
         starts_at=cast("datetime", meeting.starts_at),
         room=meeting.room,
         place=meeting.place,
         group=meeting.convenor,
         headcount=seat_count + meeting.unnamed,
-        default_category=Category.PARTY_MEETING if party_form else category,
+        default_category=category,
         default_counts_as=(party_form,) if party_form else (),
         own_url=reverse("meetings:keep", args=[meeting.thread.number]) if meeting.thread.public else "",
         is_held=meeting.state in HELD_STATES,
@@ -88,6 +96,7 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
 
     for meeting in meetings.select_related("thread", "place", "convenor"):
         event = _build_event(meeting, meeting.seat_count)
+        # Only a look-up of particular meetings loads their state, to see whether they can still be edited.
         if query.numbers is not None and not can_record_afterwards(load_meeting_state(meeting)):
             event.fixed = ALL_FACTS
             if not event.is_held:
@@ -108,17 +117,21 @@ def _list_speeches(meeting: Meeting) -> list[str]:
     opinions = Opinion.objects.filter(meeting=meeting)
     remarks = Remark.objects.filter(meeting=meeting)
 
-    contributions = [
-        *((*row, "") for row in speeches.order_by("pk").values_list("spoke_at", "seat__name", "gist__text")),
-        *((*row, "") for row in opinions.order_by("pk").values_list("at", "seat__name", "text__text")),
-        *((*row, "（已登记为诉求）") for row in remarks.order_by("pk").values_list("at", "seat__name", "text__text")),
-    ]
+    rows_and_suffixes = (
+        (speeches.order_by("pk").values_list("spoke_at", "seat__name", "gist__text"), ""),
+        (opinions.order_by("pk").values_list("at", "seat__name", "text__text"), ""),
+        (remarks.order_by("pk").values_list("at", "seat__name", "text__text"), "（已登记为诉求）"),
+    )
 
-    return [
-        f"{name or '有人'}：{text}{suffix}"
-        for _at, name, text, suffix in sorted(contributions, key=itemgetter(0))
-        if text
-    ]
+    timed_lines = []
+    for rows, suffix in rows_and_suffixes:
+        for at, name, text in rows:
+            if text:
+                speaker = name or "有人"
+                timed_lines.append((at, f"{speaker}：{text}{suffix}"))
+
+    timed_lines.sort(key=itemgetter(0))  # by time only
+    return [line for _at, line in timed_lines]
 
 
 def _list_results(meeting: Meeting, state: MeetingState) -> Iterator[str]:
@@ -160,14 +173,15 @@ def _load_details(event: Event) -> EventDetails:
 
 def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetime) -> tuple[Thread, int]:
     if event and event.fixed:
-        return event.thread, 0
+        return event.thread, _EVENT_ORDER
 
-    is_party_work = KINDS[Category(facts.category)] == Meeting.Kind.PARTY
-    if is_party_work or (facts.group and facts.group.kind == GroupKind.BRANCH):
+    kind = KINDS[Category(facts.category)]
+    is_of_party_branch = facts.group and facts.group.kind == GroupKind.BRANCH
+    if kind == Meeting.Kind.PARTY or is_of_party_branch:
         require_permission_at(by, "meeting.call", facts.place.path)
 
     past_meeting = recording.PastMeeting(
-        kind=KINDS[Category(facts.category)],
+        kind=kind,
         title=facts.title,
         starts_at=facts.starts_at,
         place=facts.place,
@@ -181,7 +195,8 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
     organiser = by.with_grant("meeting.call", facts.place.path)
 
     number = event.thread.number if event else ""
-    return recording.record_past_meeting(past=past_meeting, number=number, by=organiser, now=now).thread, 0
+    meeting = recording.record_past_meeting(past=past_meeting, number=number, by=organiser, now=now)
+    return meeting.thread, _EVENT_ORDER
 
 
 def _withdraw_event(event: Event, by: Viewer, now: datetime) -> None:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
+from operator import attrgetter
 
 from django.db.models import Q
 from django.utils.translation import gettext as _
@@ -87,7 +88,8 @@ class AgendaItemSummary:
     def became(self) -> str:
         """Return the agenda item's result, or "" if it only repeats the text of a passed motion."""
         result = self.item.disposition
-        return "" if result.strip() in {vote.text.strip() for vote in self.votes if vote.passed} else result
+        passed_texts = {vote.text.strip() for vote in self.votes if vote.passed}
+        return "" if result.strip() in passed_texts else result
 
 
 @dataclass(frozen=True)
@@ -180,18 +182,19 @@ def _load_visible_texts(record: MeetingRecord, viewer: Viewer) -> dict[str, str]
 
 def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
     titles = {Side.FOR: _("赞成意见"), Side.AGAINST: _("反对意见"), Side.ASK: _("现场提问")}
-    speeches = sorted(
-        (
-            speech
-            for speech in room_state.speeches.values()
-            if speech.item == order and speech.gist in texts and speech.spoke_at
-        ),
-        key=lambda speech: speech.spoke_at or speech.asked_at,
-    )
-    gists_by_side = [
-        (title, [texts[speech.gist] for speech in speeches if speech.side == side]) for side, title in titles.items()
+    speeches = [
+        speech
+        for speech in room_state.speeches.values()
+        if speech.item == order and speech.gist in texts and speech.spoke_at
     ]
-    return [(title, gists) for title, gists in gists_by_side if gists]
+    speeches.sort(key=attrgetter("spoke_at"))
+
+    gists_by_side = []
+    for side, title in titles.items():
+        gists = [texts[speech.gist] for speech in speeches if speech.side == side]
+        if gists:
+            gists_by_side.append((title, gists))
+    return gists_by_side
 
 
 def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
@@ -209,11 +212,11 @@ def _list_agenda_item_votes(meeting: rules.MeetingState, room_state: Room, order
     }
     votes = [
         CountedMotion(
-            motion.text,
-            motion.vote,
-            _describe_vote_and_validity(meeting, motion),
-            bool(motion.amends),
-            motion_uuid in amended_uuids,
+            text=motion.text,
+            counted=motion.vote,
+            words=_describe_vote_and_validity(meeting, motion),
+            amends=bool(motion.amends),
+            changed=motion_uuid in amended_uuids,
         )
         for motion_uuid, motion in room_state.motions.items()
         if motion.item == order and motion.vote
@@ -226,11 +229,11 @@ def _list_agenda_item_opinions(room_state: Room, order: int, texts: Mapping[str,
     answers = dict(Opinion.Answer.choices)
     return [
         AnsweredOpinion(
-            str(sides[opinion.side]),
-            texts.get(opinion.text, ""),
-            opinion.answer,
-            str(answers.get(opinion.answer, "")),
-            opinion.reason,
+            side=str(sides[opinion.side]),
+            text=texts.get(opinion.text, ""),
+            answer=opinion.answer,
+            label=str(answers.get(opinion.answer, "")),
+            reason=opinion.reason,
         )
         for opinion in sorted(room_state.opinions.values(), key=lambda opinion: opinion.at)
         if opinion.item == order
@@ -254,6 +257,16 @@ def _count_attendees_by_capacity(meeting_state: rules.MeetingState) -> list[tupl
     return [(str(label), counts[code]) for code, label in Capacity.choices if counts[code]]
 
 
+def _is_seat_of_guest(seat: rules.Seat, guest: rules.InvitationState, unit_by_office: Mapping[str, str]) -> bool:
+    """Return whether a seat answers an invitation; any office holder of an invited unit counts for that unit."""
+    if guest.office and seat.office == guest.office:
+        return True
+    if not guest.unit:
+        return False
+    seat_unit = seat.unit or unit_by_office.get(seat.office)
+    return seat_unit == guest.unit
+
+
 def _list_official_attendees(meeting_state: rules.MeetingState, texts: Mapping[str, str]) -> list[OfficialAttendee]:
     """Return the invited offices and units, followed by those that attended uninvited."""
     guests = list(meeting_state.invited.values())
@@ -263,12 +276,7 @@ def _list_official_attendees(meeting_state: rules.MeetingState, texts: Mapping[s
     officials = []
     invited_indexes = set()
     for guest in guests:
-        seat_indexes = {
-            index
-            for index, seat in enumerate(seats)
-            if (guest.office and seat.office == guest.office)
-            or (guest.unit and (seat.unit or unit_by_office.get(seat.office)) == guest.unit)
-        }
+        seat_indexes = {index for index, seat in enumerate(seats) if _is_seat_of_guest(seat, guest, unit_by_office)}
         invited_indexes |= seat_indexes
         answer = str(Answer(guest.answer).label) if guest.answer else ""
         name = names.get(guest.office or guest.unit, "")
@@ -276,11 +284,11 @@ def _list_official_attendees(meeting_state: rules.MeetingState, texts: Mapping[s
             OfficialAttendee(name, asked=True, came=bool(seat_indexes), answer=answer, words=texts.get(guest.words, ""))
         )
 
-    uninvited = [seat for index, seat in enumerate(seats) if index not in invited_indexes]
-    return [
-        *officials,
-        *(OfficialAttendee(names.get(seat.office or seat.unit, ""), asked=False, came=True) for seat in uninvited),
-    ]
+    for index, seat in enumerate(seats):
+        if index not in invited_indexes:
+            name = names.get(seat.office or seat.unit, "")
+            officials.append(OfficialAttendee(name, asked=False, came=True))
+    return officials
 
 
 def _load_office_and_unit_names(
@@ -306,19 +314,17 @@ def _load_office_and_unit_names(
 
 def _summarize_delegates(meeting: Meeting, meeting_state: rules.MeetingState, *, alone: bool) -> Delegates | None:
     """Summarise a meeting's representatives: always for a hearing, otherwise only for a printout (`alone`)."""
-    if (
-        meeting_state.procedure is None
-        or meeting_state.procedure.eligible not in REPRESENTATIVE_ELECTORATES
-        or not meeting_state.roll
-    ):
+    procedure = meeting_state.procedure
+    if procedure is None or procedure.eligible not in REPRESENTATIVE_ELECTORATES or not meeting_state.roll:
         return None
-    if not alone and not meeting_state.procedure.answer_opinions:
+    is_hearing = procedure.answer_opinions
+    if not (is_hearing or alone):
         return None
 
-    lines = rules.list_roll_lines_with_vote(meeting_state.procedure, meeting_state)
+    lines = rules.list_roll_lines_with_vote(procedure, meeting_state)
     # Read as an anonymous visitor, so that only those who agreed to be named are listed.
     names = list_visible_meeting_roll(meeting, gate.ANONYMOUS).values_list("name", flat=True)
-    return Delegates(len(lines), sum(line.affected for line in lines), list(names))
+    return Delegates(total=len(lines), affected=sum(line.affected for line in lines), names=list(names))
 
 
 def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, alone: bool = False) -> MeetingPage:
@@ -345,6 +351,8 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
             for duty in duties
             if duty.resolution.meeting_id == meeting.pk and _get_duty_agenda_item_number(duty) == order
         ]
+        resolutions_by_id = {duty.resolution_id: duty.resolution for duty in item_duties}
+        appraised_duties = [duty for duty in duties if _is_duty_appraised_under_agenda_item(room_state, order, duty)]
         topics.append(
             AgendaItemSummary(
                 order=order,
@@ -353,11 +361,9 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
                 sides=_group_speeches_by_side(room_state, order, texts),
                 votes=_list_agenda_item_votes(meeting_state, room_state, order),
                 opinions=_list_agenda_item_opinions(room_state, order, texts),
-                resolutions=list({duty.resolution_id: duty.resolution for duty in item_duties}.values()),
+                resolutions=list(resolutions_by_id.values()),
                 owed=list_duty_progress(item_duties, today),
-                appraised=list_duty_progress(
-                    (duty for duty in duties if _is_duty_appraised_under_agenda_item(room_state, order, duty)), today
-                ),
+                appraised=list_duty_progress(appraised_duties, today),
                 files=[files[sha256] for sha256 in item.files if sha256 in files],
                 ticked=find_option_ballots(room_state, order, item.title),
             )

@@ -115,7 +115,9 @@ class RoomAgendaItem:
         """Return a motion text suggested by a draft or the spending poll, as long as no motion has passed."""
         if self.drafted and self.drafted != self.passed:
             return self.drafted
-        return self.ticked.motion if self.ticked and not self.passed else ""
+        if self.ticked and not self.passed:
+            return self.ticked.motion
+        return ""
 
     @property
     def doubtful(self) -> str:
@@ -143,7 +145,7 @@ class RoomPage:
     since: datetime | None  # when the quorum was lost
     hindered: Sequence[str]  # why the meeting cannot be opened yet
     phase: str
-    missing: Sequence[tuple[UUID, str, str]] = ()
+    missing: Sequence[tuple[UUID, str, str]] = ()  # the uuid, name and note of each absent member
 
     @property
     def here(self) -> list[RoomAttendee]:
@@ -214,8 +216,10 @@ def _list_absent_members(
     for member in roll:
         if str(member.uuid) in signed_in_uuids:
             continue
-        needs_note = name_counts[member.name] > 1 or (member.person and member.person.left_on)
-        note = describe_listed_person_address(member) if needs_note else ""
+        has_namesake = name_counts[member.name] > 1
+        note = ""
+        if has_namesake or (member.person and member.person.left_on):
+            note = describe_listed_person_address(member)
         absent_members.append((member.uuid, member.name, note))
 
     return absent_members
@@ -239,7 +243,10 @@ def _load_meeting_contribution_texts(room: states.Room) -> dict[str, str]:
     text_ids = [speech.gist for speech in room.speeches.values() if speech.gist]
     text_ids += [opinion.text for opinion in room.opinions.values()]
     text_ids += [remark.text for remark in room.remarks.values()]
-    rows = Sealed.objects.filter(uuid__in=text_ids).values_list("uuid", "text") if text_ids else ()
+    if not text_ids:
+        return {}
+
+    rows = Sealed.objects.filter(uuid__in=text_ids).values_list("uuid", "text")
     return {str(uuid): text for uuid, text in rows}
 
 
@@ -288,14 +295,16 @@ class _RoomItemBuilder:
             key=lambda note: note.at,
             reverse=True,
         )
-        finished_motions = [
-            (motion.vote.at if motion.vote else motion.moved_at, motion_id)
-            for motion_id, motion in self.room.motions.items()
-            if motion.item == order and motion.state not in states.OPEN
-        ]
+        finished_motions = []
+        for motion_id, motion in self.room.motions.items():
+            if motion.item == order and motion.state not in states.OPEN:
+                at = motion.vote.at if motion.vote else motion.moved_at
+                finished_motions.append((at, motion_id))
 
         procedure = self.state.procedure or meeting_rules.NO_PROCEDURE
         violations = meeting_rules.list_meeting_action_violations(procedure, self.state, "vote", self.at, order)
+        # A missing quorum is shown once for the whole room, as `RoomPage.lost`.
+        reasons_against_vote = [violation.words for violation in violations if violation.code != "quorum"]
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
 
         queue: list[QueuedSpeaker] = []
@@ -314,7 +323,7 @@ class _RoomItemBuilder:
             notes=notes[:MAX_NOTES_SHOWN],
             more=max(0, len(notes) - MAX_NOTES_SHOWN),
             head=meeting_rules.compute_headcount_at(procedure, self.state, self.at, order),
-            barred="".join(violation.words for violation in violations if violation.code != "quorum"),
+            barred="".join(reasons_against_vote),
             duties=[duty for duty in duties if duty.number == item.about],
             ticked=find_option_ballots(self.room, order, item.title),
             drafted=draft.motion if draft else "",
@@ -325,12 +334,12 @@ class _RoomItemBuilder:
         result = vote_counts.describe_motion_result(self.state, motion)
         invalidity = vote_counts.find_reason_vote_is_invalid(self.state, motion) if motion.vote else ""
         return MotionRow(
-            motion_id,
-            motion,
-            self.format_attendee(motion.mover),
-            self.format_attendee(motion.seconder),
-            result,
-            invalidity,
+            uuid=motion_id,
+            motion=motion,
+            mover=self.format_attendee(motion.mover),
+            seconder=self.format_attendee(motion.seconder),
+            result=result,
+            doubt=invalidity,
         )
 
     def list_appraisal_notes(self, order: int, duties: Iterable[Duty]) -> Iterable[ContributionRow]:

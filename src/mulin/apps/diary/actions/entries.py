@@ -52,6 +52,10 @@ from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
+_MAX_DOOR_LENGTH = 60
+_MAX_ISSUE_LENGTH = 300
+_MAX_WHOM_LENGTH = 120
+
 
 @dataclass(frozen=True)
 class Resolution:
@@ -86,6 +90,16 @@ class DiaryInput:
     visited: Person | None = None
 
 
+def _clean_note_text(note: DiaryInput) -> str:
+    """Return a note's text; with a recording or photos it need not have any."""
+    typed_text = note.text.strip()
+    if not typed_text and note.recording:
+        return rules.clean_entry_text(RECORDING_PLACEHOLDER)
+    if not typed_text and note.photos:
+        return ""
+    return rules.clean_entry_text(typed_text)
+
+
 def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEntry:
     """Store a diary entry; sending the same uuid again stores nothing twice.
 
@@ -93,8 +107,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     the version it was written over, within the first day. A stored version that the writer had not seen is
     never overwritten: the new text becomes an addition instead. Writes no register entry.
     """
-    typed_text = note.text.strip() or (RECORDING_PLACEHOLDER if note.recording else "")
-    text = rules.clean_entry_text(typed_text) if typed_text or not note.photos else ""
+    text = _clean_note_text(note)
     pictures = _clean_photos(note.photos)
     rules.validate_diary_entry_time(note.heard_at, now)
     if note.settled:
@@ -149,7 +162,7 @@ def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tupl
 
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
     """
-    typed_door = door.strip()[:60]
+    typed_door = door.strip()[:_MAX_DOOR_LENGTH]
     if typed_door:
         return typed_door, find_place_by_address(community.path, typed_door) or community
 
@@ -161,14 +174,15 @@ def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tupl
 
 
 def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, now: datetime) -> DiaryThing:
+    is_watched = resolution.way == Way.WATCHED  # any other way settles the issue at once
     return DiaryThing.objects.create(
         entry=entry,
         way=resolution.way,
-        what=resolution.what.strip()[:300],
-        whom=resolution.whom.strip()[:120],
-        due_on=resolution.due_on if resolution.way == Way.WATCHED else None,
+        what=resolution.what.strip()[:_MAX_ISSUE_LENGTH],
+        whom=resolution.whom.strip()[:_MAX_WHOM_LENGTH],
+        due_on=resolution.due_on if is_watched else None,
         at=now,
-        done_at=None if resolution.way == Way.WATCHED else now,
+        done_at=None if is_watched else now,
     )
 
 
@@ -176,12 +190,15 @@ def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, n
     entry = lock_own_diary_entry(note.uuid, by=by)
     stored_versions = entry.versions.split() or [rules.format_diary_version_id(entry.written_at)]
     submitted_versions = _list_diary_entry_version_ids(note)
-    if submitted_versions[-1] in stored_versions:
+    # In both lists the latest version is the last.
+    is_already_stored = submitted_versions[-1] in stored_versions
+    if is_already_stored:
         return entry
 
-    if stored_versions[-1] in submitted_versions and rules.can_edit_entry_text(entry.received_at, now):
+    has_writer_seen_stored_text = stored_versions[-1] in submitted_versions
+    if has_writer_seen_stored_text and rules.can_edit_entry_text(entry.received_at, now):
         entry.text = text
-        (entry.door, entry.place) = _resolve_diary_entry_address(note.community, note.door, text)
+        entry.door, entry.place = _resolve_diary_entry_address(note.community, note.door, text)
         entry.heard_at = note.heard_at
         entry.written_at = min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*stored_versions, *submitted_versions]))
@@ -296,9 +313,10 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
             raise Http404
 
         entry.people.set(visible_people)
-        entry.household = (
-            gate.get_visible_or_404(Household.objects.all(), by, "read", uuid=household) if household else None
-        )
+        if household:
+            entry.household = gate.get_visible_or_404(Household.objects.all(), by, "read", uuid=household)
+        else:
+            entry.household = None
         entry.save(update_fields=["household"])
         if entry.visit_result:
             update_entry_contacts(entry, now)
@@ -362,18 +380,24 @@ def create_voice_from_diary_entry(
         entry = lock_own_diary_entry(uuid, by=by)
         recordings = DiaryRecording.objects.filter(entry=entry)
         recording = recordings.first() if with_recording else None
+        sound = ValidatedRecording(bytes(recording.sound), recording.content_type) if recording else None
+        photos: Sequence[Photo] = ()
+        if with_photos:
+            photos = [Photo(bytes(photo.picture)) for photo in entry.photos.order_by("pk")]
+        if words.strip() == RECORDING_PLACEHOLDER:
+            words = ""
 
         receipt = intake.record_voice(
             by=by,
             now=now,
-            words="" if words.strip() == RECORDING_PLACEHOLDER else words,
-            recording=ValidatedRecording(bytes(recording.sound), recording.content_type) if recording else None,
+            words=words,
+            recording=sound,
             channel=Channel.DIARY,
             kind=kind,
             place=place,
             speaker=Speaker(person=person) if person else ANONYMOUS,
             where=where,
-            photos=[Photo(bytes(photo.picture)) for photo in entry.photos.order_by("pk")] if with_photos else (),
+            photos=photos,
             heard_at=entry.heard_at,
             with_slip=False,
             key=key,

@@ -63,8 +63,8 @@ def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
 
 
 def _build_diary_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
-    words = truncatechars(text or entry.text, EXCERPT_LENGTH) or _("（仅照片）")
-    return Cell(words, href=reverse("diary:entry", args=[entry.uuid]))
+    excerpt = truncatechars(text or entry.text, EXCERPT_LENGTH)
+    return Cell(excerpt or _("（仅照片）"), href=reverse("diary:entry", args=[entry.uuid]))
 
 
 def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
@@ -167,6 +167,10 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
     today = to_local_date(timezone.now())
     open_items = queries.select_open_diary_items(viewer)
 
+    def build_issue_cell(row: queries.DueDiaryItem) -> Cell:
+        issue_text = row.thing.what if row.thing else ""
+        return _build_diary_entry_link_cell(row.entry, issue_text)
+
     def build_done_button(row: queries.DueDiaryItem) -> Cell:
         if row.thing:
             return Cell(_("已办好"), post=reverse("diary:done", args=[row.entry.uuid, row.thing.uuid]))
@@ -179,10 +183,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
         prepare=partial(queries.load_due_diary_items, today=today),
         views=_list_diary_tabs(open_items.count()),
         columns=[
-            Column(
-                pgettext("kind", "事项"),
-                lambda row: _build_diary_entry_link_cell(row.entry, row.thing.what if row.thing else ""),
-            ),
+            Column(pgettext("kind", "事项"), build_issue_cell),
             Column(_("地点"), lambda row: row.entry.door or row.entry.place),
             Column(_("类型"), lambda row: Cell(Way.WATCHED.label, note=row.thing.whom) if row.thing else _("跟进")),
             Column(_("时限"), lambda row: build_due_cell(row.on, today)),

@@ -43,10 +43,14 @@ from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
+_MAX_DAYS_FROM_TODAY = 366
+_MAX_ROOM_LENGTH = 80
+_MAX_LINE_LENGTH = 200  # of a reason, or of where a notice hangs
+
 
 def _clean_election_date_and_venue(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
-    require(abs((starts_at - now).days) <= 366, _("选举日须在今天前后一年以内，请核对年份。"))
-    room_name = clean_required_line(room, 80, _("请填写投票地点。"))
+    require(abs((starts_at - now).days) <= _MAX_DAYS_FROM_TODAY, _("选举日须在今天前后一年以内，请核对年份。"))
+    room_name = clean_required_line(room, _MAX_ROOM_LENGTH, _("请填写投票地点。"))
     if starts_at > now:
         require_room_open(room_name, place_path, to_local_date(starts_at))
     return {"starts_at": starts_at.isoformat(), "room": room_name}
@@ -81,11 +85,11 @@ def _convene_representatives(locked: ElectionTransaction, now: datetime) -> None
         ]
 
     listed_person_ids = set(meeting.roll.exclude(person=None).values_list("person", flat=True))
-    lines = [
-        meetings.NewRollLine(Capacity.REPRESENTATIVE, person, name=name, of_age=True)
-        for person, name in people
-        if not person or not (person.left_on or person.pk in listed_person_ids)
-    ]
+    lines = []
+    for person, name in people:
+        if person and (person.left_on or person.pk in listed_person_ids):
+            continue
+        lines.append(meetings.NewRollLine(Capacity.REPRESENTATIVE, person, name=name, of_age=True))
     if lines:
         meetings.add_to_meeting_roll(lines=lines, **action_arguments)
 
@@ -122,8 +126,10 @@ def open_election(
     """Open the election of a group's head, deputies and members, with a meeting if representatives elect."""
     require_permission_at(by, RUN_PERMISSION, group.place_path)
     place = find_community_of_path(group.place_path)
-    rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
-    if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
+    community_path = place.path if place else ""
+    rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), community_path)
+    fits_group = rules.body == group.kind and not group.ended_on
+    if place is None or not fits_group or rules.held_in not in {"", place.kind}:  # "" is any kind of place
         raise Refusal(_("%(group)s不适用“%(rules)s”。") % {"group": group.title, "rules": rules.name})
 
     payload: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
@@ -236,12 +242,14 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
         if locked.is_replay:
             return
 
-        locked.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请填写取消原因。"))})
+        cleaned_reason = clean_required_line(reason, _MAX_LINE_LENGTH, _("请填写取消原因。"))
+        locked.apply_entry("election_cancelled", {"reason": cleaned_reason})
 
         # Nominations, proxies and the mobile box end with the election.
         private_notices.cancel_pending_private_notices([number], now=now)
         if locked.state.starts_at > now:
-            notify_election_date_change(locked, get_election_time_and_room(locked), None, locked.state.cancelled)
+            old_slot = get_election_time_and_room(locked)
+            notify_election_date_change(locked, before=old_slot, after=None, reason=locked.state.cancelled)
         else:
             appointments.cancel_pending_date_messages([number], now=now)
             locked.notify_people(locked.standing, f"已取消：{locked.state.cancelled}")
@@ -255,7 +263,7 @@ def record_posted_notice(
     locked: ElectionTransaction, kind: str, on: date, typed_location: str, photo: bytes | None
 ) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
-    location = clean_required_line(typed_location, 200, _("请填写张贴位置。"))
+    location = clean_required_line(typed_location, _MAX_LINE_LENGTH, _("请填写张贴位置。"))
     sha256 = ""
     if photo:
         # The photo of a notice that names people is kept off the public web.
@@ -267,10 +275,11 @@ def record_posted_notice(
         except BadFile as error:
             raise Refusal(str(error)) from error
 
-    list_payload = {"listed": locked.headcount[0]} if kind == "list" else {}
-    locked.apply_entry(
-        "notice_hung", {"kind": kind, "on": on.isoformat(), "where": location, "photo": sha256, **list_payload}
-    )
+    payload: dict[str, Any] = {"kind": kind, "on": on.isoformat(), "where": location, "photo": sha256}
+    if kind == "list":
+        entitled_count, _present_count = locked.headcount
+        payload["listed"] = entitled_count
+    locked.apply_entry("notice_hung", payload)
 
 
 def post_election_notices(
@@ -294,4 +303,5 @@ def post_election_notices(
         # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
         kind_with_photo = next((other for other in kinds if other in preparation.NOTICES_NAMING_VOTERS), kind)
         for notice_kind in kinds:
-            record_posted_notice(locked, notice_kind, on, where, photo if notice_kind == kind_with_photo else None)
+            notice_photo = photo if notice_kind == kind_with_photo else None
+            record_posted_notice(locked, notice_kind, on, where, notice_photo)

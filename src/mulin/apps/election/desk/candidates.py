@@ -166,6 +166,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     desk = ElectionDesk(request, file)
     state = file.state
     is_standing = not state.over and not candidate.withdrawn
+    can_be_checked = is_standing and not (state.running or candidate.checked or state.recommending)
     actions = {
         "check": desk.build_action(
             _("登记资格审查"),
@@ -173,7 +174,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             candidate_actions.confirm_candidate_eligible,
             about=candidate.row,
             then=desk.build_page_url("candidates"),
-            offered=is_standing and not (state.running or candidate.checked or state.recommending),
+            offered=can_be_checked,
             note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
             + rules_text.describe_eligibility_criteria(state.rules),
             button=_("资格审查通过"),
@@ -217,4 +218,5 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
         facts="election/candidate_facts.html",
         context=build_context,
     )
-    return serve_record(request, record, actions, next_step="check" if actions["check"].offered else "describe")
+    next_step = "check" if actions["check"].offered else "describe"
+    return serve_record(request, record, actions, next_step=next_step)
