@@ -39,6 +39,7 @@ from mulin.core.questions import (
 from mulin.core.refusals import require
 
 SQUARE_METRES = "m²"
+# A unit of area at the end of a line, with the full stop or semicolon that may follow it.
 AREA = re.compile(r"(?:平方米|平米|平方|㎡|m²|m2)[。；;]?(?=[ \t\r]*$)", re.MULTILINE)
 KIND_CHOICES = (
     (ONE, _("单选")),
@@ -163,30 +164,34 @@ class QuestionForm(forms.Form):
     def build_question(self) -> Question:
         """Return the cleaned data as a question; its key is assigned when it is added."""
         values = self.cleaned_data
-        options = tuple(line.strip() for line in values["options"].splitlines() if line.strip())
-        if values["kind"] == AGREE:  # statements are pasted from a numbered list, and the form numbers them again
+        kind = values["kind"]
+
+        options: tuple[str, ...] = ()
+        if kind in {ONE, MANY, RANK, AGREE}:
+            options = tuple(line.strip() for line in values["options"].splitlines() if line.strip())
+        if kind == AGREE:  # statements are pasted from a numbered list, and the form numbers them again
             options = tuple(amounts.strip_line_numbers(options))
 
-        has_options = values["kind"] in {ONE, MANY, RANK, AGREE}
-        condition_question = self.before.get(values["when"])
-
         among = []
+        condition_question = self.before.get(values["when"])
         if condition_question:
             # The typed option numbers are parsed like an answer to a question with as many options.
-            stand_in = Question("", MANY, "", options=("",) * condition_question.top)
+            stand_in = Question(key="", kind=MANY, label="", options=("",) * condition_question.top)
             among = parse_question_answer(stand_in, values["among"])
 
-        ends = values["low"], values["high"]
+        max_choices = values["most"] or 0  # 0 is no limit
+        scale_ends = values["low"], values["high"]
+        has_named_ends = kind == SCALE and any(scale_ends)
         question = Question(
             key="",
-            kind=values["kind"],
+            kind=kind,
             label=values["label"].strip(),
-            options=options if has_options else (),
-            most=(values["most"] or 0) if values["kind"] in MULTI_SELECT_KINDS else 0,
-            unit=values["unit"].strip() if values["kind"] == NUMBER else "",
+            options=options,
+            most=max_choices if kind in MULTI_SELECT_KINDS else 0,
+            unit=values["unit"].strip() if kind == NUMBER else "",
             when=values["when"],
             among=tuple(among),
-            ends=ends if values["kind"] == SCALE and any(ends) else (),
+            ends=scale_ends if has_named_ends else (),
         )
         return self._add_budget_and_costs(question) if question.kind == BUDGET else question
 
@@ -223,17 +228,11 @@ class TypoCorrectionForm(forms.Form):
 def describe_question_conditions(described_question: Question, before: Sequence[Question]) -> list[str]:
     """Return phrases on when a question is asked, how many options may be chosen, and any budget."""
     parts = []
-    condition_number = next(
-        (number for number, question in enumerate(before, 1) if question.key == described_question.when), 0
-    )
-    if condition_number:
-        parts.append(
-            gettext("第 %(n)s 题选%(among)s的请作答")
-            % {
-                "n": condition_number,
-                "among": format_condition_options(before[condition_number - 1], described_question.among),
-            }
-        )
+    for number, question in enumerate(before, 1):
+        if question.key == described_question.when:
+            options = format_condition_options(question, described_question.among)
+            parts.append(gettext("第 %(n)s 题选%(among)s的请作答") % {"n": number, "among": options})
+            break
 
     if described_question.kind in MULTI_SELECT_KINDS and described_question.most:
         parts.append(gettext("最多选 %(n)s 个") % {"n": described_question.most})
@@ -250,5 +249,6 @@ def describe_survey_questions(questions: Sequence[Question]) -> list[tuple[Quest
     for index, question in enumerate(questions):
         measure = question.span if question.kind == SCALE else question.unit
         parts = [kinds[question.kind], measure, *describe_question_conditions(question, questions[:index])]
-        descriptions.append((question, " · ".join(map(str, filter(None, parts)))))
+        summary = " · ".join(str(part) for part in parts if part)
+        descriptions.append((question, summary))
     return descriptions

@@ -89,9 +89,8 @@ class ExtraCopiesForm(PrintSizeForm):
 
 def _list_handout_communities(viewer: Viewer, survey: Survey) -> list[Place]:
     """Return the communities in which the worker may hand out a questionnaire."""
-    return list(
-        list_communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=survey.place_path)
-    )
+    in_scope = viewer.build_scope_filter("voice.record", "path")
+    return list(list_communities().filter(in_scope, path__startswith=survey.place_path))
 
 
 def _print_questionnaires(
@@ -119,7 +118,8 @@ def _record_visit(request: Request, invitations: QuerySet[Invitation]) -> HttpRe
 
     back_url = request.POST.get("back", request.get_full_path())
     # Follow `back` only to this same page, so that it cannot be used as an open redirect.
-    return redirect(back_url if back_url.partition("?")[0] == request.path else request.path)
+    back_path, _mark, _query = back_url.partition("?")
+    return redirect(back_url if back_path == request.path else request.path)
 
 
 def _build_visit_outcome_button_column(path: str, outcome: str) -> Column:
@@ -142,17 +142,32 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
         return _record_visit(request, invitations)
 
     def build_door_cell(invitation: Invitation) -> Cell:
-        door = (
-            invitation.household.door.title
-            if invitation.household and invitation.household.door
-            else invitation.place_path
-        )
-        return Cell(door, note=get_community_title(invitation.place_path) if len(places) > 1 else "")
+        door = invitation.place_path
+        if invitation.household and invitation.household.door:
+            door = invitation.household.door.title
+
+        community = get_community_title(invitation.place_path) if len(places) > 1 else ""
+        return Cell(door, note=community)
 
     def build_print_action(ticked: list[Invitation]) -> Action:
         return Action(_("打印问卷"), partial(_print_questionnaires, request, survey, ticked), PrintSizeForm, success="")
 
-    print_url = reverse("surveys:forms", args=[number])
+    columns = [
+        Column(_("门牌"), build_door_cell, sort="place_path"),
+        Column(_("回收情况"), lambda invitation: OUTCOMES[invitation.outcome], sort="outcome"),
+        Column(_("上门次数"), "visits", sort="visits", numeric=True),
+    ]
+    bulk_actions = {}
+    links = []
+    primary: Link | str = ""
+    if is_open:
+        print_url = reverse("surveys:forms", args=[number])
+        columns += [_build_visit_outcome_button_column(request.path, outcome) for outcome in NO_ANSWER]
+        bulk_actions["print"] = BulkAction(_("打印问卷"), build_print_action, icon="printer")
+        links.append(Link(_("打印样本外问卷"), f"{print_url}?what=counter"))
+        if survey.frame_counts:
+            primary = Link(_("打印问卷"), print_url)
+
     listing = Listing(
         title=_("样本户"),
         parent=build_survey_link(survey),
@@ -163,16 +178,11 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
             ChoiceFilter("outcome", _("回收情况"), OUTCOMES.items()),
             build_place_filter(places),
         ],
-        columns=[
-            Column(_("门牌"), build_door_cell, sort="place_path"),
-            Column(_("回收情况"), lambda invitation: OUTCOMES[invitation.outcome], sort="outcome"),
-            Column(_("上门次数"), "visits", sort="visits", numeric=True),
-            *(_build_visit_outcome_button_column(request.path, outcome) for outcome in NO_ANSWER if is_open),
-        ],
+        columns=columns,
         key="uuid",
-        bulk={"print": BulkAction(_("打印问卷"), build_print_action, icon="printer")} if is_open else {},
-        links=[Link(_("打印样本外问卷"), f"{print_url}?what=counter")] if is_open else [],
-        primary=Link(_("打印问卷"), print_url) if is_open and survey.frame_counts else "",
+        bulk=bulk_actions,
+        links=links,
+        primary=primary,
         export=Export(sampling_frame.build_household_disclosure, table=build_sample_export_rows),
         empty=_("尚未抽样"),
     )
@@ -210,7 +220,8 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
             new_invitations.append(invitation)
         return _print_questionnaires(request, survey, new_invitations, form)
 
-    if (request.POST.get("what") or request.GET.get("what")) == "counter":
+    requested_kind = request.POST.get("what") or request.GET.get("what")
+    if requested_kind == "counter":
         note = _("供窗口或恳谈会使用，每份有单独的问卷码。答卷另行统计，不计入正式结果。")
         action = Action(
             _("打印样本外问卷"), print_copies, partial(ExtraCopiesForm, places=places), note=note, success=""

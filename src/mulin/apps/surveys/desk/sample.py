@@ -69,12 +69,14 @@ def _build_population_table(survey: Survey) -> dict[str, Any]:
         counts_by_place.setdefault(figure.place_path, {})[figure.age] = figure.count
 
     ages = sorted({figure.age for figure in figures})
+    rows = []
+    for path, counts_by_age in counts_by_place.items():
+        cells = [(age or _("户数"), counts_by_age.get(age)) for age in ages]  # a household figure has no age group
+        rows.append((places.get(path), path, cells))
+
     return {
         "heads": ages if survey.counting == CountingUnit.PERSON else [_("户数")],
-        "rows": [
-            (places.get(path), path, [(age or _("户数"), counts_by_age.get(age)) for age in ages])
-            for path, counts_by_age in counts_by_place.items()
-        ],
+        "rows": rows,
         "sources": list(dict.fromkeys((figure.source, figure.starts_on) for figure in figures)),
     }
 
@@ -84,6 +86,8 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
     by = request.viewer
     now = timezone.now()
     can_draw = not survey.frame_counts and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
+    is_yearly_and_announced = survey.yearly and survey.seed
+    was_announced_before_today = survey.seed_on is not None and survey.seed_on < to_local_date(now)
 
     def run_sampling(draw_sample: Callable[..., int], _form: object) -> str:
         drawn_count = draw_sample(number=number, by=by, now=now)
@@ -95,14 +99,14 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
             _("重新公布抽样办法") if survey.seed else _("公布抽样办法"),
             lambda form: sampling.announce_sampling_method(number=number, **form.cleaned_data, by=by, now=now),
             SamplingMethodForm,
-            offered=can_draw and not (survey.yearly and survey.seed),
+            offered=can_draw and not is_yearly_and_announced,
             note=_("抽样办法记入公开台账，次日才能抽样。"),
             success=_("已公布，请明天抽样。"),
         ),
         "draw": Action(
             _("按公布的办法抽样"),
             partial(run_sampling, sampling.draw_survey_sample),
-            offered=can_draw and survey.seed_on is not None and survey.seed_on < to_local_date(now),
+            offered=can_draw and was_announced_before_today,
             note=_("抽样后名单不能更换。"),
             success="",
         ),
@@ -131,6 +135,11 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
     survey = get_staff_survey_or_404(request, number)
     gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
     actions = _build_sampling_actions(request, survey)
+
+    default_post = request.POST.get("what")
+    if not default_post:
+        default_post = "announce" if "seed" in request.POST else "figures"
+
     record = Record(
         title=_("抽样"),
         url=request.path,
@@ -145,7 +154,7 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
             "known": _build_population_table(survey),
             "people": survey.counting == CountingUnit.PERSON,
         },
-        default_post=request.POST.get("what") or ("announce" if "seed" in request.POST else "figures"),
+        default_post=default_post,
     )
 
     next_step: str | Link

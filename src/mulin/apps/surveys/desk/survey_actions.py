@@ -39,10 +39,14 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
             number=number, question=question_key, texts=form.get_corrected_texts(), by=by, now=timezone.now()
         )
 
-    def build_typo_correction_form(*form_args: object) -> TypoCorrectionForm:
+    def build_typo_correction_form(data: object = None, _files: object = None) -> TypoCorrectionForm:
         if chosen_question is None:
             raise Http404
-        return TypoCorrectionForm(*form_args[:1], question=chosen_question)
+        return TypoCorrectionForm(data, question=chosen_question)
+
+    removal_note = ""
+    if chosen_question:
+        removal_note = _("将删除“%(question)s”及以其答案为显示条件的题目。") % {"question": chosen_question.label}
 
     return {
         "add": Action(
@@ -65,9 +69,7 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
             _("删除题目"),
             lambda _form: lifecycle.remove_survey_question(number=number, question=question_key, by=by),
             offered=is_editable and chosen_question is not None,
-            note=_("将删除“%(question)s”及以其答案为显示条件的题目。") % {"question": chosen_question.label}
-            if chosen_question
-            else "",
+            note=removal_note,
             success=_("已删除。"),
             in_menu=False,
         ),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Count, Q
 from django.http import Http404, HttpResponse
@@ -67,11 +67,19 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
         survey = lifecycle.create_survey(plan=SurveyPlan(**values), by=viewer, now=timezone.now(), key=key)
         return build_survey_link(survey).href
 
+    def prepare_yearly_survey(_form: object) -> str:
+        survey = yearly.prepare_yearly_survey(by=viewer, now=timezone.now())
+        return build_survey_link(survey).href
+
     actions = {}
-    if any(grant.verb == RUN_SURVEY_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants):
+    # The path of a place below the sub-district has more than one slash.
+    runs_surveys_everywhere = any(
+        grant.verb == RUN_SURVEY_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants
+    )
+    if runs_surveys_everywhere:
         actions["yearly"] = Action(
             _("发起一年一问"),
-            lambda _form: build_survey_link(yearly.prepare_yearly_survey(by=viewer, now=timezone.now())).href,
+            prepare_yearly_survey,
             note=_(
                 "使用关于认同、参与、尊重、幸福的固定题目，在全辖区抽样调查。"
                 "结果于调查结束次月自动发布到“我们离得有多近”。"
@@ -93,6 +101,11 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
     return actions
 
 
+def _build_title_cell(survey: Survey) -> Cell:
+    link = build_survey_link(survey)
+    return Cell(link.label, link.href, note=survey.thread.number)
+
+
 @declare_page_access(verb="voice.record", post=True)
 def list_staff_surveys(request: Request) -> HttpResponse:
     """List the surveys that the viewer works with, or create one."""
@@ -107,13 +120,7 @@ def list_staff_surveys(request: Request) -> HttpResponse:
             DateFilter(_("截止日期"), "closes_on"),
         ],
         columns=[
-            Column(
-                pgettext_lazy("kind", "问卷"),
-                lambda survey: Cell(
-                    build_survey_link(survey).label, build_survey_link(survey).href, survey.thread.number
-                ),
-                sort="title",
-            ),
+            Column(pgettext_lazy("kind", "问卷"), _build_title_cell, sort="title"),
             Column(gettext_lazy("调查范围"), "place__title", sort="place_path"),
             Column(gettext_lazy("状态"), lambda survey: STATES[survey.state], sort="rank"),
             Column(gettext_lazy("已回收"), "returned", sort="returned", numeric=True),
@@ -142,7 +149,9 @@ def _summarize_responses(survey: Survey) -> dict[str, Any]:
 
     ages = []
     for age in rules.list_age_groups(survey.youngest, survey.oldest):
-        expected_count = answer_count * population_by_age.get(age, 0) // population if population else None
+        expected_count = None
+        if population:
+            expected_count = answer_count * population_by_age.get(age, 0) // population
         ages.append((rules.format_age_group(age), answers_by_age.get(age, 0), expected_count))
 
     strata = [
@@ -156,31 +165,35 @@ def _summarize_responses(survey: Survey) -> dict[str, Any]:
     }
 
 
+class _Step(NamedTuple):
+    name: str
+    note: str
+    is_done: bool
+
+
 def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str, str, str]]:
     """Return a survey's progress steps with their status; sampling is omitted if it closed without a sample."""
     has_begun = survey.state != Survey.State.DRAFT
     household_count = sum(survey.frame_counts.values())
     is_over = survey.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
-    announced_on = survey.seed_on
 
-    questions_note = (
-        ngettext("%(n)d 道题", "%(n)d 道题", question_count) % {"n": question_count} if question_count else ""
-    )
-    steps = [(_("设计题目"), questions_note, bool(question_count))]
+    questions_note = ""
+    if question_count:
+        questions_note = ngettext("%(n)d 道题", "%(n)d 道题", question_count) % {"n": question_count}
+    steps = [_Step(_("设计题目"), questions_note, is_done=bool(question_count))]
+
     if household_count or not is_over:
+        announcement_note = format_short_date(survey.seed_on) if survey.seed_on else ""
+        drawing_note = _("从 %(n)s 户中抽取") % {"n": household_count} if household_count else ""
         steps += [
-            (_("公布抽样办法"), format_short_date(announced_on) if announced_on else "", bool(survey.seed)),
-            (
-                _("次日抽样"),
-                _("从 %(n)s 户中抽取") % {"n": household_count} if household_count else "",
-                bool(household_count),
-            ),
+            _Step(_("公布抽样办法"), announcement_note, is_done=bool(survey.seed)),
+            _Step(_("次日抽样"), drawing_note, is_done=bool(household_count)),
         ]
 
     steps += [
-        (_("开始调查"), format_short_date(survey.opens_on), has_begun),
-        (_("结束回收"), format_short_date(survey.closes_on), is_over),
-        (_("公布结果"), "", survey.state == Survey.State.PUBLISHED),
+        _Step(_("开始调查"), format_short_date(survey.opens_on), is_done=has_begun),
+        _Step(_("结束回收"), format_short_date(survey.closes_on), is_done=is_over),
+        _Step(_("公布结果"), note="", is_done=survey.state == Survey.State.PUBLISHED),
     ]
 
     marked_steps = []
@@ -210,6 +223,7 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
     def build_context() -> dict[str, Any]:
         questions = survey_queries.list_localized_questions(survey)
         is_draft = survey.state == Survey.State.DRAFT
+        is_open = survey.state == Survey.State.OPEN
         context = {
             "survey": survey,
             "state": STATES[survey.state],
@@ -218,8 +232,8 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
             "history": _build_survey_timeline(survey),
             "runs": viewer.can(RUN_SURVEY_PERMISSION, survey.place_path),
             "draft": is_draft,
-            "open": survey.state == Survey.State.OPEN,
-            "going": find_recent_questionnaire_batch(viewer, survey) if survey.state == Survey.State.OPEN else None,
+            "open": is_open,
+            "going": find_recent_questionnaire_batch(viewer, survey) if is_open else None,
             "back_until": survey_queries.find_reopen_deadline(survey, timezone.now()),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
@@ -245,19 +259,23 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
 def _build_survey_links(survey: Survey, *, runs: bool) -> dict[str, Link]:
     state = survey.state
     is_published = survey.state == Survey.State.PUBLISHED
-    link_specs = {
-        "sample": (runs and state in {Survey.State.DRAFT, Survey.State.OPEN}, _("抽样"), "list-checks"),
-        "doors": (bool(survey.frame_counts) or state == Survey.State.OPEN, _("样本户和打印问卷"), "door-open"),
-        "words": (state != Survey.State.DRAFT, _("居民留言"), "message-circle-heart"),
-        "survey": (state != Survey.State.DRAFT, _("查看结果") if is_published else _("预览公开页面"), "eye"),
-        "csv": (runs and is_published, _("结果 CSV"), "download"),
-        "codebook": (runs and is_published, _("CSV 字段说明"), "download"),
-    }
-    return {
-        name: Link(label, reverse(f"surveys:{name}", args=[survey.thread.number]), icon)
-        for name, (is_shown, label, icon) in link_specs.items()
-        if is_shown
-    }
+    links = {}
+
+    def add_link(url_name: str, label: str, icon: str) -> None:
+        links[url_name] = Link(label, reverse(f"surveys:{url_name}", args=[survey.thread.number]), icon)
+
+    if runs and state in {Survey.State.DRAFT, Survey.State.OPEN}:
+        add_link("sample", _("抽样"), icon="list-checks")
+    if survey.frame_counts or state == Survey.State.OPEN:
+        add_link("doors", _("样本户和打印问卷"), icon="door-open")
+    if state != Survey.State.DRAFT:
+        public_page_label = _("查看结果") if is_published else _("预览公开页面")
+        add_link("words", _("居民留言"), icon="message-circle-heart")
+        add_link("survey", public_page_label, icon="eye")
+    if runs and is_published:
+        add_link("csv", _("结果 CSV"), icon="download")
+        add_link("codebook", _("CSV 字段说明"), icon="download")
+    return links
 
 
 def _choose_next_step_of_draft(survey: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
@@ -303,8 +321,12 @@ def serve_survey_action(request: Request, number: str, what: str) -> HttpRespons
     if what not in ACTIONS_WITHOUT_FIELDS:
         raise Http404
     if request.method != "POST":
-        return redirect(f"{build_survey_link(survey).href}?{urlencode({**request.GET.dict(), 'do': what})}")
-    return serve_action(request, _build_survey_staff_page(request, survey), build_survey_actions(request, survey)[what])
+        query = urlencode({**request.GET.dict(), "do": what})
+        return redirect(f"{build_survey_link(survey).href}?{query}")
+
+    record = _build_survey_staff_page(request, survey)
+    action = build_survey_actions(request, survey)[what]
+    return serve_action(request, record, action)
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)

@@ -15,6 +15,7 @@ MIN_CELL_SIZE = 10  # fewer people than this are not shown apart
 MERGED_GROUP = "*"  # groups too small to stand alone, taken together
 MAX_UNBANDED_VALUES = 10  # up to this many different numbers are shown singly, if enough people gave each
 TARGET_BAND_COUNT = 5
+_HIDDEN = -1  # stands in the results for a suppressed count or share
 
 
 @dataclass(frozen=True)
@@ -70,20 +71,18 @@ def compute_answer_weights(
         by_place[place] += count
 
     margins: list[tuple[list[str], dict[str, int]]] = []
-    if any(by_age):
+    if any(by_age):  # looks at the age groups' names; figures of households have only the empty one
         margins.append(([answer.age for answer in answers], by_age))
     if by_place:
         margins.append(([answer.place for answer in answers], by_place))
 
     unseen_shares = []
     for answer in answers:
-        represented_count = (
-            max(known.households.get(answer.stratum, 0), answers_by_stratum[answer.stratum]) * answer.adults
-        )
-        # Rounded up.
-        unseen_shares.append(
-            -(-sample.MILLION * (represented_count - answers_by_stratum[answer.stratum]) // represented_count)
-        )
+        answered_count = answers_by_stratum[answer.stratum]
+        household_count = max(known.households.get(answer.stratum, 0), answered_count)
+        represented_count = household_count * answer.adults
+        unseen_count = represented_count - answered_count
+        unseen_shares.append(-(-sample.MILLION * unseen_count // represented_count))  # rounded up
 
     return sample.weigh(base_weights, margins), unseen_shares
 
@@ -119,8 +118,8 @@ def _hide_revealing_follow_up_results(
     tabulated: dict[str, Any], condition_result: dict[str, Any], among: Sequence[int]
 ) -> dict[str, Any]:
     rows = condition_result["rows"]
-    if not rows or any(rows[number - 1]["count"] < 0 for number in among):
-        return {"key": tabulated["key"], "kind": tabulated["kind"], "n": -1, "rows": []}
+    if not rows or any(rows[number - 1]["count"] == _HIDDEN for number in among):
+        return {"key": tabulated["key"], "kind": tabulated["kind"], "n": _HIDDEN, "rows": []}
 
     labels = [rows[number - 1]["label"] for number in among]
     if "by" not in tabulated:
@@ -132,7 +131,7 @@ def _hide_revealing_follow_up_results(
         if not condition_table:
             continue
         condition_rows = (condition_table["cells"][condition_table["labels"].index(label)] for label in labels)
-        if not any(-1 in cells for cells in condition_rows):
+        if not any(_HIDDEN in cells for cells in condition_rows):
             open_tables[name] = table
     return tabulated | {"by": open_tables}
 
@@ -151,11 +150,8 @@ def list_counted_options(question: Question, answers: Sequence[Sequence[int]]) -
     if question.kind == SCALE:
         return [(str(step), _make_option_chosen_predicate(step)) for step in range(1, question.top + 1)]
 
-    is_ranking = question.kind == RANK
-    return [
-        (text, _make_option_ranked_first_predicate(number) if is_ranking else _make_option_chosen_predicate(number))
-        for number, text in enumerate(question.options, 1)
-    ]
+    make_predicate = _make_option_ranked_first_predicate if question.kind == RANK else _make_option_chosen_predicate
+    return [(text, make_predicate(number)) for number, text in enumerate(question.options, 1)]
 
 
 def _make_option_chosen_predicate(number: int) -> Callable[[Sequence[int]], bool]:
@@ -190,7 +186,9 @@ def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE)
     [('0', 0, 0), ('≥1', 1, 40)]
     """
     tally = sorted(Counter(numbers).items())
-    wanted_size = max(least, len(numbers) // TARGET_BAND_COUNT) if len(tally) > MAX_UNBANDED_VALUES else least
+    wanted_size = least
+    if len(tally) > MAX_UNBANDED_VALUES:
+        wanted_size = max(least, len(numbers) // TARGET_BAND_COUNT)
 
     bands: list[_Band] = []
     for number, count in tally:
@@ -225,7 +223,8 @@ def _build_option_percentage_row(
 ) -> dict[str, Any]:
     count = sum(chosen)
     if not weighted:
-        return {"label": label, "count": count, "permille": (2000 * count + len(answers)) // (2 * len(answers))}
+        permille = (2000 * count + len(answers)) // (2 * len(answers))  # 1000 * count / answers, rounded half up
+        return {"label": label, "count": count, "permille": permille}
 
     share = sample.share([answer.weight for answer in answers], chosen, [answer.unseen for answer in answers])
     return {
@@ -240,7 +239,7 @@ def _build_option_percentage_row(
 
 
 def _build_row_with_count_hidden(label: str) -> dict[str, Any]:
-    return {"label": label, "count": -1}
+    return {"label": label, "count": _HIDDEN}
 
 
 def tabulate_question(
@@ -258,7 +257,7 @@ def tabulate_question(
     tabulated: dict[str, Any] = {
         "key": question.key,
         "kind": question.kind,
-        "n": len(answers) if len(answers) >= MIN_CELL_SIZE else -1,
+        "n": len(answers) if len(answers) >= MIN_CELL_SIZE else _HIDDEN,
         "rows": [],
     }
     if len(answers) < MIN_CELL_SIZE:
@@ -274,16 +273,16 @@ def tabulate_question(
     if question.kind == BUDGET:
         return _tabulate_budget_question(question, answers, deciding=weighted)
 
-    choices_by_option = [
-        (label, [is_chosen(answer.values[question.key]) for answer in answers])
-        for label, is_chosen in list_counted_options(question, [answer.values[question.key] for answer in answers])
-    ]
+    answer_values = [answer.values[question.key] for answer in answers]
+    choices_by_option = []
+    for label, is_chosen in list_counted_options(question, answer_values):
+        choices_by_option.append((label, [is_chosen(values) for values in answer_values]))
+
+    option_counts = [sum(chosen) for _label, chosen in choices_by_option]
     if question.kind == MANY:
-        hidden_flags = [
-            not _is_count_safe_to_publish(sum(chosen), len(answers)) for _label, chosen in choices_by_option
-        ]
+        hidden_flags = [not _is_count_safe_to_publish(count, len(answers)) for count in option_counts]
     else:
-        hidden_flags = sample.cover_list([sum(chosen) for _label, chosen in choices_by_option], MIN_CELL_SIZE)
+        hidden_flags = sample.cover_list(option_counts, MIN_CELL_SIZE)
 
     for (label, chosen), is_hidden in zip(choices_by_option, hidden_flags, strict=True):
         if is_hidden:
@@ -292,11 +291,11 @@ def tabulate_question(
             tabulated["rows"].append(_build_option_percentage_row(label, answers, chosen, weighted=weighted))
 
     if weighted:
-        tabulated["by"] = {
-            name: table
+        tables = {
+            name: _tabulate_by_group(question, answers, choices_by_option, hidden_flags, group)
             for name, group in groups.items()
-            if (table := _tabulate_by_group(question, answers, choices_by_option, hidden_flags, group)) is not None
         }
+        tabulated["by"] = {name: table for name, table in tables.items() if table is not None}
 
     return tabulated
 
@@ -306,26 +305,31 @@ def _tabulate_agree_disagree_statement(
 ) -> dict[str, Any]:
     """Tabulate one agree/disagree statement as a question of its own, never broken down by group."""
     key = f"{question.key}.{position + 1}"
-    statement_answers = [
-        replace(answer, values={key: [choice]})
-        for answer in answers
-        if (choice := answer.values[question.key][position])
-    ]
-    tabulated = tabulate_question(Question(key, ONE, "", agreement.ANSWERS), statement_answers, {}, weighted=weighted)
+    statement_answers = []
+    for answer in answers:
+        choice = answer.values[question.key][position]
+        if choice:
+            statement_answers.append(replace(answer, values={key: [choice]}))
+
+    statement = Question(key=key, kind=ONE, label="", options=agreement.ANSWERS)
+    tabulated = tabulate_question(statement, statement_answers, groups={}, weighted=weighted)
 
     choices = [answer.values[key][0] for answer in statement_answers]
     weights = [answer.weight if weighted else 1 for answer in statement_answers]
     verdict = agreement.classify_agreement(choices, weights)
-    return tabulated | {"verdict": verdict if len(statement_answers) >= MIN_CELL_SIZE else agreement.FEW}
+    if len(statement_answers) < MIN_CELL_SIZE:
+        verdict = agreement.FEW
+    return tabulated | {"verdict": verdict}
 
 
 def _tabulate_budget_question(
     question: Question, answers: Sequence[CountedAnswer], *, deciding: bool
 ) -> dict[str, Any]:
     """Tabulate a budget question's ticks as unweighted votes; answers outside the sample decide nothing."""
-    tabulated = tabulate_question(replace(question, kind=MANY), answers, {}, weighted=False) | {"kind": question.kind}
+    as_multi_select = replace(question, kind=MANY)
+    tabulated = tabulate_question(as_multi_select, answers, groups={}, weighted=False) | {"kind": question.kind}
     if deciding:
-        hidden_options = {number for number, row in enumerate(tabulated["rows"], 1) if row["count"] < 0}
+        hidden_options = {number for number, row in enumerate(tabulated["rows"], 1) if row["count"] == _HIDDEN}
         tabulated["budget"] = budget_results.allocate_survey_budget(
             question, [answer.values[question.key] for answer in answers], hidden_options
         )
@@ -346,7 +350,7 @@ def _tabulate_by_group(
 ) -> dict[str, Any] | None:
     """Tabulate weighted shares by group, with suppressed cells as -1; None if nothing can be shown."""
     answer_groups = merge_small_groups([group(answer) for answer in answers])
-    names = sorted(set(answer_groups), key=lambda name: (name == MERGED_GROUP, name))
+    names = sorted(set(answer_groups), key=lambda name: (name == MERGED_GROUP, name))  # the merged group comes last
     if len(names) < 2:
         return None
 
@@ -361,13 +365,11 @@ def _tabulate_by_group(
     counts = [[sum(chosen[index] for index in indices) for indices in indices_by_group] for _label, chosen in lines]
     sizes = [len(indices) for indices in indices_by_group]
 
+    masks: list[list[bool]] | None
     if question.kind == MANY:
-        masks: list[list[bool]] | None = [_mask_multi_select_cells(line, sizes) for line in counts]
+        masks = [_mask_multi_select_cells(line, sizes) for line in counts]
     else:
-        remainders = [size - sum(line[column] for line in counts) for column, size in enumerate(sizes)]
-        covered_cells = sample.cover_table([*counts, remainders] if any(remainders) else counts, MIN_CELL_SIZE)
-        masks = covered_cells[: len(counts)] if covered_cells is not None else None
-
+        masks = _mask_single_select_cells(counts, sizes)
     if masks is None:
         return None
 
@@ -376,10 +378,22 @@ def _tabulate_by_group(
         line = []
         for indices, is_hidden in zip(indices_by_group, mask, strict=True):
             share = sample.share([answers[index].weight for index in indices], [chosen[index] for index in indices])
-            line.append(-1 if is_hidden else share.permille)
+            line.append(_HIDDEN if is_hidden else share.permille)
         cells.append(line)
 
     return {"groups": names, "n": sizes, "labels": [label for label, _chosen in lines], "cells": cells}
+
+
+def _mask_single_select_cells(counts: list[list[int]], sizes: Sequence[int]) -> list[list[bool]] | None:
+    """Choose the cells to suppress in a table of options by group; None if the table cannot be shown."""
+    # What the shown options leave of each group can be worked out, so it counts as one more line.
+    remainders = [size - sum(line[column] for line in counts) for column, size in enumerate(sizes)]
+    table = [*counts, remainders] if any(remainders) else counts
+
+    masks = sample.cover_table(table, MIN_CELL_SIZE)
+    if masks is None:
+        return None
+    return masks[: len(counts)]
 
 
 def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[bool]:

@@ -49,18 +49,17 @@ __all__ = [
 ]
 
 State = Help.State
+_LONGEST_REASON = 200
 
 
 def on_help_confirmed(event: HelpConfirmed) -> None:
     """Queue help that another app planned and confirmed for approval; a repeated event adds nothing."""
-    people = Person.objects.filter(
-        uuid__in={party for visit in event.given for party in (visit.helper, visit.served) if party}
-    )
+    party_uuids = {visit.helper for visit in event.given} | {visit.served for visit in event.given}
+    people = Person.objects.filter(uuid__in=[party_uuid for party_uuid in party_uuids if party_uuid])
     person_ids = {str(person_uuid): pk for person_uuid, pk in people.values_list("uuid", "pk")}
-    stored_help_uuids = Help.objects.filter(uuid__in=[visit.help for visit in event.given]).values_list(
-        "uuid", flat=True
-    )
-    stored_uuids = set(map(str, stored_help_uuids))
+
+    stored_sessions = Help.objects.filter(uuid__in=[visit.help for visit in event.given])
+    stored_uuids = {str(help_uuid) for help_uuid in stored_sessions.values_list("uuid", flat=True)}
 
     Help.objects.bulk_create(
         Help(
@@ -122,14 +121,17 @@ def build_help_evidence_for_ledger(help_session: Help) -> Visit:
         planned_times = (help_session.planned_at, help_session.planned_from, help_session.planned_until)
 
     times = (*planned_times, help_session.began, help_session.ended)
+    timestamps = [ledger_store.to_ledger_timestamp(at) for at in times if at is not None]
+    helper = str(help_session.helper.uuid) if help_session.helper else ""
+    beneficiary = str(help_session.served.uuid) if help_session.served else f"place:{help_session.place_path}"
     return Visit(
         str(help_session.uuid),
         help_session.service,
-        str(help_session.helper.uuid) if help_session.helper else "",
-        str(help_session.served.uuid) if help_session.served else f"place:{help_session.place_path}",
+        helper,
+        beneficiary,
         help_session.recorder,
         help_session.confirmer,
-        *(ledger_store.to_ledger_timestamp(at) for at in times if at is not None),
+        *timestamps,
     )
 
 
@@ -181,14 +183,20 @@ def _build_credit_command(help_session: Help, by: Viewer, now: datetime, account
         raise Refusal(_("该志愿者已申请删除资料，无法入账。"))
 
     _require_uninvolved_approver(help_session, by)
-    recipient_pays = help_session.from_card and help_session.served is not None
-    # "exchange" moves saved hours from the recipient to the helper; "earn" issues new ones.
+    if help_session.from_card and help_session.served is not None:
+        kind = "exchange"  # moves saved hours from the recipient to the helper
+        source_account = accounts[help_session.served.pk]
+    else:
+        kind = "earn"  # issues new hours
+        source_account = ledger_store.ISSUE
+
     return Command(
-        help_session.key,
-        "exchange" if recipient_pays else "earn",
-        accounts[help_session.served.pk] if recipient_pays and help_session.served else ledger_store.ISSUE,
-        accounts[help_session.helper.pk],
-        max(1, help_session.minutes),  # at least 1, so that the ledger names the real cause instead of "no_minutes"
+        key=help_session.key,
+        kind=kind,
+        src=source_account,
+        dst=accounts[help_session.helper.pk],
+        # At least 1, so that the ledger names the real cause instead of "no_minutes".
+        minutes=max(1, help_session.minutes),
         at=ledger_store.to_ledger_timestamp(now),
         made_by=help_session.recorder,
         approved_by=get_actor_ledger_id(by),
@@ -263,12 +271,10 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
             except Refusal as refusal:
                 refusals.append((help_session, str(refusal)))
 
+        commands = [command for _session, command in pending_credits]
+        results = ledger_store.post_to_ledger(commands, now=now) if commands else []
+
         approved_sessions = []
-        results = (
-            ledger_store.post_to_ledger([command for _session, command in pending_credits], now=now)
-            if pending_credits
-            else []
-        )
         for (help_session, _command), result in zip(pending_credits, results, strict=True):
             if isinstance(result, Refused):
                 refusals.append((help_session, describe_ledger_refusal(result.code, result.detail)))
@@ -289,9 +295,10 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
             return row
 
         _require_uninvolved_approver(row, by, row.approver)
+        verdict = "yes" if accept else "no"
         command = Command(
-            f"{row.key}:{'yes' if accept else 'no'}",
-            "settle" if accept else "void",
+            key=f"{row.key}:{verdict}",
+            kind="settle" if accept else "void",
             settles=row.key,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=row.recorder,
@@ -322,7 +329,7 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
         )
 
         row.state = State.REFUSED
-        row.why = reason.strip()[:200]
+        row.why = reason.strip()[:_LONGEST_REASON]
         row.approver = get_actor_ledger_id(by)
         row.decided_at = now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
@@ -346,8 +353,8 @@ def reject_expired_help_on_hold(*, now: datetime) -> int:
     expired_sessions = list(_select_help_on_hold_before(now - timedelta(days=review_days)))
     for help_session in expired_sessions:
         command = Command(
-            f"{help_session.key}:late",
-            "expire",
+            key=f"{help_session.key}:late",
+            kind="expire",
             settles=help_session.key,
             at=ledger_store.to_ledger_timestamp(now),
             made_by="system",
