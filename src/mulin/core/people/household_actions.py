@@ -121,11 +121,13 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         is_same_community = data["community"].path == get_community_path(home.path)
         keeps_door = data["door"].strip() == home.name
         if keeps_door and not is_same_community and not viewer.can("people.edit", data["community"].path):
-            data["door"] = ""
-        place = home if keeps_door and is_same_community else resolve_typed_address(form, viewer)
+            data["door"] = ""  # the other community enters the door there
+        stays_home = keeps_door and is_same_community
+        place = home if stays_home else resolve_typed_address(form, viewer)
 
         destination = ask_about_destination(form, people, place)
-        is_unchanged = place == home and people == list(members) and people[0].household_id and not destination.joins
+        is_whole_household = people == list(members) and people[0].household_id
+        is_unchanged = place == home and is_whole_household and not destination.joins
         require(not is_unchanged, _("未作任何更改。搬迁请修改门牌；分户请仅勾选分出的成员。"))
         move_household_members(people=people, to=place, by=viewer, now=timezone.now(), **destination._asdict())
 
@@ -166,7 +168,7 @@ def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
         saved = update_dwelling(
             door=dwelling.door, use=data["use"], owner=details, by=request.viewer, now=timezone.now()
         )
-        if saved.owner and details.phone not in {"", saved.owner.phone}:
+        if saved.owner and details.phone and details.phone != saved.owner.phone:
             text = _("%(name)s已有居民档案，电话未修改。如需更换电话，请在其档案中修改。")
             messages.warning(request, text % {"name": saved.owner.name})
 

@@ -137,7 +137,8 @@ class ResidentColumns:
     @staticmethod
     def _build_departure_cell(row: ResidentRow) -> str:
         day = row.person.known_left_on
-        return f"{day.isoformat() if day else ''} {row.person.departure_label}".strip()
+        day_text = day.isoformat() if day else ""
+        return f"{day_text} {row.person.departure_label}".strip()
 
     def _build_home_columns(self) -> list[Column]:
         home_column = partial(Column, group=HOME, shown=False)
@@ -160,6 +161,7 @@ class ResidentColumns:
 
     def _build_mark_columns(self) -> list[Column]:
         columns = []
+        # Kinds with a value come before yes-or-no kinds; within each, the built-in ones come first.
         for kind in sorted(self.kinds, key=lambda kind: (kind.is_flag, not kind.is_shipped)):
             is_editable = self.may_edit and kind.type != MarkKind.Type.PHONE  # a list never shows a number
             column = Column(
@@ -206,9 +208,9 @@ class ResidentColumns:
         now = self.query.now
         communities = {place.path: place.title for place in list_communities()}
         visits = self._load_visit_cells(people)
-        badges = (
-            list_resident_badges(people, viewer, now, self.query.selection.day) if "marks" in self.shown_names else {}
-        )
+        badges = {}
+        if "marks" in self.shown_names:
+            badges = list_resident_badges(people, viewer, now, self.query.selection.day)
         kinds = [kind for kind in self.kinds if f"mark.{kind.code}" in self.shown_names]
         marks = read_column_values(people, kinds, viewer=viewer, now=now)
 
@@ -219,12 +221,12 @@ class ResidentColumns:
 
         return [
             ResidentRow(
-                person,
-                communities.get(get_community_path(person.place_path), ""),
-                visits.get(person.pk, Cell()),
-                badges.get(person.pk, []),
-                marks[person.pk],
-                None if person.left_on else dwellings.get(person.place_id),
+                person=person,
+                community=communities.get(get_community_path(person.place_path), ""),
+                visit=visits.get(person.pk, Cell()),
+                badges=badges.get(person.pk, []),
+                marks=marks[person.pk],
+                dwelling=None if person.left_on else dwellings.get(person.place_id),
             )
             for person in people
         ]

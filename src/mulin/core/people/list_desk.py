@@ -37,11 +37,13 @@ VISIT_ROUND_KINDS = {  # what a list can become; the pages are those of rounds
 def list_resident_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the residents' list and its related lists."""
     url = reverse("people:list")
-    mark_tabs = [ListTab(_("独居"), f"{url}?mark=alone"), ListTab(_("低保"), f"{url}?mark=dibao")]
+    mark_tabs = []
+    if viewer.can_somewhere(SENSITIVE):
+        mark_tabs = [ListTab(_("独居"), f"{url}?mark=alone"), ListTab(_("低保"), f"{url}?mark=dibao")]
     return [
         ListTab(_("全部"), url),
         ListTab(_("80 岁及以上"), f"{url}?age=80"),
-        *(mark_tabs if viewer.can_somewhere(SENSITIVE) else []),
+        *mark_tabs,
         ListTab(_("流动人口"), f"{url}?hukou=newcomer"),
     ]
 

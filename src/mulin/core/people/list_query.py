@@ -83,23 +83,19 @@ class ResidentQuery:
         if self.selection.uncounted:
             return self.result.people
 
-        ticked_grids = self.request.GET.getlist(GRID)
-        other_conditions = [
-            condition
-            for condition in self.result.conditions
-            if condition.fact.key != GRID or set(condition.values) - set(ticked_grids)
-        ]
+        ticked_grids = set(self.request.GET.getlist(GRID))
+        other_conditions = []
+        for condition in self.result.conditions:
+            is_left_to_grid_filter = condition.fact.key == GRID and ticked_grids.issuperset(condition.values)
+            if not is_left_to_grid_filter:
+                other_conditions.append(condition)
         return replace(self.result, conditions=other_conditions).people
 
     def _filter_by_search_text(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
-        includes_departed = self.selection.day is not None or any(
-            condition.key == STATE for condition in self.selection.conditions
-        )
-        return rows.filter(
-            pk__in=queries.search_people(text, viewer=self.viewer, include_departed=includes_departed)
-            .order_by()
-            .values("pk")
-        )
+        filters_by_state = any(condition.key == STATE for condition in self.selection.conditions)
+        includes_departed = self.selection.day is not None or filters_by_state
+        matches = queries.search_people(text, viewer=self.viewer, include_departed=includes_departed)
+        return rows.filter(pk__in=matches.order_by().values("pk"))
 
     def select_people(self) -> QuerySet[Person]:
         """Return the people in the residents' list with all filters applied."""
@@ -122,7 +118,9 @@ class ResidentQuery:
         try:
             checked = validate_resident_filter_condition(condition, fact, self.reading)
         except Refusal:
-            return fact.label if fact and not fact.place_path else _("条件"), ""
+            if fact is None or fact.place_path:  # unknown, or one community's own column
+                return _("条件"), ""
+            return fact.label, ""
         return checked.fact.label, checked.setting
 
     @cached_property
@@ -133,12 +131,14 @@ class ResidentQuery:
 
     def _build_choice_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
         """Build a checkbox filter with the offered values and any other valid values in the URL."""
-        values = dict.fromkeys([*offered, *self.request.GET.getlist(key)])
-        descriptions = {value: self._describe_filter_condition(Condition(key, (value,)))[1] for value in values}
-        label = self._describe_filter_condition(Condition(key, ()))[0]
-        return ChoiceFilter(
-            key, label, [(value, text) for value, text in descriptions.items() if text], apply=_leave_rows_unfiltered
-        )
+        choices = []
+        for value in dict.fromkeys([*offered, *self.request.GET.getlist(key)]):
+            _label, description = self._describe_filter_condition(Condition(key, (value,)))
+            if description:
+                choices.append((value, description))
+
+        label, _description = self._describe_filter_condition(Condition(key, ()))
+        return ChoiceFilter(key, label, choices, apply=_leave_rows_unfiltered)
 
     def _build_filter_with_default_choices(self, key: str) -> ChoiceFilter:
         criterion = self._facts[key].criterion
@@ -156,21 +156,22 @@ class ResidentQuery:
         mark_conditions = [f"{MARK}:{code}" for code in self._list_flag_codes() if ticked and code not in ticked]
         condition_texts = dict.fromkeys([*mark_conditions, *self.request.GET.getlist(ALSO)])
 
-        described = {text: self._describe_filter_condition(Condition.from_text(text)) for text in condition_texts}
-        choices = [
-            (text, description if text.startswith(f"{MARK}:") else f"{label} {description}")
-            for text, (label, description) in described.items()
-            if description
-        ]
+        choices = []
+        for text in condition_texts:
+            label, description = self._describe_filter_condition(Condition.from_text(text))
+            if description:
+                is_mark = text.startswith(f"{MARK}:")
+                choices.append((text, description if is_mark else f"{label} {description}"))
         return ChoiceFilter(ALSO, _("并且"), choices, apply=_leave_rows_unfiltered)
 
     def _build_building_filter(self) -> ChoiceFilter:
         """Build the building filter: all buildings if one community is in view, else only the chosen ones."""
         viewer = self.viewer
         parameters = self.request.GET
-        community_paths = parameters.getlist("community") or [
-            place.path for place in list_permitted_communities(viewer, READ)
-        ]
+        community_paths = parameters.getlist("community")
+        if not community_paths:
+            community_paths = [place.path for place in list_permitted_communities(viewer, READ)]
+
         wanted = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
         if len(community_paths) == 1 and "\0" not in community_paths[0]:
             wanted |= Q(path__startswith=community_paths[0])
@@ -180,9 +181,9 @@ class ResidentQuery:
         has_several_compounds = len({place.parent_id for place in buildings}) > 1
         choices = []
         for building in buildings:
-            label = (
-                f"{building.parent} {building.title}" if has_several_compounds and building.parent else building.title
-            )
+            label = building.title
+            if has_several_compounds and building.parent:
+                label = f"{building.parent} {label}"
             choices.append((building.path, label))
         return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
 
@@ -199,7 +200,10 @@ class ResidentQuery:
     @cached_property
     def filters(self) -> list[Filter]:
         """The list's filters, plus one for each other resident attribute in the URL (as in a count's link)."""
-        grid = self.grids.build_filter()
+        grid_filter = self.grids.build_filter()
+        if self.selection.uncounted:  # `rows` then leaves nothing to the grid filter
+            grid_filter = replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
+
         after_day = [self._build_filter_with_default_choices(key) for key in AFTER_DAY]
         after_day.insert(AFTER_DAY.index(MARK) + 1, self._build_and_also_filter())
 
@@ -209,7 +213,7 @@ class ResidentQuery:
                 replace(list_filter, apply=_leave_rows_unfiltered)
                 for list_filter in build_compound_filters(self.viewer, READ)
             ),
-            replace(grid, apply=_leave_rows_unfiltered, count=None) if self.selection.uncounted else grid,
+            grid_filter,
             self._build_building_filter(),
             *map(self._build_filter_with_default_choices, BEFORE_DAY),
             FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter),

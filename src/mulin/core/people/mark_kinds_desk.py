@@ -159,17 +159,15 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
     """List the kinds of resident tag in use or proposed in the viewer's places, with a form to propose another."""
     viewer = request.viewer
     custom_kinds = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
-    kinds = {
-        kind.code: kind
-        for kind in (*list_visible_resident_mark_kinds(viewer), *gate.filter_visible(custom_kinds, viewer, "list"))
-    }.values()
+    visible_kinds = (*list_visible_resident_mark_kinds(viewer), *gate.filter_visible(custom_kinds, viewer, "list"))
+    kinds = {kind.code: kind for kind in visible_kinds}.values()  # a kind may be in both lists
     place_titles = {
         place.path: place.title for place in Place.objects.filter(path__in={kind.place_path for kind in kinds})
     }
 
     def build_name_cell(kind: MarkKind) -> Cell:
         href = "" if kind.is_shipped else reverse("people:mark_kind", args=[kind.uuid])
-        return Cell(kind.title, href, place_titles.get(kind.place_path) or _("系统内置"))
+        return Cell(kind.title, href=href, note=place_titles.get(kind.place_path) or _("系统内置"))
 
     def propose_mark_kind_from_form(form: MarkKindProposalForm) -> str:
         kind = actions.propose_resident_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
@@ -189,7 +187,7 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("标签设置"),
         parent=Link(_("居民档案"), reverse("people:list")),
-        rows=sorted(kinds, key=lambda kind: kind.retired_at is not None),
+        rows=sorted(kinds, key=lambda kind: kind.retired_at is not None),  # retired kinds last
         columns=[
             Column(_("标签"), build_name_cell),
             Column(_("用途"), lambda kind: Cell(kind.purpose_text, note=kind.ground_text), wraps=True),
@@ -213,7 +211,8 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
     awaits_approval = not kind.approved_by
 
     kind_actions = {}
-    if gate.has_permission(viewer, APPROVE, kind):
+    may_approve = gate.has_permission(viewer, APPROVE, kind)
+    if may_approve:
         kind_actions["approve"] = Action(
             _("审核通过"),
             lambda _form: actions.approve_resident_mark_kind(kind=kind, by=viewer, now=now),
@@ -224,7 +223,8 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
             icon="check",
         )
 
-    if kind_actions or (awaits_approval and is_proposer and gate.has_permission(viewer, SENSITIVE, kind)):
+    is_own_open_proposal = awaits_approval and is_proposer
+    if may_approve or (is_own_open_proposal and gate.has_permission(viewer, SENSITIVE, kind)):
         count = Mark.objects.filter(kind=kind.code).count()
         deletion_note = _("已登记的 %(n)s 条记录将全部删除，无法恢复。") % {"n": count}
         if kind.approved_at:

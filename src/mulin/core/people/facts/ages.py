@@ -31,14 +31,26 @@ from mulin.core.spreadsheet import vocabulary
 
 OLDEST = 200
 BANDS = {"0": (0, 17), "18": (18, 59), "60": (60, 69), "70": (70, 79), "80": (80, None)}
-_TURNING = re.compile(r"(any|[1-9][0-9]?|1[0-9]{2})-(month|next|year)")
+_AGE_AND_PERIOD = re.compile(r"(any|[1-9][0-9]?|1[0-9]{2})-(month|next|year)")
 _NO_YEAR = Q(birth_date=None, birth_year=None)
 _NO_DAY = Q(birth_date=None)
 
 
 def _compute_age_if_certain(person: Person, day: date) -> int | None:
     age = compute_age(person, day)
-    return age if age is not None and age >= 0 and has_reached_age(person, age, day) else None
+    if age is None or age < 0:
+        return None
+    return age if has_reached_age(person, age, day) else None
+
+
+def _parse_age_range(value: str) -> tuple[int | None, int | None] | None:
+    """Return the lowest and highest age of a band's code or of a range such as "60..79"; None if it is neither."""
+    return BANDS.get(value) or parse_number_range(value)
+
+
+def _is_band_as_listed(value: str, context: FactContext) -> bool:
+    """Return whether a value is one of the list's own bands, counted to today."""
+    return value in BANDS and context.named_day is None
 
 
 def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
@@ -46,7 +58,7 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
         return ConditionMatch(_NO_YEAR)
 
     day = context.day
-    (low, high) = BANDS.get(value) or parse_number_range(value) or (None, None)
+    low, high = _parse_age_range(value) or (None, None)
     if high is not None and high < (low or 0):
         return ConditionMatch(NOBODY)
 
@@ -55,7 +67,7 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     old_enough = build_min_age_filter(low, day) if low else Q()
     in_range = old_enough & build_under_age_filter(under, day)
 
-    if value in BANDS and context.named_day is None:
+    if _is_band_as_listed(value, context):
         # With only a birth year, the list shows the age reached this year, and its bands agree with that.
         shown_in_range = Q(birth_date=None, birth_year__range=(day.year - under + 1, day.year - low))
         return ConditionMatch(in_range | shown_in_range, _NO_YEAR)
@@ -66,21 +78,24 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
 
 def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
     """Merge adjacent age ranges: a person aged 79 or 80 is certain only in 70..79 and 80.. taken together."""
-    unmerged = [value for value in values if value == UNKNOWN or (value in BANDS and context.named_day is None)]
-    parsed = [BANDS.get(value) or parse_number_range(value) for value in values if value not in unmerged]
-    spans = [span for span in parsed if span]
+    unmerged = [value for value in values if value == UNKNOWN or _is_band_as_listed(value, context)]
+    parsed = [_parse_age_range(value) for value in values if value not in unmerged]
+    spans = [(low or 0, OLDEST if high is None else high) for low, high in filter(None, parsed)]
 
-    merged: list[list[int]] = []
-    for low, high in sorted((low or 0, OLDEST if high is None else high) for low, high in spans):
-        if merged and low <= merged[-1][1] + 1:
-            merged[-1][1] = max(high, merged[-1][1])
-        else:
-            merged.append([low, high])
+    merged: list[tuple[int, int]] = []
+    for low, high in sorted(spans):
+        if merged:
+            last_low, last_high = merged[-1]
+            if low <= last_high + 1:
+                merged[-1] = (last_low, max(high, last_high))
+                continue
+        merged.append((low, high))
     return [*unmerged, *(f"{low}..{high}" for low, high in merged)]
 
 
 def _describe_age_range(value: str, _context: FactContext) -> str:
-    if not (span := BANDS.get(value) or parse_number_range(value)):
+    span = _parse_age_range(value)
+    if not span:
         return _("不详") if value == UNKNOWN else ""
 
     low, high = span
@@ -95,7 +110,8 @@ def _describe_age_range(value: str, _context: FactContext) -> str:
 
 def _build_birthday_filter(value: str, context: FactContext) -> ConditionMatch:
     age, _dash, period = value.partition("-")
-    first_day = shift_month(context.day, 1 if period == "next" else 0)
+    months_ahead = 1 if period == "next" else 0
+    first_day = shift_month(context.day, months_ahead)
     born = EVERYBODY if age == "any" else Q(birth_year=first_day.year - int(age))
     if period == "year":
         return ConditionMatch(born, _NO_YEAR)
@@ -103,7 +119,7 @@ def _build_birthday_filter(value: str, context: FactContext) -> ConditionMatch:
 
 
 def _describe_birthday_filter(value: str, _context: FactContext) -> str:
-    if not (match := _TURNING.fullmatch(value)):
+    if not (match := _AGE_AND_PERIOD.fullmatch(value)):
         return ""
 
     age, period = match.groups()

@@ -37,10 +37,12 @@ NO = "no"
 NOBODY = Q(pk__in=[])
 EVERYBODY = ~Q(pk__in=[])
 MOST_KEYS = 5000  # more people are looked up by their communities, since SQLite limits the parameters of a query
-_SAID_UNKNOWN = frozenset(("", "-", "--", "—", "——", "/", "\\", "不详", "未知", "不清楚", "待核实"))
-_SAID_YES = frozenset(("是", "有", "√", "✓", "✔", "☑", "y", "yes", "true", "1"))
-_SAID_NO = frozenset(("否", "无", "不是", "没有", "×", "n", "no", "false", "0"))
-_CODE = re.compile(r"^\d+[-—_:、]?(?=\D)")  # 01-户主
+_WORDS_FOR_UNKNOWN = frozenset(("", "-", "--", "—", "——", "/", "\\", "不详", "未知", "不清楚", "待核实"))
+_WORDS_FOR_YES = frozenset(("是", "有", "√", "✓", "✔", "☑", "y", "yes", "true", "1"))
+_WORDS_FOR_NO = frozenset(("否", "无", "不是", "没有", "×", "n", "no", "false", "0"))
+_LEADING_CODE = re.compile(r"^\d+[-—_:、]?(?=\D)")  # 01-户主
+_MAX_QUOTED_LENGTH = 40  # characters of an unreadable cell that a refusal repeats
+_MAX_LISTED_CHOICES = 12  # in a refusal
 
 
 class FactType(StrEnum):
@@ -193,7 +195,7 @@ class Fact:
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""
         cleaned = collapse_whitespace(text)
-        if parsing.normalize_input(cleaned) in _SAID_UNKNOWN:
+        if parsing.normalize_input(cleaned) in _WORDS_FOR_UNKNOWN:
             return None
 
         readers: dict[FactType, Callable[[str], Value]] = {
@@ -203,25 +205,28 @@ class Fact:
             FactType.YES_NO: self._parse_yes_no,
             FactType.CHOICE: self._parse_choice,
         }
-        return (self.read or readers[self.type])(cleaned)
+        read = self.read or readers[self.type]
+        return read(cleaned)
 
     def _parse_yes_no(self, text: str) -> bool:
-        word = _CODE.sub("", build_name_key(text))
-        if word in _SAID_YES or word in map(normalize_heading, self.headings):
+        word = _LEADING_CODE.sub("", build_name_key(text))
+        if word in _WORDS_FOR_YES or word in map(normalize_heading, self.headings):
             return True
-        if word in _SAID_NO:
+        if word in _WORDS_FOR_NO:
             return False
-        raise Refusal(_("无法识别“%(text)s”，%(fact)s请填写“是”或“否”。") % {"text": text[:40], "fact": self.label})
+
+        message = _("无法识别“%(text)s”，%(fact)s请填写“是”或“否”。")
+        raise Refusal(message % {"text": text[:_MAX_QUOTED_LENGTH], "fact": self.label})
 
     def _parse_choice(self, text: str) -> str:
-        word = _CODE.sub("", build_name_key(text))
+        word = _LEADING_CODE.sub("", build_name_key(text))
         for choice in self.choices:
             if word in map(build_name_key, (*choice.spellings, str(choice.label))):
                 return choice.code
 
-        labels = _("、").join(str(choice.label) for choice in self.choices[:12])
+        labels = _("、").join(str(choice.label) for choice in self.choices[:_MAX_LISTED_CHOICES])
         message = _("无法识别“%(text)s”，%(fact)s可填写：%(words)s。")
-        raise Refusal(message % {"text": text[:40], "fact": self.label, "words": labels})
+        raise Refusal(message % {"text": text[:_MAX_QUOTED_LENGTH], "fact": self.label, "words": labels})
 
     def describe(self, value: Value) -> str:
         """Return a value of this resident attribute as text in the user's language."""
@@ -229,7 +234,10 @@ class Fact:
             return _("不详")
         if isinstance(value, bool):
             return _("是") if value else _("否")
-        return str(next((choice.label for choice in self.choices if choice.code == value), value))
+        for choice in self.choices:
+            if choice.code == value:
+                return str(choice.label)
+        return str(value)
 
 
 _facts: Registry[str, Fact] = Registry()
@@ -254,13 +262,19 @@ def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> lis
         return first.startswith(second) or second.startswith(first)
 
     def may_read_attribute(fact: Fact) -> bool:
-        grant_paths = (grant.path for grant in viewer.grants if grant.verb == (fact.verb or "people.read"))
-        return place_paths_overlap(fact.place_path, path) and any(
+        if not place_paths_overlap(fact.place_path, path):
+            return False
+
+        needed_verb = fact.verb or "people.read"
+        grant_paths = (grant.path for grant in viewer.grants if grant.verb == needed_verb)
+        return any(
             place_paths_overlap(grant_path, path) and place_paths_overlap(grant_path, fact.place_path)
             for grant_path in grant_paths
         )
 
-    all_facts = [*_facts.values(), *(fact for source in _sources.values() for fact in source())]
+    all_facts = list(_facts.values())
+    for source in _sources.values():
+        all_facts.extend(source())
     return [fact for fact in all_facts if may_read_attribute(fact) and (internal or not fact.internal)]
 
 
@@ -285,7 +299,8 @@ def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
     """Return the resident attributes (facts) with these keys, without a permission check; skip unknown keys."""
     wanted = list(keys)
     known = dict(_facts)
-    for prefix in _sources.keys() & {key.partition(".")[0] for key in wanted if "." in key}:
+    wanted_prefixes = {key.partition(".")[0] for key in wanted if "." in key}
+    for prefix in _sources.keys() & wanted_prefixes:
         known |= {fact.key: fact for fact in _sources[prefix]()}
     return {key: known[key] for key in wanted if key in known}
 

@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from mulin.core.people.facts.catalogue import NO, UNKNOWN, YES, ConditionMatch, Criterion, FactChoice, FactContext
 from mulin.core.workbench.action_pages import Text
 
-_SPAN = re.compile(r"([0-9]{1,9})?\.\.([0-9]{1,9})?")
-_DAY = r"([0-9]{4}-[0-9]{2}-[0-9]{2})?"
+_NUMBER_RANGE = re.compile(r"([0-9]{1,9})?\.\.([0-9]{1,9})?")
+_OPTIONAL_DAY = r"([0-9]{4}-[0-9]{2}-[0-9]{2})?"
 
 
 def parse_number_range(value: str) -> tuple[int | None, int | None] | None:
@@ -22,7 +22,7 @@ def parse_number_range(value: str) -> tuple[int | None, int | None] | None:
     >>> parse_number_range("60..79"), parse_number_range("80.."), parse_number_range(".."), parse_number_range("八十")
     ((60, 79), (80, None), None, None)
     """
-    match = _SPAN.fullmatch(value)
+    match = _NUMBER_RANGE.fullmatch(value)
     if not match or not any(match.groups()):
         return None
     low, high = match.groups()
@@ -31,7 +31,7 @@ def parse_number_range(value: str) -> tuple[int | None, int | None] | None:
 
 def parse_date_range(value: str) -> tuple[date | None, date | None] | None:
     """Parse a date range such as "1946-01-01..1946-06-30"; return None if it is invalid."""
-    match = re.fullmatch(rf"{_DAY}\.\.{_DAY}", value)
+    match = re.fullmatch(rf"{_OPTIONAL_DAY}\.\.{_OPTIONAL_DAY}", value)
     if not match or not any(match.groups()):
         return None
 
@@ -47,8 +47,10 @@ def describe_range(span: tuple[object, object] | None) -> str:
     if span is None:
         return ""
     low, high = span
-    if low is None or high is None:
-        return f"≥ {low}" if high is None else f"≤ {high}"
+    if high is None:
+        return f"≥ {low}"
+    if low is None:
+        return f"≤ {high}"
     return str(low) if low == high else _("%(first)s 至 %(last)s") % {"first": low, "last": high}
 
 
@@ -66,24 +68,31 @@ def build_range_criterion(
 
     def build_range_condition(value: str, _context: FactContext) -> ConditionMatch:
         span = read(value)
-        return ConditionMatch(build_range_filter(column, *span), missing) if span else ConditionMatch(missing)
+        if not span:  # the value is `UNKNOWN`
+            return ConditionMatch(yes=missing)
+        low, high = span
+        return ConditionMatch(yes=build_range_filter(column, low, high), unknown=missing)
 
-    return Criterion(
-        build_range_condition, lambda value, _context: _("不详") if value == UNKNOWN else describe_range(read(value))
-    )
+    def describe_range_value(value: str, _context: FactContext) -> Text:
+        return _("不详") if value == UNKNOWN else describe_range(read(value))
+
+    return Criterion(build_range_condition, describe_range_value)
 
 
 def build_choice_filter_criterion(column: str, choices: Sequence[FactChoice]) -> Criterion:
     """Build a filter criterion for a column of choice codes, in which "" means unknown."""
     labels = {choice.code: choice.label for choice in choices}
     missing = Q((column, ""))
-    return Criterion(
-        lambda value, _context: (
-            ConditionMatch(missing) if value == UNKNOWN else ConditionMatch(Q((column, value)), missing)
-        ),
-        lambda value, _context: _("不详") if value == UNKNOWN else labels.get(value, ""),
-        (*labels, UNKNOWN),
-    )
+
+    def build_choice_condition(value: str, _context: FactContext) -> ConditionMatch:
+        if value == UNKNOWN:
+            return ConditionMatch(yes=missing)
+        return ConditionMatch(yes=Q((column, value)), unknown=missing)
+
+    def describe_choice_value(value: str, _context: FactContext) -> Text:
+        return _("不详") if value == UNKNOWN else labels.get(value, "")
+
+    return Criterion(build_choice_condition, describe_choice_value, offered=(*labels, UNKNOWN))
 
 
 def build_flag_criterion(listed: Callable[[FactContext], ConditionMatch]) -> Criterion:
@@ -91,9 +100,11 @@ def build_flag_criterion(listed: Callable[[FactContext], ConditionMatch]) -> Cri
 
     def build_yes_no_condition(value: str, context: FactContext) -> ConditionMatch:
         flagged = listed(context)
-        return flagged if value == YES else ConditionMatch(~flagged.yes & ~flagged.unknown, flagged.unknown)
+        if value == YES:
+            return flagged
+        return ConditionMatch(yes=~flagged.yes & ~flagged.unknown, unknown=flagged.unknown)
 
     def describe_yes_no_value(value: str, _context: FactContext) -> Text:
         return {YES: _("是"), NO: _("未登记")}.get(value, "")
 
-    return Criterion(build_yes_no_condition, describe_yes_no_value, (YES, NO))
+    return Criterion(build_yes_no_condition, describe_yes_no_value, offered=(YES, NO))

@@ -23,12 +23,12 @@ def _load_place_names(context: FactContext) -> dict[int, dict[str, str]]:
     paths = {path for prefixes in prefixes_by_path.values() for path in prefixes}
 
     places = Place.objects.filter(path__in=paths) if len(paths) <= MOST_KEYS else Place.objects.all()
-    places_by_path = {path: (kind, name) for path, kind, name in places.values_list("path", "kind", "name")}
-    names = {
-        path: dict(places_by_path[prefix] for prefix in prefixes if prefix in places_by_path)
+    kind_and_name_by_path = {path: (kind, name) for path, kind, name in places.values_list("path", "kind", "name")}
+    names_by_home = {
+        path: dict(kind_and_name_by_path[prefix] for prefix in prefixes if prefix in kind_and_name_by_path)
         for path, prefixes in prefixes_by_path.items()
     }
-    return {person.pk: names[person.place_path] for person in context.people}
+    return {person.pk: names_by_home[person.place_path] for person in context.people}
 
 
 def _pick_place_name_by_kind(names: dict[str, str], kinds: Collection[str]) -> str:
@@ -36,9 +36,11 @@ def _pick_place_name_by_kind(names: dict[str, str], kinds: Collection[str]) -> s
 
 
 def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, Value]]:
-    return lambda context: {
-        pk: _pick_place_name_by_kind(names, kinds) or None for pk, names in context.load_once(_load_place_names).items()
-    }
+    def load_names(context: FactContext) -> dict[int, Value]:
+        homes = context.load_once(_load_place_names)
+        return {pk: _pick_place_name_by_kind(names, kinds) or None for pk, names in homes.items()}
+
+    return load_names
 
 
 def _load_addresses(context: FactContext) -> dict[int, Value]:
@@ -53,17 +55,21 @@ def _load_addresses(context: FactContext) -> dict[int, Value]:
 
 
 def _load_door_numbers(context: FactContext) -> dict[int, Value]:
-    homes = context.load_once(_load_place_names).items()
-    return {
-        pk: names[Kind.DOOR].removeprefix(names.get(Kind.BUILDING, "")) or names[Kind.DOOR]
-        for pk, names in homes
-        if Kind.DOOR in names
-    }
+    numbers: dict[int, Value] = {}
+    for pk, names in context.load_once(_load_place_names).items():
+        if Kind.DOOR in names:
+            without_building = names[Kind.DOOR].removeprefix(names.get(Kind.BUILDING, ""))
+            numbers[pk] = without_building or names[Kind.DOOR]
+    return numbers
 
 
 def _load_entrances(context: FactContext) -> dict[int, Value]:
-    doors = _load_door_numbers(context).items()
-    return {pk: str(door).partition("单元")[0] for pk, door in doors if "单元" in str(door)}
+    entrances: dict[int, Value] = {}
+    for pk, door in _load_door_numbers(context).items():
+        entrance, separator, _room = str(door).partition("单元")
+        if separator:
+            entrances[pk] = entrance
+    return entrances
 
 
 def _load_grid_names(context: FactContext) -> dict[int, Value]:
@@ -72,6 +78,7 @@ def _load_grid_names(context: FactContext) -> dict[int, Value]:
 
 
 def _load_visible_places(context: FactContext) -> dict[str, tuple[str, str]]:
+    """Return the kind and title of each place above a door that the viewer may read, by path."""
     places = Place.objects.filter(context.viewer.build_scope_filter("people.read", "path")).exclude(kind=Kind.DOOR)
     return {place.path: (place.kind, place.title) for place in places.only("path", "kind", "name", "name_en")}
 
@@ -84,7 +91,8 @@ def _build_home_place_filter(*kinds: str) -> Criterion:
         return title if kind in kinds else ""
 
     def build_lives_in_place_condition(path: str, _context: FactContext) -> ConditionMatch:
-        return ConditionMatch(Q(place_path__below=path), Q(place_path__in=list_path_prefixes(path)[1:-1]))
+        enclosing_paths = list_path_prefixes(path)[1:-1]  # without the sub-district and the place itself
+        return ConditionMatch(yes=Q(place_path__below=path), unknown=Q(place_path__in=enclosing_paths))
 
     return Criterion(build_lives_in_place_condition, describe_place)
 
@@ -105,8 +113,11 @@ def _load_grid_map(_context: FactContext) -> grids.GridMap:
 def _build_lives_in_grid_condition(value: str, context: FactContext) -> ConditionMatch:
     """Match a grid's residents; one who is registered only at a place that contains part of it is unknown."""
     grid_map = context.load_once(_load_grid_map)
-    enclosing = {prefix for path in grid_map.list_assigned_paths(value) for prefix in list_path_prefixes(path)[:-1]}
-    return ConditionMatch(grid_map.build_condition(value), Q(place_path__in=sorted(enclosing)))
+    enclosing_paths: set[str] = set()
+    for path in grid_map.list_assigned_paths(value):
+        *ancestor_paths, _own_path = list_path_prefixes(path)
+        enclosing_paths.update(ancestor_paths)
+    return ConditionMatch(yes=grid_map.build_condition(value), unknown=Q(place_path__in=sorted(enclosing_paths)))
 
 
 _ADDRESS = (*vocabulary.ADDRESS, *vocabulary.RESIDENCE, "联系地址", "门牌")

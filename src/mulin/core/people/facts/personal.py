@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
 from itertools import compress
-from typing import cast
+from typing import NamedTuple, cast
 
 from django.db.models import BooleanField, ExpressionWrapper, Q, TextChoices
 from django.utils.translation import gettext as _
@@ -26,9 +26,10 @@ from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
 from mulin.core.spreadsheet import vocabulary
+from mulin.core.workbench.action_pages import Text
 
 NEVER = "never"
-_VISITED = re.compile(r"(within|over)-([1-9][0-9]{0,3})")
+_LAST_VISIT_VALUE = re.compile(r"(within|over)-([1-9][0-9]{0,3})")
 _SEXES = {"male": "男 男性 m male", "female": "女 女性 f female"}
 _RELATIONS = {
     "head": "户主 本人 户主本人",
@@ -62,6 +63,11 @@ _HUKOUS = {
 }
 
 
+class _MissingField(NamedTuple):
+    label: Text
+    condition: Q
+
+
 def _build_choices(labels: type[TextChoices], spellings: Mapping[str, str]) -> tuple[FactChoice, ...]:
     return tuple(FactChoice(choice.value, choice.label, tuple(spellings[choice.value].split())) for choice in labels)
 
@@ -93,25 +99,29 @@ def _load_migrant_flags(context: FactContext) -> dict[int, Value]:
 
 
 def _load_last_visits(context: FactContext) -> dict[int, Value]:
-    return {
-        pk: to_local_date(visited_at)
-        for batch in split_into_batches(context.people)
-        for pk, visited_at in profile.find_last_visits(batch, context.viewer, context.now).items()
-    }
+    last_visits: dict[int, Value] = {}
+    for batch in split_into_batches(context.people):
+        visits = profile.find_last_visits(batch, context.viewer, context.now)
+        last_visits |= {pk: to_local_date(visited_at) for pk, visited_at in visits.items()}
+    return last_visits
 
 
 def _build_last_visit_filter(value: str, context: FactContext) -> ConditionMatch:
     """Match people by their last visit, counted back from today whatever day the selection names."""
-    match = _VISITED.fullmatch(value)
+    comparison = ""
+    since = None  # for `NEVER`, any visit counts
+    if match := _LAST_VISIT_VALUE.fullmatch(value):
+        comparison, days = match.groups()
+        since = start_of_day(to_local_date(context.now) - timedelta(days=int(days)))
+
     visits_visible = profile.build_visits_visible_filter(context.viewer)
-    since = start_of_day(to_local_date(context.now) - timedelta(days=int(match[2]))) if match else None
     visited = profile.build_visited_since_filter(context.viewer, since)
-    meets_condition = visited if match and match[1] == "within" else ~visited
-    return ConditionMatch(visits_visible & meets_condition, ~visits_visible)
+    meets_condition = visited if comparison == "within" else ~visited
+    return ConditionMatch(yes=visits_visible & meets_condition, unknown=~visits_visible)
 
 
 def _describe_last_visit(value: str, _context: FactContext) -> str:
-    if not (match := _VISITED.fullmatch(value)):
+    if not (match := _LAST_VISIT_VALUE.fullmatch(value)):
         return _("无走访记录") if value == NEVER else ""
 
     comparison, days = match.groups()
@@ -130,6 +140,7 @@ def _build_resident_or_departed_filter(value: str, context: FactContext) -> Cond
 
 
 def _load_residence_states(context: FactContext) -> dict[int, Value]:
+    # Deaths come last, so that they replace a move of the same person in `states`.
     departures = Departure.objects.filter(context.build_people_filter()).order_by("died")
     states = {person_id: DIED if died else MOVED for person_id, died in departures.values_list("person", "died")}
 
@@ -143,11 +154,12 @@ def _load_residence_states(context: FactContext) -> dict[int, Value]:
 
 def _load_missing_fields_per_resident(context: FactContext) -> dict[int, Value]:
     people = Person.objects.filter(context.build_people_filter("pk"))
-    flags = {f"lacks_{code}": ExpressionWrapper(gap, BooleanField()) for code, (_label, gap) in _MISSING_FIELDS.items()}
-    labels = [str(label) for label, _gap in _MISSING_FIELDS.values()]
-    return {
-        pk: _("、").join(compress(labels, lacks)) for pk, *lacks in people.annotate(**flags).values_list("pk", *flags)
+    flags = {
+        f"lacks_{code}": ExpressionWrapper(field.condition, BooleanField()) for code, field in _MISSING_FIELDS.items()
     }
+    labels = [str(field.label) for field in _MISSING_FIELDS.values()]
+    rows = people.annotate(**flags).values_list("pk", *flags)
+    return {pk: _("、").join(compress(labels, lacks)) for pk, *lacks in rows}
 
 
 HERE = FactChoice("here", gettext_lazy("在住"), ("在住", "在本社区居住", "在册"))
@@ -156,11 +168,11 @@ MOVED = FactChoice("moved", gettext_lazy("已迁出"), ("迁出", "已迁出"))
 DIED = FactChoice("died", gettext_lazy("已去世"), ("去世", "已去世", "死亡"))
 _STATE_LABELS = {state.code: state.label for state in (HERE, LEFT, MOVED, DIED)}
 _MISSING_FIELDS = {
-    "phone": (gettext_lazy("缺电话"), Q(phone="")),
-    "door": (gettext_lazy("缺门牌"), ~Q(place__kind=Kind.DOOR)),
-    "year": (gettext_lazy("缺出生年份"), Q(birth_year=None)),
-    "date": (gettext_lazy("缺出生日期"), Q(birth_date=None)),
-    "sex": (gettext_lazy("缺性别"), Q(sex="")),
+    "phone": _MissingField(gettext_lazy("缺电话"), Q(phone="")),
+    "door": _MissingField(gettext_lazy("缺门牌"), ~Q(place__kind=Kind.DOOR)),
+    "year": _MissingField(gettext_lazy("缺出生年份"), Q(birth_year=None)),
+    "date": _MissingField(gettext_lazy("缺出生日期"), Q(birth_date=None)),
+    "sex": _MissingField(gettext_lazy("缺性别"), Q(sex="")),
 }
 _NAME = (*vocabulary.NAME, "老人姓名", "老年人姓名", "申请人", "申请人姓名", "对象姓名")
 _HUKOU_ADDRESS = (
@@ -276,7 +288,9 @@ FACTS = (
         FactType.YES_NO,
         ("流动人口", "外来人口", "是否流动人口", "是否外来人口", "是否为流动人口"),
         _load_migrant_flags,
-        build_flag_criterion(lambda _context: ConditionMatch(Q(hukou_kind=HukouKind.NEWCOMER), Q(hukou_kind=""))),
+        build_flag_criterion(
+            lambda _context: ConditionMatch(yes=Q(hukou_kind=HukouKind.NEWCOMER), unknown=Q(hukou_kind=""))
+        ),
         on_walls=masks.show_value,
     ),
     Fact(
@@ -288,21 +302,21 @@ FACTS = (
         Criterion(
             _build_resident_or_departed_filter,
             lambda value, _context: _STATE_LABELS.get(value, ""),
-            tuple(_STATE_LABELS),
+            offered=tuple(_STATE_LABELS),
         ),
-        (HERE, LEFT, MOVED, DIED),
+        choices=(HERE, LEFT, MOVED, DIED),
         on_walls=masks.show_value,
     ),
     Fact(
         "lacks",
         gettext_lazy("待补全"),
         FactType.TEXT,
-        (),
-        _load_missing_fields_per_resident,
-        Criterion(
-            lambda value, _context: ConditionMatch(_MISSING_FIELDS[value][1]),
-            lambda value, _context: _MISSING_FIELDS[value][0] if value in _MISSING_FIELDS else "",
-            tuple(_MISSING_FIELDS),
+        headings=(),
+        load=_load_missing_fields_per_resident,
+        criterion=Criterion(
+            lambda value, _context: ConditionMatch(_MISSING_FIELDS[value].condition),
+            lambda value, _context: _MISSING_FIELDS[value].label if value in _MISSING_FIELDS else "",
+            offered=tuple(_MISSING_FIELDS),
         ),
         on_walls=masks.show_value,
     ),
