@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
 from decimal import Decimal
 from functools import partial, reduce
@@ -13,6 +14,7 @@ from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
@@ -44,6 +46,7 @@ from mulin.core.workbench import (
 )
 
 GONE = _("已迁出或去世")
+_MAX_NAME_LENGTH = 120
 
 
 def _submit_member_form(books: Books, form: member_forms.MemberForm, **actor_kwargs: Any) -> None:
@@ -54,12 +57,19 @@ def _submit_member_form(books: Books, form: member_forms.MemberForm, **actor_kwa
         or members.NON_RESIDENT_SUFFIX.search(cleaned_data["who"])
     )
     person = None if is_non_resident else person_lookup.resolve_person_field(form, "who", actor_kwargs["by"])
+    if person:
+        name = person.name
+        birth_year = None
+    else:
+        bare_name = members.NON_RESIDENT_SUFFIX.sub("", cleaned_data["who"])
+        name = clean_place_name(bare_name, _MAX_NAME_LENGTH)
+        birth_year = cleaned_data["birth_year"]
 
-    stake_fields = {name: cleaned_data[name] for name in ("shares", "starts_on", "why", "kind")}
+    stake_fields = {field: cleaned_data[field] for field in ("shares", "starts_on", "why", "kind")}
     stake = Stake(
         person=person,
-        name=person.name if person else clean_place_name(members.NON_RESIDENT_SUFFIX.sub("", cleaned_data["who"]), 120),
-        birth_year=None if person else cleaned_data["birth_year"],
+        name=name,
+        birth_year=birth_year,
         household=collapse_whitespace(cleaned_data["household"]),
         account=cleaned_data["account"] or "",
         **stake_fields,
@@ -76,7 +86,8 @@ def _is_stake_of_departed_resident(stake: Stake) -> bool:
 
 
 def _describe_membership_end(stake: Stake) -> str:
-    return " · ".join(filter(None, (str(law.LAWFUL_END_REASONS.get(stake.ended, "")), stake.ended_why)))
+    legal_reason = str(law.LAWFUL_END_REASONS.get(stake.ended, ""))
+    return " · ".join(filter(None, (legal_reason, stake.ended_why)))
 
 
 def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
@@ -86,7 +97,8 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
             timeline.append(
                 TimelineItem(stake.ends_on, _("终止成员身份"), text=_describe_membership_end(stake), icon="log-out")
             )
-        why = " · ".join(filter(None, [stake.why, str(_("建账时已是成员")) if stake.predates_books else ""]))
+        opening_note = str(_("建账时已是成员")) if stake.predates_books else ""
+        why = " · ".join(filter(None, [stake.why, opening_note]))
         timeline.append(
             TimelineItem(stake.starts_on, board_text.format_shares(stake.shares), text=why, icon="users-round")
         )
@@ -178,7 +190,8 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: Quer
         dated=stake,
         context=lambda: context | {"history": _build_stake_timeline(member_stakes)},
     )
-    return serve_record(request, record, actions, next_step="end" if context["gone"] else "change")
+    next_step = "end" if context["gone"] else "change"
+    return serve_record(request, record, actions, next_step=next_step)
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
@@ -234,16 +247,18 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
     }
 
     def build_name_cell(member_stake: Stake) -> Cell:
-        tags = (
-            (_is_stake_of_departed_resident(member_stake), GONE, "warm"),
-            (member_stake.kind == Stake.Kind.KEPT, _("已故"), ""),
-            (payees.get(member_stake.household) == member_stake, _("领款人"), ""),
-        )
-        return Cell(
-            member_stake.name,
-            f"?stake={member_stake.uuid}",
-            tags=tuple((label, tone) for is_shown, label, tone in tags if is_shown),
-        )
+        tags: list[tuple[str | Promise, str]] = []
+        if _is_stake_of_departed_resident(member_stake):
+            tags.append((GONE, "warm"))
+        if member_stake.kind == Stake.Kind.KEPT:
+            tags.append((_("已故"), ""))
+        if payees.get(member_stake.household) == member_stake:
+            tags.append((_("领款人"), ""))
+        return Cell(member_stake.name, href=f"?stake={member_stake.uuid}", tags=tuple(tags))
+
+    def filter_by_states(queryset: QuerySet[Stake], ticked: Iterable[str]) -> QuerySet[Stake]:
+        conditions = {name: condition for name, (_label, condition) in states.items()}
+        return queryset.filter(reduce(or_, (conditions[name] for name in ticked)))
 
     def build_export_disclosure(queryset: QuerySet[Stake]) -> Disclosure:
         return Disclosure(iter_column_uuids(queryset, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
@@ -288,7 +303,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
                 "state",
                 _("状态"),
                 [(name, label) for name, (label, _condition) in states.items()],
-                apply=lambda queryset, ticked: queryset.filter(reduce(or_, (states[name][1] for name in ticked))),
+                apply=filter_by_states,
             ),
         ],
         export=Export(build_export_disclosure),

@@ -46,7 +46,10 @@ def build_payout_actions(
 ) -> dict[str, Action]:
     is_paid = payout.state == Payout.State.PAID or payout.unpaid > 0
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
-    made_payments = [payment for payment in payments if payout.paid and not payment.portions[0].unpaid]
+    made_payments = []
+    if payout.paid:
+        made_payments = [payment for payment in payments if not payment.portions[0].unpaid]
+
     return {
         **components.build_propose_to_meeting_action(request, payout, "collective/left_out.html"),
         "pay": components.build_form_action(

@@ -38,16 +38,24 @@ OTHER_LIST = "other"
 EXTENT = "extent"
 WHOLE = "whole"
 PART = "part"
-_COUNT_OR_AREA = {"数量或建筑面积", "数量或面积", "数量面积"}
-_HAVE_AREA = {Asset.Kind.LAND, Asset.Kind.BUILDING, Asset.Kind.SHOP, Asset.Kind.POND}
-_USES = {"自用": "自用", "闲置": "闲置", **dict.fromkeys(("出租", "出租或出借", "对象", "出租对象"), "出租")}
+_COUNT_OR_AREA_HEADINGS = {"数量或建筑面积", "数量或面积", "数量面积"}
+_KINDS_WITH_AREA = {Asset.Kind.LAND, Asset.Kind.BUILDING, Asset.Kind.SHOP, Asset.Kind.POND}
+_USE_BY_HEADING = {
+    "自用": "自用",
+    "闲置": "闲置",
+    **dict.fromkeys(("出租", "出租或出借", "对象", "出租对象"), "出租"),
+}
+_MAX_NAMES_IN_QUESTION = 3
+_MAX_QUOTED_NAME_LENGTH = 40
 _UNTICKED = {"", "否", "×", "x", "0", *EMPTY_WORDS}
 
 
 def read_asset_inventory_columns(draft: ImportDraft) -> None:
     """Read two parts of the state's asset inventory form (清产核资): ticked uses, and quantity or floor area."""
     headings = [normalize_heading(head) for head in draft.sheet.head]
-    use_by_column = {column: _USES[heading] for column, heading in enumerate(headings) if heading in _USES}
+    use_by_column = {
+        column: _USE_BY_HEADING[heading] for column, heading in enumerate(headings) if heading in _USE_BY_HEADING
+    }
     if "state" not in draft.mapped and len(set(use_by_column.values())) > 1:
         for line in draft.sheet.lines:
             ticked_uses = {
@@ -56,7 +64,7 @@ def read_asset_inventory_columns(draft: ImportDraft) -> None:
             draft.set_text(line.number, "state", "、".join(sorted(ticked_uses)))
         draft.mark_columns_read(*use_by_column)
 
-    area_columns = [column for column, heading in enumerate(headings) if heading in _COUNT_OR_AREA]
+    area_columns = [column for column, heading in enumerate(headings) if heading in _COUNT_OR_AREA_HEADINGS]
     if "area" not in draft.mapped and area_columns:
         _choose_area_column(draft, area_columns)
 
@@ -68,14 +76,16 @@ def read_asset_inventory_columns(draft: ImportDraft) -> None:
 
 def _choose_area_column(draft: ImportDraft, columns: list[int]) -> None:
     columns_agree = all(len({line.cells[column].text for column in columns}) == 1 for line in draft.sheet.lines)
+    column_choices = [(str(column), draft.sheet.head[column]) for column in columns]
     question = ImportQuestion(
         "column:area",
         _("请选择面积所在的列。仅土地、房屋、店面和水面读取面积，其他资产在该列填写的是数量。"),
-        (*((str(column), draft.sheet.head[column]) for column in columns), ("none", _("不导入面积"))),
+        (*column_choices, ("none", _("不导入面积"))),
         preselected=str(columns[0]) if columns_agree else "",
         evidence="" if columns_agree else _("这几列的数值不一致。"),
     )
-    if (answer := draft.ask_question(question)).isdecimal():
+    answer = draft.ask_question(question)
+    if answer.isdecimal():
         draft.mapped["area"] = int(answer)
 
 
@@ -92,7 +102,7 @@ def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
         kind = terms.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
     except Refusal:
         return False
-    return kind not in _HAVE_AREA
+    return kind not in _KINDS_WITH_AREA
 
 
 class AssetRow(NamedTuple):
@@ -117,29 +127,32 @@ class AssetMatcher:
         self.numbers = find_row_numbers(row.code for row in rows)
         self._names = {build_name_key(row.name) for row in rows}
         self._codes = {build_name_key(row.code) for row in rows}
-        self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
+        self._by_code_and_name: dict[tuple[str, str], list[Asset]] = defaultdict(list)
         for asset in self.inventory.rows:
             if asset.code:
-                self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
+                self._by_code_and_name[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
 
         self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
-        self._mostly_known = 2 * sum(bool(self.inventory.list_by_name(row.name)) for row in rows) > len(rows)
+        known_name_count = sum(bool(self.inventory.list_by_name(row.name)) for row in rows)
+        self._mostly_known = 2 * known_name_count > len(rows)
 
     def _find_exact_matches(self, row: AssetRow) -> list[Asset]:
-        return self._by_both.get((build_name_key(row.code), build_name_key(row.name)), [])
+        return self._by_code_and_name.get((build_name_key(row.code), build_name_key(row.name)), [])
 
     def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
         """Return same-named assets that had no number, or had another before the form's rows shifted."""
         is_code_taken = bool(self.inventory.list_by_code(row.code))
-        return [
-            asset
-            for asset in self.inventory.list_by_name(row.name)
-            if asset.pk not in self._unmoved
-            and _is_asset_location_compatible(asset, row.where)
-            and (
-                not asset.code or (self._mostly_known and (is_code_taken or build_name_key(asset.code) in self._codes))
-            )
-        ]
+
+        renumbered_assets = []
+        for asset in self.inventory.list_by_name(row.name):
+            if asset.pk in self._unmoved or not _is_asset_location_compatible(asset, row.where):
+                continue
+
+            have_numbers_shifted = is_code_taken or build_name_key(asset.code) in self._codes
+            if not asset.code or (self._mostly_known and have_numbers_shifted):
+                renumbered_assets.append(asset)
+
+        return renumbered_assets
 
     def _find_renamed_assets(self, row: AssetRow) -> list[Asset]:
         """Return the stored assets that have the row's number and a name that appears nowhere in the list."""
@@ -154,10 +167,12 @@ class AssetMatcher:
 
         exact_matches = self._find_exact_matches(row)
         matches = [asset for asset in exact_matches if _is_asset_location_compatible(asset, row.where)]
-        if other_list:
-            matches = matches or self._find_renumbered_assets(row)
-        else:
-            matches = matches or exact_matches or self._find_renumbered_assets(row) or self._find_renamed_assets(row)
+        if not matches and not other_list:
+            matches = exact_matches
+        if not matches:
+            matches = self._find_renumbered_assets(row)
+        if not matches and not other_list:
+            matches = self._find_renamed_assets(row)
 
         require(len(matches) < 2, _("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": row.name})
         return matches[0] if matches else None
@@ -165,12 +180,17 @@ class AssetMatcher:
     def find_number_clashes(self) -> Iterator[tuple[AssetRow, Asset]]:
         """Yield (row, asset) where a row with a new name has the number of a different stored asset."""
         for row in self.rows:
-            if row.code in self.numbers and not (self._find_exact_matches(row) or self._find_renumbered_assets(row)):
-                yield from ((row, asset) for asset in self._find_renamed_assets(row)[:1])
+            if row.code not in self.numbers or self._find_exact_matches(row) or self._find_renumbered_assets(row):
+                continue
+
+            renamed_assets = self._find_renamed_assets(row)
+            if renamed_assets:
+                yield row, renamed_assets[0]
 
     def looks_like_another_list(self) -> bool:
         """Return whether a list seems to be a different one: too few rows match the asset stored under their number."""
-        return NameAgreement(len(self._unmoved), sum(1 for _clash in self.find_number_clashes())).is_another_list
+        clash_count = len(list(self.find_number_clashes()))
+        return NameAgreement(len(self._unmoved), clash_count).is_another_list
 
     def find_unlisted_assets(self, *, other_list: bool) -> list[Asset]:
         """Return the stored assets that no row of the list refers to."""
@@ -184,7 +204,9 @@ class AssetMatcher:
 
 
 def _is_asset_location_compatible(asset: Asset, location: str) -> bool:
-    return not (location and asset.where) or build_name_key(location) == build_name_key(asset.where)
+    if not location or not asset.where:
+        return True
+    return build_name_key(location) == build_name_key(asset.where)
 
 
 def _build_asset_matchers(
@@ -193,7 +215,7 @@ def _build_asset_matchers(
     rows_by_books: dict[Books, list[AssetRow]] = defaultdict(list)
     for line in sheet.lines:
         with suppress(Wrong):  # reported with its row
-            asset_row = AssetRow(line.number, *(text_of(line, code) for code in ("code", "name", "where")))
+            asset_row = AssetRow(line.number, text_of(line, "code"), text_of(line, "name"), text_of(line, "where"))
             rows_by_books[owners.get_owner_books(text_of(line, "owner"))].append(asset_row)
     return {books: AssetMatcher(books, asset_rows) for books, asset_rows in rows_by_books.items()}
 
@@ -206,9 +228,8 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
     other_list = False
     if clashes := [clash for matcher in matchers for clash in matcher.find_number_clashes()]:
         seems_another = any(matcher.looks_like_another_list() for matcher in matchers)
-        other_list = (
-            draft.ask_question(_build_asset_number_clash_question(clashes, another=seems_another)) == OTHER_LIST
-        )
+        answer = draft.ask_question(_build_asset_number_clash_question(clashes, another=seems_another))
+        other_list = answer == OTHER_LIST
 
     if draft.sheet.partial:
         return
@@ -232,9 +253,10 @@ def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *,
         "第 %(line)s 行的 %(code)s 号为“%(name)s”，"
         "而已登记的 %(code)s 号为“%(stored)s”（共 %(n)s 行存在此情况）。是否为同一项资产？"
     )
+    name = row.name[:_MAX_QUOTED_NAME_LENGTH]
     return ImportQuestion(
         NUMBERS,
-        text % {"line": row.line, "code": row.code, "name": row.name[:40], "stored": asset.name, "n": len(clashes)},
+        text % {"line": row.line, "code": row.code, "name": name, "stored": asset.name, "n": len(clashes)},
         ((OTHER_LIST, _("否，作为新资产登记，原资产不变")), (SAME_LIST, _("是，按本表更新名称"))),
         preselected=OTHER_LIST if another else SAME_LIST,
         evidence=_("多数编号与名称不一致，可能是另一份清单。") if another else _("其他行的编号与名称大多一致。"),
@@ -242,8 +264,13 @@ def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *,
     )
 
 
+def _join_first_names(names: list[str], limit: int) -> str:
+    ellipsis = "…" if len(names) > limit else ""
+    return _("、").join(names[:limit]) + ellipsis
+
+
 def _build_unlisted_assets_question(unlisted_assets: list[Asset], *, part: bool) -> ImportQuestion:
-    names = _("、").join(asset.name for asset in unlisted_assets[:3]) + ("…" if unlisted_assets[3:] else "")
+    names = _join_first_names([asset.name for asset in unlisted_assets], _MAX_NAMES_IN_QUESTION)
     return ImportQuestion(
         EXTENT,
         _("有 %(n)s 项已登记的资产（%(names)s）不在本表中。本表是否为全部资产？")
@@ -275,29 +302,27 @@ class AssetsImport(CollectiveImport):
         self.seen: set[object] = set()
         plan = super().check(sheet, mapped, progress)
 
-        self.missing = {
-            books: matcher.find_unlisted_assets(other_list=self.other_list)
-            for books, matcher in self.matchings.items()
-            if not sheet.partial and answers.get(EXTENT) == WHOLE
-        }
+        self.missing: dict[Books, list[Asset]] = {}
+        is_complete_list = not sheet.partial and answers.get(EXTENT) == WHOLE
+        if is_complete_list:
+            for books, matcher in self.matchings.items():
+                self.missing[books] = matcher.find_unlisted_assets(other_list=self.other_list)
 
         if missing_names := [asset.name for missing_assets in self.missing.values() for asset in missing_assets]:
             message = _("有 %(n)s 项原有资产不在本表中：%(names)s。这些资产不会被删除，导入后请核实去向。")
-            names = _("、").join(missing_names[:MAX_NAMES_SHOWN]) + ("…" if missing_names[MAX_NAMES_SHOWN:] else "")
+            names = _join_first_names(missing_names, MAX_NAMES_SHOWN)
             plan.notes.append(message % {"n": len(missing_names), "names": names})
         return plan
 
     def _find_stored_asset(self, row: ImportRow, books: Books) -> Asset | None:
         """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
         matcher = self.matchings[books]
-        asset_row = AssetRow(row.line, *map(row.text, ("code", "name", "where")))
+        asset_row = AssetRow(row.line, row.text("code"), row.text("name"), row.text("where"))
         stored_asset = row.parse_field("name", None, lambda: matcher.find_asset(asset_row, other_list=self.other_list))
 
-        name_key = build_name_key(f"{asset_row.name}@{asset_row.where}")
-        new_asset_key = (
-            build_name_key(asset_row.code),
-            name_key if not asset_row.code or asset_row.code in matcher.numbers else "",
-        )
+        is_identified_by_code = bool(asset_row.code) and asset_row.code not in matcher.numbers
+        name_key = "" if is_identified_by_code else build_name_key(f"{asset_row.name}@{asset_row.where}")
+        new_asset_key = (build_name_key(asset_row.code), name_key)
         identity = stored_asset.pk if stored_asset else (books.pk, new_asset_key)
         if identity in self.seen:
             row.faults.setdefault("name", _("与前面的行重复。"))
@@ -331,7 +356,8 @@ class AssetsImport(CollectiveImport):
             return "new"
 
         updated_asset = _build_updated_asset(row, stored_asset, filled_values)
-        if row.changes and self.other_list and books in self.strange and stored_asset.code:
+        is_from_another_list = self.other_list and books in self.strange
+        if row.changes and is_from_another_list and stored_asset.code:
             message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
             raise Wrong("name", message % {"code": stored_asset.code})
         if row.changes:
@@ -360,10 +386,11 @@ def _parse_amount_in_fen(text: str, unit: str) -> int:
 def _build_updated_asset(row: ImportRow, stored_asset: Asset, filled_values: dict[str, Any]) -> Asset:
     """Return a copy of an asset with the row's values, noting each difference for the preview."""
     updated_asset = copy(stored_asset)
+    has_recorded_disposal = stored_asset.state == Asset.State.GONE and bool(stored_asset.note)
     for name, value in filled_values.items():
-        # A disposal recorded by the bookkeeper stays.
-        if name != "state" or stored_asset.state != Asset.State.GONE or not stored_asset.note:
-            setattr(updated_asset, name, value)
+        if name == "state" and has_recorded_disposal:  # what the bookkeeper recorded stays
+            continue
+        setattr(updated_asset, name, value)
 
     for field in ASSETS:
         if field.code in filled_values:

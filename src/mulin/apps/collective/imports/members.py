@@ -32,7 +32,9 @@ from mulin.core.spreadsheet.fields import Mapped
 
 SPREADSHEET_PRECISION = 15  # significant digits that a spreadsheet keeps of a number
 PAYEE_KEY = "paid"  # the row key that marks a household's payee
-_COLLECTIVE = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
+_MAX_TEXT_LENGTH = 120  # of a member's name, and of the grounds for membership
+_MAX_HOUSEHOLD_LENGTH = 40
+_COLLECTIVE_STAKE_NAME = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
 
 
 def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
@@ -66,11 +68,12 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     all_end_in_zeros = len(ending_in_zeros) == len(long_accounts)
 
     # One genuine card number in ten ends in a zero, so one or two zeros are suspect only with further evidence.
-    suspect_lines = [
-        line
-        for line, account in ending_in_zeros.items()
-        if len(account) > SPREADSHEET_PRECISION + 2 or (all_end_in_zeros and not _passes_luhn(account))
-    ]
+    suspect_lines = []
+    for line, account in ending_in_zeros.items():
+        zero_count = len(account) - SPREADSHEET_PRECISION
+        if zero_count > 2 or (all_end_in_zeros and not _passes_luhn(account)):
+            suspect_lines.append(line)
+
     if not suspect_lines:
         return
 
@@ -81,8 +84,8 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
         "rounded:account",
         text % {"n": len(suspect_lines), "line": suspect_lines[0]},
         choices,
-        "back",
-        explanation,
+        preselected="back",
+        evidence=explanation,
         remember=False,
     )
     if draft.ask_question(question) == "back":
@@ -117,7 +120,9 @@ def assign_row_households(draft: ImportDraft) -> None:
     if code is None:
         return
 
-    lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.get_row_text(line, "name"))]
+    lines = [
+        line for line in draft.sheet.lines if not _COLLECTIVE_STAKE_NAME.fullmatch(draft.get_row_text(line, "name"))
+    ]
     blank_joins_above = _ask_about_blank_households(draft, code, lines)
 
     head_counts = Counter[str]()
@@ -163,7 +168,10 @@ def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
     require(len(accounts) < 2 and len(payee_names) < 2, message)
     require(candidates or not payee_names, _("领款人不是该户的在世成员。"))
 
-    payee = min(candidates or living_members, key=lambda line: not _is_household_head(draft, line), default=None)
+    # The head if eligible, else the first who is.
+    eligible_members = candidates or living_members
+    eligible_heads = [line for line in eligible_members if _is_household_head(draft, line)]
+    payee = next(iter(eligible_heads or eligible_members), None)
     account = next(iter(accounts), "")
     for line in lines:
         draft.set_text(line.number, "account", account if line is payee else "")
@@ -211,7 +219,7 @@ class StakesImport(CollectiveImport):
 
     def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
         """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
-        if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
+        if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE_STAKE_NAME.fullmatch(row.text("name")):
             return None
 
         community = self.atlas.by_path[get_community_path(books.place_path)]
@@ -241,9 +249,9 @@ class StakesImport(CollectiveImport):
             name = person.name
         else:
             bare_name = members.NON_RESIDENT_SUFFIX.sub("", row.text("name"))
-            name = row.parse_field("name", "", clean_place_name, bare_name, 120)
+            name = row.parse_field("name", "", clean_place_name, bare_name, _MAX_TEXT_LENGTH)
 
-        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
+        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
             row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
 
@@ -253,12 +261,12 @@ class StakesImport(CollectiveImport):
             person=person,
             name=name,
             kind=kind,
-            household=parse_optional_cell(row, "household", "", clean_cell_text, 40),
+            household=parse_optional_cell(row, "household", "", clean_cell_text, _MAX_HOUSEHOLD_LENGTH),
             payee=bool(row.text(PAYEE_KEY)),
             birth_year=None if person else parse_optional_cell(row, "birth_year", None, _parse_birth_year),
             shares=row.parse_field("shares", 0, measures.parse_shares, shares_text),
             starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
-            why=row.parse_field("why", "", clean_cell_text, row.text("why"), 120) or "成员名册",
+            why=row.parse_field("why", "", clean_cell_text, row.text("why"), _MAX_TEXT_LENGTH) or "成员名册",
             account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
         )
 
@@ -278,10 +286,9 @@ class StakesImport(CollectiveImport):
             existing_stake = same_member_stakes[-1]
             require(existing_stake.pk, _("与前面的行重复。如为同名的另一人，请填写户号，并在姓名后注明“不在册”。"))
             require(not existing_stake.ends_on, _("该成员的身份已终止。如需恢复，请在“成员和份额”中登记。"))
-            require(
-                existing_stake.shares == stake.shares and (payee or stake.account in {"", existing_stake.account}),
-                change_refusal,
-            )
+            require(existing_stake.shares == stake.shares, change_refusal)
+            if not payee:  # with a payee, the account was compared above
+                require(stake.account in {"", existing_stake.account}, change_refusal)
             require(stake.kind in {"", existing_stake.kind}, _("成员去世请在“成员和份额”中登记。"))
             require(
                 stake.household in {"", existing_stake.household}, _("户号与已登记的不一致，请在“成员和份额”中变更。")

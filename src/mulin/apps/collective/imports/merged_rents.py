@@ -34,20 +34,26 @@ def _are_rows_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> boo
     first_line = group[0]
     assets_column = draft.mapped["assets"]
     term_codes = [code for code in draft.mapped if code != "assets"]
-    return all(
-        line.cells[assets_column].text
-        and not line.cells[assets_column].fault
-        and draft.get_row_text(line, "ended") == draft.get_row_text(first_line, "ended")
-        and all(draft.get_row_text(line, code) in {"", draft.get_row_text(first_line, code)} for code in term_codes)
-        for line in group
-    )
+    for line in group:
+        assets_cell = line.cells[assets_column]
+        if not assets_cell.text or assets_cell.fault:
+            return False
+        if draft.get_row_text(line, "ended") != draft.get_row_text(first_line, "ended"):
+            return False
+        if any(draft.get_row_text(line, code) not in {"", draft.get_row_text(first_line, code)} for code in term_codes):
+            return False
+
+    return True
 
 
 def _join_contract_rows(draft: ImportDraft, groups: Sequence[Sequence[SheetRow]]) -> None:
+    joined_numbers = []
     for group in groups:
+        first_line, *later_lines = group
         for code in ("assets", "asset_names"):
-            draft.set_text(group[0].number, code, "\n".join(draft.get_row_text(line, code) for line in group))
-    draft.skip_rows(line.number for group in groups for line in group[1:])
+            draft.set_text(first_line.number, code, "\n".join(draft.get_row_text(line, code) for line in group))
+        joined_numbers += [line.number for line in later_lines]
+    draft.skip_rows(joined_numbers)
 
     spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MAX_SPANS_SHOWN]]
     spans_text = _("、").join(spans)

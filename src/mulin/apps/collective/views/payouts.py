@@ -47,17 +47,22 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         ]
 
     is_draft = payout.state == Payout.State.DRAFT
+    collective_shares = ""
+    exclusions_summary = ""
+    if is_draft:
+        collective_shares = households.describe_collective_shares(payout.books, timezone.localdate())
+        exclusions_summary = households.describe_payout_exclusions(payout.books, timezone.localdate())
+
+    undecided_payout = payout if is_draft else None
     context: dict[str, Any] = {
         "payout": payout,
         "books": payout.books,
         "plan": board_text.describe_payout_plan(payout),
         "proved": board_text.describe_payout_arithmetic(payout) if payout.members else [],
         "hers": own_calculations,
-        "own_shares": households.describe_collective_shares(payout.books, timezone.localdate()) if is_draft else "",
-        "left_out_summary": households.describe_payout_exclusions(payout.books, timezone.localdate())
-        if is_draft
-        else "",
-        **build_meeting_decision_context(payout.thread, payout if is_draft else None),
+        "own_shares": collective_shares,
+        "left_out_summary": exclusions_summary,
+        **build_meeting_decision_context(payout.thread, undecided_payout),
     }
     if not gate.has_permission(by, "keep", payout):
         if request.method == "POST":
@@ -78,8 +83,10 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         "status": components.build_payout_state_cell(payout),
         "no_account": sum(not payment.payee.account for payment in outstanding_payments),
         "unpaid": outstanding_payments if payout.unpaid else [],
-        **(build_payout_exclusions_context(request, payout) if is_draft else {}),
     }
+    if is_draft:
+        context |= build_payout_exclusions_context(request, payout)
+
     record = Record(
         title=payout.title,
         number=number,

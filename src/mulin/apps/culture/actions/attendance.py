@@ -25,12 +25,14 @@ from mulin.core.refusals import Changed, require
 
 SERVICE = "activity"  # the time bank's service code for helping at an activity
 MAX_UNNAMED_ATTENDEES = 50_000
+_MAX_NAME_LENGTH = 120
 Attendee = Person | SignUp | GuestDetails | str
 
 
 def _get_timebank_actor_id(by: Viewer) -> str:
     """Return the identifier by which the time bank knows an actor."""
-    return by.person or by.ref.rpartition(":")[2]
+    _kind, _colon, login_id = by.ref.rpartition(":")
+    return by.person or login_id
 
 
 def _send_shifts_to_timebank(
@@ -81,7 +83,7 @@ def _build_attendance_records(
     presences = {}
     for attendee in attendees:
         if isinstance(attendee, str):
-            presence = Presence(occasion_id=occasion.pk, name=clean_place_name(attendee, 120))
+            presence = Presence(occasion_id=occasion.pk, name=clean_place_name(attendee, _MAX_NAME_LENGTH))
         elif isinstance(attendee, Person):
             presence = Presence(occasion_id=occasion.pk, person=attendee)
         else:
@@ -89,7 +91,8 @@ def _build_attendance_records(
                 occasion_id=occasion.pk, person_id=attendee.person_id, name=attendee.name, sign_up=attendee
             )
 
-        if sign_up := sign_ups_by_attendee.get(_get_attendee_key(presence)) or presence.sign_up:
+        sign_up = sign_ups_by_attendee.get(_get_attendee_key(presence), presence.sign_up)
+        if sign_up:
             presence.sign_up = sign_up
             presence.helped = sign_up.occasion_id == occasion.pk
 
@@ -102,9 +105,15 @@ def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Co
     for sign_up in expected:
         excused_orders = set(sign_up.excused.split())
         was_excused = str(order) in excused_orders
-        if was_excused != (sign_up.pk in excused):
+        is_excused = sign_up.pk in excused
+        if was_excused != is_excused:
             sign_up.excused = " ".join(sorted(excused_orders ^ {str(order)}))  # adds or removes this occasion
             sign_up.save(update_fields=["excused"])
+
+
+def _is_recorder(leader: Person, occasion: Occasion, by: Viewer) -> bool:
+    """Return whether the leader recorded the list; names count too, as staff logins are seldom tied to a resident."""
+    return str(leader.uuid) == occasion.recorder or build_name_key(leader.name) == build_name_key(by.name)
 
 
 def record_attendance(
@@ -172,7 +181,8 @@ def record_attendance(
 
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
         _update_excused_absences(expected_sign_ups, order, excused_ids)
-        occasion.came = len(old_presences) - len(identified_presences) + len(new_presences) + guests
+        erased_count = len(old_presences) - len(identified_presences)
+        occasion.came = erased_count + len(new_presences) + guests
         occasion.guests = guests
         occasion.rolled_at = now
         occasion.recorder = _get_timebank_actor_id(by)
@@ -185,14 +195,8 @@ def record_attendance(
 
         leader = activity.leader
         vouched = signed and helper_count and activity.traits.earns and occasion.ends_at <= now
-        # A leader who records the list cannot also confirm it. Names are compared too, because staff logins are
-        # seldom tied to a resident.
-        if (
-            vouched
-            and leader
-            and str(leader.uuid) != occasion.recorder
-            and build_name_key(leader.name) != build_name_key(by.name)
-        ):
+        # A leader who records the list cannot also confirm it.
+        if vouched and leader and not _is_recorder(leader, occasion, by):
             if old_presences:
                 unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
             else:

@@ -40,6 +40,8 @@ from mulin.core.refusals import Refusal, require
 MAX_OCCASIONS = 400
 MOST_HELPERS = 200
 PLANNING_HORIZON = timedelta(days=550)
+_MAX_SPOT_LENGTH = 60
+_MAX_REASON_LENGTH = 120
 
 
 @dataclass(frozen=True)
@@ -101,6 +103,12 @@ def _require_no_overlap(plans: Sequence[OccasionPlan]) -> None:
                 raise Refusal(_("%(day)s该时段已有场次。") % {"day": format_short_date(to_local_date(first.starts))})
 
 
+def _is_within_booking(plan: OccasionPlan, room_id: int | None, starts: datetime, ends: datetime) -> bool:
+    if not plan.room or plan.room.pk != room_id:
+        return False
+    return starts <= plan.starts <= plan.ends <= ends
+
+
 def _require_rooms_free(activity: Activity, plans: Sequence[OccasionPlan], other_occasions: Sequence[Occasion]) -> None:
     """Refuse occasions that clash with the activity's own dates or with other room bookings.
 
@@ -120,11 +128,7 @@ def _require_rooms_free(activity: Activity, plans: Sequence[OccasionPlan], other
         # While the festival has booked a room, nobody else can have it, so its parts need no check there.
         festival_occasions = Occasion.objects.filter(activity=activity.parent_id, cancelled=False)
         for room_id, starts, ends in festival_occasions.values_list("room", "starts_at", "ends_at"):
-            plans = [
-                plan
-                for plan in plans
-                if not (plan.room and plan.room.pk == room_id and starts <= plan.starts <= plan.ends <= ends)
-            ]
+            plans = [plan for plan in plans if not _is_within_booking(plan, room_id, starts, ends)]
 
     # Several spots may share a room at one time, which `bookings` would take for a clash; so check each spot alone.
     for spot in {collapse_whitespace(plan.spot) for plan in plans}:
@@ -139,7 +143,8 @@ def create_activity_occasions(
     """Validate and create an activity's dates (occasions); return their data for the register entry."""
     activity = locked.activity
     now = locked.writer.now
-    require(first + len(when) - 1 <= MAX_OCCASIONS, _("每个活动最多安排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
+    last_order = first + len(when) - 1
+    require(last_order <= MAX_OCCASIONS, _("每个活动最多安排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
     for plan in when:
         _validate_occasion(activity, plan, now)
 
@@ -153,7 +158,7 @@ def create_activity_occasions(
             starts_at=plan.starts,
             ends_at=plan.ends,
             room=plan.room,
-            spot=collapse_whitespace(plan.spot)[:60],
+            spot=collapse_whitespace(plan.spot)[:_MAX_SPOT_LENGTH],
             helpers_wanted=plan.helpers,
             changed_at=now,
         )
@@ -205,12 +210,14 @@ def _remove_double_booked_helpers(locked: ActivityTransaction, occasion: Occasio
     person_ids = [helper.person_id for helper in helpers if helper.person_id]
     busy_periods = availability.list_busy_periods(person_ids, occasion.starts_at, occasion.ends_at)
 
-    double_booked = [
-        helper
-        for helper in helpers
-        for period in busy_periods.get(helper.person_id or 0, ())
-        if period.what != str(helper.uuid) and period.starts < occasion.ends_at and occasion.starts_at < period.ends
-    ]
+    double_booked = []
+    for helper in helpers:
+        for period in busy_periods.get(helper.person_id or 0, ()):
+            is_this_shift = period.what == str(helper.uuid)
+            overlaps = period.starts < occasion.ends_at and occasion.starts_at < period.ends
+            if overlaps and not is_this_shift:
+                double_booked.append(helper)
+
     locked.activity.sign_ups.filter(pk__in=[helper.pk for helper in double_booked]).update(state=SignUp.State.GONE)
     return double_booked
 
@@ -242,8 +249,8 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     occasion.starts_at = plan.starts
     occasion.ends_at = plan.ends
     occasion.room = plan.room
-    occasion.spot = collapse_whitespace(plan.spot)[:60]
-    occasion.why = clean_required_line(reason, 120, _("请填写原因，该内容将公开。"))
+    occasion.spot = collapse_whitespace(plan.spot)[:_MAX_SPOT_LENGTH]
+    occasion.why = clean_required_line(reason, _MAX_REASON_LENGTH, _("请填写原因，该内容将公开。"))
     occasion.cancelled = False
     occasion.changed_at = now
     occasion.rolled_at = None
@@ -281,7 +288,7 @@ def _mark_occasion_cancelled(locked: ActivityTransaction, occasion: Occasion, re
         raise Refusal(_("“%(title)s”%(day)s已点名，到场 %(n)s 人，不能取消。如点名有误，请先更正点名册。") % details)
 
     occasion.cancelled = True
-    occasion.why = clean_required_line(reason, 120, _("请填写原因，该内容将公开。"))
+    occasion.why = clean_required_line(reason, _MAX_REASON_LENGTH, _("请填写原因，该内容将公开。"))
     occasion.changed_at = now
     occasion.rolled_at = None
     occasion.save()
@@ -332,7 +339,8 @@ def move_or_cancel_activity_day(
         if locked_main.is_replay:
             return
 
-        require(day or not (to or room), _("请选择要调整的日期。"))
+        is_move = bool(to or room)
+        require(day or not is_move, _("请选择要调整的日期。"))
         occasions = Occasion.objects.filter(
             build_occasions_filter(locked_main.activity),
             _build_day_filter(day),
@@ -354,7 +362,8 @@ def move_or_cancel_activity_day(
                     and locked.activity.traits.whole
                     and locked.list_upcoming_occasions().filter(_build_day_filter(to)).exists()
                 )
-                if not (to or room) or (already_on_new_day and len(numbers) > 1):
+                has_parts_to_move = len(numbers) > 1
+                if not is_move or (already_on_new_day and has_parts_to_move):
                     _cancel_occasions_and_notify(locked, own_occasions, why)
                     continue
 
