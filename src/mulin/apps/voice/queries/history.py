@@ -83,16 +83,15 @@ _WORDINGS = {
     "call_wanted": EntryWording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
     "called": EntryWording(_("已联系反映人"), "phone"),
 }
+_JUDGED_SOLVED = EntryWording(_("回访：反映人确认已解决"), "message-circle-heart")
+_JUDGED_UNSOLVED = EntryWording(_("回访：反映人表示未解决"), "message-circle-heart", "warm")
 _OUTCOMES = {"solved": _("结案：已解决"), "explained": _("结案：已解释，未解决"), "unjudged": _("结案：未评价")}
 
 
 def _choose_timeline_entry_wording(line: HistoryLine) -> EntryWording:
     payload = line.facts
     if line.verb == "judged":
-        solved = EntryWording(_("回访：反映人确认已解决"), "message-circle-heart")
-        return (
-            solved if payload["solved"] else EntryWording(_("回访：反映人表示未解决"), "message-circle-heart", "warm")
-        )
+        return _JUDGED_SOLVED if payload["solved"] else _JUDGED_UNSOLVED
     if line.verb == "settled":
         return EntryWording(_OUTCOMES[payload["outcome"]], "flag")
     if line.verb == "late_told" and payload["step"] >= deadlines.LEADERS:
@@ -115,7 +114,7 @@ def _format_payload_value(facts: dict[str, Any], name: str) -> object:
 def _build_entry_title(line: HistoryLine, wording: EntryWording) -> str:
     title = str(wording.title)
     try:
-        names = re.findall(r"%\((\w+)\)", title)
+        names = re.findall(r"%\((\w+)\)", title)  # of its placeholders
         values = {name: _format_payload_value(line.facts, name) for name in names}
         return (title % values) or line.what
     except KeyError:
@@ -159,6 +158,8 @@ def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> I
     """Yield a timeline item for each supplement; `linked` adds a link for those who may open the voice."""
     for supplement in added:
         files = [(attachment, reverse("voice:her_photo", args=[attachment.uuid])) for attachment in supplement.photos]
+        photo_urls = [url for attachment, url in files if attachment.width]  # only a photo has a width
+        document_urls = [url for attachment, url in files if not attachment.width]
         yield TimelineItem(
             supplement.at,
             supplement.what,
@@ -167,19 +168,20 @@ def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> I
             href=reverse("voice:voice_desk", args=[supplement.number]) if linked else "",
             icon="message-circle-heart",
             tone="warm" if supplement.first else "",
-            photos=tuple((url, _("反映人提供的照片")) for attachment, url in files if attachment.width),
+            photos=tuple((url, _("反映人提供的照片")) for url in photo_urls),
             recording=reverse("voice:recording", args=[supplement.recording]) if supplement.recording else "",
         )
 
-        for attachment, url in files:
-            if not attachment.width:
-                yield TimelineItem(supplement.at, _("附件"), gettext("反映人"), href=url, icon="file-text")
+        for url in document_urls:
+            yield TimelineItem(supplement.at, _("附件"), gettext("反映人"), href=url, icon="file-text")
 
 
 def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> Iterator[TimelineItem]:
     """Yield a timeline item for each voice's original words; a unit gets only public ones, without names."""
     for voice in voices:
-        if voice.words.shredded_at or not (staff or (voice.words_public and voice.state not in Voice.GONE)):
+        if voice.words.shredded_at:
+            continue
+        if not staff and (not voice.words_public or voice.state in Voice.GONE):
             continue
 
         readers = gettext("本人同意公开") if voice.words_public else gettext("原话不公开")

@@ -39,6 +39,8 @@ from mulin.core.records.writing import load_thread_entries
 ROWS = 20
 REGISTER_NUMBER_START = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number begins
 PAGE_RELATIONS = ("thread", "holder")  # what a matter's page needs beside it
+_MAX_PRINTED_LINES = 8
+_MAX_QUOTES = 5
 STATES = {
     "running": gettext_lazy("在办"),
     "late": gettext_lazy("已逾期"),
@@ -154,7 +156,13 @@ class MatterRow(NamedTuple):
 
 ROW_FIELDS = (
     "thread__number",
-    *MatterRow._fields[1:8],
+    "title",
+    "phase",
+    "outcome",
+    "round",
+    "proposal",
+    "opened_at",
+    "window_ends",
     "clock_start",
     "due_at",
     "holder__name",
@@ -171,12 +179,26 @@ def to_last_second(end: datetime | None) -> datetime | None:
 def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list[MatterRow]:
     """Build list rows from tuples of the `ROW_FIELDS` fields."""
     matter_rows = []
-    for *shown, start, end, holder, holder_en, path in rows:
-        nearness = deadlines.classify_deadline(end, start=start, now=now)
-        phase, outcome = shown[2:4]
-        status = status_labels.get_public_status(phase, outcome)
-        holder_name = choose_localized_name(holder, holder_en)
-        matter_rows.append(MatterRow._make((*shown, holder_name, nearness, to_last_second(end), status, path)))
+    for row in rows:
+        number, title, phase, outcome, round_number, proposal, opened_at, window_ends, *other_fields = row
+        clock_start, due_at, holder_name, holder_name_en, place_path = other_fields
+        matter_rows.append(
+            MatterRow(
+                number=number,
+                title=title,
+                phase=phase,
+                outcome=outcome,
+                round=round_number,
+                proposal=proposal,
+                opened_at=opened_at,
+                window_ends=window_ends,
+                holder=choose_localized_name(holder_name, holder_name_en),
+                nearness=deadlines.classify_deadline(due_at, start=clock_start, now=now),
+                due=to_last_second(due_at),
+                step=status_labels.get_public_status(phase, outcome),
+                place_path=place_path,
+            )
+        )
     return matter_rows
 
 
@@ -222,7 +244,7 @@ class MatterPage:
     quotes: list[PublicQuote]
     category: str
     klass: response_classes.ResponseClassInfo
-    share: tuple[int, int, int]
+    share: tuple[int, int, int]  # the speakers who say it is solved, those who evaluated, and all of them
     place_name: str
     today: date
     handover: str = ""  # the name of the unit that is asked to take over
@@ -235,7 +257,7 @@ class MatterPage:
     @property
     def recent(self) -> list[HistoryLine]:
         """Return the last eight history lines, for printing."""
-        return self.story[-8:]
+        return self.story[-_MAX_PRINTED_LINES:]
 
     @property
     def to_judge(self) -> list[HistoryLine]:
@@ -285,12 +307,13 @@ def list_matter_commitments(matter: Matter) -> list[Commitment]:
 
 def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None = None) -> MatterPage:
     """Build the data for a matter's public page; already loaded `voices` are used unless they may be truncated."""
-    quotable = _load_public_voices(matter.pk) if voices is None or len(voices) == MAX_VOICES_SHOWN else voices
+    if voices is None or len(voices) == MAX_VOICES_SHOWN:
+        voices = list(_load_public_voices(matter.pk))
     quotes = [
         PublicQuote(voice.words.text, voice.heard_at)
-        for voice in quotable
+        for voice in voices
         if voice.words_public and voice.words.shredded_at is None and voice.state not in Voice.GONE
-    ][:5]
+    ]
 
     lines = build_thread_history(matter.thread)
     return MatterPage(
@@ -301,7 +324,7 @@ def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] 
         steps=build_public_progress_steps(matter, lines),
         story=lines,
         commitments=list_matter_commitments(matter),
-        quotes=quotes,
+        quotes=quotes[:_MAX_QUOTES],
         category=categories.get_category_name(matter.category),
         klass=response_classes.describe_response_class(matter),
         share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
@@ -316,11 +339,11 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
 
     Unfinished matters are few and found by phase; closed ones grow without bound and are counted separately.
     """
-    running = tuple(name for name in names if name != "solved")
+    aggregates = {name: Count("pk", filter=build_state_condition(name, now)) for name in names if name != "solved"}
     unfinished = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
-    counts = unfinished.aggregate(**{name: Count("pk", filter=build_state_condition(name, now)) for name in running})
+    counts = unfinished.aggregate(**aggregates)
 
-    if {"solved", "unsolved"} & {*names}:
+    if "solved" in names or "unsolved" in names:
         closed = count_closed_matters_by_outcome(within)
         solved = closed.pop(Outcome.SOLVED, 0)
         counts |= {"solved": solved, "unsolved": counts.get("unsolved", 0) + sum(closed.values())}

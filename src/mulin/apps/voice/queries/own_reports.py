@@ -101,7 +101,8 @@ def _describe_matter_progress(matter: Matter, now: datetime) -> str:
             Outcome.UNJUDGED: _("没收到评价，这件事先结案。没解决请告诉我们。"),
         }
         return endings[Outcome(matter.outcome)]
-    if matter.phase in LIVE - {Phase.MEETING} and matter.due_at and matter.due_at <= now:
+    is_overdue = matter.due_at and matter.due_at <= now
+    if is_overdue and matter.phase in LIVE and matter.phase != Phase.MEETING:
         return _("%(unit)s应在%(day)s前办理，现已逾期。") % facts
 
     sentences = {
@@ -123,15 +124,15 @@ def _map_voices_to_latest_evaluations(voices: Sequence[Voice]) -> dict[int, Eval
     return {evaluation.voice_id: evaluation for evaluation in evaluations}
 
 
+def _is_fresh(evaluation: Evaluation, now: datetime) -> bool:
+    if evaluation.how not in Evaluation.SELF_GIVEN or now - evaluation.at >= SECOND_THOUGHTS_TIME:
+        return False
+    # Once the unit has finished again, the question of the new round takes its place.
+    return evaluation.matter.round == evaluation.round or evaluation.matter.phase in LIVE
+
+
 def _keep_fresh_evaluations(evaluations: dict[int, Evaluation], now: datetime) -> dict[int, FreshEvaluation]:
-    fresh = [
-        evaluation
-        for evaluation in evaluations.values()
-        if evaluation.how in Evaluation.SELF_GIVEN
-        and now - evaluation.at < SECOND_THOUGHTS_TIME
-        # Once the unit has finished again, the question of the new round takes its place.
-        and (evaluation.matter.round == evaluation.round or evaluation.matter.phase in LIVE)
-    ]
+    fresh = [evaluation for evaluation in evaluations.values() if _is_fresh(evaluation, now)]
     if not fresh:
         return {}
 
@@ -203,7 +204,7 @@ def _build_plain_reports(voices: Sequence[Voice], now: datetime) -> list[OwnRepo
     for voice in voices:
         matter = matters.get(voice.pk)
         news = _describe_matter_progress(matter, now) if matter else _describe_voice_progress(voice, now)
-        reports.append(OwnReport(voice, matter, None, news))
+        reports.append(OwnReport(voice, matter, evaluation=None, news=news))
     return reports
 
 
@@ -220,7 +221,11 @@ def build_own_reports(voices: Sequence[Voice], *, now: datetime) -> list[OwnRepo
         report.recent_evaluation = fresh.get(report.voice.pk)
 
     candidates = [report for report in reports if _may_await_evaluation(report, now)]
-    candidates.sort(key=lambda report: bool(report.matter and report.matter.closed_at))
+    candidates.sort(key=lambda report: bool(report.matter and report.matter.closed_at))  # closed matters last
     for report in candidates[:MAX_QUESTIONS]:
         _add_question(report, now)
-    return sorted(reports, key=lambda report: not (report.work or report.recent_evaluation))
+
+    def is_quiet(report: OwnReport) -> bool:
+        return not (report.work or report.recent_evaluation)
+
+    return sorted(reports, key=is_quiet)

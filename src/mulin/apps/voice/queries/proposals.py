@@ -29,15 +29,21 @@ def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> t
     if given_category in current:
         return given_category, _("该类别由热线提供，请核对。")
 
-    has_ground = bool(suggested) and (suggested[0].sure or bool(suggested[0].words))
-    return (suggested[0].code if has_ground else ""), ""
+    if suggested:
+        best = suggested[0]
+        if best.sure or best.words:
+            return best.code, ""
+    return "", ""
 
 
 def _is_mere_guess(category: str, suggested: Sequence[CategorySuggestion]) -> bool:
     """Return whether only single characters speak for a category, as 手 of 动手 does for that of 扶手."""
-    if not suggested or suggested[0].code != category or suggested[0].sure:
+    if not suggested:
         return False
-    return all(len(word) == 1 for word in suggested[0].words)
+    best = suggested[0]
+    if best.code != category or best.sure:
+        return False
+    return all(len(word) == 1 for word in best.words)
 
 
 def propose_title(voice: Voice, category: str, suggested: Sequence[CategorySuggestion]) -> str:

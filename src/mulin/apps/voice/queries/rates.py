@@ -92,9 +92,10 @@ def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | 
         unanswered = Q(answered_at__isnull=True)
         if until:
             unanswered |= Q(answered_at__gte=until)
-        answered_or_due = Q(answered_at__isnull=False) | Q(answer_due__lte=until or now)
+        is_due = Q(answer_due__lte=until or now)
+        answered_or_due = Q(answered_at__isnull=False) | is_due
         good = Q(answered_at__lt=F("answer_due"))
-        silent = unanswered & Q(answer_due__lte=until or now)
+        silent = unanswered & is_due
         return {
             "all": answered_or_due,
             "good": good,
@@ -128,10 +129,10 @@ def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | 
 
 def list_rounds_counted_in_rate(rate_kind: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
     """Return exactly the handling rounds of matters that one part of a rate counts, latest first."""
-    rounds = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(rate_kind)).filter(
-        build_rate_conditions(rate_kind, now, narrow.until)[part]
-    )
-    return rounds.select_related("matter__thread", "unit").order_by(f"-{_get_month_field_for_rate(rate_kind)}", "-pk")
+    month_field = _get_month_field_for_rate(rate_kind)
+    conditions = build_rate_conditions(rate_kind, now, narrow.until)
+    rounds = _filter_matter_rounds_for_rates(narrow, month_field).filter(conditions[part])
+    return rounds.select_related("matter__thread", "unit").order_by(f"-{month_field}", "-pk")
 
 
 def _build_count_aggregates(kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Count]:
@@ -144,15 +145,28 @@ def _build_rate_from_counts(counts: dict[str, Any], kind: RateKind, least: int) 
     return Rate(good, counted, silent, least)
 
 
+def _build_aggregates_by_month_field(now: datetime, until: datetime | None) -> dict[str, dict[str, Count]]:
+    """Return the counts of all three rates, grouped by the field that gives a round its month."""
+    by_due_month = _build_count_aggregates(RateKind.ANSWERED, now, until)
+    by_end_month = _build_count_aggregates(RateKind.SOLVED, now, until)
+    by_end_month |= _build_count_aggregates(RateKind.SATISFIED, now, until)
+    return {"due_month": by_due_month, "end_month": by_end_month}
+
+
+def _build_rate_set(counts: dict[str, Any], least: int) -> RateSet:
+    return RateSet(*(_build_rate_from_counts(counts, kind, least) for kind in RateKind))
+
+
+def _has_any_rounds(counts: dict[str, Any]) -> bool:
+    return any(counts.get(f"{kind}_all") or counts.get(f"{kind}_silent") for kind in RateKind)
+
+
 def compute_performance_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates for one scope, in two queries."""
     totals: dict[str, int] = {}
-    for column, kinds in (("due_month", (RateKind.ANSWERED,)), ("end_month", (RateKind.SOLVED, RateKind.SATISFIED))):
-        counts = {
-            name: count for kind in kinds for name, count in _build_count_aggregates(kind, now, narrow.until).items()
-        }
-        totals |= _filter_matter_rounds_for_rates(narrow, column).aggregate(**counts)
-    return RateSet(*(_build_rate_from_counts(totals, kind, least) for kind in RateKind))
+    for column, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
+        totals |= _filter_matter_rounds_for_rates(narrow, column).aggregate(**aggregates)
+    return _build_rate_set(totals, least)
 
 
 def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, least: int) -> list[RateSet]:
@@ -167,14 +181,19 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
         }
         return rounds.values(tag=Value(tag)).annotate(**counts).values_list("tag", "n_good", "n_all", "n_silent")
 
+    # Each query's row carries a tag that says which scope and rate it counts.
     queries = [
         build_count_query(scope, kind, f"{index} {kind}") for index, scope in enumerate(narrows) for kind in RateKind
     ]
-    rates = {
-        tag: Rate(good, total, silent, least) for tag, good, total, silent in queries[0].union(*queries[1:], all=True)
-    }
+    rows = queries[0].union(*queries[1:], all=True)
+    rates_by_tag = {tag: Rate(good, total, silent, least) for tag, good, total, silent in rows}
+
     empty_rate = Rate(0, 0, 0, least)
-    return [RateSet(*(rates.get(f"{index} {kind}", empty_rate) for kind in RateKind)) for index in range(len(narrows))]
+    rate_sets = []
+    for index in range(len(narrows)):
+        rates = [rates_by_tag.get(f"{index} {kind}", empty_rate) for kind in RateKind]
+        rate_sets.append(RateSet(*rates))
+    return rate_sets
 
 
 def compute_rates_of_matter_rounds(rounds: QuerySet[Round], *, now: datetime, least: int) -> RateSet:
@@ -183,17 +202,13 @@ def compute_rates_of_matter_rounds(rounds: QuerySet[Round], *, now: datetime, le
     for kind in RateKind:
         counts |= _build_count_aggregates(kind, now)
     totals = rounds.order_by().aggregate(**counts)
-    return RateSet(*(_build_rate_from_counts(totals, kind, least) for kind in RateKind))
+    return _build_rate_set(totals, least)
 
 
 def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: int) -> dict[Any, RateSet]:
     """Compute the three rates per community path, unit key, category or month, in two queries."""
     totals: dict[Any, dict[str, Any]] = {}
-    by_due_month = _build_count_aggregates(RateKind.ANSWERED, now, narrow.until)
-    by_end_month = _build_count_aggregates(RateKind.SOLVED, now, narrow.until)
-    by_end_month |= _build_count_aggregates(RateKind.SATISFIED, now, narrow.until)
-
-    for column, aggregates in (("due_month", by_due_month), ("end_month", by_end_month)):
+    for column, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
         keys = {
             "community": select_community_path(),
             "unit": F("unit_id"),
@@ -203,8 +218,4 @@ def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: 
         for row in _filter_matter_rounds_for_rates(narrow, column).values(group=keys[by]).annotate(**aggregates):
             totals.setdefault(row["group"], {}).update(row)
 
-    return {
-        group: RateSet(*(_build_rate_from_counts(row, kind, least) for kind in RateKind))
-        for group, row in totals.items()
-        if any(row.get(f"{kind}_{part}") for kind in RateKind for part in ("all", "silent"))
-    }
+    return {group: _build_rate_set(counts, least) for group, counts in totals.items() if _has_any_rounds(counts)}

@@ -40,8 +40,14 @@ Payload = dict[str, Any]
 
 def join_sentences(parts: Iterable[str]) -> str:
     """Join the parts that are not empty into one line of text, ending each as a sentence."""
-    lines = (" ".join(part.split()) for part in parts)
-    return "".join(line if line[-1] in "。！？…" else f"{line}。" for line in lines if line)
+    sentences = []
+    for part in parts:
+        line = " ".join(part.split())
+        if not line:
+            continue
+        has_full_stop = line[-1] in "。！？…"
+        sentences.append(line if has_full_stop else f"{line}。")
+    return "".join(sentences)
 
 
 def _format_day(text: str) -> str:
@@ -142,7 +148,8 @@ def _tell_in_timeline_words(entry: EntryData) -> ResidentNews:
     if entry.verb == VOICE_CORRECTED and "back" in entry.payload:
         return ResidentNews("此前处理有误，社区将重新办理")
     headline, text = describe_voice_entry(entry)
-    return ResidentNews(headline, headline.replace(" ", ""), "" if entry.verb == MATTER_CORRECTED else text)
+    note = "" if entry.verb == MATTER_CORRECTED else text
+    return ResidentNews(headline, short=headline.replace(" ", ""), note=note)
 
 
 _TELLERS: dict[str, Callable[[Payload, str], ResidentNews]] = {

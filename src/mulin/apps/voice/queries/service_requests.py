@@ -69,9 +69,8 @@ def filter_service_requests(filters: ServiceRequestFilters) -> QuerySet[Voice]:
     else:
         voices = voices.exclude(state=Voice.State.MISTAKE)
     if filters.updated_before:  # `updated_datetime` is told to the second
-        voices = voices.exclude(
-            _match_requests_changed_since(filters.updated_before.replace(microsecond=0) + timedelta(seconds=1))
-        )
+        next_second = filters.updated_before.replace(microsecond=0) + timedelta(seconds=1)
+        voices = voices.exclude(_match_requests_changed_since(next_second))
 
     if filters.start:
         voices = voices.filter(recorded_at__gte=filters.start)
@@ -79,8 +78,9 @@ def filter_service_requests(filters: ServiceRequestFilters) -> QuerySet[Voice]:
         voices = voices.filter(recorded_at__lte=filters.end)
     if filters.services:
         voices = voices.filter(_match_service_codes(filters.services))
-    if len(set(filters.statuses)) == 1:
-        voices = voices.filter(_match_closed_requests() if filters.statuses[0] == CLOSED else ~_match_closed_requests())
+    if len(set(filters.statuses)) == 1:  # asking for both statuses is asking for all
+        is_closed = _match_closed_requests()
+        voices = voices.filter(is_closed) if CLOSED in filters.statuses else voices.filter(~is_closed)
     return voices
 
 
@@ -97,10 +97,9 @@ def _match_service_codes(codes: Sequence[str]) -> Q:
     posted_with_code = Q(posted__service_code__in=codes)
     if "other" in codes:
         posted_with_code |= Q(posted=None)
-    return (
-        Q(_match_voices_by_linked_matter(matter__category__in=codes))
-        | ~Q(_match_voices_by_linked_matter()) & posted_with_code
-    )
+    has_matter_in_category = Q(_match_voices_by_linked_matter(matter__category__in=codes))
+    has_no_matter = ~Q(_match_voices_by_linked_matter())
+    return has_matter_in_category | (has_no_matter & posted_with_code)
 
 
 def _match_closed_requests() -> Q:
@@ -177,14 +176,18 @@ def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tu
     if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
         return CLOSED, _("反映人已撤回")
     if matter is None:
-        return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
+        status = CLOSED if voice.state in ENDED else OPEN
+        return status, str(voice.get_state_display())
 
     steps = build_public_progress_steps(matter)
-    current_steps = [step for step in steps if step.state == "now"] or steps[-1:]
+    current_steps = [step for step in steps if step.state == "now"]
+    if not current_steps:
+        current_steps = steps[-1:]
     notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in current_steps)
     if matter.thread.number != voice.thread.number:
         notes = _("已合并到 %(number)s") % {"number": matter.thread.number} + "；" + notes
-    return (CLOSED if matter.phase == Phase.CLOSED else OPEN), notes
+    status = CLOSED if matter.phase == Phase.CLOSED else OPEN
+    return status, notes
 
 
 def describe_open311_data(voice: Voice) -> list[tuple[str, str]]:
@@ -200,14 +203,15 @@ def describe_open311_data(voice: Voice) -> list[tuple[str, str]]:
     if posted.lat_e7 is not None and posted.lon_e7 is not None:
         point = ", ".join(f"{Decimal(part) / E7:.7f}" for part in (posted.lat_e7, posted.lon_e7))
 
+    attribute_facts: list[tuple[str, str]] = []
+    if posted.attributes:
+        service = get_open311_service(posted.service_code)
+        attribute_facts += describe_service_attributes(service, json.loads(posted.attributes))
+
     facts = [
         (_("来源系统"), posted.key.name),
         (_("所选类别"), categories.get_category_name(posted.service_code)),
-        *(
-            describe_service_attributes(get_open311_service(posted.service_code), json.loads(posted.attributes))
-            if posted.attributes
-            else []
-        ),
+        *attribute_facts,
         (_("所填地址"), posted.address),
         (_("经纬度"), point),
         (_("电子邮箱"), posted.email),

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from typing import NamedTuple
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.similarity_index import OPEN, SimilarityHit, keeper
@@ -24,6 +25,12 @@ _MAX_LOADED = 20  # matters, and as many voices
 MAX_TYPED_CHARACTERS = 500  # characters that are looked at while somebody types
 _MIN_CHARACTERS = 4  # characters; less says nothing
 _EXCERPT_LENGTH = 60  # characters of a voice that are shown
+_EXCERPT_LEAD = 12  # characters that are shown before the first match
+
+
+class _ItemKey(NamedTuple):
+    kind: str  # "matter" or "voice"
+    thread: int
 
 
 @dataclass(frozen=True)
@@ -67,7 +74,10 @@ def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) 
     >>> [piece.text for piece in split_excerpt_for_highlighting("三号楼的路灯坏了", [(4, 6)])]
     ['三号楼的', '路灯', '坏了']
     """
-    start = max(0, spans[0][0] - 12) if spans else 0
+    start = 0
+    if spans:
+        first_match_start, _first_match_end = spans[0]
+        start = max(0, first_match_start - _EXCERPT_LEAD)
     end = min(len(text), start + _EXCERPT_LENGTH)
     pieces = [ExcerptPart("…", shared=False)] if start else []
 
@@ -79,7 +89,8 @@ def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) 
         position = min(span_end, end)
         pieces.append(ExcerptPart(text[span_start:position], shared=True))
 
-    pieces.append(ExcerptPart(text[position:end] + ("…" if end < len(text) else ""), shared=False))
+    ellipsis = "…" if end < len(text) else ""
+    pieces.append(ExcerptPart(text[position:end] + ellipsis, shared=False))
     return tuple(piece for piece in pieces if piece.text)
 
 
@@ -116,18 +127,19 @@ def find_similar_items(
     return _pick_best_items(items, most)
 
 
-def _score_items(hits: Sequence[SimilarityHit], home: str) -> dict[tuple[str, int], float]:
+def _score_items(hits: Sequence[SimilarityHit], home: str) -> dict[_ItemKey, float]:
     """Return the items that are similar enough by kind and thread, best first: public text and best words together."""
-    public_scores: dict[tuple[str, int], float] = defaultdict(float)
-    word_scores: dict[tuple[str, int], float] = defaultdict(float)
+    public_scores: dict[_ItemKey, float] = defaultdict(float)
+    word_scores: dict[_ItemKey, float] = defaultdict(float)
     for hit in hits:
         is_near = hit.path.startswith(home) or home.startswith(hit.path)
-        best = word_scores if hit.words_of else public_scores
-        score = hit.score * (1 if is_near else OTHER_COMMUNITY_WEIGHT)
-        best[hit.kind, hit.thread] = max(best[hit.kind, hit.thread], score)
+        weight = 1 if is_near else OTHER_COMMUNITY_WEIGHT
+        best_scores = word_scores if hit.words_of else public_scores
+        key = _ItemKey(hit.kind, hit.thread)
+        best_scores[key] = max(best_scores[key], hit.score * weight)
 
     scores = {key: combine_scores(public_scores[key], word_scores[key]) for key in {*public_scores, *word_scores}}
-    ranked = sorted(scores, key=lambda key: (-scores[key], key[1]))
+    ranked = sorted(scores, key=lambda key: (-scores[key], key.thread))
     return {key: scores[key] for key in ranked if scores[key] >= MIN_SIMILARITY}
 
 
@@ -135,22 +147,25 @@ def _keep_promising_hits(hits: Sequence[SimilarityHit], home: str, viewer: Viewe
     """Return the hits of the few best items of each kind, whose rows are worth loading."""
     hits = [hit for hit in hits if hit.words_of is None or viewer.can("voice.read", hit.path)]
     ranked = list(_score_items(hits, home))
-    best_matters = [key for key in ranked if key[0] == "matter"][:_MAX_LOADED]
-    best_voices = [key for key in ranked if key[0] == "voice"][:_MAX_LOADED]
+    best_matters = [key for key in ranked if key.kind == "matter"][:_MAX_LOADED]
+    best_voices = [key for key in ranked if key.kind == "voice"][:_MAX_LOADED]
     best_items = {*best_matters, *best_voices}
     return [hit for hit in hits if (hit.kind, hit.thread) in best_items]
 
 
 def _is_still_comparable(hit: SimilarityHit, voices: Mapping[int, Voice]) -> bool:
-    voice = voices.get(hit.words_of or 0)
-    return voice is not None and (hit.kind == "matter" or voice.state == Voice.State.WAITING)
+    voice = voices.get(hit.words_of) if hit.words_of else None
+    if voice is None:
+        return False
+    return hit.kind == "matter" or voice.state == Voice.State.WAITING
 
 
 def _pick_best_items(items: Sequence[SimilarItem], most: int) -> list[SimilarItem]:
     """Return the best items, matters first: many waiting reports of one thing must not crowd out its matter."""
     matters = [item for item in items if item.kind == "matter"]
     voices = [item for item in items if item.kind == "voice"]
-    places_for_matters = most - 1 if voices and most > 1 else most
+    keeps_place_for_voice = bool(voices) and most > 1
+    places_for_matters = most - 1 if keeps_place_for_voice else most
     return [*matters[:places_for_matters], *voices][:most]
 
 

@@ -83,17 +83,21 @@ def _load_located_voices(matter: int) -> QuerySet[Voice]:
 
 def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocation]:
     for voice in voices:
-        point = (
-            f"{format_degrees(voice.lat_e7)},{format_degrees(voice.lon_e7)}" if voice.lat_e7 and voice.lon_e7 else ""
-        )
+        point = ""
+        beside = ""
+        if voice.lat_e7 and voice.lon_e7:
+            point = f"{format_degrees(voice.lat_e7)},{format_degrees(voice.lon_e7)}"
+            beside = describe_nearest_building((voice.lon_e7, voice.lat_e7))
+
+        name = ""
+        at_home = False
+        if voice.spot:
+            is_named_in_words = build_name_key(voice.spot.title) in build_name_key(voice.where)
+            name = "" if is_named_in_words else voice.spot.title
+            at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
+
         if voice.where or voice.spot or point:
-            near = describe_nearest_building((voice.lon_e7, voice.lat_e7)) if voice.lat_e7 and voice.lon_e7 else ""
-            name = ""
-            at_home = False
-            if voice.spot:
-                name = "" if build_name_key(voice.spot.title) in build_name_key(voice.where) else voice.spot.title
-                at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
-            yield ReportedLocation(voice.where, name, at_home, point, near)
+            yield ReportedLocation(words=voice.where, place=name, at_home=at_home, point=point, beside=beside)
 
 
 class _SupplementRow(NamedTuple):
@@ -172,7 +176,8 @@ def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bo
     if row.at < matter.clock_start:
         return False
     # 没解决 takes one press, and the speaker's reason follows as a supplement.
-    return row.yes or (matter.round > 1 and row.at - matter.clock_start < SECOND_THOUGHTS_TIME)
+    follows_reopening = matter.round > 1 and row.at - matter.clock_start < SECOND_THOUGHTS_TIME
+    return row.yes or follows_reopening
 
 
 def _build_voice_supplements(
@@ -180,8 +185,11 @@ def _build_voice_supplements(
 ) -> Iterator[Supplement]:
     """Yield supplements with their photos and, for staff, recordings; optionally also the request's own recording."""
     photos: dict[tuple[int, datetime], list[_SupplementRow]] = defaultdict(list)
-    shown_ids = [key for key, voice in voices.items() if staff or not voice.confidential]
-    rows = _load_supplement_rows(shown_ids, matter.pk if matter else None) if shown_ids else []
+    shown_ids = [voice_id for voice_id, voice in voices.items() if staff or not voice.confidential]
+    if not shown_ids:
+        return
+
+    rows = _load_supplement_rows(shown_ids, matter.pk if matter else None)
     for row in reversed(rows):
         if row.kind == "photo":
             photos[row.voice, row.at].append(row)
@@ -200,11 +208,19 @@ def _build_voice_supplements(
             is_pressing = matter is not None and _supplement_explains_why_unsolved(row, matter)
             recording = later_recordings.pop((row.voice, row.at), None)
             yield Supplement(
-                row.at, _describe_supplement_kind(row), text or "", number, sent_photos, is_pressing, recording
+                at=row.at,
+                what=_describe_supplement_kind(row),
+                text=text or "",
+                number=number,
+                photos=sent_photos,
+                first=is_pressing,
+                recording=recording,
             )
 
     for row in recordings:  # the original recording, and those of another matter's evaluation
-        is_shown = includes_report if row.text == REPORT_RECORDING else (row.voice, row.at) in later_recordings
+        is_original = row.text == REPORT_RECORDING
+        is_left_over = (row.voice, row.at) in later_recordings
+        is_shown = includes_report if is_original else is_left_over
         if is_shown:
             yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
 
@@ -227,13 +243,12 @@ def load_locations_and_supplements(
         reverse=True,
     )
 
-    located = [
-        voice for voice in active_voices if (staff or voice.for_unit) and (voice.where or voice.spot or voice.lat_e7)
-    ]
+    readable_voices = [voice for voice in active_voices if staff or voice.for_unit]
+    located = [voice for voice in readable_voices if voice.where or voice.spot or voice.lat_e7]
     return SpeakerInput(
-        tuple(dict.fromkeys(_build_reported_locations(located))),
-        supplements,
-        [voice.thread.number for voice in located],
+        spots=tuple(dict.fromkeys(_build_reported_locations(located))),
+        added=supplements,
+        located=[voice.thread.number for voice in located],
     )
 
 
