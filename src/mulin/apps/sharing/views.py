@@ -38,15 +38,16 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 ROWS = 20
 MOST_FOUND = 200
 BOOKINGS_SHOWN_AHEAD = timedelta(days=62)
+_MAX_SEARCH_LENGTH = 60
+_MAX_CLASHES_SHOWN = 3
+_YEARS_OF_TOTALS = 50  # how far back a year may be asked for
 State = Loan.State
 
 
 def _describe_station_hours(station: Station, now: datetime) -> tuple[Station, str, bool | None]:
-    return (
-        station,
-        opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours)),
-        stations.is_station_open(station, now),
-    )
+    hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
+    is_open = stations.is_station_open(station, now)
+    return station, hours, is_open
 
 
 @declare_page_access(everybody=True)
@@ -57,13 +58,16 @@ def show_catalogue(request: Request) -> HttpResponse:
     query = request.GET
     active_stations = list(stations.list_active_stations(to_local_date(now)))
     chosen_station = next((station for station in active_stations if str(station.uuid) == query.get("at")), None)
-    words = query.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
+    words = query.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:_MAX_SEARCH_LENGTH]
     kind = query["kind"] if query.get("kind") in ItemKind.values else ""
     letter = query["class"] if query.get("class") in CLASSES else ""
 
     items = catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=chosen_station)
     items = gate.filter_visible(items, viewer, "search")
-    page = Paginator(items[:MOST_FOUND] if words else items, ROWS).get_page(query.get("page"))
+    if words:
+        items = items[:MOST_FOUND]
+    page = Paginator(items, ROWS).get_page(query.get("page"))
+    is_cut_short = words and page.paginator.count == MOST_FOUND
     shown_stations = [chosen_station] if chosen_station else active_stations
 
     context = {
@@ -72,7 +76,7 @@ def show_catalogue(request: Request) -> HttpResponse:
         "stations": [_describe_station_hours(station, now) for station in shown_stations],
         "choices": {"serving": active_stations, "kinds": ItemKind.choices, "classes": CLASSES.items()},
         "asked": {"words": words, "kind": kind, "letter": letter, "at": chosen_station},
-        "more": "+" if words and page.paginator.count == MOST_FOUND else "",
+        "more": "+" if is_cut_short else "",
         "filtered": words or kind or letter or chosen_station,
         "keeper": bool(viewer.ref) and stations.list_managed_stations(viewer, to_local_date(now)).exists(),
     }
@@ -89,7 +93,8 @@ def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]
     upcoming_loans = item.loans.filter(
         state__in=HOLDING_STATES, starts_at__lt=now + BOOKINGS_SHOWN_AHEAD, ends_at__gt=now
     )
-    return [bookings.Booking(0, *get_requested_loan_period(loan)) for loan in upcoming_loans.order_by("starts_at")]
+    periods = map(get_requested_loan_period, upcoming_loans.order_by("starts_at"))
+    return [bookings.Booking(room=0, starts=starts, ends=ends) for starts, ends in periods]  # a thing is no room
 
 
 def _build_request_form(
@@ -100,9 +105,10 @@ def _build_request_form(
         form.set_queryset("station", stations.list_active_stations(to_local_date(now)).filter(pk__in=station_ids))
     else:
         may_borrow = Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM, GroupKind.COMMITTEE), ended_on=None)
-        groups = (
-            Group.objects.filter(may_borrow) if keeper else list_groups_managed_by(request.viewer, to_local_date(now))
-        )
+        if keeper:
+            groups = Group.objects.filter(may_borrow)
+        else:
+            groups = list_groups_managed_by(request.viewer, to_local_date(now))
         form.set_queryset("group", groups.order_by("place_path", "name"))
 
     if keeper and not request.viewer.person:
@@ -142,7 +148,7 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
     missed_loans = [loan for loan in requested_loans if loan.state == State.MISSED]
     missed_periods = [get_requested_loan_period(loan) for loan in missed_loans]
     days = _("、").join(format_short_date(to_local_date(starts_at)) for starts_at, _ends_at in missed_periods)
-    clashes = [loan.answer for loan in missed_loans[:3]]
+    clashes = [loan.answer for loan in missed_loans[:_MAX_CLASHES_SHOWN]]
     missed_message = " ".join([_("%(days)s已被占用，未能预约。") % {"days": days}, *clashes])
 
     if missed_loans and item.facility:
@@ -178,9 +184,8 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     copies = [copy for copy in all_copies if copy.state not in catalogue_queries.GONE_STATES]
 
     managed_stations = list(stations.list_managed_stations(viewer, to_local_date(now))) if viewer.ref else []
-    is_keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or any(
-        copy.station in managed_stations for copy in copies
-    )
+    keeps_a_copy = any(copy.station in managed_stations for copy in copies)
+    is_keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or keeps_a_copy
 
     form = None
     if copies and (is_keeper or viewer.person):
@@ -191,22 +196,26 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     if form and form.is_valid():
         with refusal_as_form_error(form):
             typed_reader = form.cleaned_data.get("reader")
-            person = (
-                scanning.identify_reader(typed_reader, viewer)
-                if typed_reader
-                else Person.objects.get(uuid=viewer.person)
-            )
+            if typed_reader:
+                person = scanning.identify_reader(typed_reader, viewer)
+            else:
+                person = Person.objects.get(uuid=viewer.person)
+
             if item.is_book:
                 _submit_book_request(request, item, person, form.cleaned_data, now)
-            if item.is_book or _submit_reservation(request, item, person, form, now):
+                is_submitted = True
+            else:
+                is_submitted = _submit_reservation(request, item, person, form, now)
+            if is_submitted:
                 return redirect(request.path if typed_reader else "sharing:mine")
 
     lending_station = copies[0].station if copies else item.station
+    main_class_letter = item.call_number[:1]
     context = {
         "item": item,
         "copies": copies,
         "form": form,
-        "main_class_name": CLASSES.get(item.call_number[:1], ""),
+        "main_class_name": CLASSES.get(main_class_letter, ""),
         "owner": get_community_title(item.place_path),
         "taken": _list_upcoming_bookings(item, now),
         "terms": stations.get_lending_terms(item, lending_station, to_local_date(now)),
@@ -249,10 +258,8 @@ def list_my_loans(request: Request) -> HttpResponse:
 def show_lending_totals(request: Request) -> HttpResponse:
     """Show what each community lent and borrowed in a year."""
     this_year = timezone.localdate().year
-    asked_year = request.GET.get("year", "")
-    year = next(
-        (candidate for candidate in range(this_year - 50, this_year) if str(candidate) == asked_year), this_year
-    )
+    earlier_years = {str(year): year for year in range(this_year - _YEARS_OF_TOTALS, this_year)}
+    year = earlier_years.get(request.GET.get("year", ""), this_year)
 
     context = {
         "year": year,

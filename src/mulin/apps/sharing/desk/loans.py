@@ -105,11 +105,11 @@ def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]
 
     open_loans = loans.list_open_loans(loan.item)
     own_dates = [request for request in open_loans if request.series == loan.series and request.state == State.ASKED]
-    competitors_by_series = {
-        other.series: other
-        for request in reversed(own_dates)
-        for other in loans.list_competing_requests(request, open_loans, now)
-    }
+    competitors_by_series = {}
+    # Reversed, so that a series that competes for several dates keeps its request for the first of them.
+    for own_date in reversed(own_dates):
+        for other in loans.list_competing_requests(own_date, open_loans, now):
+            competitors_by_series[other.series] = other
     if not competitors_by_series:
         return []
 
@@ -141,9 +141,8 @@ def _list_loan_history(loan: Loan) -> list[TimelineItem]:
         text = " ".join(filter(None, (loan.get_why_display(), loan.answer, loan.look_back)))
         photos = ((reverse("sharing:photo", args=[loan.uuid]), _("归还时的照片")),) if loan.photo_id else ()
         icon = "check" if loan.state == State.BACK else "circle-x"
-        timeline.append(
-            TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=text, icon=icon, photos=photos)
-        )
+        title = str(build_loan_state_cell(loan).text)
+        timeline.append(TimelineItem(loan.closed_at, title, text=text, icon=icon, photos=photos))
 
     return timeline[::-1]
 
@@ -285,9 +284,8 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     from_borrower = "own" in request.POST
-    loan = gate.get_visible_or_404(
-        Loan.objects.select_related(*loans.JOINS), viewer, "own" if from_borrower else "desk", uuid=uuid
-    )
+    purpose = "own" if from_borrower else "desk"
+    loan = gate.get_visible_or_404(Loan.objects.select_related(*loans.JOINS), viewer, purpose, uuid=uuid)
     if from_borrower:
         return _serve_borrower_button(request, loan, now)
 
@@ -332,11 +330,13 @@ def download_damage_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Serve the photo taken when an item was returned, to the station's keepers."""
     loan = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid)
     photo = loan.photo
-    if photo is None or (content := storage.read_file(photo.path)) is None:
+    content = storage.read_file(photo.path) if photo else None
+    if photo is None or content is None:
         raise Http404
 
     response = HttpResponse(content, content_type=photo.content_type)
-    if photo.width is None:
+    is_pdf = photo.width is None  # only an image has a width
+    if is_pdf:
         borrower_uuids = iter_column_uuids(Loan.objects.filter(uuid=uuid), "person__uuid")
         disclosure = Disclosure(borrower_uuids, "loans", gettext_noop("下载交来的文件"))
         mark_as_download(response, f"{photo.uuid}.pdf", discloses=disclosure)

@@ -13,8 +13,11 @@ from mulin.core.refusals import Refusal, require
 
 LONGEST = 40
 _BARCODE = re.compile(r"[0-9A-Z._/+$%]{3,40}")
-_FILLER = re.compile(r"[\s-]")
+_SPACE_OR_DASH = re.compile(r"[\s-]")
 _ISBN = re.compile(r"(?:ISBN(?:1[03]:)?:?)?(97[89]\d{10}|\d{9}[\dX])(?:\d{2}|\d{5})?(?:/.*)?", re.ASCII)
+_PRE_1987_BOOK_NUMBER = re.compile(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}")
+_SCIENTIFIC_NOTATION = re.compile(r"\d\.\d+E\+?\d+")
+_MAX_QUOTED_LENGTH = 40  # characters of an unreadable text that a refusal repeats
 
 
 def normalize_code(text: str) -> str:
@@ -23,7 +26,7 @@ def normalize_code(text: str) -> str:
     >>> normalize_code(" ｔｓ-００１２ ")
     'TS0012'
     """
-    return _FILLER.sub("", normalize_input(text.replace("\x00", ""))).upper()
+    return _SPACE_OR_DASH.sub("", normalize_input(text.replace("\x00", ""))).upper()
 
 
 def is_barcode(code: str) -> bool:
@@ -41,7 +44,7 @@ def parse_barcode(text: str) -> str:
 def _compute_check_digit(digits: str) -> str:
     """Compute the EAN-13 check digit, with weights 3 and 1 from the right."""
     total = sum(int(digit) * (1 if position % 2 else 3) for position, digit in enumerate(reversed(digits)))
-    return str(-total % 10)
+    return str(-total % 10)  # what the total lacks to the next multiple of ten
 
 
 def format_label_barcode(station: int, serial: int) -> str:
@@ -54,6 +57,13 @@ def format_label_barcode(station: int, serial: int) -> str:
     return digits + _compute_check_digit(digits)
 
 
+def _is_valid_isbn_10(digits: str) -> bool:
+    """Return whether ten digits, weighted from 10 down to 1, add up to a multiple of 11; X stands for 10."""
+    values = [10 if character == "X" else int(character) for character in digits]
+    total = sum((10 - position) * value for position, value in enumerate(values))
+    return total % 11 == 0
+
+
 def parse_isbn(text: str) -> str:
     """Return the 13 digits of an ISBN, or an empty string if the text is none or its check digit is wrong.
 
@@ -63,29 +73,31 @@ def parse_isbn(text: str) -> str:
     ('9787020002207', '9787020002207', '')
     """
     match = _ISBN.fullmatch(normalize_code(text))
-    digits = match[1] if match else ""
+    if not match:
+        return ""
 
+    digits = match[1]
+    body, check_digit = digits[:-1], digits[-1]
     if len(digits) == 10:
-        total = sum(
-            (10 - position) * (10 if character == "X" else int(character)) for position, character in enumerate(digits)
-        )
-        if total % 11:
+        if not _is_valid_isbn_10(digits):
             return ""
-        prefixed_digits = f"978{digits[:9]}"
-        return prefixed_digits + _compute_check_digit(prefixed_digits)
+        prefixed_body = f"978{body}"
+        return prefixed_body + _compute_check_digit(prefixed_body)
 
-    return digits if digits and digits[-1] == _compute_check_digit(digits[:-1]) else ""
+    return digits if check_digit == _compute_check_digit(body) else ""
 
 
 def require_valid_isbn(text: str) -> str:
     """Return an optional field's ISBN or refuse it; book numbers from before 1987 (10019·1985) count as none."""
     isbn = parse_isbn(text)
     code = normalize_code(text)
-    if isbn or not code or re.fullmatch(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}", code):
+    if isbn or not code or _PRE_1987_BOOK_NUMBER.fullmatch(code):
         return isbn
-    if re.fullmatch(r"\d\.\d+E\+?\d+", code):
+    if _SCIENTIFIC_NOTATION.fullmatch(code):
         raise Refusal(_("书号被表格软件转换成了“%(text)s”。请将该列设为“文本”格式后重新填写。") % {"text": code})
-    raise Refusal(_("书号“%(text)s”的位数或校验位有误。请对照图书核对，也可留空。") % {"text": text[:40]})
+
+    message = _("书号“%(text)s”的位数或校验位有误。请对照图书核对，也可留空。")
+    raise Refusal(message % {"text": text[:_MAX_QUOTED_LENGTH]})
 
 
 def normalize_book_title(text: str) -> str:
@@ -95,7 +107,7 @@ def normalize_book_title(text: str) -> str:
     ('红楼梦', '《茶经》译注')
     """
     title = collapse_whitespace(text)
-    is_enclosed = len(title) > 2 and title[0] + title[-1] == "《》" and title.count("《") == 1
+    is_enclosed = len(title) > 2 and title.startswith("《") and title.endswith("》") and title.count("《") == 1
     return title[1:-1] if is_enclosed else title
 
 
@@ -116,5 +128,6 @@ def parse_publication_year(text: str) -> int | None:
     """
     normalized_text = convert_chinese_numerals(normalize_input(text))
     match = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", normalized_text, re.ASCII)
-    require(match or not normalized_text, _("无法识别年份“%(text)s”，请填写四位年份，如 2019。") % {"text": text[:40]})
+    message = _("无法识别年份“%(text)s”，请填写四位年份，如 2019。")
+    require(match or not normalized_text, message % {"text": text[:_MAX_QUOTED_LENGTH]})
     return int(match[1]) if match else None

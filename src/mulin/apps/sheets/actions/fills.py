@@ -38,6 +38,8 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import require
 from mulin.engines.workbook import empty_form
 
+_MAX_FILE_STEM_LENGTH = 110  # leaves room for the extension in `RememberedForm.file_name`
+
 
 def update_form_fill(
     *,
@@ -111,7 +113,8 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
 
     blank = _extract_blank_form(fill, opened)
     # An uploaded file may be named after a resident.
-    file_fields = {"blank": blank, "file_name": f"{fill.title[:110]}.{opened.form.extension}"} if blank else {}
+    file_name = f"{fill.title[:_MAX_FILE_STEM_LENGTH]}.{opened.form.extension}"
+    file_fields = {"blank": blank, "file_name": file_name} if blank else {}
 
     fill.form, _created = RememberedForm.objects.update_or_create(
         headings_key=hash_form_headings(list_fillable_form_fields(opened.form)),
@@ -156,9 +159,9 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     fill.title = mask_identity_numbers_in_text(opened.setup.title) or fill.title
     fill.save(update_fields=["setup", "done_at", "rows", "title"])
 
-    listed_people = (
-        {line.item.person for line in plan.lines if line.item.person} if opened.setup.mode in LISTS else set()
-    )
+    listed_people = set()
+    if opened.setup.mode in LISTS:
+        listed_people = {line.item.person for line in plan.lines if line.item.person}
     fill.listed.all().delete()
     Listed.objects.bulk_create(Listed(fill=fill, person=person) for person in listed_people)
 
@@ -204,7 +207,9 @@ def hand_over_filled_form(
         mark_form_fill_done(fill, opened, plan)
         if fill.collection_id is None:  # the office's setup is not for a community to replace
             remember_form_setup(fill=fill, opened=opened, by=by, now=now)
-    return download, list(dict.fromkeys(uuid for sheet in sheets for uuid in sheet.plan.people))
+
+    named_people = dict.fromkeys(uuid for sheet in sheets for uuid in sheet.plan.people)
+    return download, list(named_people)
 
 
 def delete_remembered_form(*, form: RememberedForm, by: Viewer) -> None:

@@ -134,6 +134,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     answer_rows = _build_community_submission_rows(collection, viewer)
     setup = FormSetup.from_json(collection.setup)
     waiting_names = [row["answer"].place.title for row in answer_rows if not row["answer"].fill_id]
+    has_submissions = len(waiting_names) < len(answer_rows)
     is_open = collection.closed_at is None
 
     def get_chosen_answer() -> Answer:
@@ -172,7 +173,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             _("下载汇总表"),
             download_merged_file,
             partial(FileRecipientForm, initial=initial, names_people=names_people, old_format=setup.old_format),
-            offered=len(waiting_names) < len(answer_rows),
+            offered=has_submissions,
             success="",
             note=join_note,
             icon="download",
@@ -181,7 +182,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             _("下载该社区的报表"),
             lambda form: download_merged_file(form, get_chosen_answer()),
             partial(FileRecipientForm, initial=office_initial, names_people=names_people),
-            offered=len(waiting_names) < len(answer_rows),
+            offered=has_submissions,
             in_menu=False,
             success="",
         ),
@@ -249,7 +250,8 @@ def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResp
 
     def download_blank_form(_form: object) -> HttpResponse:
         blank = open_collected_form(collection, viewer, timezone.now())
-        return serve_filled_file(build_file_download(blank, Filled([blank.data]), collection.file_name), [])
+        download = build_file_download(blank, Filled([blank.data]), collection.file_name)
+        return serve_filled_file(download, people=[])
 
     context = {"answer": answer, "collection": collection, "state": _build_submission_state_cell(answer)}
     context["gaps"] = SubmissionGaps.from_json(answer.fill.gaps if answer.fill else "")

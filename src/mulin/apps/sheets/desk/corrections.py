@@ -36,6 +36,8 @@ from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
+_MAX_ROW_NUMBER_DIGITS = 6
+
 
 class SheetCorrections:
     """The corrections of one sheet's selection, columns, codes, rows and layout."""
@@ -100,9 +102,10 @@ class SheetCorrections:
             title = opened.form.title or title
             opened = replace(opened, setup=replace(setup, query=None))
 
-        setup = propose_form_setup(opened, title, mode="" if has_moved else form.cleaned_data["mode"])
-        list_modes = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
-        if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= list_modes:
+        wanted_mode = "" if has_moved else form.cleaned_data["mode"]  # "" has it proposed anew
+        setup = propose_form_setup(opened, title, mode=wanted_mode)
+        stays_a_list = setup.mode in LISTS and self.setup.mode in LISTS
+        if setup.mode == self.setup.mode or stays_a_list:
             kept_slots = {
                 key: assignment
                 for key, assignment in self.setup.slots.items()
@@ -123,14 +126,21 @@ class SheetCorrections:
         opened = self.opened
         is_collected = self.fill.collection_id is not None
         is_list = self.setup.mode in LISTS
-        selection_label = _("批量填写") if self.setup.mode == RowMode.ONE else _("范围和日期")
+        if is_list:
+            selection_label = _("人员和日期")
+        elif self.setup.mode == RowMode.ONE:
+            selection_label = _("批量填写")
+        else:
+            selection_label = _("范围和日期")
+
+        is_empty_list = is_list and not opened.has_rows
         actions = {
             "who": Action(
-                _("人员和日期") if is_list else selection_label,
+                selection_label,
                 self.save_selection,
                 partial(ResidentSelectionForm, opened=opened, fixed_place=is_collected),
                 button=_("保存"),
-                note=_("不选条件则包含全部居民。") if is_list and not opened.has_rows else "",
+                note=_("不选条件则包含全部居民。") if is_empty_list else "",
                 icon="funnel",
                 frequent=self.setup.mode == RowMode.ONE,
                 edits=True,
@@ -190,7 +200,8 @@ class SheetCorrections:
         """Return the actions on the rows that the file came with."""
         plan = self.plan
         start = self.request.GET.get("start", "")
-        first_row = int(start) if start.isdecimal() and len(start) < 7 else 0
+        is_row_number = start.isdecimal() and len(start) <= _MAX_ROW_NUMBER_DIGITS
+        first_row = int(start) if is_row_number else 0
         has_undecided = plan.update and (plan.update.outdated or any(not match.person for match in plan.matches))
         needs_checking = (
             bool(has_undecided) or self.setup.uses_source(BY_ROW) or any(match.candidates for match in plan.matches)

@@ -47,6 +47,8 @@ from mulin.core.places.models import Kind
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
 
+_FIRST_OTHER_SHEET_NUMBER = 2  # the main sheet is number 1
+
 
 def serve_filled_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
     """Return a filled file as a download, declaring the people it names for the access log."""
@@ -127,14 +129,16 @@ class FillPage:
         """Return what a round needs to know of the form."""
         opened = self.opened
         people = [line.item.person for line in self.plan.lines if line.item.person]
+        visible_columns = [slot for slot in opened.slots if slot.column and slot.heads and not slot.column.hidden]
+        query = self.setup.query or ""
         return GappedForm(
             key=compute_form_key(opened),
             url=self.request.path,
             title=self.fill.title,
             file_name=self.fill.file_name,
-            column_count=sum(bool(slot.column and slot.heads and not slot.column.hidden) for slot in opened.slots),
+            column_count=len(visible_columns),
             people={person.pk: person.place_path for person in people if person.left_on is None},
-            selection="" if opened.has_rows else (self.setup.query or ""),
+            selection="" if opened.has_rows else query,
             gaps=self.gaps,
             keep=lambda until: fills.keep_fill_for_round(
                 fill=self.fill, opened=opened, plan=self.plan, until=until, by=self.viewer
@@ -152,7 +156,8 @@ class FillPage:
             now=self.opened.now,
             in_old_format=form.cleaned_data.get("old_format", False),
         )
-        return serve_filled_file(download, people, self.opened.source.field if self.opened.source else "name")
+        logged_field = self.opened.source.field if self.opened.source else "name"
+        return serve_filled_file(download, people, logged_field)
 
     def send(self, form: SendToCommunitiesForm) -> str:
         """Send the form to the chosen communities and return the new collection's URL."""
@@ -251,7 +256,9 @@ class FillPage:
             return "submit"
 
         is_handover_known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
-        return "" if is_handover_known and not self.asks else "download"
+        if is_handover_known and not self.asks:
+            return ""
+        return "download"
 
     def _find_remedy(self) -> str:
         """Return the action that lets a form be filled which cannot be yet."""
@@ -260,22 +267,23 @@ class FillPage:
                 return "record"
             return "who" if self.opened.answers.get(FOR_EACH) else "person"
 
-        reads_roll = self.setup.mode == RowMode.COUNTS or any(
-            assignment.fact for assignment in self.setup.slots.values()
-        )
+        fills_facts = any(assignment.fact for assignment in self.setup.slots.values())
+        reads_roll = self.setup.mode == RowMode.COUNTS or fills_facts
         needs_selection = not self.opened.has_rows or (self.setup.update_rows and self.setup.query is None)
         return "who" if reads_roll and needs_selection else "columns"
 
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
         opened = self.opened
+        preview = FillPreview(opened, self.plan)
+        numbered_sheets = enumerate(self.others, _FIRST_OTHER_SHEET_NUMBER)
         context = {
             "fill": self.fill,
             "opened": opened,
             "plan": self.plan,
-            "preview": FillPreview(opened, self.plan),
+            "preview": preview,
             "questions": self.questions,
-            "others": [(number, sheet, FillPreview(*sheet)) for number, sheet in enumerate(self.others, 2)],
+            "others": [(number, sheet, FillPreview(sheet.opened, sheet.plan)) for number, sheet in numbered_sheets],
             "purpose": self.purpose,
             "download_label": self.download_label,
             "kind": self.kind,
@@ -283,9 +291,10 @@ class FillPage:
             "most": SHOWN_NAMES,
             "rounds": self.rounds,
         }
-        if self.request.method != "POST" and "do" not in self.request.GET:
+        shows_preview = self.request.method != "POST" and "do" not in self.request.GET
+        if shows_preview:
             context["changes"] = compare_with_previous_list(self.fill, opened, self.plan)
-            context["preview"].log_previewed_people()  # type: ignore[attr-defined]
+            preview.log_previewed_people()
 
         return context
 
@@ -293,9 +302,10 @@ class FillPage:
 def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
     """Show the page for a form being filled in whose file has expired or belongs to another worker."""
     answer = Answer.objects.filter(collection=fill.collection_id, place=fill.place).first()
-    links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
     if answer:
-        links = [Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))]
+        next_step = Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))
+    else:
+        next_step = Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")
 
     context = {
         "fill": fill,
@@ -306,14 +316,15 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
     }
     template = "sheets/fill_converting.html" if context["job"] else "sheets/fill_closed.html"
     closed_record = replace(record, template=template, facts="", context=lambda: context)
-    return render_record(request, closed_record, next_step=links[0])
+    return render_record(request, closed_record, next_step=next_step)
 
 
 def _open_fill(request: Request, uuid: UUID) -> tuple[Fill, OpenForm | None, Record]:
     fill = gate.get_visible_or_404(Fill.objects.select_related("place"), request.viewer, "read", uuid=uuid)
     opened = open_stored_form_file(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
+    new_title = opened.setup.title if opened else ""
     record = Record(
-        title=(opened and opened.setup.title) or fill.title,
+        title=new_title or fill.title,
         url=request.path,
         parent=Link(_("填表"), reverse("sheets:forms")),
         template="sheets/fill.html",
@@ -341,7 +352,8 @@ def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
     if first_sheet is None:
         return _show_unavailable_form_fill(request, fill, record)
 
-    opened = dict(enumerate(open_other_sheets(first_sheet), 2)).get(number)
+    sheets_by_number = dict(enumerate(open_other_sheets(first_sheet), _FIRST_OTHER_SHEET_NUMBER))
+    opened = sheets_by_number.get(number)
     if opened is None:
         raise Http404
 

@@ -52,7 +52,7 @@ def list_form_tabs(viewer: Viewer) -> list[ListTab]:
     owed_count = list_unsubmitted_community_forms(viewer, timezone.now()).count()
     return [
         ListTab(_("已存表格"), reverse("sheets:forms")),
-        ListTab(_("街道下发"), reverse("sheets:collections"), owed_count or None),
+        ListTab(_("街道下发"), reverse("sheets:collections"), count=owed_count or None),
         ListTab(_("填表记录"), reverse("sheets:fills")),
     ]
 
@@ -72,10 +72,11 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
         )
         return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
 
+    home = find_community_of_path(person.place_path) if person else None
     return Action(
         _("上传表格"),
         start_fill_from_upload,
-        partial(UploadForm, viewer=request.viewer, home=find_community_of_path(person.place_path) if person else None),
+        partial(UploadForm, viewer=request.viewer, home=home),
         note=_("下载前可先预览。含名单的文件仅加密暂存一天，且只能在当前浏览器打开。"),
         success="",
         icon="upload",
@@ -100,7 +101,8 @@ def _describe_form_row_meaning(form: RememberedForm) -> str:
 
 
 def _build_fill_again_button_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
-    if not getattr(form, "size", 0):
+    has_blank_file = getattr(form, "size", 0)  # annotated by `_list_remembered_forms`
+    if not has_blank_file:
         return Cell(_("上传新表"), href=reverse("sheets:forms", query={"do": "upload"}), style="button")
     label = _("填写此表") if query else _("再次填写")
     return Cell(label, post=reverse("sheets:again", args=[form.uuid], query=query))
