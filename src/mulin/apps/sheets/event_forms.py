@@ -36,6 +36,7 @@ _SUBJECTS = ("活动", "会议")
 
 
 def _list_headings(*words: str) -> tuple[str, ...]:
+    """Return each word as a heading of an activity, of a meeting, and on its own."""
     return tuple(subject + word for word in words for subject in (*_SUBJECTS, ""))
 
 
@@ -102,7 +103,8 @@ def _build_row(event: Event, viewer: Viewer) -> SourceRow:
         }
 
     people = tuple(attendee.person.uuid for attendee in details.attendees if attendee.person)
-    return SourceRow(event.title, event.url, {key: value or None for key, value in values.items()}, people)
+    cell_values = {key: value or None for key, value in values.items()}  # an empty text or 0 leaves the cell empty
+    return SourceRow(event.title, event.url, cell_values, people)
 
 
 def _list_event_rows(query: RowQuery) -> list[SourceRow]:
@@ -139,9 +141,8 @@ def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tu
         raise BadFile(_("填写后的文件校验未通过，无法下载。请用 Excel 或 WPS 另存后重新上传。")) from error
 
     unwritten_keys = {problem.cell for problem in filled.problems}
-    written_values = [
-        (blank.heading, "" if blank.key in unwritten_keys else str(answers.get(blank.key, ""))) for blank in blanks
-    ]
+    written_answers = {key: answer for key, answer in answers.items() if key not in unwritten_keys}
+    written_values = [(blank.heading, str(written_answers.get(blank.key, ""))) for blank in blanks]
     return filled.files[0], TYPES[f".{form.extension}"], written_values
 
 
@@ -183,6 +184,14 @@ def _build_own_form_action(request: Request, event: Event) -> dict[str, Action]:
 
 def register_event_forms() -> None:
     row_sources.register(
-        RowSource("events", gettext_lazy("会议和活动"), queries.PERMISSION, COLUMNS, "title", _list_event_rows, "name")
+        RowSource(
+            name="events",
+            title=gettext_lazy("会议和活动"),
+            verb=queries.PERMISSION,
+            columns=COLUMNS,
+            key="title",
+            list_rows=_list_event_rows,
+            field="name",
+        )
     )
     sources.register_event_actions("sheets", _build_own_form_action)

@@ -43,7 +43,8 @@ def format_cell_value(slot: Slot, value: Any) -> str:
     """Return a value as it will appear in the filled file."""
     if isinstance(value, list):
         return " ".join(f"☑{option}" for option in value)
-    value = format_value_for_column(slot.column, value) if slot.column else value
+    if slot.column:
+        value = format_value_for_column(slot.column, value)
     if isinstance(value, date):
         return f"{value.year}年{value.month}月{value.day}日"
     return "" if value is None else str(value)
@@ -60,7 +61,8 @@ class FillPreview:
         self.speller = CellFormatter(self.opened, FillPlan())
         self.slots = {slot.key: slot for slot in self.opened.slots}
         self.is_counts = self.opened.setup.mode == RowMode.COUNTS
-        self.shown = self.plan.lines[: SHOWN_COUNTS if self.is_counts else SHOWN_ROWS]
+        shown_count = SHOWN_COUNTS if self.is_counts else SHOWN_ROWS
+        self.shown = self.plan.lines[:shown_count]
         self.differences = self.plan.differences[:SHOWN_NAMES]
         self.aged = self.plan.update.aged[:SHOWN_NAMES] if self.plan.update else []
 
@@ -69,7 +71,9 @@ class FillPreview:
         """Return the filled file and "", or None and the reason why it cannot be written."""
         with catch_refusal() as attempt:
             require(not self.plan.refusal, self.plan.refusal)
-            plan = self.plan if self.opened.layout else replace(self.plan, lines=self.plan.lines[:1])
+            plan = self.plan
+            if not self.opened.layout:  # each line would be a copy of the whole file; the preview needs only one
+                plan = replace(plan, lines=plan.lines[:1])
             return write_filled_file(self.opened, plan), ""
         return None, attempt.why
 
@@ -90,12 +94,13 @@ class FillPreview:
         opened = self.opened
         difference_lines = [difference.line for difference in (*self.differences, *self.aged)]
         shown_items = [line.item for line in (*self.shown, *difference_lines)]
+        people = list(dict.fromkeys(item.person for item in shown_items if item.person))
         if source := opened.source:
             subjects = {person_uuid for item in shown_items for person_uuid in item.people}
             log_person_access(
                 subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
-        elif people := list({item.person: None for item in shown_items if item.person}):
+        elif people:
             row_subjects.load_person_or_household_rows(opened, people, log=True, one_row_per_household=True)
 
         if opened.setup.mode == RowMode.ONE and self.shown:
@@ -117,33 +122,59 @@ class FillPreview:
         """Return each visible column's label, and in a count table whom it counts."""
         return [(slot.label, self.plan.readings.get(slot.key, "")) for slot in self.columns]
 
+    def _find_uploaded_value(self, line: PlannedRow, slot: Slot) -> Any:
+        """Return what the uploaded file holds in a cell, or None if it holds nothing or that is not kept."""
+        layout = self.opened.layout
+        column = slot.column
+        if not (layout and column and line.row):
+            return None
+        if self.plan.update and column.serial:  # an update numbers the rows anew
+            return None
+
+        for row in layout.rows:
+            if row.number == line.row:
+                return row.values.get(column.number)
+        return None
+
+    def _holds_formula(self, line: PlannedRow, slot: Slot) -> bool:
+        """Return whether a cell is in a column of formulas, or in a total row that has no cell to fill."""
+        if not slot.column:
+            return False
+        total_rows = self.opened.layout.total_rows if self.opened.layout else ()
+        return slot.column.formula or any(row.number == line.row and not row.open for row in total_rows)
+
+    def _shows_serial_number(self, slot: Slot) -> bool:
+        if self.opened.setup.get(slot).source == SERIAL:
+            return True
+        return bool(slot.column and slot.column.serial and slot.column.locked)
+
+    def _names_row(self, slot: Slot) -> bool:
+        """Return whether a column holds the resident's name, or the key of the record that a row is about."""
+        fact = self.opened.setup.get(slot).fact
+        source = self.opened.source
+        return fact == "name" or (source is not None and fact == source.key)
+
+    def _format_masked_value(self, slot: Slot, value: Any) -> object:
+        return self.speller.mask_for_preview(slot, format_cell_value(slot, value))
+
     def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
         if figure := line.figures.get(slot.key):
             return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
         if slot.key in line.changed:
             return Cell(format_cell_value(slot, line.changed[slot.key]))
 
-        column = slot.column
-        layout = self.opened.layout
-        uploaded_row = None
-        if layout and line.row:
-            uploaded_row = next((row for row in layout.rows if row.number == line.row), None)
-        is_renumbered = self.plan.update and column and column.serial
-        if column and uploaded_row and uploaded_row.values.get(column.number) is not None and not is_renumbered:
-            text = self.speller.mask_for_preview(slot, format_cell_value(slot, uploaded_row.values[column.number]))
-            return Cell(text, style="soft")
-
-        open_columns_by_total_row = {row.number: row.open for row in layout.total_rows} if layout else {}
-        if column and (
-            column.formula or (line.row in open_columns_by_total_row and not open_columns_by_total_row[line.row])
-        ):
+        uploaded_value = self._find_uploaded_value(line, slot)
+        if uploaded_value is not None:
+            return Cell(self._format_masked_value(slot, uploaded_value), style="soft")
+        if self._holds_formula(line, slot):
             return Cell(_("公式"), style="soft")
-        if self.opened.setup.get(slot).source == SERIAL or (column and column.serial and column.locked):
+        if self._shows_serial_number(slot):
             return Cell(str(number))
 
-        text = self.speller.mask_for_preview(slot, format_cell_value(slot, line.cells.get(slot.key)))
-        is_name_column = self.opened.setup.get(slot).fact in {"name", self.opened.source and self.opened.source.key}
-        return Cell(text, href=line.item.url if is_name_column and text else "")
+        text = self._format_masked_value(slot, line.cells.get(slot.key))
+        is_link = bool(text) and self._names_row(slot)
+        href = line.item.url if is_link else ""
+        return Cell(text, href=href)
 
     @property
     def rows(self) -> list[tuple[str, str, list[Cell]]]:
@@ -167,7 +198,9 @@ class FillPreview:
     @property
     def _parts(self) -> tuple[Part, ...]:
         """Return the labelled sections of a new list; empty for a count table or a pre-filled sheet."""
-        return self.opened.layout.parts if self.opened.layout and not (self.opened.has_rows or self.is_counts) else ()
+        if not self.opened.layout or self.opened.has_rows or self.is_counts:
+            return ()
+        return self.opened.layout.parts
 
     def _get_row_label(self, line: PlannedRow) -> str:
         if self._parts:
@@ -179,8 +212,7 @@ class FillPreview:
         """Return the label and value of each blank outside the table that gets filled."""
         filled_blanks = ((self.slots[key], value) for key, value in self.plan.blanks.items() if value is not None)
         return [
-            (format_form_field_label(slot), self.speller.mask_for_preview(slot, format_cell_value(slot, value)))
-            for slot, value in filled_blanks
+            (format_form_field_label(slot), self._format_masked_value(slot, value)) for slot, value in filled_blanks
         ]
 
     @property
@@ -219,8 +251,12 @@ class FillPreview:
         if layout and not slot.column and slot.key not in setup.slots:
             return False
 
-        is_minor_blank = slot.blank and (layout or slot.blank.line > 1)
-        return setup.get(slot).source == TYPED or not is_minor_blank
+        if setup.get(slot).source == TYPED or not slot.blank:
+            return True
+
+        # A blank beside a table, or on a repeated line, is a minor one.
+        is_repeated_line = slot.blank.line > 1
+        return not layout and not is_repeated_line
 
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
@@ -228,7 +264,8 @@ class FillPreview:
         setup = self.opened.setup
         rows = self.opened.layout.rows if self.opened.layout else ()
         open_columns = {number for row in rows for number in row.open}
-        has_only_old_rows = self.opened.has_rows and not (self.plan.update and self.plan.update.added)
+        adds_rows = self.plan.update is not None and bool(self.plan.update.added)
+        has_only_old_rows = self.opened.has_rows and not adds_rows
 
         labels = []
         for slot in filter(self._expects_value, self.slots.values()):
@@ -242,12 +279,12 @@ class FillPreview:
     @property
     def uncounted(self) -> list[tuple[str, Any]]:
         """Return the count table's cells where missing data left some people uncounted."""
-        return [
-            (f"{line.item.label} · {self.slots[key].label}", figure.count)
-            for line in self.shown
-            for key, figure in line.figures.items()
-            if figure.count and figure.count.uncounted
-        ][:SHOWN_NAMES]
+        cells = []
+        for line in self.shown:
+            for key, figure in line.figures.items():
+                if figure.count and figure.count.uncounted:
+                    cells.append((f"{line.item.label} · {self.slots[key].label}", figure.count))
+        return cells[:SHOWN_NAMES]
 
     @property
     def unknown_codes(self) -> list[tuple[str, str]]:
@@ -260,13 +297,12 @@ class FillPreview:
     @property
     def new_codes(self) -> list[tuple[str, str, str]]:
         """Return (column, value, code) for each guessed code that needs confirmation."""
-        slot_keys = list(self.slots)
-        codes = [(key, word, spelling) for (key, word), spelling in self.plan.new_codes.items()]
-        codes.sort(key=lambda code: slot_keys.index(code[0]))  # in the order of the columns
-        return [
-            (self.slots[key].label, word, format_cell_value(self.slots[key], spelling.value))
-            for key, word, spelling in codes
-        ]
+        codes = []
+        for slot in self.slots.values():  # in the order of the columns
+            for (key, word), spelling in self.plan.new_codes.items():
+                if key == slot.key:
+                    codes.append((slot.label, word, format_cell_value(slot, spelling.value)))
+        return codes
 
     @property
     def shown_differences(self) -> list[tuple[PlannedRow, str, object, object]]:
@@ -274,8 +310,8 @@ class FillPreview:
         rows: list[tuple[PlannedRow, str, object, object]] = []
         for difference in self.differences:
             slot = difference.slot
-            sheet_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.sheet_value))
-            roll_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.ours))
+            sheet_value = self._format_masked_value(slot, difference.sheet_value)
+            roll_value = self._format_masked_value(slot, difference.ours)
             rows.append((difference.line, slot.label, sheet_value, roll_value))
         return rows
 
@@ -324,6 +360,15 @@ class FillPreview:
                 "why": reason,
             }
 
+    def _has_unreadable_id_numbers(self) -> bool:
+        """Return whether the form asks for identity numbers and some at its place cannot be decrypted."""
+        opened = self.opened
+        has_id_column = opened.find_column_by_source(FACT + "id_number") is not None
+        has_id_field = any(assignment.fact == "id_number" for assignment in opened.setup.slots.values())
+        if not (has_id_column or has_id_field):
+            return False
+        return list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists()
+
     def _list_value_warnings(self) -> Iterator[str]:
         opened = self.opened
         plan = self.plan
@@ -333,23 +378,16 @@ class FillPreview:
                 yield message % {"column": self.slots[key].label, "n": row_count}
 
         if withheld_labels := [self.slots[key].label for key in self.slots if key in self.speller.withheld]:
-            message = (
-                _("%(columns)s：公示名单不填写此类信息。")
-                if opened.setup.wall
-                else _("%(columns)s：您没有权限或本地未设此项，已留空。")
-            )
+            if opened.setup.wall:
+                message = _("%(columns)s：公示名单不填写此类信息。")
+            else:
+                message = _("%(columns)s：您没有权限或本地未设此项，已留空。")
             yield message % {"columns": _("、").join(withheld_labels)}
 
         if opened.setup.wall and opened.has_rows:
             yield _("表中原有内容不会修改或隐去，张贴前请自行检查。")
 
-        has_id_numbers = opened.find_column_by_source(FACT + "id_number") or any(
-            assignment.fact == "id_number" for assignment in opened.setup.slots.values()
-        )
-        if (
-            has_id_numbers
-            and list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists()
-        ):
+        if self._has_unreadable_id_numbers():
             yield _("加密密钥丢失，部分身份证号无法读取，已留空。请联系管理员。")
         if plan.unplaced:
             names = _("、").join(item.label for item in plan.unplaced[:SHOWN_NAMES])
@@ -358,12 +396,15 @@ class FillPreview:
         for row, key in plan.not_found[:SHOWN_NAMES]:
             yield _("第 %(row)s 行 %(key)s：未找到记录，未填写。") % {"row": row, "key": key}
 
-        asked_keys = {slot.key for slot in self.slots.values() if opened.setup.get(slot).source == BY_ROW}
-        waiting_count = sum(
-            key in asked_keys and value is None for line in plan.lines for key, value in line.cells.items()
-        )
-        if waiting_count:
+        if waiting_count := self._count_cells_awaiting_choice():
             yield _("还有 %(n)s 个单元格需在“逐行核对”中选择。") % {"n": waiting_count}
+
+    def _count_cells_awaiting_choice(self) -> int:
+        asked_keys = {slot.key for slot in self.slots.values() if self.opened.setup.get(slot).source == BY_ROW}
+        waiting_count = 0
+        for line in self.plan.lines:
+            waiting_count += sum(key in asked_keys and value is None for key, value in line.cells.items())
+        return waiting_count
 
     def _list_file_warnings(self) -> Iterator[str]:
         if self.filled is None:
@@ -373,7 +414,8 @@ class FillPreview:
         update = self.plan.update
         total_rows = self.opened.layout.total_rows if self.opened.layout else ()
         has_typed_total = any(not isinstance(value, str) for row in total_rows for value in row.values.values())
-        if update and (update.added or update.removed) and has_typed_total:
+        changes_rows = update is not None and bool(update.added or update.removed)
+        if changes_rows and has_typed_total:
             yield _("合计为手工填写的数字，未自动更新，请下载后重新计算。")
         if len(self.filled.files) > 1:
             yield _("表格受保护，无法增加行，已分为 %(n)s 份打包下载。") % {"n": len(self.filled.files)}
@@ -387,7 +429,7 @@ class FillPreview:
     def assignments(self) -> list[tuple[str, str]]:
         """Return each form field's label with a description of where its data comes from."""
         opened = self.opened
-        fact_choices = sources.list_data_source_choices(self.opened) if not self.is_counts else []
+        fact_choices = [] if self.is_counts else sources.list_data_source_choices(self.opened)
         descriptions = []
         for slot in self.slots.values():
             assignment = opened.setup.get(slot)
@@ -408,7 +450,8 @@ class FillPreview:
                 description = source_labels[assignment.source]
 
             is_repeated_line = slot.blank and slot.blank.line > 1
-            if (assignment.source or not slot.blank or not opened.layout) and not is_repeated_line:
+            is_unused_blank_beside_table = slot.blank and opened.layout and not assignment.source
+            if not is_repeated_line and not is_unused_blank_beside_table:
                 descriptions.append((format_form_field_label(slot), description))
 
         return descriptions

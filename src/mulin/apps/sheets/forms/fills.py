@@ -45,12 +45,12 @@ class PlaceField(forms.ModelChoiceField):  # type: ignore[type-arg]
 def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
     """Add a place field if the viewer works for several places; return the viewer's first place."""
     places = list_permitted_places(viewer, FILL_PERMISSION)
-    first_places = list(places[:2])
+    first_places = list(places[:2])  # two are enough to tell whether there is a choice
     if len(first_places) > 1:
         form.fields["place"] = PlaceField(
             places, label=_("填报范围"), to_field_name="path", empty_label=None, required=False
         )
-    return next(iter(first_places), None)
+    return first_places[0] if first_places else None
 
 
 class FileForm(forms.Form):
@@ -164,20 +164,28 @@ class ResidentSelectionForm(forms.Form):
             grid for grid in grids.list_grids(opened.viewer) if grid.place_path.startswith(opened.place.path)
         ]
         saved_lists = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
+        sex_choices = [(choice.code, choice.label) for choice in opened.catalogue["sex"].choices]
+
+        # A field without choices is not shown.
         choices: dict[str, Sequence[tuple[str, Any]]] = {
-            "saved": [("", _("不使用")), *saved_lists] if saved_lists else [],
-            "sex": [*no_limit, *((choice.code, choice.label) for choice in opened.catalogue["sex"].choices)],
+            "saved": [],
+            "sex": [*no_limit, *sex_choices],
             "marks": list(flags.items()),
-            "grid": [*no_limit, *grids.build_grid_choices(local_grids)] if local_grids else [],
+            "grid": [],
         }
+        if saved_lists:
+            choices["saved"] = [("", _("不使用")), *saved_lists]
+        if local_grids:
+            choices["grid"] = [*no_limit, *grids.build_grid_choices(local_grids)]
         for name, field_choices in choices.items():
             self.fields[name].choices = field_choices  # type: ignore[attr-defined]
 
-        self.others = [
-            condition
-            for condition in Selection.from_query(opened.setup.query or "").conditions
-            if not self._prefill_condition(condition, choices)
-        ]
+        self.others: list[Condition] = []  # the conditions that no field can express
+        for condition in Selection.from_query(opened.setup.query or "").conditions:
+            was_prefilled = self._prefill_condition(condition, choices)
+            if not was_prefilled:
+                self.others.append(condition)
+
         with catch_refusal():
             description = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
             self.fields["keep"].label = _("保留条件：%(words)s") % {"words": description}
@@ -192,29 +200,37 @@ class ResidentSelectionForm(forms.Form):
         """Set initial field values from a condition; return False if the fields cannot express it."""
         key = condition.key
         value, *more_values = condition.values
-        marks = []
-        if key == "mark":
-            marks = [f"mark.{code}" for code in condition.values]
-        elif value == "yes":
-            marks = [key]
+        if key == "age" and not more_values:
+            age_range = parse_number_range(value)
+            if age_range and "age_from" not in self.initial:
+                self.initial["age_from"], self.initial["age_to"] = age_range
+                return True
 
-        if (
-            key == "age"
-            and not more_values
-            and (age_range := parse_number_range(value))
-            and "age_from" not in self.initial
-        ):
-            self.initial["age_from"], self.initial["age_to"] = age_range
-        elif key in {"sex", "grid"} and not more_values and value in dict(choices[key]):
+        if key in {"sex", "grid"} and not more_values and value in dict(choices[key]):
             self.initial[key] = value
-        elif marks and set(marks) <= dict(choices["marks"]).keys() and not self.initial.get("any_mark"):
-            if key == "mark" and more_values and "marks" in self.initial:
-                return False
-            self.initial["marks"] = [*self.initial.get("marks", ()), *marks]
-            self.initial["any_mark"] = key == "mark" and bool(more_values)
+            return True
+
+        return self._prefill_marks(condition, known_marks=set(dict(choices["marks"])))
+
+    def _prefill_marks(self, condition: Condition, known_marks: set[str]) -> bool:
+        """Tick the tags that a condition asks for; return False if it is no such condition or does not fit in."""
+        if condition.key == "mark":
+            marks = [f"mark.{code}" for code in condition.values]
+        elif condition.values[0] == "yes":
+            marks = [condition.key]
         else:
             return False
 
+        if not known_marks.issuperset(marks):
+            return False
+
+        # One box says "any of" for all ticked tags, so such a condition cannot be combined with another.
+        is_any_of = len(marks) > 1
+        if self.initial.get("any_mark") or (is_any_of and "marks" in self.initial):
+            return False
+
+        self.initial["marks"] = [*self.initial.get("marks", ()), *marks]
+        self.initial["any_mark"] = is_any_of
         return True
 
     def clean(self) -> None:
@@ -228,7 +244,8 @@ class ResidentSelectionForm(forms.Form):
             self.add_error("day", _("不能早于开始日期。"))
 
         marks = values.get("marks", ())
-        if values.get("any_mark") and len(marks) > 1 and not all(key.startswith("mark.") for key in marks):
+        is_any_of = values.get("any_mark") and len(marks) > 1
+        if is_any_of and not all(key.startswith("mark.") for key in marks):
             self.add_error("any_mark", _("党员、流动人口不是标签，不能与标签按“任一”方式组合，请分别填表。"))
 
     def _build_query(self) -> str:
@@ -237,7 +254,7 @@ class ResidentSelectionForm(forms.Form):
             return "" if values["saved"] == EVERYBODY else str(values["saved"])
 
         conditions = list(self.others) if values.get("keep") else []
-        if (values["age_from"], values["age_to"]) != (None, None):
+        if values["age_from"] is not None or values["age_to"] is not None:
             conditions.append(Condition.between("age", values["age_from"], values["age_to"]))
 
         conditions += [Condition(key, (values[key],)) for key in ("sex", "grid") if values.get(key)]
@@ -259,11 +276,14 @@ class ResidentSelectionForm(forms.Form):
         """Return whether a form for one person is now to be filled for everybody selected."""
         if "for_each" not in self.fields:
             return {}
-        return {FOR_EACH: "yes" if self._is_switched_on("for_each") else ""}
+        answer = "yes" if self._is_switched_on("for_each") else ""
+        return {FOR_EACH: answer}
 
     def _is_switched_on(self, name: str) -> bool:
         """Return whether a box is ticked, or follows from new conditions and was not just unticked."""
-        return bool(self.cleaned_data[name]) or (self.has_new_conditions and name not in self.changed_data)
+        if self.cleaned_data[name]:
+            return True
+        return self.has_new_conditions and name not in self.changed_data
 
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""
@@ -274,13 +294,15 @@ class ResidentSelectionForm(forms.Form):
         if "update_rows" in values:
             changes["update_rows"] = self._is_switched_on("update_rows") and not values["replace_rows"]
         if "title" in self.changed_data:
-            changes["title"] = "" if values["title"] == self.opened.form.title else collapse_whitespace(values["title"])
+            is_original_title = values["title"] == self.opened.form.title
+            changes["title"] = "" if is_original_title else collapse_whitespace(values["title"])
 
         if "age_from" in values:
             query = self._build_query()
             # A sheet that has rows needs no selection, and an untouched form must not make one of everybody.
             lists_anew = values.get("saved") or values.get("replace_rows") or values.get("update_rows")
-            changes["query"] = None if self.opened.has_rows and not query and not lists_anew else query
+            keeps_own_rows = self.opened.has_rows and not query and not lists_anew
+            changes["query"] = None if keeps_own_rows else query
         return replace(self.opened.setup, **changes)
 
 

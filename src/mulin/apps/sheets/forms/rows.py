@@ -40,7 +40,8 @@ class RowsForm(forms.Form):
         super().__init__(*args, **kwargs)
         asked_slots = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
         matches = {match.row.number: match for match in plan.matches}
-        rows = {row.number: row for row in (opened.layout.rows if opened.layout else ())}
+        layout_rows = opened.layout.rows if opened.layout else ()
+        rows = {row.number: row for row in layout_rows}
         labels = {line.row: line.item.label for line in plan.lines if line.row}
         undecided_rows = _list_undecided_rows(plan)
 
@@ -51,11 +52,13 @@ class RowsForm(forms.Form):
             return number in labels and bool(asked_slots or is_ambiguous)
 
         row_numbers = [number for number in rows if needs_answer(number)]
-        self.next_start = start + ROWS_AT_ONCE if len(row_numbers) > start + ROWS_AT_ONCE else 0
+        end = start + ROWS_AT_ONCE
+        self.next_start = end if len(row_numbers) > end else 0
 
-        for number in row_numbers[start : start + ROWS_AT_ONCE]:
+        for number in row_numbers[start:end]:
             match = matches.get(number)
-            label = _("第 %(row)s 行 %(name)s") % {"row": number, "name": match.name if match else labels[number]}
+            row_name = match.name if match else labels[number]
+            label = _("第 %(row)s 行 %(name)s") % {"row": number, "name": row_name}
             if match and match.candidates:
                 self._add_person_field(match, label)
             if match and number in undecided_rows:
@@ -78,19 +81,24 @@ class RowsForm(forms.Form):
     def _add_fate_field(self, match: RowMatch, label: str, *, default: str) -> None:
         """Add the choice whether a row stays; the default is stored as no answer, so that it follows the roll."""
         choices = {KEEP: _("保留此行"), REMOVE: _("删除此行")}
+        default_label = choices.pop(default)
         self.fields[f"fate_{match.row.number}"] = forms.ChoiceField(
             label=label,
             help_text=match.why or _("不再符合条件"),
-            choices=[("", choices.pop(default)), *choices.items()],
+            choices=[("", default_label), *choices.items()],
             required=False,
         )
 
     def _add_cell_fields(self, row: Row, match: RowMatch | None, label: str, asked_slots: list[Slot]) -> None:
+        help_text = ""
+        if match and not match.candidates:
+            help_text = match.why or _("已有档案")
+
         for slot in asked_slots:
             if slot.column and slot.column.number in row.open:
                 self.fields[f"cell_{row.number}_{slot.column.number}"] = forms.ChoiceField(
                     label=f"{label}：{slot.label}",
-                    help_text=(match.why or _("已有档案")) if match and not match.candidates else "",
+                    help_text=help_text,
                     choices=[("", _("留空")), *((choice, choice) for choice in slot.choices)],
                     required=False,
                 )

@@ -31,9 +31,10 @@ HOUSEHOLDS = "households"  # in the query of a count
 AREAS = ("community", "grid")
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 EVERYBODY = re.compile("总人口|实有人口|常住人口")  # labels to which the title adds nothing
-_ALL = re.compile("总[人户]数|(?:人口|居民)总数")
+_GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
 _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
-_UNITS = {"": None, "人": False, "名": False, "户": True}
+_UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
+_COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}
 
 
 class _Home(NamedTuple):
@@ -62,7 +63,9 @@ class CountCell:
 
 def list_community_and_grid_conditions(measure: Measure | None) -> list[Condition]:
     """Return those conditions of a table label that restrict residents to a community or grid."""
-    return [condition for condition in measure.conditions if condition.key in AREAS] if measure else []
+    if not measure:
+        return []
+    return [condition for condition in measure.conditions if condition.key in AREAS]
 
 
 def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
@@ -72,19 +75,30 @@ def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None
         for slot, measure in zip(slots, measures, strict=True)
     ]
     other_measures = [measure for measure, is_total in zip(measures, total_flags, strict=True) if not is_total]
-    conditions = [condition for measure in other_measures if measure for condition in measure.conditions]
+    understood_measures = [measure for measure in other_measures if measure is not None]
+    conditions = [condition for measure in understood_measures for condition in measure.conditions]
     keys = {condition.key for condition in conditions}
+    are_age_bands = keys == {"age"} and all(len(measure.conditions) == 1 for measure in understood_measures)
 
     total = None
-    if keys == {"age"} and all(
-        measure and len(measure.conditions) == 1 for measure in other_measures if measure is not None
-    ):
+    if are_age_bands:
         age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
         total = Measure((Condition("age", age_bands),))
     elif not other_measures or keys & {"sex", "age"}:
         total = Measure()
 
     return [total if is_total else measure for measure, is_total in zip(measures, total_flags, strict=True)]
+
+
+def _find_unit(slot: Slot) -> str:
+    """Return the unit of a label: its own, or else a hint of one or two characters that can be one."""
+    if slot.unit:
+        return slot.unit
+
+    match = _UNIT_HINT.fullmatch(slot.hint)
+    if not match or re.search(r"\d|必填", match["unit"]):
+        return ""
+    return match["unit"]
 
 
 class ResidentCounter:
@@ -125,15 +139,17 @@ class ResidentCounter:
         name_key_by_path = {
             community.path: community.name_key for community in self.communities if community.path.startswith(within)
         }
-        matching_grids = [
-            grid
-            for grid in self.grids
-            if grid.place_path in name_key_by_path
-            and ("网格" in text or text == grid.name)
-            and grid.name_key
-            == grids.normalize_grid_name(build_name_key(text).removeprefix(name_key_by_path[grid.place_path]))
-        ]
-        return Condition("grid", (str(matching_grids[0].uuid),)) if len(matching_grids) == 1 else None
+        matching_grids = []
+        for grid in self.grids:
+            may_name_grid = "网格" in text or text == grid.name
+            if may_name_grid and grid.place_path in name_key_by_path:
+                without_community = build_name_key(text).removeprefix(name_key_by_path[grid.place_path])
+                if grid.name_key == grids.normalize_grid_name(without_community):
+                    matching_grids.append(grid)
+
+        if len(matching_grids) != 1:
+            return None
+        return Condition("grid", (str(matching_grids[0].uuid),))
 
     @cached_property
     def wholes(self) -> dict[str, Whole]:
@@ -151,10 +167,13 @@ class ResidentCounter:
         source = self.opened.setup.get(slot).source
         if source.startswith(COUNT):
             query = QueryDict(source.removeprefix(COUNT))
-            return Measure(Selection.from_query(query).conditions, True if HOUSEHOLDS in query else None)
+            counts_households = True if HOUSEHOLDS in query else None
+            return Measure(Selection.from_query(query).conditions, households=counts_households)
 
         is_section = slot.row and slot.heads and slot.heads[-1].endswith("情况")  # a heading between the rows
-        return self._parse_label(slot) if source == AS_LABELLED and not is_section else None
+        if source != AS_LABELLED or is_section:
+            return None
+        return self._parse_label(slot)
 
     def _parse_whole(self, slot: Slot) -> Measure | None:
         """Return whom a whole counts, even if its own cells are typed or computed; a place's name narrows nothing."""
@@ -165,17 +184,19 @@ class ResidentCounter:
 
     def _parse_label(self, slot: Slot) -> Measure | None:
         whole = self.wholes.get(slot.key)
-        hint_unit = re.fullmatch(r"[(（]?(?:单位[:：])?(.{1,2}?)[)）]?", slot.hint)
-        unit = slot.unit
-        if not unit and hint_unit and not re.search(r"\d|必填", hint_unit[1]):
-            unit = hint_unit[1]
-
-        if not slot.heads or unit not in _UNITS or (whole and not whole.is_certain):
+        unit = _find_unit(slot)
+        if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
+            return None
+        if whole and not whole.is_certain:
             return None
 
         measure = self._parse_whole(whole.slot) if whole else Measure()
+        if measure is None:
+            return None
+
+        shared_head_count = whole.shared if whole else 0
         community_path = self.opened.place.path
-        for text in self._list_label_texts(slot, whole.shared if whole else 0):
+        for text in self._list_label_texts(slot, shared_head_count):
             if area := self._parse_area_label(text, community_path):
                 part_measure: Measure | None = Measure((area,))
                 if area.key == "community":
@@ -185,15 +206,17 @@ class ResidentCounter:
             else:
                 part_measure = labels.parse_count_table_label(text, self.vocabulary)
 
-            if part_measure is None or measure is None:
+            if part_measure is None:
                 return None
             measure = measure.combine_with(part_measure)
-        return measure and measure.combine_with(Measure((), _UNITS[unit]))
+
+        return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
     def _list_label_texts(self, slot: Slot, shared: int) -> list[str]:
         """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes."""
         form = self.opened.form
-        heads = [head for head in slot.heads[shared:-1] if not labels.GROUP.fullmatch(head)] + [slot.heads[-1]]
+        *upper_heads, last_head = slot.heads
+        heads = [head for head in upper_heads[shared:] if not labels.GROUP.fullmatch(head)] + [last_head]
         if re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads))):
             heads[-1] = labels.add_age_unit(heads[-1])
 
@@ -212,16 +235,21 @@ class ResidentCounter:
         measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
         areas_by_label = map(list_community_and_grid_conditions, measures)
         areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]
-        if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
-            return _interpret_total_labels(slots, measures)
+        if not areas:
+            has_area_names = any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots)
+            return measures if has_area_names else _interpret_total_labels(slots, measures)
 
-        totals = [measure for measure in measures if measure == Measure()]
-        own_areas = tuple(
-            dict.fromkeys(value for area in areas for value in area.values if self.is_within_place(area.key, value))
-        )
-        is_total_known = len(totals) == 1 and len({area.key for area in areas}) == 1 and own_areas
-        total = Measure((Condition(areas[0].key, own_areas),)) if is_total_known else None
-        return [total if measure == Measure() and areas else measure for measure in measures]
+        own_areas: list[str] = []
+        for area in areas:
+            own_areas += [value for value in area.values if self.is_within_place(area.key, value)]
+
+        bare_total = Measure()  # what a label without conditions, such as 合计, parses to
+        has_one_total = measures.count(bare_total) == 1
+        has_one_kind_of_area = len({area.key for area in areas}) == 1
+        total = None
+        if has_one_total and has_one_kind_of_area and own_areas:
+            total = Measure((Condition(areas[0].key, tuple(dict.fromkeys(own_areas))),))
+        return [total if measure == bare_total else measure for measure in measures]
 
     def is_within_place(self, key: str, value: str) -> bool:
         """Return whether a community or grid lies in the place that the form is filled for."""
@@ -235,9 +263,12 @@ class ResidentCounter:
         """Return the ids that meet a condition and those with unknown data; None if the viewer may not ask."""
         if condition.key in AREAS:
             met_ids = {pk for pk, home in self.residents.items() if getattr(home, condition.key) in condition.values}
-            communities = {self.residents[pk].community for pk in met_ids} if condition.key == "grid" else set()
+            if condition.key == "community":
+                return _Matches(met_ids, unknown=set())
+
             # Residents with neither grid nor door could be in any grid of their community, so they count as
             # unknown.
+            communities = {self.residents[pk].community for pk in met_ids}
             unknown_ids = {
                 pk
                 for pk, home in self.residents.items()
@@ -311,8 +342,8 @@ class ResidentCounter:
         selection = self.opened.select_residents(*measure.conditions)
         return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
 
-    def _list_community_residents(self, homes: frozenset[str]) -> set[int]:
-        matches = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
+    def _list_community_residents(self, community_paths: frozenset[str]) -> set[int]:
+        matches = self._get_matching_residents(Condition("community", tuple(sorted(community_paths))))
         return matches.met if matches else set()
 
     def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
@@ -320,7 +351,7 @@ class ResidentCounter:
         conditions = Selection.from_query(self.opened.setup.query or "").conditions
 
         # Beside a column 60岁以上人数, 总人数 means everybody and not only the title's old people.
-        has_grand_total = any(map(_ALL.fullmatch, self._labels))
+        has_grand_total = any(map(_GRAND_TOTAL_LABEL.fullmatch, self._labels))
         if has_grand_total and any(measure and measure.conditions == conditions for measure in measures):
             return Measure()
 
@@ -352,9 +383,14 @@ class ResidentCounter:
 
     def find_matching_resident_ids(self, measure: Measure | None) -> set[int] | None:
         """Return the ids of the residents who meet a label's conditions; None if it has none or one is forbidden."""
-        all_matches = [self._get_matching_residents(condition) for condition in measure.conditions] if measure else []
+        if not measure or not measure.conditions:
+            return None
+
+        all_matches = [self._get_matching_residents(condition) for condition in measure.conditions]
         met_sets = [matches.met for matches in all_matches if matches]
-        return set.intersection(*met_sets) if met_sets and len(met_sets) == len(all_matches) else None
+        if len(met_sets) < len(all_matches):
+            return None
+        return set.intersection(*met_sets)
 
     def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
         """Return counting criteria, community name and grid name for each area, for a table without row labels."""

@@ -74,8 +74,14 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
 
 def _add_filled_sheet(earlier: Filled, later: Filled) -> Filled:
     """Return a file in which one more sheet is filled; each sheet's further copies stay files of their own."""
-    files = [later.files[0], *earlier.files[1:], *later.files[1:]]
-    return Filled(files, [*earlier.problems, *later.problems], later.uncomputed, earlier.added_rows + later.added_rows)
+    earlier_copies = earlier.files[1:]  # its first file is the one in which `later` was filled
+    main_file, *later_copies = later.files
+    return Filled(
+        files=[main_file, *earlier_copies, *later_copies],
+        problems=[*earlier.problems, *later.problems],
+        uncomputed=later.uncomputed,
+        added_rows=earlier.added_rows + later.added_rows,
+    )
 
 
 def _map_values_to_blanks(opened: OpenForm, values: Mapping[str, WrittenValue]) -> dict[str, Any]:
@@ -116,15 +122,17 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
             rows.append(values)
 
     removed_rows = [*plan.update.removed, *plan.update.moved] if plan.update else []
+    removed_numbers = frozenset(match.row.number for match in removed_rows)
+    parts_of_new_rows = [line.part for line in plan.lines if not line.row] if layout.parts else []
     return fill_sheet(
         data,
         layout,
         rows=rows,
-        parts=[line.part for line in plan.lines if layout.parts and not line.row],
+        parts=parts_of_new_rows,
         cells=cells,
         blanks=_map_values_to_blanks(opened, plan.blanks),
         replace=opened.setup.replace_rows and opened.came_filled,
-        update=ListUpdate(frozenset(match.row.number for match in removed_rows), changed_cells, opened.setup.title),
+        update=ListUpdate(removed=removed_numbers, changed=changed_cells, title=opened.setup.title),
     )
 
 
@@ -139,7 +147,10 @@ def build_file_download(
         extension = f".{opened.setup.old_format}"
 
     stem = PurePosixPath(file_name).stem or "form"
-    suffixes = [f"-{_UNSAFE_IN_NAMES.sub(' ', label)}" for label in labels] or [""] * len(files)
+    suffixes = [""] * len(files)
+    if labels:
+        suffixes = [f"-{_UNSAFE_IN_NAMES.sub(' ', label)}" for label in labels]
+
     if len(files) == 1:
         return Download(stem + suffixes[0] + extension, TYPES[extension], files[0])
 

@@ -46,25 +46,27 @@ REFUSALS = {
     "not-xlsx": gettext_lazy("无法打开该文件。请上传 .xlsx 表格或 .docx 文档；如文件已损坏，请另存后重试。"),
     "no-table": gettext_lazy("文件中未找到可填写的表格。表格须有一行列名，例如“姓名”“性别”“身份证号”。"),
 }
+# An identity number, whole or masked with stars, or a mobile number.
 _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4,}\d{3}[\dXx]|1[3-9]\d{9})(?!\d)")
+_WORD_TAG_EXCEPT_PARAGRAPH_END = re.compile("<(?!/w:p>)/?w:[^>]*>")
+_ANY_TAG = re.compile("<[^>]*>")
 
 
 def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
     headings = {normalize_heading(heading) for fact in facts.list_facts(viewer) for heading in fact.headings}
-    headings |= {
-        heading
-        for source in row_sources.list_row_sources(viewer)
-        for column in source.columns
-        for heading in column.headings
-    }
+    for source in row_sources.list_row_sources(viewer):
+        for column in source.columns:
+            headings.update(column.headings)
 
+    first_and_last_head_row = (setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None
+    example_rows = None if setup.example_rows is None else tuple(setup.example_rows)
     try:
         return read_form(
             data,
             sheet=setup.sheet or None,
-            head_rows=(setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None,
-            example_rows=None if setup.example_rows is None else tuple(setup.example_rows),
+            head_rows=first_and_last_head_row,
+            example_rows=example_rows,
             kind=cast("Any", setup.kind or None),
             knows=lambda heading: not headings.isdisjoint(list_heading_spellings(heading)),
         )
@@ -74,13 +76,23 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
 
 def find_old_format(data: bytes) -> str:
     """Return xls or doc for a file in one of the old Office formats, which include .et and .wps; else ""."""
-    reason = "" if data.startswith(b"PK") else detect_non_zip_format(data)
-    return reason if reason in NEW_FORMATS else ""
+    if data.startswith(b"PK"):  # a ZIP file, as all new formats are
+        return ""
+
+    file_format = detect_non_zip_format(data)
+    return file_format if file_format in NEW_FORMATS else ""
 
 
 def has_identity_number(text: str) -> bool:
     """Return whether a text contains an identity number."""
     return any(len(number) > MOBILE_DIGITS for number in _PERSONAL_NUMBER.findall(text))
+
+
+def _has_blank_for_name(form: Document) -> bool:
+    return any(
+        re.search("姓名|申请人|户主", blank.heading) and not blank.reserved and len(blank.heads) == 1
+        for blank in form.blanks
+    )
 
 
 def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
@@ -90,10 +102,7 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
         if form.kind == "rows" or {"example", "second-table"} & set(form.doubts):
             return True
         example_text += " ".join(f" {column.example} {column.hint}" for column in form.columns)
-    elif not any(
-        re.search("姓名|申请人|户主", blank.heading) and not blank.reserved and len(blank.heads) == 1
-        for blank in form.blanks
-    ):
+    elif not _has_blank_for_name(form):  # the name may have been filled in already
         return True
 
     if isinstance(form, Layout) and form.extension == "docx":
@@ -106,7 +115,7 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
 
     # Word splits a number over several runs; every other tag ends a text.
-    texts = (re.sub("<[^>]*>", " ", re.sub("<(?!/w:p>)/?w:[^>]*>", "", part)) for part in parts)
+    texts = (_ANY_TAG.sub(" ", _WORD_TAG_EXCEPT_PARAGRAPH_END.sub("", part)) for part in parts)
     return any(number not in example_text for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
 
@@ -157,8 +166,10 @@ class OpenForm:
     @property
     def came_filled(self) -> bool:
         """Return whether the uploaded worksheet already held people or figures, which the setup may remove."""
-        if self.layout is None or self.layout.kind != "counts":
-            return self.layout is not None and self.layout.kind == "rows"
+        if self.layout is None:
+            return False
+        if self.layout.kind != "counts":
+            return self.layout.kind == "rows"
 
         last_label_column = max(self.layout.label_columns, default=0)
         cells = (cell for row in self.layout.rows for cell in row.values.items())
@@ -167,13 +178,15 @@ class OpenForm:
     @property
     def has_rows(self) -> bool:
         """Return whether the sheet arrived with rows that are to be matched and completed."""
-        came_filled = self.layout is not None and self.layout.kind == "rows"
-        return came_filled and not self.setup.replace_rows and self.setup.mode not in {RowMode.ONE, RowMode.COUNTS}
+        came_with_rows = self.layout is not None and self.layout.kind == "rows"
+        return came_with_rows and not self.setup.replace_rows and self.setup.mode not in {RowMode.ONE, RowMode.COUNTS}
 
     @property
     def doubts(self) -> tuple[str, ...]:
         """Return what the parser was unsure of in the form's layout, until a worker has checked it."""
-        return self.layout.doubts if self.layout and not self.setup.checked else ()
+        if not self.layout or self.setup.checked:
+            return ()
+        return self.layout.doubts
 
     @cached_property
     def catalogue(self) -> dict[str, Fact]:
@@ -183,10 +196,11 @@ class OpenForm:
     @property
     def source(self) -> row_sources.RowSource | None:
         """Return the provider of the form's rows, if they are records other than residents and are permitted."""
-        matching_sources = (
-            source for source in row_sources.list_row_sources(self.viewer) if source.name == self.setup.source
-        )
-        return next(matching_sources, None) if self.setup.mode == RowMode.SOURCE else None
+        if self.setup.mode != RowMode.SOURCE:
+            return None
+
+        permitted_sources = row_sources.list_row_sources(self.viewer)
+        return next((source for source in permitted_sources if source.name == self.setup.source), None)
 
     def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""
@@ -204,7 +218,11 @@ class OpenForm:
         """Return the first column filled from one of the given data fields, preferring those given first."""
         assignments = self.setup.slots
         columns = [slot for slot in self.slots if slot.column and slot.key in assignments]
-        return next((slot for source in sources for slot in columns if assignments[slot.key].source == source), None)
+        for source in sources:
+            for slot in columns:
+                if assignments[slot.key].source == source:
+                    return slot
+        return None
 
 
 def list_columns_or_blanks(opened: OpenForm) -> list[Slot]:
