@@ -24,73 +24,106 @@ def build_ground(*, lane=True, kind=Way.WALL, edits=()):
 
 
 def list_way_names(net, snapped):
-    return [
-        net.raw.names[int(net.raw.name[net.seg_way[segment]])] if segment >= 0 else None for segment in snapped.segment
-    ]
+    """Name the way that each point is attached to; None stands for a point that is not attached."""
+    names = []
+    for segment in snapped.segment:
+        if segment < 0:
+            names.append(None)
+        else:
+            way = net.seg_way[segment]
+            names.append(net.raw.names[int(net.raw.name[way])])
+    return names
 
 
 def test_a_door_behind_a_wall_takes_the_lane_on_its_side():
     net = build_ground()
+    # The wall runs at SOUTH + 1800: one door is just behind it, one before it, and one far behind it.
     doors = reach.snap(net, [WEST + 3000] * 3, [SOUTH + 2200, SOUTH + 1500, SOUTH + 5000])
 
     assert list_way_names(net, doors) == ["里弄", "大街", "里弄"]
     assert doors.report() == []
-    assert int(doors.offset_mm[0]) == pytest.approx(55_400, abs=200)
+    assert int(doors.offset_mm[0]) == pytest.approx(55_400, abs=200)  # from the first door to the lane
 
     shop = {"药店": reach.snap(net, [WEST + 3000], [SOUTH])}
-    seconds = reach.nearest(reach.costs(net, OLD), shop, 3600).seconds(doors)[:, 0]
-    assert seconds[0] > 10 * seconds[1]
+    nearest = reach.nearest(reach.costs(net, OLD), shop, limit_s=3600)
+    seconds_behind_wall, seconds_before_wall, _seconds_far_behind = nearest.seconds(doors)[:, 0]
+    assert seconds_behind_wall > 10 * seconds_before_wall
 
 
-def test_without_a_lane_a_wall_is_reported_and_water_is_not_crossed():
-    for kind, attached, words in ((Way.WALL, True, "隔着一道墙"), (Way.WATER, False, "中间隔着水，没有接上路网")):
-        net = build_ground(lane=False, kind=kind)
-        door = reach.snap(net, [WEST + 3000], [SOUTH + 2200])
-        assert (door.edge[0] >= 0) == attached
-        assert door.across.tolist() == [True]
-        assert words in door.report()[0][1]
+@pytest.mark.parametrize(
+    ("kind", "attached", "words"),
+    [(Way.WALL, True, "隔着一道墙"), (Way.WATER, False, "中间隔着水，没有接上路网")],
+    ids=["wall", "water"],
+)
+def test_without_a_lane_a_wall_is_reported_and_water_is_not_crossed(kind, attached, words):
+    net = build_ground(lane=False, kind=kind)
+    door = reach.snap(net, [WEST + 3000], [SOUTH + 2200])
+
+    is_attached = door.edge[0] >= 0
+    assert is_attached == attached
+    assert door.across.tolist() == [True]
+
+    _door_index, message = door.report()[0]
+    assert words in message
 
 
 def test_a_door_in_the_wall_and_a_path_along_it_are_not_stopped():
     net = build_ground(kind=Way.WATER)
+    door_on_the_bank = reach.snap(net, [WEST + 3000], [SOUTH + 1800])
 
-    assert list_way_names(net, reach.snap(net, [WEST + 3000], [SOUTH + 1800])) == ["大街"]
+    assert list_way_names(net, door_on_the_bank) == ["大街"]
 
     towpath_points = [(WEST, SOUTH), (WEST, SOUTH + 1800), (WEST + 8000, SOUTH + 1800), (WEST + 8000, SOUTH)]
     towpath = reach.Path(tuple(towpath_points), name="纤道")
     net = build_ground(kind=Way.WATER, edits=[towpath])
-    assert list_way_names(net, reach.snap(net, [WEST + 3000] * 2, [SOUTH + 2200, SOUTH + 1500])) == ["纤道", "纤道"]
+    doors_on_both_sides = reach.snap(net, [WEST + 3000] * 2, [SOUTH + 2200, SOUTH + 1500])
+
+    assert list_way_names(net, doors_on_both_sides) == ["纤道", "纤道"]
 
 
 def test_a_wall_drawn_by_hand_counts_and_is_not_walked_on():
-    wall = reach.Path(((WEST - 2000, SOUTH + 900), (WEST + 9000, SOUTH + 900)), int(Way.WALL))
+    wall = reach.Path(((WEST - 2000, SOUTH + 900), (WEST + 9000, SOUTH + 900)), flags=int(Way.WALL))
     net = build_ground(lane=False, edits=[wall])
 
     assert net.outcomes[0].applied
-    assert len(net.u) == 1
-    assert reach.snap(net, [WEST + 3000], [SOUTH + 1000]).across[0]
+    assert len(net.u) == 1  # the street is the only edge
+
+    door_behind_wall = reach.snap(net, [WEST + 3000], [SOUTH + 1000])
+    assert door_behind_wall.across[0]
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_on_random_ground_each_point_takes_the_nearest_way_on_its_side(seed):
     rng = np.random.default_rng(seed)
+    # Twelve barriers of two ends each, and sixty points.
     barrier_ends = rng.integers(-2000, 17_000, (12, 2, 2)) + np.array([WEST, SOUTH])
     kinds = [int(rng.choice([Way.WALL, Way.WATER])) for _ in barrier_ends]
-    walls = [reach.Path(tuple(map(tuple, line.tolist())), kind) for line, kind in zip(barrier_ends, kinds, strict=True)]
-    net = reach.build(generate_town(seed, hills=False, walls=False).raw, walls)
-    points = WEST + rng.integers(0, 15_000, 60), SOUTH + rng.integers(0, 15_000, 60)
-    snapped = reach.snap(net, *points, max_m=60)
+    barriers = [
+        reach.Path((tuple(start), tuple(end)), flags=kind)
+        for (start, end), kind in zip(barrier_ends.tolist(), kinds, strict=True)
+    ]
+    net = reach.build(generate_town(seed, hills=False, walls=False).raw, barriers)
+    lon7 = WEST + rng.integers(0, 15_000, 60)
+    lat7 = SOUTH + rng.integers(0, 15_000, 60)
+
+    snapped = reach.snap(net, lon7, lat7, max_m=60)
+
+    # Shapely finds the answer anew: the shortest line from the point to every segment, and the barriers it crosses.
     ways = shapely.linestrings(np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1))
     barrier_lines = shapely.linestrings(np.array([net.project(line[:, 0], line[:, 1]) for line in barrier_ends]))
-    for number, place in enumerate(net.project(*points)):
+    is_water = np.array(kinds) == Way.WATER
+    for number, place in enumerate(net.project(lon7, lat7)):
         links = shapely.shortest_line(shapely.Point(place), ways)
-        crossed = shapely.crosses(links[:, None], barrier_lines[None, :])
-        is_near = shapely.length(links) <= 60
-        avoids_water = is_near & ~crossed[:, np.array(kinds) == Way.WATER].any(axis=1)
+        link_metres = shapely.length(links)
+        crossed = shapely.crosses(links[:, None], barrier_lines[None, :])  # a row for each link, a column each barrier
+        is_near = link_metres <= 60
+        avoids_water = is_near & ~crossed[:, is_water].any(axis=1)
         avoids_barriers = is_near & ~crossed.any(axis=1)
         allowed = avoids_barriers if avoids_barriers.any() else avoids_water
 
-        assert (snapped.edge[number] >= 0) == allowed.any()
-        assert snapped.across[number] == (is_near.any() and not avoids_barriers.any())
+        is_attached = snapped.edge[number] >= 0
+        is_cut_off = is_near.any() and not avoids_barriers.any()
+        assert is_attached == allowed.any()
+        assert snapped.across[number] == is_cut_off
         if allowed.any():
-            assert snapped.offset_mm[number] == pytest.approx(shapely.length(links)[allowed].min() * 1000, abs=30)
+            assert snapped.offset_mm[number] == pytest.approx(link_metres[allowed].min() * 1000, abs=30)

@@ -5,26 +5,31 @@ from tests.engines.reach.towns import SOUTH, WEST
 
 OLD = reach.walkers()["old"]
 CHAIR = reach.walkers()["wheelchair"]
+NO_ROUTE = -1  # the seconds of a walk that is out of reach
 
 
 def build_streets(extra=()):
+    """Two parallel streets, about 220 m apart, that nothing joins but the `extra` ways."""
     offsets = [(0, 0), (20_000, 0), (40_000, 0), (0, 20_000), (40_000, 20_000), (20_000, 10_000)]
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     return reach.from_tables(rows, [{"points": [0, 1, 2], "name": "长街"}, {"points": [3, 4]}, *extra])
 
 
 def measure_walk_seconds(raw, edits=(), walker=OLD, minute=None):
+    """Return the seconds from a door on the southern street to a shop on the northern one."""
     net = reach.build(raw, edits)
-    door, shop = (reach.snap(net, [WEST + 1000], [SOUTH + y]) for y in (0, 20_000))
+    door = reach.snap(net, [WEST + 1000], [SOUTH])
+    shop = reach.snap(net, [WEST + 1000], [SOUTH + 20_000])
     cost = reach.costs(net, walker, minute)
-    return int(reach.nearest(cost, {"shop": shop}, 3600).seconds(door)[0, 0])
+    nearest = reach.nearest(cost, {"shop": shop}, limit_s=3600)
+    return int(nearest.seconds(door)[0, 0])
 
 
 def test_a_drawn_path_joins_both_streets():
     path = reach.Path(((WEST + 1000, SOUTH + 100), (WEST + 1000, SOUTH + 19_900)), name="小桥")
 
-    assert measure_walk_seconds(build_streets()) == -1
-    assert measure_walk_seconds(build_streets(), [path]) == pytest.approx(221.7 / 0.8, abs=2)
+    assert measure_walk_seconds(build_streets()) == NO_ROUTE
+    assert measure_walk_seconds(build_streets(), [path]) == pytest.approx(221.7 / 0.8, abs=2)  # metres at 0.8 m/s
 
     net = reach.build(build_streets(), [path])
     assert net.outcomes[0].applied
@@ -33,13 +38,15 @@ def test_a_drawn_path_joins_both_streets():
     # The streets are as long as before, and the corner points are where they were.
     unedited_net = reach.build(build_streets())
     is_drawn = net.raw.flags[net.seg_way] & reach.Way.DRAWN > 0
-    assert abs(int(net.length_mm[~is_drawn].sum() - unedited_net.length_mm.sum())) <= 4
+    streets_mm = int(net.length_mm[~is_drawn].sum())
+    assert streets_mm == pytest.approx(int(unedited_net.length_mm.sum()), abs=4)
 
 
 def test_a_path_with_one_loose_end_says_so_and_a_far_one_is_left_out():
     half_joined_path = reach.Path(((WEST + 1000, SOUTH), (WEST + 1000, SOUTH + 9_000)))
     far_path = reach.Path(((WEST, SOUTH + 500_000), (WEST, SOUTH + 600_000)))
-    net = reach.build(build_streets(), [half_joined_path, far_path, reach.Path(((WEST, SOUTH),))])
+    single_point_path = reach.Path(((WEST, SOUTH),))
+    net = reach.build(build_streets(), [half_joined_path, far_path, single_point_path])
 
     assert [outcome.applied for outcome in net.outcomes] == [True, False, False]
     assert net.outcomes[0].sentence == "手画的路只接上了一头"
@@ -51,17 +58,16 @@ def test_a_gate_with_hours_opens_and_closes():
     path = reach.Path(((WEST + 1000, SOUTH), (WEST + 1000, SOUTH + 20_000)))
     gate = reach.Gate((WEST + 1000, SOUTH + 10_000), hours=((6 * 60, 22 * 60),))
 
-    assert measure_walk_seconds(build_streets(), [path, gate]) > 0
-    assert measure_walk_seconds(build_streets(), [path, gate], minute=12 * 60) == measure_walk_seconds(
-        build_streets(), [path, gate]
-    )
-    assert measure_walk_seconds(build_streets(), [path, gate], minute=23 * 60) == -1
+    seconds_at_no_given_time = measure_walk_seconds(build_streets(), [path, gate])
+    assert seconds_at_no_given_time > 0
+    assert measure_walk_seconds(build_streets(), [path, gate], minute=12 * 60) == seconds_at_no_given_time
+    assert measure_walk_seconds(build_streets(), [path, gate], minute=23 * 60) == NO_ROUTE
 
     net = reach.build(build_streets(), [path, gate])
     assert list(reach.gates(net).values()) == [gate.hours]
 
     with pytest.raises(reach.BadQuestion, match="没有第"):
-        reach.costs(net, OLD, 10_080)
+        reach.costs(net, OLD, minute=7 * 24 * 60)  # the first minute after the week
 
 
 def test_gate_far_from_any_way_or_with_reversed_hours_is_not_applied():
@@ -76,19 +82,23 @@ def test_gate_far_from_any_way_or_with_reversed_hours_is_not_applied():
 def test_a_ramp_lets_wheels_over_the_stairs():
     stairs = {"points": [0, 3], "flags": int(reach.Way.STEPS), "name": "台阶"}
 
-    assert measure_walk_seconds(build_streets([stairs]), walker=CHAIR) == -1
+    assert measure_walk_seconds(build_streets([stairs]), walker=CHAIR) == NO_ROUTE
 
     ramp = reach.Ramp((WEST + 100, SOUTH + 10_000))
     assert measure_walk_seconds(build_streets([stairs]), [ramp], walker=CHAIR) > 0
     # Somebody on foot still takes the stairs.
     assert measure_walk_seconds(build_streets([stairs]), [ramp]) == measure_walk_seconds(build_streets([stairs]))
-    assert not reach.build(build_streets(), [ramp]).outcomes[0].applied
+
+    net_without_stairs = reach.build(build_streets(), [ramp])
+    assert not net_without_stairs.outcomes[0].applied
 
 
 def test_works_close_the_way_for_everybody():
     path = {"points": [0, 3]}
+    works = reach.Closed((WEST, SOUTH + 10_000))
+
     assert measure_walk_seconds(build_streets([path])) > 0
-    assert measure_walk_seconds(build_streets([path]), [reach.Closed((WEST, SOUTH + 10_000))]) == -1
+    assert measure_walk_seconds(build_streets([path]), [works]) == NO_ROUTE
 
 
 def test_a_split_keeps_the_length_that_was_given():
@@ -102,9 +112,10 @@ def test_a_split_keeps_the_length_that_was_given():
 
 def build_comb():
     """A street of four blocks, 100 m each, with a side street at each of its three crossings."""
+    # Points 0 to 4 are the street, and 5 to 9 lie north of them.
     rows = [{"id": i, "lon7": WEST + i % 5 * 10_000, "lat7": SOUTH + i // 5 * 10_000} for i in range(10)]
-    sides = [{"points": [i, i + 5]} for i in (1, 2, 3)]
-    return reach.from_tables(rows, [sides[0], {"points": range(5), "length_mm": 400_000}, *sides[1:]])
+    street = {"points": range(5), "length_mm": 400_000}
+    return reach.from_tables(rows, [{"points": [1, 6]}, street, {"points": [2, 7]}, {"points": [3, 8]}])
 
 
 @pytest.mark.parametrize("block", range(4))
@@ -121,8 +132,8 @@ def test_a_gate_at_the_mouth_of_a_side_street_leaves_the_street_open():
     net = reach.build(build_comb(), [reach.Gate((WEST + 20_000, SOUTH + 30), shut=True)])
     shop = reach.snap(net, [WEST], [SOUTH])
     doors = reach.snap(net, [WEST + 40_000, WEST + 20_000], [SOUTH, SOUTH + 9000])
-    seconds_along_street, seconds_behind_gate = reach.nearest(reach.costs(net, OLD), {"shop": shop}, 3600).seconds(
-        doors
-    )[:, 0]
+    nearest = reach.nearest(reach.costs(net, OLD), {"shop": shop}, limit_s=3600)
+    seconds_along_street, seconds_behind_gate = nearest.seconds(doors)[:, 0]
 
-    assert (seconds_along_street, seconds_behind_gate) == (pytest.approx(500, abs=1), -1)
+    assert seconds_along_street == pytest.approx(500, abs=1)  # 400 m at 0.8 m/s
+    assert seconds_behind_gate == NO_ROUTE

@@ -55,7 +55,8 @@ def test_walkable_ways_are_read_with_their_flags(extract):
     assert raw.spot[index_by_id[3]] == Spot.GATE
     assert raw.spot[index_by_id[8]] == 0
     assert raw.height_cm[index_by_id[4]] == 1250
-    assert (raw.lon7[index_by_id[4]], raw.lat7[index_by_id[4]]) == (WEST + 9000, SOUTH)
+    assert raw.lon7[index_by_id[4]] == WEST + 9000
+    assert raw.lat7[index_by_id[4]] == SOUTH
     assert reach.build(raw).size == 4  # the gate, the foot of the stairs, two ends
 
 
@@ -96,16 +97,17 @@ def test_truncated_foreign_or_missing_file_is_refused(extract, tmp_path):
 
 
 def test_extract_without_walkable_ways_is_refused(tmp_path):
-    path = write_extract(tmp_path / "sea.osm.pbf", [(1, 0, 0, {}), (2, 9, 9, {})], [(1, [1, 2], {"waterway": "canal"})])
+    nodes = [(1, 0, 0, {}), (2, 9, 9, {})]
+    path = write_extract(tmp_path / "sea.osm.pbf", nodes, ways=[(1, [1, 2], {"waterway": "canal"})])
+
     with pytest.raises(reach.NoWays, match="没有可以步行的路"):
         reach.read_osm(path)
 
 
 def test_progress_is_reported(tmp_path):
     nodes = [(i, i * 10, 0, {}) for i in range(1, 2003)]
-    path = write_extract(
-        tmp_path / "many.osm.pbf", nodes, [(i, [i, i + 1], {"highway": "path"}) for i in range(1, 2002)]
-    )
+    ways = [(i, [i, i + 1], {"highway": "path"}) for i in range(1, 2002)]
+    path = write_extract(tmp_path / "many.osm.pbf", nodes, ways)
     progress_counts = []
     reach.read_osm(path, progress=progress_counts.append)
 

@@ -1,4 +1,5 @@
 import itertools
+import math
 
 import numpy as np
 import pytest
@@ -11,6 +12,29 @@ from mulin.engines.reach.ways import Spot, Way
 from tests.engines.reach.towns import SOUTH, WEST, generate_town, scatter_points
 
 WALKERS = reach.walkers()
+PATH = Way.FOOTPATH
+STAIRS = Way.FOOTPATH | Way.STEPS
+
+
+def name_position(net, segment, along_mm):
+    """Name a position by its point of the network at either end of a segment, else by (segment, millimetres)."""
+    if along_mm == 0:
+        return int(net.seg_a[segment])
+    if along_mm == net.length_mm[segment]:
+        return int(net.seg_b[segment])
+    return segment, along_mm
+
+
+def assert_connected_and_open(cost, pieces):
+    """Each piece begins where the one before it ended, and the route passes no shut point."""
+    shut_points = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
+    for (segment, _from_mm, to_mm), (next_segment, next_from_mm, _next_to_mm) in itertools.pairwise(pieces):
+        end = name_position(cost.net, segment, to_mm)
+        next_start = name_position(cost.net, next_segment, next_from_mm)
+        # A link joins two segments anywhere along them, so only points of the network are compared.
+        if isinstance(end, int) and isinstance(next_start, int):
+            assert end == next_start
+        assert end not in shut_points
 
 
 @pytest.mark.parametrize("seed", range(20))
@@ -18,15 +42,15 @@ def test_traced_route_is_connected_and_takes_the_computed_time(seed):
     net = generate_town(seed)
     cost = reach.costs(net, list(WALKERS.values())[seed % 4])
     if seed % 2:
-        ends = scatter_points(net, seed + 1, 2)
+        ends = scatter_points(net, seed + 1, count=2)
         cost = reach.link(cost, ends.take([0]), ends.take([1]))
 
-    doors = scatter_points(net, seed, 15)
-    points = scatter_points(net, seed + 5, 3)
-    nearest = reach.nearest(cost, {"a": points}, 2400)
-    times, facilities, first_nodes = compute_home_to_facility_times(
-        nearest, 0, doors, compute_times_to_edge_ends(cost, doors)
-    )
+    doors = scatter_points(net, seed, count=15)
+    points = scatter_points(net, seed + 5, count=3)
+    nearest = reach.nearest(cost, {"a": points}, limit_s=2400)
+    need_index = 0
+    door_access = compute_times_to_edge_ends(cost, doors)
+    times, facilities, first_nodes = compute_home_to_facility_times(nearest, need_index, doors, door_access)
 
     route_count = 0
     for door_index in range(len(doors)):
@@ -35,49 +59,44 @@ def test_traced_route_is_connected_and_takes_the_computed_time(seed):
 
         door = doors.take([door_index])
         goal = points.take([facilities[door_index]])
-        pieces = trace_route_segments(nearest, 0, door, goal, int(first_nodes[door_index]))
+        pieces = trace_route_segments(nearest, need_index, door, goal, int(first_nodes[door_index]))
         door_offset = compute_times_to_edge_ends(cost, door).offset_ms[0]
         goal_offset = compute_times_to_edge_ends(cost, goal).offset_ms[0]
         offsets = door_offset + goal_offset
 
         assert sum_walking_ms(cost, pieces) + offsets == times[door_index]
-
-        shut_points = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
-        ends = []
-        for seg, begin, end in pieces:
-            length = int(cost.net.length_mm[seg])
-            # `0` comes last, so that it wins for a segment without length.
-            points_by_mm = {length: int(cost.net.seg_b[seg]), 0: int(cost.net.seg_a[seg])}
-            ends.append([points_by_mm.get(mm, (seg, mm)) for mm in (begin, end)])
-        for (_, left), (right, _) in itertools.pairwise(ends):
-            assert left == right or not isinstance(left, int) or not isinstance(right, int)
-            assert left not in shut_points
+        assert_connected_and_open(cost, pieces)
 
         route = reach.explain(nearest, door, "a")
-        assert route.seconds == -(-int(times[door_index]) // 1000)
+        assert route.seconds == math.ceil(int(times[door_index]) / 1000)
         assert route.points[0] == (int(door.lon7[0]), int(door.lat7[0]))
         assert route.points[-1] == (int(goal.lon7[0]), int(goal.lat7[0]))
-        assert abs(sum(leg.metres for leg in route.legs) + route.off_m - route.metres) <= len(route.legs) + 2
+        summed_metres = sum(leg.metres for leg in route.legs) + route.off_m
+        assert abs(summed_metres - route.metres) <= len(route.legs) + 2
 
         route_count += 1
 
     assert route_count == (facilities >= 0).sum() > 0
 
 
-def build_street(spots=None, flags=(8, 9, 8)):
-    rows = [{"id": i, "lon7": WEST + 10_000 * i, "lat7": SOUTH, "spot": int((spots or {}).get(i, 0))} for i in range(4)]
+def build_street(spots=None, flags=(PATH, STAIRS, PATH)):
+    """A straight street of three ways with these `flags`; `spots` says what stands at its points, 0 to 3."""
+    spots = spots or {}
+    rows = [{"id": i, "lon7": WEST + 10_000 * i, "lat7": SOUTH, "spot": int(spots.get(i, 0))} for i in range(4)]
     ways = [{"points": [i, i + 1], "flags": int(flag), "name": f"{i}街"} for i, flag in enumerate(flags)]
     return reach.build(reach.from_tables(rows, ways))
 
 
 def explain_route(net, walker, limit=1200, **names):
-    door, shop = (reach.snap(net, [WEST + east], [SOUTH]) for east in (0, 30_000))
+    door = reach.snap(net, [WEST], [SOUTH])
+    shop = reach.snap(net, [WEST + 30_000], [SOUTH])
     nearest = reach.nearest(reach.costs(net, WALKERS[walker]), {"clinic": shop}, limit)
     return reach.explain(nearest, door, "clinic", **names)
 
 
 def test_route_is_summarised_in_one_sentence():
-    route = explain_route(build_street({1: Spot.SIGNALS}, (8, 8, 9)), "old", name="诊所", facility_name="东村诊所")
+    net = build_street({1: Spot.SIGNALS}, flags=(PATH, PATH, STAIRS))
+    route = explain_route(net, "old", name="诊所", facility_name="东村诊所")
 
     # 193 m on the flat, 96 m of stairs, one light: 241 + 302 + 20 seconds
     assert route.sentence == "到东村诊所（诊所）步行约 10 分钟，289 米，其中台阶 96 米，过街 1 次。"
@@ -96,7 +115,8 @@ def test_legs_name_their_turns():
     net = reach.build(reach.from_tables(rows, ways))
     door = reach.snap(net, [WEST], [SOUTH])
     shop = reach.snap(net, [WEST + 20_000], [SOUTH + 10_000])
-    route = reach.explain(reach.nearest(reach.costs(net, WALKERS["adult"]), {"a": shop}), door, "a")
+    nearest = reach.nearest(reach.costs(net, WALKERS["adult"]), {"a": shop})
+    route = reach.explain(nearest, door, "a")
 
     assert [leg.turn for leg in route.legs] == ["", "左转", "右转"]
 
@@ -105,9 +125,9 @@ def test_legs_name_their_turns():
     ("net", "walker", "kind", "words"),
     [
         (build_street(), "wheelchair", "steps", "有台阶，没有坡道"),
-        (build_street({1: Spot.KERB}, (8, 8, 8)), "wheelchair", "kerb", "路缘石"),
-        (build_street({2: Spot.NARROW}, (8, 8, 8)), "wheelchair", "barrier", "栏杆"),
-        (build_street({2: Spot.SHUT}, (8, 8, 8)), "adult", "barrier", "栏杆"),
+        (build_street({1: Spot.KERB}, flags=(PATH, PATH, PATH)), "wheelchair", "kerb", "路缘石"),
+        (build_street({2: Spot.NARROW}, flags=(PATH, PATH, PATH)), "wheelchair", "barrier", "栏杆"),
+        (build_street({2: Spot.SHUT}, flags=(PATH, PATH, PATH)), "adult", "barrier", "栏杆"),
         (build_street(flags=(0, int(Way.NO_WHEELS), 0)), "wheelchair", "unfit", "轮椅"),
         (build_street(flags=(0, 0, int(Way.CLOSED))), "adult", "works", "封闭"),
     ],
@@ -126,18 +146,24 @@ def test_distance_is_not_blamed_on_an_obstacle():
     assert route.obstacle is None
     assert route.sentence == "1 分钟内走不到clinic。"
 
-    net = build_street(flags=(8, 8, 8))
+
+def test_a_need_without_facilities_and_a_door_off_the_network_are_named():
+    net = build_street(flags=(PATH, PATH, PATH))
     cost = reach.costs(net, WALKERS["adult"])
-    without_facilities = reach.nearest(cost, {"a": scatter_points(net, 1, 0)})
-    assert reach.explain(without_facilities, reach.snap(net, [WEST], [SOUTH]), "a").sentence == "还没有登记a。"
+    without_facilities = reach.nearest(cost, {"a": scatter_points(net, seed=1, count=0)})
+
+    door = reach.snap(net, [WEST], [SOUTH])
+    assert reach.explain(without_facilities, door, "a").sentence == "还没有登记a。"
 
     far_door = reach.snap(net, [WEST], [SOUTH + 200_000])
     assert "没有接上路网" in reach.explain(without_facilities, far_door, "a").sentence
 
 
 def test_a_gate_that_is_closed_now_is_named():
-    net = reach.build(build_street(flags=(8, 8, 8)).raw, [reach.Gate((WEST + 15_000, SOUTH), hours=((0, 60),))])
-    door, shop = (reach.snap(net, [WEST + east], [SOUTH]) for east in (0, 30_000))
+    gate = reach.Gate((WEST + 15_000, SOUTH), hours=((0, 60),))
+    net = reach.build(build_street(flags=(PATH, PATH, PATH)).raw, [gate])
+    door = reach.snap(net, [WEST], [SOUTH])
+    shop = reach.snap(net, [WEST + 30_000], [SOUTH])
     nearest = reach.nearest(reach.costs(net, WALKERS["old"], minute=100), {"a": shop})
     route = reach.explain(nearest, door, "a")
 

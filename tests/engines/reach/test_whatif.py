@@ -2,7 +2,7 @@ import numpy as np
 import pytest
 
 from mulin.engines import reach
-from tests.engines.reach.towns import cap_times, compute_times_with_networkx, generate_town, scatter_points
+from tests.engines.reach.towns import SOUTH, WEST, cap_times, compute_times_with_networkx, generate_town, scatter_points
 
 WALKERS = list(reach.walkers().values())
 
@@ -16,7 +16,7 @@ def assert_equals_full_computation(delta, cost, sources, limit):
         assert updated_times.dtype == recomputed_times.dtype
         assert (updated_times == recomputed_times).all()
 
-    doors = scatter_points(cost.net, 5, 20)
+    doors = scatter_points(cost.net, seed=5, count=20)
     for updated_values, recomputed_values in zip(updated.at(doors), recomputed.at(doors), strict=True):
         assert (updated_values == recomputed_values).all()
 
@@ -28,65 +28,63 @@ def test_an_update_equals_the_full_computation(seed):
     rng = np.random.default_rng(seed)
     net = generate_town(seed, size=7)
     cost = reach.costs(net, WALKERS[seed % 4])
-    sources = {"a": scatter_points(net, seed, 4), "b": scatter_points(net, seed + 1, 2)}
+    sources = {"a": scatter_points(net, seed, count=4), "b": scatter_points(net, seed + 1, count=2)}
     limit = int(rng.integers(60, 500))
     nearest = reach.nearest(cost, sources, limit)
 
-    new_places = scatter_points(net, seed + 2, 2)
-    nearest = assert_equals_full_computation(
-        reach.what_if(nearest, add={"a": new_places}),
-        cost,
-        {"a": sources["a"].joined(new_places), "b": sources["b"]},
-        limit,
-    )
+    # Two facilities are added. Each stage goes on from the result of the last.
+    new_places = scatter_points(net, seed + 2, count=2)
+    delta = reach.what_if(nearest, add={"a": new_places})
+    places = {"a": sources["a"].joined(new_places), "b": sources["b"]}
+    nearest = assert_equals_full_computation(delta, cost, places, limit)
 
-    kept_indices = np.array([0, 2, 5])
-    places = {"a": nearest.places[0].take(kept_indices), "b": nearest.places[1]}
-    nearest = assert_equals_full_computation(reach.what_if(nearest, remove={"a": [1, 3, 4]}), cost, places, limit)
+    # Three of the six are removed.
+    places = {"a": nearest.places[0].take(np.array([0, 2, 5])), "b": nearest.places[1]}
+    delta = reach.what_if(nearest, remove={"a": [1, 3, 4]})
+    nearest = assert_equals_full_computation(delta, cost, places, limit)
 
-    cost_with_works = reach.closed(cost, rng.integers(0, len(net.u), 4).tolist())
-    nearest = assert_equals_full_computation(
-        reach.what_if(nearest, cost=cost_with_works), cost_with_works, places, limit
-    )
+    # Works close some edges.
+    closed_edges = rng.integers(0, len(net.u), 4).tolist()
+    cost_with_works = reach.closed(cost, closed_edges)
+    delta = reach.what_if(nearest, cost=cost_with_works)
+    nearest = assert_equals_full_computation(delta, cost_with_works, places, limit)
 
-    cost_with_gates = reach.gate_closed(cost_with_works, rng.integers(0, net.size, 3).tolist())
-    moved_places = {"a": places["a"].take([0, 2]).joined(new_places), "b": places["b"]}
-    nearest = assert_equals_full_computation(
-        reach.what_if(nearest, add={"a": new_places}, remove={"a": [1]}, cost=cost_with_gates),
-        cost_with_gates,
-        moved_places,
-        limit,
-    )
+    # Gates close, while facilities are added and removed.
+    closed_junctions = rng.integers(0, net.size, 3).tolist()
+    cost_with_gates = reach.gate_closed(cost_with_works, closed_junctions)
+    places = {"a": places["a"].take([0, 2]).joined(new_places), "b": places["b"]}
+    delta = reach.what_if(nearest, add={"a": new_places}, remove={"a": [1]}, cost=cost_with_gates)
+    nearest = assert_equals_full_computation(delta, cost_with_gates, places, limit)
 
-    ends = scatter_points(net, seed + 3, 2, spread=100)
+    # A link joins two places.
+    ends = scatter_points(net, seed + 3, count=2, spread=100)
     cost_with_link = reach.link(cost_with_gates, ends.take([0]), ends.take([1]))
-    nearest = assert_equals_full_computation(
-        reach.what_if(nearest, cost=cost_with_link), cost_with_link, moved_places, limit
-    )
+    delta = reach.what_if(nearest, cost=cost_with_link)
+    nearest = assert_equals_full_computation(delta, cost_with_link, places, limit)
 
-    third_end = scatter_points(net, seed + 4, 1, spread=100)
+    # A second link starts at the same place, and a facility of the other need is removed.
+    third_end = scatter_points(net, seed + 4, count=1, spread=100)
     cost_with_two_links = reach.link(cost_with_link, ends.take([0]), third_end)
-    assert_equals_full_computation(
-        reach.what_if(nearest, cost=cost_with_two_links, remove={"b": [0]}),
-        cost_with_two_links,
-        moved_places | {"b": moved_places["b"].take([1])},
-        limit,
-    )
+    delta = reach.what_if(nearest, cost=cost_with_two_links, remove={"b": [0]})
+    places = {"a": places["a"], "b": places["b"].take([1])}
+    assert_equals_full_computation(delta, cost_with_two_links, places, limit)
 
 
 @pytest.mark.parametrize("seed", range(10))
 def test_taking_away_and_putting_back_changes_nothing(seed):
     net = generate_town(seed, size=7)
     cost = reach.costs(net, WALKERS[seed % 4])
-    points = scatter_points(net, seed, 5)
-    before = reach.nearest(cost, {"a": points}, 300)
+    points = scatter_points(net, seed, count=5)
+    before = reach.nearest(cost, {"a": points}, limit_s=300)
     removal = reach.what_if(before, remove={"a": [4]})
     after = reach.what_if(removal.reach(), add={"a": points.take([4])}).reach()
 
     assert (after.time_ms[0] == before.time_ms[0]).all()
 
-    doors = scatter_points(net, 3, 30)
-    assert (after.at(doors)[1] == before.at(doors)[1]).all()
+    doors = scatter_points(net, seed=3, count=30)
+    _times, facilities_after = after.at(doors)
+    _times, facilities_before = before.at(doors)
+    assert (facilities_after == facilities_before).all()
 
     with_works = reach.what_if(before, cost=reach.closed(cost, [0, 3, 7])).reach()
     reopened = reach.what_if(with_works, cost=cost).reach()
@@ -96,59 +94,69 @@ def test_taking_away_and_putting_back_changes_nothing(seed):
 @pytest.mark.parametrize("seed", range(10))
 def test_a_link_is_what_networkx_says(seed):
     net = generate_town(seed, size=5)
-    ends = scatter_points(net, seed + 20, 2, spread=0)
-    cost = reach.link(reach.costs(net, WALKERS[seed % 4]), ends.take([0]), ends.take([1]), length_mm=1)
-    doors = scatter_points(net, seed, 12)
-    points = scatter_points(net, seed + 9, 3)
-    times = reach.nearest(cost, {"a": points}, 600).at(doors)[0][:, 0].astype(float)
-    times_without_link = reach.nearest(reach.costs(net, WALKERS[seed % 4]), {"a": points}, 600).at(doors)[0][:, 0]
+    ends = scatter_points(net, seed + 20, count=2, spread=0)
+    base_cost = reach.costs(net, WALKERS[seed % 4])
+    cost = reach.link(base_cost, ends.take([0]), ends.take([1]), length_mm=1)
+    doors = scatter_points(net, seed, count=12)
+    points = scatter_points(net, seed + 9, count=3)
+    times, _facilities = reach.nearest(cost, {"a": points}, limit_s=600).at(doors)
+    times_without_link, _facilities = reach.nearest(base_cost, {"a": points}, limit_s=600).at(doors)
 
     assert (times <= times_without_link).all()
 
     # Through the link: to its one end, over it, from its other end; the link ends on the ways, without any offset.
-    base_cost = reach.costs(net, WALKERS[seed % 4])
     direct = compute_times_with_networkx(base_cost, doors, points)
     to_link = compute_times_with_networkx(base_cost, doors, ends)
     from_link = compute_times_with_networkx(base_cost, ends, points)
     offset_ms = (ends.offset_mm * 1000 // base_cost.walker.speed_mm_s).sum()
     link_ms = 1
-    through = np.minimum(to_link[:, [0]] + from_link[[1]], to_link[:, [1]] + from_link[[0]]) + link_ms - offset_ms
-    expected_times = cap_times(np.minimum(direct, through).min(axis=1), 600)
-    assert np.abs(times - expected_times).max() <= 1
+    one_way = to_link[:, [0]] + from_link[[1]]
+    other_way = to_link[:, [1]] + from_link[[0]]
+    through = np.minimum(one_way, other_way) + link_ms - offset_ms
+    expected_times = cap_times(np.minimum(direct, through).min(axis=1), limit_s=600)
+    assert np.abs(times[:, 0].astype(float) - expected_times).max() <= 1
 
 
 def test_only_what_changes_is_touched():
     net = generate_town(4, size=12, walls=False)
     cost = reach.costs(net, WALKERS[1])
-    nearest = reach.nearest(cost, {"a": scatter_points(net, 1, 6), "b": scatter_points(net, 2, 6)}, 600)
-    delta = reach.what_if(nearest, add={"a": scatter_points(net, 3, 1)})
+    sources = {"a": scatter_points(net, seed=1, count=6), "b": scatter_points(net, seed=2, count=6)}
+    nearest = reach.nearest(cost, sources, limit_s=600)
+    delta = reach.what_if(nearest, add={"a": scatter_points(net, seed=3, count=1)})
 
     assert 0 < delta.touched() < net.size / 2
-    assert len(delta.nodes[1]) == 0
-    assert delta.reach().time_ms[1] is nearest.time_ms[1]
-    assert (delta.time_ms[0] < nearest.time_ms[0][delta.nodes[0]]).all()
+
+    need_a = 0
+    need_b = 1
+    assert len(delta.nodes[need_b]) == 0
+    assert delta.reach().time_ms[need_b] is nearest.time_ms[need_b]
+    assert (delta.time_ms[need_a] < nearest.time_ms[need_a][delta.nodes[need_a]]).all()
 
 
 def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
+    # One way in the shape of a U, whose ends are 22.2 m apart.
     offsets = [(0, 0), (40000, 0), (40000, 2000), (0, 2000)]
-    points = [{"id": i, "lon7": 1_200_000_000 + x, "lat7": 300_000_000 + y} for i, (x, y) in enumerate(offsets)]
+    points = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     net = reach.build(reach.from_tables(points, [{"points": [0, 1, 2, 3]}]))
     cost = reach.costs(net, WALKERS[1])
-    door, shop = (reach.snap(net, [1_200_000_500], [300_000_000 + y]) for y in (0, 2000))
-    nearest = reach.nearest(cost, {"shop": shop}, 1800)
-    seconds_around = int(nearest.seconds(door)[0, 0])
-    seconds_through_gate = int(reach.what_if(nearest, cost=reach.link(cost, door, shop)).reach().seconds(door)[0, 0])
+    door = reach.snap(net, [WEST + 500], [SOUTH])
+    shop = reach.snap(net, [WEST + 500], [SOUTH + 2000])
+    nearest = reach.nearest(cost, {"shop": shop}, limit_s=1800)
 
-    assert seconds_around > 900
-    assert seconds_through_gate == pytest.approx(22.2 / 0.8, abs=1)
-    assert reach.what_if(nearest, cost=reach.closed(cost, [0])).reach().seconds(door).tolist() == [[-1]]
+    assert nearest.seconds(door).item() > 900
+
+    with_gate = reach.what_if(nearest, cost=reach.link(cost, door, shop)).reach()
+    assert with_gate.seconds(door).item() == pytest.approx(22.2 / 0.8, abs=1)  # at 0.8 m/s
+
+    with_way_closed = reach.what_if(nearest, cost=reach.closed(cost, [0])).reach()
+    assert with_way_closed.seconds(door).tolist() == [[-1]]
 
 
 def test_unknown_facility_need_network_or_place_is_refused():
     net = generate_town(1)
     other_net = generate_town(2)
     cost = reach.costs(net, WALKERS[0])
-    nearest = reach.nearest(cost, {"a": scatter_points(net, 1, 2)})
+    nearest = reach.nearest(cost, {"a": scatter_points(net, seed=1, count=2)})
     with pytest.raises(reach.BadQuestion, match="没有第 2 号设施"):
         reach.what_if(nearest, remove={"a": [2]})
 
@@ -156,8 +164,8 @@ def test_unknown_facility_need_network_or_place_is_refused():
         reach.what_if(nearest, cost=reach.costs(other_net, WALKERS[0]))
 
     with pytest.raises(reach.BadQuestion, match="没有算过"):
-        reach.what_if(nearest, add={"b": scatter_points(net, 1, 1)})
+        reach.what_if(nearest, add={"b": scatter_points(net, seed=1, count=1)})
 
-    far_point = reach.snap(net, [1_300_000_000], [300_000_000])
+    far_point = reach.snap(net, [WEST + 100_000_000], [SOUTH])
     with pytest.raises(reach.BadPlace, match="起点"):
-        reach.link(cost, far_point, scatter_points(net, 1, 1))
+        reach.link(cost, far_point, scatter_points(net, seed=1, count=1))

@@ -9,10 +9,34 @@ import numpy as np
 
 from mulin.engines import reach
 from mulin.engines.reach.costs import BLOCKED, UNREACHED
+from mulin.engines.reach.ways import Spot, Way
 
 STEP = 3000  # 1e-7 degree: about 30 m
 WEST = 1_200_000_000
 SOUTH = 300_000_000
+
+# What a point and a way may be; a repeated value is drawn more often.
+_SPOTS = [0, 0, 0, 0, Spot.SIGNALS, Spot.MARKED, Spot.UNMARKED, Spot.KERB, Spot.GATE, Spot.NARROW, Spot.SHUT]
+_PLAIN_WAYS = [0, Way.FOOTPATH]
+_MIXED_WAYS = [
+    0,
+    0,
+    Way.FOOTPATH,
+    Way.FOOTPATH,
+    Way.FOOTPATH | Way.STEPS,
+    Way.FOOTPATH | Way.STEPS | Way.RAMP,
+    Way.ROUGH,
+    Way.NO_WHEELS,
+    Way.FOOTPATH | Way.ROUGH,
+]
+
+
+def _generate_bend(rng, start_point, end_point):
+    """Return (lon7, lat7) of a random place near the line between two points."""
+    share = rng.random()
+    lon7 = int(start_point["lon7"] + share * (end_point["lon7"] - start_point["lon7"]))
+    lat7 = int(start_point["lat7"] + share * (end_point["lat7"] - start_point["lat7"]))
+    return lon7 + int(rng.integers(-400, 400)), lat7 + int(rng.integers(-400, 400))
 
 
 def generate_town(seed, size=6, *, hills=True, walls=True):
@@ -20,40 +44,38 @@ def generate_town(seed, size=6, *, hills=True, walls=True):
     rng = np.random.default_rng(seed)
     points = []
     for number in range(size * size):
+        y, x = divmod(number, size)
         point = {
             "id": number,
-            "lon7": WEST + number % size * STEP + int(rng.integers(-900, 900)),
-            "lat7": SOUTH + number // size * STEP + int(rng.integers(-900, 900)),
-            "spot": int(rng.choice([0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64])) if walls else 0,
+            "lon7": WEST + x * STEP + int(rng.integers(-900, 900)),
+            "lat7": SOUTH + y * STEP + int(rng.integers(-900, 900)),
+            "spot": 0,
         }
+        if walls:
+            point["spot"] = int(rng.choice(_SPOTS))
         if hills and rng.random() < 0.8:
             point["height_cm"] = int(rng.integers(0, 400))
         points.append(point)
 
     ways = []
-    way_flags = [0, 0, 8, 8, 9, 11, 4, 16, 12] if walls else [0, 8]
-    for y in range(size):
-        for x in range(size):
-            east_neighbour = y * size + x + 1 if x + 1 < size else None
-            north_neighbour = (y + 1) * size + x if y + 1 < size else None
-            for end in (east_neighbour, north_neighbour):
-                if end is None or rng.random() < 0.2:
-                    continue
+    way_flags = _MIXED_WAYS if walls else _PLAIN_WAYS
+    for start in range(size * size):
+        y, x = divmod(start, size)
+        east_neighbour = start + 1 if x + 1 < size else None
+        north_neighbour = start + size if y + 1 < size else None
+        for end in (east_neighbour, north_neighbour):
+            if end is None or rng.random() < 0.2:
+                continue
 
-                line = [y * size + x]
-                for _ in range(int(rng.integers(0, 3))):
-                    number = len(points)
-                    start_point = points[line[0]]
-                    end_point = points[end]
-                    share = rng.random()
-                    lon7 = int(start_point["lon7"] + share * (end_point["lon7"] - start_point["lon7"]))
-                    lat7 = int(start_point["lat7"] + share * (end_point["lat7"] - start_point["lat7"]))
-                    lon7 += int(rng.integers(-400, 400))
-                    lat7 += int(rng.integers(-400, 400))
-                    points.append({"id": number, "lon7": lon7, "lat7": lat7})
-                    line.append(number)
+            line = [start]
+            bend_count = int(rng.integers(0, 3))
+            for _ in range(bend_count):
+                number = len(points)
+                lon7, lat7 = _generate_bend(rng, points[start], points[end])
+                points.append({"id": number, "lon7": lon7, "lat7": lat7})
+                line.append(number)
 
-                ways.append({"points": [*line, end], "flags": int(rng.choice(way_flags)), "name": f"{y}路"})
+            ways.append({"points": [*line, end], "flags": int(rng.choice(way_flags)), "name": f"{y}路"})
 
     return reach.build(reach.from_tables(points, ways))
 
@@ -121,9 +143,16 @@ def compute_times_with_networkx(cost, doors, points):
 
 def _add_arc(graph, a, b, ms):
     """Add an arc unless it is blocked or touches a shut point; of parallel arcs keep the fastest."""
-    if ms < BLOCKED // 1000 and not {a, b} & graph.graph["shut"]:
-        existing_arc = graph.get_edge_data(a, b)
-        graph.add_edge(a, b, ms=min(ms, existing_arc["ms"]) if existing_arc else ms)
+    # A part of a blocked segment costs only its share of `BLOCKED`, hence the lower threshold.
+    is_blocked = ms >= BLOCKED // 1000
+    shut_points = graph.graph["shut"]
+    if is_blocked or a in shut_points or b in shut_points:
+        return
+
+    existing_arc = graph.get_edge_data(a, b)
+    if existing_arc:
+        ms = min(ms, existing_arc["ms"])
+    graph.add_edge(a, b, ms=ms)
 
 
 def _build_segment_graph(cost):
@@ -137,6 +166,15 @@ def _build_segment_graph(cost):
     return graph
 
 
+def _compute_partial_ms(segment_ms, part_mm, length_mm):
+    """Return the share of a segment's time that a part of it takes."""
+    if segment_ms < BLOCKED:
+        return segment_ms * part_mm // length_mm
+    if part_mm >= length_mm:
+        return BLOCKED
+    return BLOCKED // length_mm * part_mm
+
+
 def _find_foot(cost, snapped, number):
     if snapped.edge[number] < 0:
         return None
@@ -147,7 +185,6 @@ def _find_foot(cost, snapped, number):
     length = max(int(net.length_mm[segment]), 1)
     ahead_ms = int(cost.ahead[segment])
     back_ms = int(cost.back[segment])
-    blocked_ms = BLOCKED if along >= length else BLOCKED // length * along
     return _Foot(
         segment=segment,
         along_mm=along,
@@ -155,8 +192,8 @@ def _find_foot(cost, snapped, number):
         end=int(net.seg_b[segment]),
         ahead_ms=ahead_ms,
         back_ms=back_ms,
-        from_start_ms=ahead_ms * along // length if ahead_ms < BLOCKED else blocked_ms,
-        to_start_ms=back_ms * along // length if back_ms < BLOCKED else blocked_ms,
+        from_start_ms=_compute_partial_ms(ahead_ms, along, length),
+        to_start_ms=_compute_partial_ms(back_ms, along, length),
         offset_ms=int(snapped.offset_mm[number]) * 1000 // cost.walker.speed_mm_s,
     )
 

@@ -28,9 +28,13 @@ def test_sizes_add_up_and_nobody_gives_more_than_it_has(seed: int) -> None:
 
 def test_a_draw_is_the_same_for_everybody_and_fair() -> None:
     frame = {"A": [f"h{number}" for number in range(40)]}
-    assert sample.draw(frame, {"A": 10}, "x") == sample.draw({"A": reversed(frame["A"])}, {"A": 10}, "x")
+    reversed_frame = {"A": reversed(frame["A"])}
+    assert sample.draw(frame, {"A": 10}, "x") == sample.draw(reversed_frame, {"A": 10}, "x")
 
-    times_drawn = Counter(home for turn in range(2000) for home in sample.draw(frame, {"A": 10}, f"seed {turn}")["A"])
+    # Each home is drawn one time in four: 500 times in 2,000.
+    times_drawn = Counter[str]()
+    for turn in range(2000):
+        times_drawn.update(sample.draw(frame, {"A": 10}, f"seed {turn}")["A"])
     assert len(times_drawn) == 40
     assert max(abs(count - 500) for count in times_drawn.values()) < 100  # five standard deviations of 19
 
@@ -41,35 +45,41 @@ def test_raked_weights_agree_with_the_margins(seed: int) -> None:
     count = 400
     ages = rng.integers(0, 3, count)
     places = rng.integers(0, 2, count)
-    population_shares = {"0": 30, "1": 40, "2": 30}, {"0": 55, "1": 45}
-    groups = [str(age) for age in ages], [str(place) for place in places]
-    weighting = sample.weigh([1] * count, list(zip(groups, population_shares, strict=True)))
+    margins = [
+        ([str(age) for age in ages], {"0": 30, "1": 40, "2": 30}),
+        ([str(place) for place in places], {"0": 55, "1": 45}),
+    ]
+    weighting = sample.weigh([1] * count, margins)
 
     assert weighting.trimmed == 0
     assert weighting.off_permille == 0
 
     weights = np.array(weighting.weights, dtype=float)
-    for margin, people in zip(groups, population_shares, strict=True):
-        for name, part in people.items():
-            share = weights[np.array(margin) == name].sum() / weights.sum()
-            assert abs(share - part / 100) < 1e-4
+    for groups, percent_by_group in margins:
+        for group, percent in percent_by_group.items():
+            share = weights[np.array(groups) == group].sum() / weights.sum()
+            assert abs(share - percent / 100) < 1e-4
 
-    effective = weights.sum() ** 2 / (weights**2).sum()
-    assert abs(weighting.effective_tenths - 10 * effective) <= 0.5
-    assert abs(weighting.design_permille - 1000 * count / effective) <= 0.5
+    effective_size = weights.sum() ** 2 / (weights**2).sum()
+    assert abs(weighting.effective_tenths - 10 * effective_size) <= 0.5
+    assert abs(weighting.design_permille - 1000 * count / effective_size) <= 0.5
 
 
 def test_extreme_weights_are_cut_and_counted() -> None:
-    weighting = sample.weigh([1] * 100, [(["rare"] + ["many"] * 99, {"rare": 50, "many": 50})])
+    groups = ["rare"] + ["many"] * 99
+    weighting = sample.weigh([1] * 100, [(groups, {"rare": 50, "many": 50})])
+
     assert weighting.trimmed == 1
-    assert max(weighting.weights) / min(weighting.weights) < 16.1
+    assert max(weighting.weights) / min(weighting.weights) < 16.1  # from a quarter to four times the mean
     assert weighting.off_permille > 0
 
 
 def test_group_without_a_known_margin_keeps_its_share() -> None:
     weighting = sample.weigh([1] * 4, [(["a", "a", "b", "c"], {"a": 10, "b": 10})])
-    assert weighting.weights[3] == 1_000_000
-    assert sum(weighting.weights[:2]) == weighting.weights[2]
+    first_a_weight, second_a_weight, b_weight, c_weight = weighting.weights
+
+    assert c_weight == 1_000_000  # 1, in millionths
+    assert first_a_weight + second_a_weight == b_weight
 
 
 def test_ninety_five_of_a_hundred_intervals_hold_the_truth() -> None:
@@ -78,7 +88,7 @@ def test_ninety_five_of_a_hundred_intervals_hold_the_truth() -> None:
     for _turn in range(1000):
         answers = rng.random(200) < 0.3
         estimate = sample.share([1] * 200, [bool(answer) for answer in answers])
-        covering_intervals += estimate.low <= 300 <= estimate.high
+        covering_intervals += estimate.low <= 300 <= estimate.high  # the true share, per mille
 
     assert 930 <= covering_intervals <= 985
 
@@ -98,9 +108,10 @@ def generate_table(seed: int) -> np.ndarray:
 def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
     """Given the totals, the shown cells and that no cell is negative, every hidden cell is still ambiguous."""
     table = generate_table(seed)
-    mask = sample.cover_table(table.tolist(), 10)
-    if mask is None:
-        assert min(*table.sum(0), *table.sum(1)) < 20 or (table > 0).sum() < 4
+    mask = sample.cover_table(table.tolist(), k=10)
+    if mask is None:  # the whole table is hidden
+        smallest_total = min(*table.sum(axis=0), *table.sum(axis=1))
+        assert smallest_total < 20 or np.count_nonzero(table) < 4
         return
 
     hidden = np.array(mask)
@@ -112,31 +123,32 @@ def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
     if not len(hidden_cells):
         return
 
+    # One equation for each row and column: its hidden cells sum to what the published total leaves over.
     rows = [[int(cell_row == row) for cell_row, _column in hidden_cells] for row in range(table.shape[0])]
     columns = [[int(cell_column == column) for _row, cell_column in hidden_cells] for column in range(table.shape[1])]
     hidden_counts = table * hidden
-    totals = [*hidden_counts.sum(1), *hidden_counts.sum(0)]
+    totals = [*hidden_counts.sum(axis=1), *hidden_counts.sum(axis=0)]
     assert all(part == 0 or part >= 10 for part in totals)
 
     for index in range(len(hidden_cells)):
         objective = np.zeros(len(hidden_cells))
         objective[index] = 1
-        least, most = (
-            sign * linprog(sign * objective, A_eq=[*rows, *columns], b_eq=totals, bounds=(0, None)).fun
-            for sign in (1, -1)
-        )
-        assert most - least >= 1 - 1e-6
+        smallest_value = linprog(objective, A_eq=[*rows, *columns], b_eq=totals, bounds=(0, None)).fun
+        largest_value = -linprog(-objective, A_eq=[*rows, *columns], b_eq=totals, bounds=(0, None)).fun
+        assert largest_value - smallest_value >= 1 - 1e-6
 
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_hidden_list_entries_are_several_and_sum_to_at_least_ten(seed: int) -> None:
     rng = random.Random(seed)
     counts = [rng.choice([0, rng.randint(1, 9), rng.randint(10, 60)]) for _ in range(rng.randint(2, 7))]
-    mask = sample.cover_list(counts, 10)
+    mask = sample.cover_list(counts, k=10)
     hidden = [count for count, hide in zip(counts, mask, strict=True) if hide]
 
     assert all(hide for count, hide in zip(counts, mask, strict=True) if 0 < count < 10)
-    if hidden and sum(counts) - sum(hidden):
+
+    shown_total = sum(counts) - sum(hidden)
+    if hidden and shown_total > 0:
         assert len(hidden) > 1
         assert sum(hidden) >= 10
 
@@ -150,14 +162,15 @@ def test_raking_finds_the_weights_that_a_direct_minimisation_finds(seed: int) ->
     ages = rng.integers(0, 3, count)
     places = rng.integers(0, 2, count)
     population_margins = [(ages, np.array([30, 45, 25])), (places, np.array([55, 45]))]
-    margins = [
-        ([str(value) for value in groups], {str(group): int(group_size) for group, group_size in enumerate(size)})
-        for groups, size in population_margins
-    ]
+    margins = []
+    for groups, sizes in population_margins:
+        size_by_group = {str(group): int(size) for group, size in enumerate(sizes)}
+        margins.append(([str(group) for group in groups], size_by_group))
     weighting = sample.weigh([int(value) for value in base], margins)
 
-    design = np.hstack([np.eye(len(size))[groups] for groups, size in population_margins])
-    target_totals = np.concatenate([count * size / size.sum() for _groups, size in population_margins])
+    # A row for each person and a column for each group, with 1 where the person belongs to it.
+    design = np.hstack([np.eye(len(sizes))[groups] for groups, sizes in population_margins])
+    target_totals = np.concatenate([count * sizes / sizes.sum() for _groups, sizes in population_margins])
     start = base * count / base.sum()
 
     def dual(multipliers: np.ndarray) -> tuple[float, np.ndarray]:
@@ -167,7 +180,8 @@ def test_raking_finds_the_weights_that_a_direct_minimisation_finds(seed: int) ->
     best_multipliers = minimize(dual, np.zeros(len(target_totals)), jac=True, method="BFGS", options={"gtol": 1e-10}).x
     expected = start * np.exp(design @ best_multipliers)
 
-    assert weighting.trimmed == int(((expected < 0.25) | (expected > 4)).sum())
+    is_extreme = (expected < 0.25) | (expected > 4)
+    assert weighting.trimmed == int(is_extreme.sum())
     if not weighting.trimmed:
         assert np.abs(np.array(weighting.weights) / 1e6 - expected).max() < 1e-4
 
@@ -190,12 +204,12 @@ def test_the_interval_narrows_as_the_sample_becomes_the_whole(population: int, s
     """Against the standard deviation of the hypergeometric distribution, which draws without putting back."""
     yes_count = round(sample_size * 0.4)
     unsampled_ppm = round(1e6 * (1 - sample_size / population))
-    estimate = sample.share(
-        [1] * sample_size, [True] * yes_count + [False] * (sample_size - yes_count), [unsampled_ppm] * sample_size
-    )
-    spread = hypergeom(population, round(population * 0.4), sample_size).std() / sample_size
+    answers = [True] * yes_count + [False] * (sample_size - yes_count)
+    estimate = sample.share([1] * sample_size, answers, [unsampled_ppm] * sample_size)
 
-    assert (estimate.high - estimate.low) / 2000 == pytest.approx(1.96 * spread, abs=0.004)
+    standard_error = hypergeom(population, round(population * 0.4), sample_size).std() / sample_size
+    half_width = (estimate.high - estimate.low) / 2 / 1000  # the ends are per mille
+    assert half_width == pytest.approx(1.96 * standard_error, abs=0.004)
 
 
 def test_ninety_five_of_a_hundred_intervals_hold_the_truth_of_two_unequal_strata() -> None:
@@ -205,7 +219,7 @@ def test_ninety_five_of_a_hundred_intervals_hold_the_truth_of_two_unequal_strata
     large_stratum = rng.random(3000) < 0.25
     truth = 1000 * (small_stratum.sum() + large_stratum.sum()) / (len(small_stratum) + len(large_stratum))
     weights = [120] * 100 + [3000] * 100
-    unsampled_ppm = [166_667] * 100 + [966_667] * 100
+    unsampled_ppm = [166_667] * 100 + [966_667] * 100  # 20 of 120, and 2,900 of 3,000
     covering_intervals = 0
     for _turn in range(600):
         answers = [*rng.choice(small_stratum, 100, replace=False), *rng.choice(large_stratum, 100, replace=False)]

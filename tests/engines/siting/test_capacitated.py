@@ -9,16 +9,20 @@ from scipy.optimize import linprog
 from mulin.engines import siting
 from tests.engines.siting.sample_problems import generate_walk_times, list_choices
 
+INFEASIBLE_COST = 10**12
+
 
 def compute_transport_cost(cost, demand, capacity, choice):
+    """Return the least cost of serving everybody from the chosen sites, by a linear program."""
     door_count = len(demand)
     site_count = len(choice)
+    # The unknowns are the flows from each door to each site. These rows sum them by door, and by site.
     demand_rows = np.kron(np.eye(door_count), np.ones((1, site_count)))
     capacity_rows = np.kron(np.ones((1, door_count)), np.eye(site_count))
     solution = linprog(
         cost[:, choice].ravel(), A_eq=demand_rows, b_eq=demand, A_ub=capacity_rows, b_ub=capacity[choice]
     )
-    return round(solution.fun) if solution.status == 0 else 10**12
+    return round(solution.fun) if solution.success else INFEASIBLE_COST
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -28,14 +32,15 @@ def test_no_other_sites_and_no_other_sharing_cost_less(seed):
     capacity = rng.integers(people.sum() // 4, people.sum() // 2, 6)
     constraints = {"p": 4, "fixed": [1]}
     plan = siting.capacitated(cost, people, capacity, **constraints)
-    best = min(compute_transport_cost(cost, people, capacity, choice) for choice in list_choices(6, 4, [1]))
+    choices = list_choices(m=6, **constraints)
+    best = min(compute_transport_cost(cost, people, capacity, choice) for choice in choices)
 
     assert plan.value == best
     assert plan.lower_bound <= plan.solver_bound <= plan.value
     assert siting.verify_capacitated(cost, people, capacity, plan, **constraints)
-    assert not siting.verify_capacitated(
-        cost, people, capacity, replace(plan, lower_bound=plan.value + 1), **constraints
-    )
+
+    forged_plan = replace(plan, lower_bound=plan.value + 1)
+    assert not siting.verify_capacitated(cost, people, capacity, forged_plan, **constraints)
 
     forged_flow = plan.flow.copy()
     forged_flow[0] = np.roll(forged_flow[0], 1)
@@ -56,12 +61,13 @@ def test_opening_costs_decide_how_many():
 
 
 def test_insufficient_capacity_is_refused_with_figures():
+    cost = [[1, 2, 3]] * 2
     with pytest.raises(siting.TooLittleRoom, match="要服务 20 人，能开的地点最多只容得下 15 人"):
-        siting.capacitated([[1, 2, 3]] * 2, [10, 10], [9, 6, 2], p=2)
+        siting.capacitated(cost, demand=[10, 10], capacity=[9, 6, 2], p=2)
     with pytest.raises(siting.TooLittleRoom):
-        siting.capacitated([[1, 2, 3]] * 2, [10, 10], [19, 6, 2], p=2, forbidden=[0])
+        siting.capacitated(cost, demand=[10, 10], capacity=[19, 6, 2], p=2, forbidden=[0])
     with pytest.raises(siting.BadCosts, match="对不上"):
-        siting.capacitated([[1, 2, 3]] * 2, [10], [9, 6, 2], p=2)
+        siting.capacitated(cost, demand=[10], capacity=[9, 6, 2], p=2)
 
 
 def test_classic_warehouse_instance_is_solved():
@@ -72,16 +78,17 @@ def test_classic_warehouse_instance_is_solved():
         capacity = np.full(4, 70)
         opening = np.array([900, 4000, 500, 7000])
         plan = siting.capacitated(cost, people, capacity, opening=opening)
-        choices = [choice for p in range(1, 5) for choice in list_choices(4, p)]
-        assert plan.value == min(
+        choices = [choice for p in range(1, 5) for choice in list_choices(m=4, p=p)]
+        total_costs = [
             compute_transport_cost(cost, people, capacity, choice) + int(opening[choice].sum()) for choice in choices
-        )
+        ]
+        assert plan.value == min(total_costs)
         return
 
     words = iter((Path(folder) / "siting" / "cap71.txt").read_text().split())
     site_count = int(next(words))
     customer_count = int(next(words))
-    sites = np.array([[float(next(words)), float(next(words))] for _ in range(site_count)])
+    capacity, opening = np.array([[float(next(words)), float(next(words))] for _ in range(site_count)]).T
     demand = []
     cost = []
     for _ in range(customer_count):
@@ -91,8 +98,6 @@ def test_classic_warehouse_instance_is_solved():
     people = np.array(demand)
     # Costs are given for the whole demand: per head they are fractions, taken to a millionth.
     cost_per_head = np.rint(np.array(cost) / people[:, None] * 1e6).astype(np.int64)
-    plan = siting.capacitated(
-        cost_per_head, people, sites[:, 0].astype(int), opening=np.rint(sites[:, 1] * 1e6).astype(int)
-    )
+    plan = siting.capacitated(cost_per_head, people, capacity.astype(int), opening=np.rint(opening * 1e6).astype(int))
 
     assert plan.value / 1e6 == pytest.approx(932615.75, abs=0.1)
