@@ -26,8 +26,17 @@ from mulin.core.records.writing import parse_entry_rows
 
 _VOICE_EVENT_TYPES = ("answered", "referred", "withdrawn", "petition_received", TICKET_REPLY_SAVED)
 _MATTER_EVENT_TYPES = (
-    *("opened", "asked", "handover_accepted", "promised", "brought_forward", "date_agreed", "milestone"),
-    *("progress", "delivered", "explained", "reopened"),
+    "opened",
+    "asked",
+    "handover_accepted",
+    "promised",
+    "brought_forward",
+    "date_agreed",
+    "milestone",
+    "progress",
+    "delivered",
+    "explained",
+    "reopened",
 )
 _PHRASES = {
     "opened": "受理",
@@ -55,6 +64,8 @@ _INTERIM_EVENT_TYPES = {
     "progress",
 }
 _ENDINGS = {"delivered", "explained", "answered", "referred", "withdrawn"}
+_LATEST_ONLY_EVENT_TYPES = {"asked", "progress", "milestone"}
+_HANDLING_EVENT_TYPES = {"opened", "asked", "answered", "referred"}
 
 
 class _ReplyStep(NamedTuple):
@@ -120,10 +131,11 @@ def _format_chinese_day(day: date) -> str:
 
 
 def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> str:
-    facts = {
-        name: sealed.get(value.get("sealed", ""), "") if isinstance(value, dict) else value
-        for name, value in step.facts.items()
-    }
+    facts = dict(step.facts)
+    for name, value in step.facts.items():
+        if isinstance(value, dict):  # a reference to a sealed text
+            facts[name] = sealed.get(value.get("sealed", ""), "")
+
     if "{due}" in _PHRASES[step.verb]:
         if "due" not in facts:
             return ""
@@ -131,6 +143,7 @@ def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> 
 
     facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
     phrase = _PHRASES[step.verb].format_map(defaultdict(str, facts)).rstrip("：")
+    # A ticket that was answered before its import has only the day of the import.
     day = "" if "elsewhere" in facts else _format_chinese_day(step.day)
     full_stop = "" if phrase[-1] in "！？" else "。"
     return day + phrase + full_stop
@@ -141,17 +154,22 @@ def _pick_steps_for_hotline_reply(steps: Sequence[_ReplyStep], matter: Matter | 
     reopened_seq = max((step.seq for step in steps if step.verb == "reopened"), default=0)
     is_running = matter is not None and matter.phase in LIVE
     last_seq = {step.verb: step.seq for step in steps}
-    return [
-        step
-        for step in steps
-        if (step.verb not in _INTERIM_EVENT_TYPES or (is_running and step.seq > reopened_seq))
-        and (step.verb not in {"asked", "progress", "milestone"} or step.seq == last_seq[step.verb])
-    ]
+
+    picked_steps = []
+    for step in steps:
+        is_of_running_round = is_running and step.seq > reopened_seq
+        is_outdated = step.verb in _INTERIM_EVENT_TYPES and not is_of_running_round
+        is_superseded = step.verb in _LATEST_ONLY_EVENT_TYPES and step.seq != last_seq[step.verb]
+        if not is_outdated and not is_superseded:
+            picked_steps.append(step)
+
+    return picked_steps
 
 
 def _find_caller_evaluation(link: VoiceLink, evaluations: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
     """Return the caller's evaluation of the current round, or the negative one that reopened the matter."""
-    by_caller = [evaluation for evaluation, speaker in evaluations if speaker == (link.same_as_id or link.voice_id)]
+    caller = link.same_as_id or link.voice_id
+    by_caller = [evaluation for evaluation, speaker in evaluations if speaker == caller]
     last = by_caller[-1] if by_caller else None
     matter = link.matter
     if last is None or last.round == matter.round:
@@ -194,9 +212,8 @@ class _ReplyData:
         speaker_of = {(matter, voice): same_as or voice for matter, voice, same_as in link_rows}
         self.evaluations: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
         for evaluation in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
-            self.evaluations[evaluation.matter_id].append(
-                (evaluation, speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0))
-            )
+            speaker = speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0)
+            self.evaluations[evaluation.matter_id].append((evaluation, speaker))
 
     @staticmethod
     def read_steps(entry_rows: Sequence[Entry], threads: set[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
@@ -215,6 +232,27 @@ class _ReplyData:
             ]
             for thread, rows in rows_by_thread.items()
         }
+
+    def _find_handler_name(self, steps: Sequence[_ReplyStep]) -> str:
+        """Return the name of the last person who handled the ticket, without their unit."""
+        for step in reversed(steps):
+            if step.verb in _HANDLING_EVENT_TYPES and step.actor != "system":
+                _unit, _dot, name = self.names.get(step.actor, "").rpartition(" · ")
+                return name
+        return ""
+
+    def _compose_edited_reply(self, own_steps: Sequence[_ReplyStep], steps: Sequence[_ReplyStep]) -> str:
+        """Return a worker's saved wording followed by the steps since, or "" if none is saved."""
+        saved = next((step for step in reversed(own_steps) if step.verb == TICKET_REPLY_SAVED), None)
+        if not saved or not saved.facts:
+            return ""
+
+        saved_text = self.sealed.get(saved.facts["text"]["sealed"], "")
+        if not saved_text:
+            return ""
+
+        later_steps = [step for step in steps if step.seq > saved.seq]
+        return saved_text + "".join(_format_step_for_hotline_reply(step, self.sealed) for step in later_steps)
 
     def build_reply(self, voice: Voice) -> HotlineReply:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
@@ -235,23 +273,19 @@ class _ReplyData:
         if not finished:
             draft += "目前仍在办理。"
 
-        saved = next((step for step in reversed(own_steps) if step.verb == TICKET_REPLY_SAVED), None)
-        saved_text = self.sealed.get(saved.facts["text"]["sealed"], "") if saved and saved.facts else ""
-        later_text = "".join(
-            _format_step_for_hotline_reply(step, self.sealed) for step in steps if saved and step.seq > saved.seq
-        )
-
-        handlers = [step.actor for step in all_steps if step.verb in {"opened", "asked", "answered", "referred"}]
-        handler = next((self.names.get(actor, "") for actor in handlers[::-1] if actor != "system"), "")
+        edited_text = self._compose_edited_reply(own_steps, steps)
+        finished_on = None
+        if finished and ending and "elsewhere" not in ending.facts:
+            finished_on = ending.day
 
         return HotlineReply(
-            voice,
-            matter,
-            draft,
-            saved_text + later_text if saved_text else draft,
-            edited=bool(saved_text),
-            finished_on=ending.day if ending and finished and "elsewhere" not in ending.facts else None,
-            handler=handler.rpartition(" · ")[2],
+            voice=voice,
+            matter=matter,
+            draft=draft,
+            text=edited_text or draft,
+            edited=bool(edited_text),
+            finished_on=finished_on,
+            handler=self._find_handler_name(all_steps),
             solved=evaluation.solved if evaluation else None,
             satisfied=evaluation.satisfied if evaluation else None,
             asked_on=to_local_date(evaluation.at) if evaluation else None,

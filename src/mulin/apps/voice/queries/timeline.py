@@ -118,7 +118,52 @@ def _describe_assistance_report(payload: dict[str, Any]) -> tuple[str, str]:
 def _describe_answer_entry(payload: dict[str, Any]) -> tuple[str, str]:
     if "anew" in payload:
         return _("此前答复有误，已重新答复"), ""
-    return _("导入前已答复") if "elsewhere" in payload else _("已当场答复"), ""
+    if "elsewhere" in payload:
+        return _("导入前已答复"), ""
+    return _("已当场答复"), ""
+
+
+def _describe_withdrawal_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "anew" in payload:
+        return _("录入有误，已重新登记为 %(number)s") % {"number": payload["anew"]}, ""
+    return _("反映人已撤回"), ""
+
+
+def _describe_link_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "same_as" in payload:
+        return _("一位反映人再次反映"), ""
+    if "follows" in payload:
+        return _("又有一位邻居遇到同样问题，正在关注"), ""
+    return _("又有一位邻居反映了同一问题"), ""
+
+
+def _describe_speakers_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "unjudged" in payload:
+        return _("已删除一条非本人作出的评价"), ""
+    count = payload["speakers"]
+    return ngettext("现有 %(n)s 位反映人", "现有 %(n)s 位反映人", count) % {"n": count}, ""
+
+
+def _describe_unlink_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "back_to" in payload:
+        return _("一条反映已移回 %(number)s") % {"number": payload["back_to"]}, payload["reason"]
+    return _("已移出一条反映"), payload["reason"]
+
+
+def _describe_date_proposal_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "was" in payload:
+        headline = _("申请延期：%(days)s") % {"days": _format_old_and_new_dates(payload)}
+    else:
+        headline = _("申请延到 %(day)s") % {"day": _format_iso_day(payload["due"])}
+    return headline, _format_commitment_and_reason(payload)
+
+
+def _describe_date_agreement_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "was" in payload:
+        headline = _("社区同意延期：%(days)s") % {"days": _format_old_and_new_dates(payload)}
+    else:
+        headline = _("社区同意延期")
+    return headline, _format_commitment_and_reason(payload)
 
 
 EntryDescriber = Callable[[dict[str, Any]], tuple[str, str]]
@@ -144,6 +189,15 @@ _LEVELS: dict[int, Callable[[], str]] = {
     3: lambda: _("提交会议讨论"),
 }
 
+
+def _describe_reopening_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    params = {"level": _LEVELS[payload["level"]](), "holder": NAMES.translate_name(payload["holder_name"])}
+    _solved_count, judged_count, _speaker_count = payload["share"]
+    text = _format_evaluation_counts(payload["share"]) if judged_count else ""
+    return _("未解决，重新办理，%(level)s：%(holder)s") % params, text
+
+
+# For each type of entry, a function from its payload to a headline and a detail text.
 _DESCRIBERS: dict[str, EntryDescriber] = {
     "heard": lambda payload: (_("已登记居民反映"), ""),
     "slip_issued": lambda payload: (
@@ -186,12 +240,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("此前转交有误，已重新转交") if "anew" in payload else _("已转交其他部门"),
         payload["where"],
     ),
-    "withdrawn": lambda payload: (
-        _("录入有误，已重新登记为 %(number)s") % {"number": payload["anew"]}
-        if "anew" in payload
-        else _("反映人已撤回"),
-        "",
-    ),
+    "withdrawn": _describe_withdrawal_entry,
     "entered_by_mistake": lambda _payload: (_("录入有误，已撤销"), ""),
     "redacted": lambda payload: (_("应本人要求，原话已删除"), ""),
     "linked_to": lambda payload: (_("已合并到 %(number)s") % {"number": payload["matter"]}, ""),
@@ -200,26 +249,9 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("已从 %(number)s 拆分，单独办理") % {"number": payload["out_of"]} if "out_of" in payload else _("已受理"),
         payload["title"],
     ),
-    "linked": lambda payload: (
-        _("一位反映人再次反映")
-        if "same_as" in payload
-        else _("又有一位邻居遇到同样问题，正在关注")
-        if "follows" in payload
-        else _("又有一位邻居反映了同一问题"),
-        "",
-    ),
-    "speakers_marked": lambda payload: (
-        _("已删除一条非本人作出的评价")
-        if "unjudged" in payload
-        else ngettext("现有 %(n)s 位反映人", "现有 %(n)s 位反映人", payload["speakers"]) % {"n": payload["speakers"]},
-        "",
-    ),
-    "unlinked": lambda payload: (
-        _("一条反映已移回 %(number)s") % {"number": payload["back_to"]}
-        if "back_to" in payload
-        else _("已移出一条反映"),
-        payload["reason"],
-    ),
+    "linked": _describe_link_entry,
+    "speakers_marked": _describe_speakers_entry,
+    "unlinked": _describe_unlink_entry,
     "recategorised": lambda payload: (
         _("已修改类别：%(was)s → %(now)s")
         % {
@@ -265,18 +297,8 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("期限提前：%(days)s") % {"days": _format_old_and_new_dates(payload)},
         _format_commitment_and_reason(payload),
     ),
-    "date_proposed": lambda payload: (
-        _("申请延期：%(days)s") % {"days": _format_old_and_new_dates(payload)}
-        if "was" in payload
-        else _("申请延到 %(day)s") % {"day": _format_iso_day(payload["due"])},
-        _format_commitment_and_reason(payload),
-    ),
-    "date_agreed": lambda payload: (
-        _("社区同意延期：%(days)s") % {"days": _format_old_and_new_dates(payload)}
-        if "was" in payload
-        else _("社区同意延期"),
-        _format_commitment_and_reason(payload),
-    ),
+    "date_proposed": _describe_date_proposal_entry,
+    "date_agreed": _describe_date_agreement_entry,
     "date_refused": lambda payload: (_("社区不同意延期，期限不变"), _format_commitment_and_reason(payload)),
     "milestone": _describe_milestone_entry,
     "paused": lambda payload: (
@@ -313,11 +335,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("评价有变动，已重新统计。") + _OUTCOMES[payload["outcome"]](),
         _format_evaluation_counts(payload["share"]),
     ),
-    "reopened": lambda payload: (
-        _("未解决，重新办理，%(level)s：%(holder)s")
-        % {"level": _LEVELS[payload["level"]](), "holder": NAMES.translate_name(payload["holder_name"])},
-        _format_evaluation_counts(payload["share"]) if payload["share"][1] else "",
-    ),
+    "reopened": _describe_reopening_entry,
     "said_again": lambda payload: (_("反映人表示问题再次出现"), ""),
     "met": _describe_meeting_entry,
     "discussed": _describe_meeting_entry,
@@ -378,15 +396,28 @@ def _describe_actor_for_unit(entry: EntryData, actor_names: dict[str, str], work
     if "relayed" not in entry.payload:
         return _("%(unit)s（%(worker)s代录）") % params
 
-    by = entry.payload["relayed"]["by"]
+    answerer_ref = entry.payload["relayed"]["by"]
     at = datetime.fromisoformat(entry.payload["relayed"]["at"]).astimezone(ZONE)
-    answerer = actor_names.get(by, "").rpartition(" · ")[2] or str(UNIT_ROLES.get(by, ""))
+    _unit, _dot, answerer_name = actor_names.get(answerer_ref, "").rpartition(" · ")
+    answerer = answerer_name or str(UNIT_ROLES.get(answerer_ref, ""))
     params |= {"said": answerer, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
     return _("%(unit)s（%(said)s于 %(at)s 答复，%(worker)s代录）") % params
 
 
 # The register keeps these, but they are no steps of the matter.
 _REGISTER_ONLY_EVENT_TYPES = frozenset({"recording_converted", "judgement_completed"})
+
+
+def _describe_actor(entry: EntryData, actor_names: dict[str, str]) -> str:
+    who = actor_names.get(entry.actor) or get_resident_label(entry)
+    if entry.verb in AUTOMATIC_ACTOR_LABELS:
+        who = AUTOMATIC_ACTOR_LABELS[entry.verb]()
+
+    if entry.on_behalf_of.startswith("unit:"):
+        return _describe_actor_for_unit(entry, actor_names, who)
+    if entry.on_behalf_of:
+        return _("反映人（%(worker)s代办）") % {"worker": who}
+    return who
 
 
 def build_thread_history(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[HistoryLine]:
@@ -401,17 +432,21 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     public_files = Attachment.objects.filter(thread=thread, audience=Attachment.PUBLIC)
     photos = {photo.sha256: photo for photo in public_files} if has_photos else {}
 
-    relayed = [entry.payload["relayed"]["by"] for entry in entries if "relayed" in entry.payload]
-    actor_names = get_public_actor_names(
-        ref for entry in entries for ref in (entry.actor, entry.on_behalf_of, *relayed) if ref
-    )
+    actor_refs = []
+    for entry in entries:
+        actor_refs += [entry.actor, entry.on_behalf_of]
+        if "relayed" in entry.payload:
+            actor_refs.append(entry.payload["relayed"]["by"])
+    actor_names = get_public_actor_names(ref for ref in actor_refs if ref)
+
+    shows_private = private or unabridged
     undone = find_undone_entries(entries)
     last_wording = next((entry for entry in reversed(entries) if entry.verb in WORDING_EVENT_TYPES), None)
 
     history = []
     for position, entry in corrections.iter_standing_entries(entries):
         row = rows[position]
-        if entry.verb not in _DESCRIBERS or (entry.verb in PRIVATE and not (private or unabridged)):
+        if entry.verb not in _DESCRIBERS or (entry.verb in PRIVATE and not shows_private):
             continue
         if row.seq in undone or entry.verb in _REGISTER_ONLY_EVENT_TYPES:
             continue
@@ -420,17 +455,11 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
         if entry.verb in WORDING_EVENT_TYPES and entry is not last_wording:
             text = ""  # a title is often changed because it should not have been public
 
-        who = actor_names.get(entry.actor) or get_resident_label(entry)
-        if entry.verb in AUTOMATIC_ACTOR_LABELS:
-            who = AUTOMATIC_ACTOR_LABELS[entry.verb]()
-        if entry.on_behalf_of.startswith("unit:"):
-            who = _describe_actor_for_unit(entry, actor_names, who)
-        elif entry.on_behalf_of:
-            who = _("反映人（%(worker)s代办）") % {"worker": who}
-
+        who = _describe_actor(entry, actor_names)
         if private and entry.verb in SECOND_PERSON_TEXTS and "anew" not in entry.payload:
             headline = SECOND_PERSON_TEXTS[entry.verb]()
-            if not entries[0].payload.get("unit"):  # a unit needs to see which of its staff spoke
+            is_units_voice = entries[0].payload.get("unit")
+            if not is_units_voice:  # a unit needs to see which of its staff spoke
                 worker = actor_names.get(entry.actor)
                 who = _("您（%(worker)s代办）") % {"worker": worker} if worker else _("您")
 

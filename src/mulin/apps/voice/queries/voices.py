@@ -38,6 +38,9 @@ from mulin.core.records.writing import parse_entry_rows
 MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before them
 MAX_BATCH_SIZE = 200  # slips of one print run
 MAX_NUMBERS_IN_URL = 80  # voices whose numbers fit into one address
+_MAX_SPLITTABLE_VOICES = 100
+_MAX_REPLIES_SHOWN = 3
+_MAX_RECENT_VOICES = 5
 NAMED = ("thread__number", "thread__title")
 SPLIT_FORM_COLUMNS = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
@@ -46,7 +49,8 @@ PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else w
 def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     """Return the waiting voices that the viewer may read: urgent ones, unheard recordings, then by deadline."""
     voices = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
-    voices = voices.filter(place_path__below=within) if within else voices
+    if within:
+        voices = voices.filter(place_path__below=within)
     columns = ("due_at", "channel", "words__text", "place__kind", "place__name", "place__name_en", "thread__number")
     return voices.select_related("thread", "words", "place").only(*columns).order_by(URGENCY_RANK, "due_at", "pk")
 
@@ -110,7 +114,7 @@ def list_splittable_voices(matter: Matter) -> list[Voice]:
     """Return a matter's first hundred voices that can be split off, because no matter bears their number."""
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
     voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS)
-    return list(voices.order_by("pk")[:100])
+    return list(voices.order_by("pk")[:_MAX_SPLITTABLE_VOICES])
 
 
 def list_voices_typed_by(viewer: Viewer) -> QuerySet[Voice]:
@@ -183,7 +187,9 @@ def read_direct_answer(voice: Voice) -> str:
     """Return the answer given to a voice on the spot, or "" if there was none or it was taken back."""
     entries = Entry.objects.filter(thread_id=voice.thread_id, verb__in=("answered", VOICE_CORRECTED)).order_by("seq")
     answers = [step for step in list_steps(parse_entry_rows(entries)) if step.entry.verb == "answered"]
-    return read_voice_ending(answers[-1]) if answers and not answers[-1].undone else ""
+    if not answers or answers[-1].undone:
+        return ""
+    return read_voice_ending(answers[-1])
 
 
 class UnitReply(NamedTuple):
@@ -253,11 +259,13 @@ def _list_replies_since_supplement(added: list[Supplement], matter: Matter | Non
     """Return the units' latest three replies that came after the speaker's first supplement."""
     if not added or matter is None:
         return []
-    replies = parse_entry_rows(Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")[:3])
+
+    first_supplement = added[-1]
+    reply_rows = Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")
     return [
         UnitReply(reply.payload["unit"], reply.payload["text"], reply.at)
-        for reply in replies
-        if reply.at >= added[-1].at
+        for reply in parse_entry_rows(reply_rows[:_MAX_REPLIES_SHOWN])
+        if reply.at >= first_supplement.at
     ]
 
 
@@ -281,6 +289,12 @@ def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
     return links.filter(first__in=first_voice, voice__speaker__isnull=False).exists()
 
 
+def _is_evaluation_window_open(matter: Matter, now: datetime) -> bool:
+    if matter.phase not in JUDGING:
+        return False
+    return matter.window_ends is None or now < matter.window_ends
+
+
 def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     """Build the data of a voice's page for its speaker."""
     link = min(
@@ -290,45 +304,55 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     )
     matter = link.matter if link else None
     evaluation = None
-    if link and getattr(link, "said", False):
+    if link and getattr(link, "said", False):  # an annotation: the speaker has evaluated this round
         evaluation = _list_speaker_evaluations(link.matter_id, link.same_as_id or voice.pk, link.matter.round).first()
 
     live = voice.state not in Voice.GONE
-    is_window_open = (
-        matter is not None and matter.phase in JUDGING and (matter.window_ends is None or now < matter.window_ends)
-    )
     follows = live and link is not None and not link.judges
     added = list_voice_supplements(voice, matter)
 
-    unevaluated_matter = matter if live and evaluation is None else None
     late_deadline = None
-    if unevaluated_matter and not follows:
-        late_deadline = find_late_evaluation_deadline(unevaluated_matter, voice.thread.number, now=now)
-    matter_to_evaluate = unevaluated_matter if is_window_open or late_deadline else None
-    is_staff = matter_to_evaluate is not None and is_speaker_in_responsible_unit(voice, matter_to_evaluate)
-    known_better = (
-        matter_to_evaluate is not None
-        and not is_staff
-        and claims_registered_speaker_identity(voice, matter_to_evaluate)
-    )
+    is_staff = False
+    known_better = False
+    may_judge = False
+    if matter and live and evaluation is None:
+        if not follows:
+            late_deadline = find_late_evaluation_deadline(matter, voice.thread.number, now=now)
+        if late_deadline or _is_evaluation_window_open(matter, now):
+            is_staff = is_speaker_in_responsible_unit(voice, matter)
+            known_better = not is_staff and claims_registered_speaker_identity(voice, matter)
+            may_judge = not (follows or is_staff or known_better)
 
+    replies = _list_replies_since_supplement(added, matter)
+    if matter is None:
+        answer = read_direct_answer(voice)
+        story = build_thread_history(voice.thread, private=True)
+        window_ends = None
+        may_say_again = False
+    else:
+        answer = ""
+        story = []
+        window_ends = to_last_second(late_deadline or matter.window_ends)
+        may_say_again = live and not follows and can_report_recurrence(matter, now=now)
+
+    was_rung_this_round = link is not None and link.rung_round == link.matter.round
     return SpeakerPage(
         voice=voice,
         added=added,
-        replies=_list_replies_since_supplement(added, matter),
-        answer=read_direct_answer(voice) if matter is None else "",
-        story=build_thread_history(voice.thread, private=True) if matter is None else [],
+        replies=replies,
+        answer=answer,
+        story=story,
         matter=matter,
-        window_ends=to_last_second(late_deadline or matter.window_ends) if matter else None,
+        window_ends=window_ends,
         told_late=late_deadline is not None,
         judged=evaluation,
         follows=follows,
         staff=is_staff,
         known_better=known_better,
         live=live,
-        may_judge=matter_to_evaluate is not None and not (follows or is_staff or known_better),
-        may_say_again=live and not follows and matter is not None and can_report_recurrence(matter, now=now),
-        rung=link if link and link.rung_round == link.matter.round else None,
+        may_judge=may_judge,
+        may_say_again=may_say_again,
+        rung=link if was_rung_this_round else None,
         head=getattr(link, "head", ""),
     )
 
@@ -337,19 +361,16 @@ def _match_speaker_already_evaluated(matter: str, first: str) -> Exists:
     """Return the condition that a resident evaluated a matter's current round, through any of their reports."""
     evaluations = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
-    return Exists(
-        evaluations.filter(Q(voice=OuterRef(first)) | Exists(links.filter(same_as=OuterRef(OuterRef(first)))))
-    )
+    by_first_voice = Q(voice=OuterRef(first))
+    by_repeat_voice = Exists(links.filter(same_as=OuterRef(OuterRef(first))))
+    return Exists(evaluations.filter(by_first_voice | by_repeat_voice))
 
 
 def _match_departed_speaker() -> Exists:
     """Return the condition that a person with the voice's name and phone number has died or moved away."""
     departed = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
-    return Exists(
-        departed.alias(bare=Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)).filter(
-            bare=OuterRef("given")
-        )
-    )
+    digits = Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)
+    return Exists(departed.alias(bare=digits).filter(bare=OuterRef("given")))
 
 
 def list_voices_awaiting_evaluation(viewer: Viewer) -> QuerySet[Voice]:
@@ -397,7 +418,7 @@ def list_recent_person_voices(person: str) -> list[Voice]:
 
     `to_judge` means that the voice's matter awaits this resident's evaluation.
     """
-    return list(_get_recent_voices_queryset().filter(speaker__uuid=person)[:5])
+    return list(_get_recent_voices_queryset().filter(speaker__uuid=person)[:_MAX_RECENT_VOICES])
 
 
 def _list_voice_links_awaiting_evaluation() -> QuerySet[VoiceLink]:

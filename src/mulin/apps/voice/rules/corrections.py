@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from datetime import timedelta
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -84,7 +85,7 @@ def list_steps(entries: Sequence[EntryData]) -> list[Step]:
         wrong = steps[target]
         right_facts = {name: entry.payload[name] for name in REPLACEABLE_FACTS if name in entry.payload}
         right_entry = replace(wrong.entry, payload=wrong.entry.payload | right_facts)
-        steps[target] = Step(right_entry, wrong.nth, (*wrong.versions, position), "undone" in entry.payload)
+        steps[target] = Step(right_entry, wrong.nth, (*wrong.versions, position), undone="undone" in entry.payload)
 
         other_facts = {name: value for name, value in entry.payload.items() if name not in right_facts}
         steps[entry.verb, nth] = Step(replace(entry, payload=other_facts), nth, (position,))
@@ -177,12 +178,15 @@ def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterStat
 
     # Work that was finished without a commitment leaves nothing behind.
     promised = {promise.id for promise in result.before.promises}
-    promises = tuple(
-        replace(promise, delivered=False) if promise.id in result.commitments else promise
-        for promise in state.promises
-        if promise.id in promised or promise.id not in result.commitments
-    )
-    state = replace(state, promises=promises, results=tuple(other for other in state.results if other is not result))
+    promises = []
+    for promise in state.promises:
+        if promise.id not in result.commitments:
+            promises.append(promise)
+        elif promise.id in promised:
+            promises.append(replace(promise, delivered=False))
+
+    remaining_results = tuple(other for other in state.results if other is not result)
+    state = replace(state, promises=tuple(promises), results=remaining_results)
     if not state.open_promises:
         return replace(state, phase=Phase.ACCEPTED) if state.phase is Phase.PROMISED else state
     if is_finished and result is last:
@@ -200,12 +204,17 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         promise.with_due_date(days[promise.id]) if promise.id in days else promise for promise in state.promises
     )
     due = parse_entry_datetime(payload["due"])
-    shift = due - (state.due or due)
+    shift = due - state.due if state.due else timedelta()
+    capped_due = min(due, state.limit) if state.limit else due
 
     *earlier, current = state.rounds
     if current.answered_at is None:
-        missed_due = current.missed_due or (current.answer_due if "missed" in payload else None)
-        current = replace(current, missed_due=missed_due, answer_due=missed_due or min(due, state.limit or due))
+        missed_due = current.missed_due
+        if not missed_due and "missed" in payload:
+            missed_due = current.answer_due
+        current = replace(current, missed_due=missed_due, answer_due=missed_due or capped_due)
+
+    is_still_overdue = capped_due <= entry.at
 
     return replace(
         state,
@@ -215,7 +224,7 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         promises=promises,
         due=due,
         unpaused_due=state.unpaused_due + shift if state.unpaused_due else None,
-        told=state.told if min(due, state.limit or due) <= entry.at else 0,
+        told=state.told if is_still_overdue else 0,
         rounds=(*earlier, current),
     )
 

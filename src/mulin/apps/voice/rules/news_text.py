@@ -20,6 +20,9 @@ from mulin.core.records.writing import EntryData
 Tone = Literal["good", "late", ""]
 MAX_QUESTION_TITLE_LENGTH = 16  # a longer title is no question
 MAX_DECK_LENGTH = 18
+_SENTENCES_PER_PARAGRAPH = 3
+_OVERDUE_WEIGHT = 5
+_PROMISED_WEIGHT = 4
 
 
 class CommitmentStatus(NamedTuple):
@@ -73,15 +76,16 @@ def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today
     late = sum(state.tone == "late" for state in states) - overdue - unsolved
     not_due = len(states) - on_time - late - overdue - unsolved
 
-    parts = [
-        f"{on_time}件按时办好" if on_time else "",
-        f"{late}件逾期办好" if late else "",
-        f"{unsolved}件未解决，重新办理" if unsolved else "",
-        f"{overdue}件逾期未办好" if overdue else "",
-        f"{not_due}件尚未到期" if not_due else "",
+    counts = [
+        (on_time, "按时办好"),
+        (late, "逾期办好"),
+        (unsolved, "未解决，重新办理"),
+        (overdue, "逾期未办好"),
+        (not_due, "尚未到期"),
     ]
+    parts = [f"{count}件{label}" for count, label in counts if count]
 
-    summary = f"本期共有{len(states)}件承诺事项：" + "，".join(part for part in parts if part) + "。"
+    summary = f"本期共有{len(states)}件承诺事项：" + "，".join(parts) + "。"
     table_note = f"下表列出其中{listed}件，未兑现的优先列出。" if listed < len(states) else ""
     return (summary + table_note, f"以上数据来自公开台账，截至{format_chinese_date(today)}。如有出入，欢迎向社区反映。")
 
@@ -171,7 +175,7 @@ def _narrate_milestone(_key: str, on: date, payload: Payload) -> str:
 
 
 def _narrate_reopening(key: str, on: date, payload: Payload) -> str:
-    judged = bool(payload["share"][1])
+    _solved, judged, _speakers = payload["share"]
     holder = payload["holder_name"]
     if not judged:
         return f"但问题没有解决，已交上一级{holder}重新办理。"
@@ -256,7 +260,8 @@ def write_matter_story(
     for entry in lines:
         if entry.verb in NARRATORS:
             sentences.append(NARRATORS[entry.verb](key, to_local_date(entry.at), entry.payload))
-        if sentences and (entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == 3):
+        ends_paragraph = entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == _SENTENCES_PER_PARAGRAPH
+        if sentences and ends_paragraph:
             paragraphs.append("".join(sentences))
             sentences = []
     if sentences:
@@ -267,17 +272,19 @@ def write_matter_story(
     deck, weight = DECK_BUILDERS[turning_point.verb](turning_point.payload, days_taken)
     if overdue:
         deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
-        weight = max(weight, 5)
+        weight = max(weight, _OVERDUE_WEIGHT)
     elif commitment_deck := _describe_next_commitment(history or lines, today):
         deck, weight = commitment_deck
 
-    state = OUTCOMES.get(turning_point.payload.get("outcome", ""), deck or "办理中")
-    if turning_point.payload.get("outcome") == "solved":
+    outcome = turning_point.payload.get("outcome", "")
+    state = OUTCOMES.get(outcome, deck or "办理中")
+    if outcome == "solved":
         result = next((entry.payload["text"] for entry in reversed(lines) if entry.verb == "delivered"), "")
         title, deck = _choose_solved_matter_headline(key, title, extract_subheading(result), deck)
 
-    was_reopened = any(entry.verb == "reopened" for entry in lines)
-    return MatterStory(title, deck, tuple(paragraphs), weight + was_reopened, state)
+    if any(entry.verb == "reopened" for entry in lines):
+        weight += 1
+    return MatterStory(title, deck, tuple(paragraphs), weight, state)
 
 
 def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tuple[str, int] | None:
@@ -293,8 +300,8 @@ def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tupl
 
     due, owner = min(waiting)
     if due < today:
-        return f"原定{format_chinese_date(due, today)}，尚未办好", 5
-    return f"{owner}承诺{format_chinese_date(due, today)}前办好", 4
+        return f"原定{format_chinese_date(due, today)}，尚未办好", _OVERDUE_WEIGHT
+    return f"{owner}承诺{format_chinese_date(due, today)}前办好", _PROMISED_WEIGHT
 
 
 def extract_subheading(text: str) -> str:
@@ -334,6 +341,7 @@ def _describe_closed_matter(payload: Payload, days: int) -> tuple[str, int]:
     return decks[payload["outcome"]]
 
 
+# For each step that can be a story's latest turn, a function that returns its subheading and news weight.
 DECK_BUILDERS: dict[str, Callable[[Payload, int], tuple[str, int]]] = {
     "settled": _describe_closed_matter,
     "reopened": lambda _payload, _days: ("未解决，重新办理", 6),

@@ -58,7 +58,10 @@ def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, st
     repeats = {}
     for speaker in speakers:
         contacts = [(speaker.name, phone) for phone in speaker.phones]
-        person = speaker.person or next((registered[contact] for contact in contacts if contact in registered), "")
+        registered_namesakes = [registered[contact] for contact in contacts if contact in registered]
+        person = speaker.person
+        if not person and registered_namesakes:
+            person = registered_namesakes[0]
 
         key: tuple[str, ...]
         if person:
@@ -78,8 +81,11 @@ def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, st
 
 def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> Iterator[list[str]]:
     """Yield the voices of each speaker who has more than one."""
+    if not same:
+        return iter(())
+
     by_speaker = defaultdict(list)
-    for voice in voices if same else ():
+    for voice in voices:
         by_speaker[same.get(voice, voice)].append(voice)
     return (group for group in by_speaker.values() if len(group) > 1)
 
@@ -95,7 +101,8 @@ def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
     flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
     for group in group_voices_by_speaker(state.heard, state.same):
-        first = next((voice for voice in group if voice in state.voices and voice not in state.gone), group[0])
+        remaining = [voice for voice in group if voice in state.voices and voice not in state.gone]
+        first = remaining[0] if remaining else group[0]
         flags |= {voice: SpeakerMark(first) for voice in group if voice != first}
     return flags
 
@@ -103,7 +110,8 @@ def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
 def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
     """Record in a matter's state whether a newly linked report is a repeat, only follows it, or is withdrawn."""
     marked_before = state.same or voice in state.gone or voice in state.following
-    if not (marked_before or payload.keys() & {"same_as", "follows", "gone"}):
+    is_marked_now = payload.keys() & {"same_as", "follows", "gone"}
+    if not marked_before and not is_marked_now:
         return state
 
     same = _detach_voice_from_same_speaker_map(state.same, voice)
@@ -121,7 +129,11 @@ def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> 
     """Return the same-author map with one report split off; the reports that pointed to it stay one author's."""
     repeats = [other for other, first in same.items() if first == voice]
     unaffected = {other: first for other, first in same.items() if voice not in {other, first}}
-    return unaffected | dict.fromkeys(repeats[1:], repeats[0] if repeats else "")
+    if not repeats:
+        return unaffected
+
+    new_first, *later_repeats = repeats
+    return unaffected | dict.fromkeys(later_repeats, new_first)
 
 
 def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
