@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.publications.group_posts import GroupPost
 from mulin.core.records.models import Thread
 
-Party = Sequence[SignUp]
+Party = Sequence[SignUp]  # the people of one sign-up; the first stands for them all
 State = SignUp.State
 
 
@@ -37,13 +37,20 @@ def _describe_party(party: Party) -> str:
 
 
 def _is_known_by_line(party: Party) -> bool:
-    return bool(party[0].line_name) or party[0].line_number is not None
+    head = party[0]
+    return bool(head.line_name) or head.line_number is not None
+
+
+def _rank_by_line_number(party: Party) -> tuple[bool, int]:
+    """Sort parties by their line's number, and those without one last."""
+    line_number = party[0].line_number
+    return line_number is None, line_number or 0
 
 
 def _describe_in_list_order(parties: Sequence[Party]) -> str:
     """Return the pasted lines in the order of the list, then the codes of everybody else on one line."""
     pasted_parties = [party for party in parties if _is_known_by_line(party)]
-    pasted_parties.sort(key=lambda party: (party[0].line_number is None, party[0].line_number or 0))
+    pasted_parties.sort(key=_rank_by_line_number)
     lines = [_describe_party(party) for party in pasted_parties]
 
     if codes := sorted(party[0].code for party in parties if not _is_known_by_line(party)):

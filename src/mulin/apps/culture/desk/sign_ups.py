@@ -55,15 +55,23 @@ TITLE = _("报名名单")
 
 
 def _build_sign_up_state_cell(sign_up: SignUp) -> Cell:
-    label, style = (_("志愿者"), DONE) if sign_up.occasion_id and sign_up.state == "in" else STATES[sign_up.state]
-    return Cell(label, style=style, note=_("预留名额") if sign_up.kept else "")
+    is_confirmed_helper = sign_up.occasion_id and sign_up.state == "in"
+    label, style = (_("志愿者"), DONE) if is_confirmed_helper else STATES[sign_up.state]
+    note = _("预留名额") if sign_up.kept else ""
+    return Cell(label, style=style, note=note)
 
 
 def _find_party_by_code(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
     activity = desk.file.row
     code = parse_sign_up_code(typed)
-    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, desk.request.viewer, code) if code else []
-    return next((party for party in parties if (party.head.code, party.head.activity_id) == (code, activity.pk)), None)
+    if not code:
+        return None
+
+    # The viewer's own parties are returned too, so pick the one that was asked for.
+    for party in sign_up_lists.find_sign_up_parties_for_viewer(activity, desk.request.viewer, code):
+        if party.head.code == code and party.head.activity_id == activity.pk:
+            return party
+    return None
 
 
 def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
@@ -136,17 +144,19 @@ def _build_sign_up_export(viewer: Viewer) -> Export | None:
 def _build_sign_up_columns(desk: ActivityDesk, own_column: Column) -> list[Column]:
     """Build the columns shared by the attendee and helper lists, plus `own_column`: the lottery rank or the shift."""
     viewer = desk.request.viewer
-    url = desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else ""
+    list_url = desk.build_page_url("sign_ups")
+    url = "" if desk.request.path == list_url else list_url
 
     def build_name_cell(sign_up: SignUp) -> Cell:
         is_guest = sign_up.person and sign_up.person.guest and not sign_up.unchecked
-        tag_conditions = (
-            (not sign_up.first, _("同行")),
-            (is_guest, pgettext_lazy("one person", "来宾")),
-            (sign_up.unchecked, _("未核对")),
-        )
-        tags = tuple((label, "") for applies, label in tag_conditions if applies)
-        return Cell(sign_up.who, f"{url}?code={sign_up.code}", tags=tags)
+        tags: list[tuple[Any, str]] = []
+        if not sign_up.first:
+            tags.append((_("同行"), ""))
+        if is_guest:
+            tags.append((pgettext_lazy("one person", "来宾"), ""))
+        if sign_up.unchecked:
+            tags.append((_("未核对"), ""))
+        return Cell(sign_up.who, f"{url}?code={sign_up.code}", tags=tuple(tags))
 
     columns = [
         Column(_("姓名"), build_name_cell),
@@ -215,21 +225,24 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         "person__place"
     )
     totals = sign_up_lists.compute_sign_up_totals(activity)
+    tabs = [ListTab(_("全部"))]
+    for state in ("in", "offered", "waiting"):
+        label, _style = STATES[state]
+        tabs.append(ListTab(label, f"?state={state}"))
+    paste_links = desk.list_paste_links() if sign_up_action.offered else []
+
     listing = Listing(
         title=TITLE,
         subtitle=_("报名 %(all)s 人，录取 %(placed)s 人，候补 %(waiting)s 人。") % totals._asdict(),
         parent=desk.parent,
         rows=attendees.order_by(F("rank").asc(nulls_last=True), "pk"),
         columns=_build_sign_up_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),
-        views=[
-            ListTab(_("全部")),
-            *(ListTab(STATES[name][0], f"?state={name}") for name in ("in", "offered", "waiting")),
-        ],
+        views=tabs,
         filters=_build_sign_up_filters(),
         export=_build_sign_up_export(viewer),
         actions={"come": sign_up_action},
         primary="come",
-        links=[*(desk.list_paste_links() if sign_up_action.offered else []), *desk.list_sign_up_check_links()],
+        links=[*paste_links, *desk.list_sign_up_check_links()],
         layout=choose_base_template(request.viewer),
     )
     context = desk.build_context("sign_ups") | {"last": _find_party_by_code(desk, request.GET.get("last", ""))}

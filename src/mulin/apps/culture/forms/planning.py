@@ -50,12 +50,15 @@ class _RoomChoiceForm(forms.Form):
 
     def set_room_choices(self, rooms: Sequence[Facility], home: str, nowhere: object = _("其他地点")) -> None:
         """Set the room choices, each labelled with its number of seats."""
-        self.rooms = {str(room.uuid): room for room in sorted(rooms, key=lambda room: room.place_path != home)}
-        template = _("%(room)s（%(n)s 座）")
-        room_choices = [
-            (room_uuid, template % {"room": room.title, "n": room.capacity} if room.capacity else room.title)
-            for room_uuid, room in self.rooms.items()
-        ]
+        home_rooms_first = sorted(rooms, key=lambda room: room.place_path != home)
+        self.rooms = {str(room.uuid): room for room in home_rooms_first}
+
+        room_choices = []
+        for room_uuid, room in self.rooms.items():
+            label = room.title
+            if room.capacity:
+                label = _("%(room)s（%(n)s 座）") % {"room": room.title, "n": room.capacity}
+            room_choices.append((room_uuid, label))
         self.fields["room"].choices = [("", nowhere), *room_choices]  # type: ignore[attr-defined]
 
 
@@ -164,15 +167,16 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         group_choices: list[tuple[str, Any]] = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
 
         fields: dict[str, Any] = self.fields
-        fields["kind"].choices = [
-            (code, label)
-            for code, label in kinds.list_activity_kind_choices()
-            if not (parent and kinds.KINDS[code].whole)
-        ]
+        kind_choices = kinds.list_activity_kind_choices()
+        if parent:  # a part cannot have parts of its own
+            kind_choices = [(code, label) for code, label in kind_choices if not kinds.KINDS[code].whole]
+        fields["kind"].choices = kind_choices
+
         if place_choices and is_community_alone():
-            place_choices = place_choices[-1:]  # the last entry is the community; the street comes first
+            community_path, community_title = place_choices[-1]  # the street comes first
+            place_choices = [(community_path, community_title)]
             fields["place"].widget = forms.HiddenInput()
-            fields["place"].initial = place_choices[0][0]
+            fields["place"].initial = community_path
 
         fields["place"].choices = place_choices
         fields["group"].required = not (self.works or parent)
@@ -182,8 +186,12 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         if parent or not place_choices:
             del fields["place"]
 
-        first_place_path = place_choices[0][0] if place_choices else ""
-        home = parent.place_path if parent else first_place_path
+        if parent:
+            home = parent.place_path
+        elif place_choices:
+            home, _title = place_choices[0]
+        else:
+            home = ""
         self.set_room_choices(list(bookings.list_bookable_rooms(today)), home)
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
@@ -195,10 +203,14 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         cleaned = self.cleaned_data
         group = self.groups.get(self.cleaned_data["group"])
         path = self.parent.place_path if self.parent else cleaned.get("place")
+        if not path:  # without a choice of place, the activity is held in its group's community
+            group_path = group.place_path if group else ""
+            path = get_community_path(group_path)
+
         return {
             "kind": cleaned["kind"],
             "words": self.to_activity_description(),
-            "place": self.homes[path or get_community_path(group.place_path if group else "")],
+            "place": self.homes[path],
             "when": self.list_planned_occasions(),
             "group": group,
             "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
@@ -271,9 +283,10 @@ class MoveOccasionForm(AddOccasionsForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the occasion's number, its new time and place, and the reason."""
         cleaned = self.cleaned_data
+        (plan,) = self.list_planned_occasions()
         return {
-            "order": self.occasion and self.occasion.order,
-            "to": self.list_planned_occasions()[0],
+            "order": self.occasion.order if self.occasion else None,
+            "to": plan,
             "why": cleaned["why"],
             "key": cleaned["key"],
         }
@@ -352,7 +365,7 @@ class ActivityMoneyForm(ActivityActionForm, money_forms.MoneyForm):
     planned = forms.TypedChoiceField(
         label=_("记录类型"),
         choices=[("no", _("实际收支")), ("yes", _("预算"))],
-        coerce="yes".__eq__,
+        coerce=lambda value: value == "yes",
         widget=forms.RadioSelect,
     )
     field_order = ("planned",)

@@ -26,6 +26,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import require
 
 MAX_SHIFTS_SHOWN = 40
+_MAX_NAMES_IN_REFUSAL = 10
 MARKS = (
     (attendance.THERE, pgettext_lazy("roll", "已到")),
     (attendance.AWAY, gettext_lazy("未到")),
@@ -143,12 +144,9 @@ class ShiftSignUpForm(_ParticipantForm):
     def adapt_fields(self) -> None:
         """Offer the open shifts; one that was filled meanwhile is refused by the action, with the reason."""
         super().adapt_fields()
-        if (
-            self.occasion
-            and self.occasion.starts_at <= self.file.now
-            and may_enter_paper_sign_ups(self.file.row, self.viewer)
-        ):
-            self.fields["signed_on"].required = self.occasion.ends_at <= self.file.now
+        now = self.file.now
+        if self.occasion and self.occasion.starts_at <= now and may_enter_paper_sign_ups(self.file.row, self.viewer):
+            self.fields["signed_on"].required = self.occasion.ends_at <= now
         else:
             del self.fields["signed_on"]
 
@@ -158,19 +156,13 @@ class ShiftSignUpForm(_ParticipantForm):
 
         posted_shift = self.data.get("shift")
         shown_slots = self.file.gaps[:MAX_SHIFTS_SHOWN]
-        shown_slots += [
-            slot
-            for slot in self.file.slots
-            if posted_shift and str(slot.row.uuid) == posted_shift and slot not in shown_slots
-        ]
+        if posted_shift:  # it stays a valid choice even if it has been filled meanwhile
+            posted_slots = [slot for slot in self.file.slots if str(slot.row.uuid) == posted_shift]
+            shown_slots += [slot for slot in posted_slots if slot not in shown_slots]
 
-        gap_template = _("还缺 %(n)s 人")
         choices_by_day = []
         for day, day_slots in group_programme_by_day(shown_slots):
-            choices = [
-                (str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap_template % {'n': slot.gap}}")
-                for slot in day_slots
-            ]
+            choices = [(str(slot.row.uuid), self._format_shift_label(slot)) for slot in day_slots]
             choices_by_day.append((formatting.format_day_with_weekday(day), choices))
         self.set_choices("shift", choices_by_day)
 
@@ -178,7 +170,9 @@ class ShiftSignUpForm(_ParticipantForm):
             self.initial["shift"] = str(shown_slots[0].row.uuid)
 
     def _format_shift_label(self, slot: ProgrammeSlot) -> str:
-        return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
+        shift = slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
+        gap = _("还缺 %(n)s 人") % {"n": slot.gap}
+        return f"{shift} · {gap}"
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the helper and the shift; a sub-activity's shift is booked under that sub-activity's number."""
@@ -210,12 +204,8 @@ class AttendanceForm(ActivityActionForm):
         # Set on the field, so that a refused form that is shown again keeps the version it was based on.
         self.fields["based_on"].initial = attendance.get_attendance_version(self.occasion)
 
-        if (
-            activity.leader
-            and activity.traits.earns
-            and self.occasion.helpers_wanted
-            and str(activity.leader.uuid) != self.viewer.person
-        ):
+        credits_helpers = activity.traits.earns and self.occasion.helpers_wanted
+        if credits_helpers and activity.leader and str(activity.leader.uuid) != self.viewer.person:
             template = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场")
             self.fields["signed"].label = template % {"name": activity.leader.name}
         else:
@@ -250,12 +240,13 @@ class AttendanceForm(ActivityActionForm):
         An absence costs lottery tickets, so it is never assumed.
         """
         cleaned = self.cleaned_data
-        present_marks = {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
+        are_unmarked_present = cleaned.get("rest")
+        present_marks = {attendance.THERE, ""} if are_unmarked_present else {attendance.THERE}
         marked_lines = [(line, mark) for line, _field, mark in self.list_rows()]
-        unmarked_names = [
-            line.name for line, mark in marked_lines if line.sign_up and not mark and "" not in present_marks
-        ]
-        require(not unmarked_names, _("以下人员尚未标记：%(names)s。") % {"names": _("、").join(unmarked_names[:10])})
+        if not are_unmarked_present:
+            unmarked_names = [line.name for line, mark in marked_lines if line.sign_up and not mark]
+            names = _("、").join(unmarked_names[:_MAX_NAMES_IN_REFUSAL])
+            require(not unmarked_names, _("以下人员尚未标记：%(names)s。") % {"names": names})
 
         came: list[Attendee] = [line.who for line, mark in marked_lines if mark in present_marks]
         listed_names = {build_name_key(line.name) for line in self.lines}

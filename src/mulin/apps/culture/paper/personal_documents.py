@@ -18,6 +18,8 @@ from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poste
 
 State = SignUp.State
 ROWS_PER_PAGE = 23  # of an attendance sheet
+_MIN_BLANK_ROWS = 3
+_MAX_HELPERS_TEXT_LENGTH = 2000
 
 
 def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpParty) -> Poster:
@@ -26,9 +28,10 @@ def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpPart
     head = party.head
     activity = details.row
     status = str(head.get_state_display())
-    own_slots = [
-        slot for slot in details.slots if slot.activity == activity and head.occasion_id in (None, slot.row.pk)
-    ]
+    own_slots = [slot for slot in details.slots if slot.activity == activity]
+    if head.occasion_id is not None:  # a helper signs up for one shift
+        own_slots = [slot for slot in own_slots if slot.row.pk == head.occasion_id]
+    open_slots = [slot for slot in own_slots if slot.open]
 
     note = _("如不能参加，请致电告知社区。")
     if head.occasion_id and head.state == State.IN:
@@ -41,10 +44,13 @@ def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpPart
     elif head.state == State.WAITING:
         note = _("如有名额空出，社区会通知您。")
 
-    names = _("、").join(sign_up.who for sign_up in party.shown if sign_up in party.active or not party.active)
+    named_members = party.shown
+    if party.active:  # those who have left are named only if all have
+        named_members = [sign_up for sign_up in party.shown if sign_up in party.active]
+    names = _("、").join(sign_up.who for sign_up in named_members)
     blocks: list[Block] = [
         Facts([(_("活动名称"), activity.title), (_("姓名"), names)]),
-        build_dates_block([slot for slot in own_slots if slot.open] or own_slots),
+        build_dates_block(open_slots or own_slots),
         Framed(status, note, "warm"),
     ]
     title = _("报名号 %(code)s") % {"code": head.code}
@@ -76,14 +82,15 @@ def build_attendance_sheet(print_context: ActivityPrintContext, occasion: Occasi
         ],
         columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *mark_columns],
         rows=rows,
-        blank_rows=max(ROWS_PER_PAGE - len(rows), 3),
+        blank_rows=max(ROWS_PER_PAGE - len(rows), _MIN_BLANK_ROWS),
         row_mm=9,
         **print_context.head,
     )
 
 
 def _list_planned_occasions(print_context: ActivityPrintContext) -> list[ProgrammeSlot]:
-    return [slot for slot in (print_context.file.coming or print_context.file.slots) if not slot.row.cancelled]
+    slots = print_context.file.coming or print_context.file.slots
+    return [slot for slot in slots if not slot.row.cancelled]
 
 
 def list_rostered_helpers(print_context: ActivityPrintContext) -> QuerySet[SignUp]:
@@ -107,7 +114,8 @@ def build_duty_roster(print_context: ActivityPrintContext) -> ListSheet:
         helpers = list(helper_names.get(slot.row.pk, ()))
         if slot.gap:
             helpers.append(_("还缺 %(n)s 人") % {"n": slot.gap})
-        rows.append([when, slot.activity.title, slot.row.where, slot.activity.needs, _("、").join(helpers)[:2000]])
+        helpers_text = _("、").join(helpers)[:_MAX_HELPERS_TEXT_LENGTH]
+        rows.append([when, slot.activity.title, slot.row.where, slot.activity.needs, helpers_text])
 
     headings = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("所需物资"), 6), (_("志愿者"), 6))
     return ListSheet(
@@ -135,6 +143,7 @@ def build_course_certificate(print_context: ActivityPrintContext, proof: Proof, 
         (_("合计"), formatting.format_duration(proof.minutes)),
         (_("编号"), proof.number),
     ]
+    head = print_context.head | {"day": to_local_date(proof.issued_at)}
     return Record(
         title=_("学习证明"),
         number=print_context.file.row.number,
@@ -143,5 +152,5 @@ def build_course_certificate(print_context: ActivityPrintContext, proof: Proof, 
         proof=_("可扫码或在网站输入编号，查验本证明的真伪。"),
         link=f"{check_url}?number={proof.number}",
         scan=_("扫码查验"),
-        **print_context.head | {"day": to_local_date(proof.issued_at)},
+        **head,
     )

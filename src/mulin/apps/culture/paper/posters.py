@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from typing import Literal
 
 from django.utils.translation import gettext as _
 
@@ -19,6 +20,9 @@ from mulin.core.web.public_links import has_public_address
 from mulin.engines import sample
 from mulin.engines.sample.lottery import SCRIPT
 from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, Paragraph, Poster, Table
+
+_CODES_PER_FRAME = 200
+_TICKETS_PER_LINE = 3
 
 
 def _arrange_table_rows_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
@@ -40,7 +44,8 @@ def _describe_part_location(occasion: Occasion, festival_room_ids: Collection[in
 
 def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
     own_slots = [slot for slot in details.slots if slot.activity == details.row]
-    shown_slots = [slot for slot in own_slots if slot in details.coming] or own_slots
+    coming_slots = [slot for slot in own_slots if slot in details.coming]
+    shown_slots = coming_slots or own_slots
     yield build_dates_block(shown_slots)
 
     part_slots = [slot for slot in (details.coming or details.slots) if slot.activity != details.row]
@@ -103,10 +108,18 @@ def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
         timebank_note = _("服务时长将计入爱心储蓄卡。") if activity.traits.earns else ""
         extra_facts.append((_("志愿者"), _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": gap} + timebank_note))
 
-    scan = _("扫码报名") if gap or (details.open and activity.traits.signs_up) else _("扫码查看最新安排")
+    takes_sign_ups = details.open and activity.traits.signs_up
+    scan = _("扫码报名") if gap or takes_sign_ups else _("扫码查看最新安排")
     if extra_facts:
         blocks.append(Facts(extra_facts))
     return [frame.build_poster(activity.traits.title, blocks, scan=scan)]
+
+
+def _build_code_frames(codes: Sequence[str], tone: Literal["good", "plain"]) -> list[Framed]:
+    return [
+        Framed("\u3000".join(codes[start : start + _CODES_PER_FRAME]), tone=tone)
+        for start in range(0, len(codes), _CODES_PER_FRAME)
+    ]
 
 
 def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
@@ -120,21 +133,19 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
         waiting_codes = [lot.ticket.code for lot in lots if not lot.placed]
         counts = {"n": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
         blocks: list[Block] = [
-            Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % counts)
+            Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % counts),
+            Heading(_("中签报名号")),
+            *_build_code_frames(placed_codes, "good"),
+            Heading(_("候补名单（按顺序）")),
+            *_build_code_frames(waiting_codes, "plain"),
+            Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")),
         ]
-        for title, codes in ((_("中签报名号"), placed_codes), (_("候补名单（按顺序）"), waiting_codes)):
-            blocks.append(Heading(title))
-            blocks += [
-                Framed("\u3000".join(codes[start : start + 200]), tone="good" if codes is placed_codes else "plain")
-                for start in range(0, len(codes), 200)
-            ]
-
-        blocks.append(Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")))
         posters.append(frame.build_poster(_("抽签结果"), blocks))
 
     digest = sample.list_hash(tickets)
     pending_text = _("今晚生成，明早公布")
-    day_code_label = _("%(day)s的校验码") % {"day": format_short_date(activity.closed_on) if activity.closed_on else ""}
+    closing_day = format_short_date(activity.closed_on) if activity.closed_on else ""
+    day_code_label = _("%(day)s的校验码") % {"day": closing_day}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
     ticket_rows = [[ticket.code, str(ticket.people), str(ticket.slips)] for ticket in tickets]
     list_blocks = [
@@ -145,7 +156,7 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
                 (_("名额总数"), str(activity.drawn_for)),
             ]
         ),
-        Table(columns * 3, _arrange_table_rows_side_by_side(ticket_rows, 3)),
+        Table(columns * _TICKETS_PER_LINE, _arrange_table_rows_side_by_side(ticket_rows, _TICKETS_PER_LINE)),
         Paragraph(_("名单的 SHA-256 值（截止时已记入公开台账）：")),
         Code(digest),
     ]
@@ -172,9 +183,9 @@ def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
         [_("支出"), amounts.format_amount(planned.went), amounts.format_amount(actual.went)],
     ]
     blocks: list[Block] = [Table([Column(_("摘要"), 2), Column(_("计划"), 2), Column(_("实际"), 3)], rows)]
-    if goal_facts := [
-        (name, text) for name, text in ((_("活动目标"), activity.hope), (_("活动成效"), activity.outcome)) if text
-    ]:
+    all_goal_facts = ((_("活动目标"), activity.hope), (_("活动成效"), activity.outcome))
+    goal_facts = [(name, text) for name, text in all_goal_facts if text]
+    if goal_facts:
         blocks.append(Facts(goal_facts))
 
     money_rows = [

@@ -148,7 +148,8 @@ class ActivityDetails:
     @cached_property
     def money(self) -> list[Money]:
         """Return the income and spending lines of the activity and its sub-activities."""
-        return list(money.list_money_lines(*{self.row.thread, *(slot.activity.thread for slot in self.slots)}))
+        threads = {self.row.thread, *(slot.activity.thread for slot in self.slots)}
+        return list(money.list_money_lines(*threads))
 
     @cached_property
     def gaps(self) -> list[ProgrammeSlot]:
@@ -235,7 +236,6 @@ def list_helper_shift_periods(people: Collection[int], first: datetime, last: da
     """Yield the times at which these people have shifts, for `people.availability`."""
     shifts = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
     shifts = shifts.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)
-    for person_id, starts, ends, uuid in shifts.values_list(
-        "person", "occasion__starts_at", "occasion__ends_at", "uuid"
-    ):
+    rows = shifts.values_list("person", "occasion__starts_at", "occasion__ends_at", "uuid")
+    for person_id, starts, ends, uuid in rows:
         yield BusyPeriod(person_id, starts, ends, str(uuid))

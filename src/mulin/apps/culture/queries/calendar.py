@@ -19,6 +19,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.calendar_feed import FeedEvent
 from mulin.core.i18n.language import choose_localized_name
 
+_OCCASIONS_LOADED_PER_ACTIVITY = 10  # an activity may have several dates in the period, and only its first is shown
+
 
 class CalendarOccasion(NamedTuple):
     """An occasion as plain values for the calendar; `times` is how often a regular activity meets that month."""
@@ -45,7 +47,10 @@ class CalendarOccasion(NamedTuple):
 
 def _build_community_filter(within: str) -> Q:
     """Build the filter for a community's activities plus those of the whole street."""
-    return Q(activity__place_path__in=[within, within.partition("/")[0] + "/"]) if within else Q()
+    if not within:
+        return Q()
+    street_code, _slash, _rest = within.partition("/")
+    return Q(activity__place_path__in=[within, f"{street_code}/"])
 
 
 def _load_calendar_occasions(condition: Q, limit: int | None = None) -> list[CalendarOccasion]:
@@ -55,10 +60,14 @@ def _load_calendar_occasions(condition: Q, limit: int | None = None) -> list[Cal
     # In the order of the remaining fields of `CalendarOccasion`.
     other_columns = ("spot", "cancelled", "room__uuid", "activity__parent", "activity")
     rows = occasions.values_list(*columns, *room_columns, *other_columns)[:limit]
-    return [
-        CalendarOccasion(str(uuid), number, title, kinds.KINDS[kind], starts, ends, (room or "", room_en or ""), *rest)
-        for uuid, number, title, kind, starts, ends, room, room_en, *rest in rows
-    ]
+
+    calendar_occasions = []
+    for uuid, number, title, kind, starts, ends, room_name, room_name_en, *other_values in rows:
+        room = (room_name or "", room_name_en or "")
+        calendar_occasions.append(
+            CalendarOccasion(str(uuid), number, title, kinds.KINDS[kind], starts, ends, room, *other_values)
+        )
+    return calendar_occasions
 
 
 def list_occasions_between(
@@ -77,7 +86,7 @@ def list_occasions_between(
 
     for month_occasions in regular_by_month.values():
         live_occasions = [occasion for occasion in month_occasions if not occasion.cancelled]
-        last_occasion = (live_occasions or month_occasions)[-1]
+        last_occasion = live_occasions[-1] if live_occasions else month_occasions[-1]
         shown_occasion = next((occasion for occasion in live_occasions if occasion.ends > now), last_occasion)
         occasions.append(shown_occasion._replace(times=len(live_occasions)))
 
@@ -92,7 +101,7 @@ def list_next_occasions(now: datetime, until: datetime, *, within: str, most: in
     condition &= ~Q(activity__kind__in=kinds.list_kinds_with_trait("regular"))
 
     next_by_number: dict[str, CalendarOccasion] = {}
-    for occasion in _load_calendar_occasions(condition, most * 10):
+    for occasion in _load_calendar_occasions(condition, limit=most * _OCCASIONS_LOADED_PER_ACTIVITY):
         next_by_number.setdefault(occasion.number, occasion)
 
     return list(next_by_number.values())[:most]
@@ -100,10 +109,11 @@ def list_next_occasions(now: datetime, until: datetime, *, within: str, most: in
 
 def _is_covered_by_festival_event(part: CalendarOccasion, festival_occasions: list[CalendarOccasion]) -> bool:
     """Return whether a sub-activity needs no calendar event: it has no sign-up and is in its festival's hours."""
-    candidates = (occasion for occasion in festival_occasions if part.cancelled or not occasion.cancelled)
-    return not part.kind.signs_up and any(
-        occasion.starts <= part.starts and part.ends <= occasion.ends for occasion in candidates
-    )
+    if part.kind.signs_up:
+        return False
+    if not part.cancelled:  # a cancelled date of the festival covers only cancelled parts
+        festival_occasions = [occasion for occasion in festival_occasions if not occasion.cancelled]
+    return any(occasion.starts <= part.starts and part.ends <= occasion.ends for occasion in festival_occasions)
 
 
 def list_calendar_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:

@@ -112,7 +112,16 @@ class SignUpParty(NamedTuple):
     def head(self) -> SignUp:
         """Return the sign-up whose state stands for all the people who signed up together."""
         offered = [sign_up for sign_up in self.rows if sign_up.state == State.OFFERED]
-        return (offered or self.active or self.rows)[0]
+        best_candidates = offered or self.active or self.rows
+        return best_candidates[0]
+
+
+def _is_readable(sign_up: SignUp) -> bool:
+    return bool(vars(sign_up)["seen"])  # an annotation, which the model does not declare
+
+
+def _has_typed_name(sign_up: SignUp) -> bool:
+    return bool(sign_up.name or not sign_up.person)
 
 
 def _group_sign_ups_for_viewer(sign_ups: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
@@ -127,12 +136,8 @@ def _group_sign_ups_for_viewer(sign_ups: QuerySet[SignUp], viewer: Viewer) -> li
 
     parties = []
     for members in group_sign_ups_into_parties(annotated_sign_ups):
-        may_read_first = vars(members[0])["seen"]
-        shown = [
-            member
-            for member in members
-            if vars(member)["seen"] or (may_read_first and (member.name or not member.person))
-        ]
+        may_read_first = _is_readable(members[0])
+        shown = [member for member in members if _is_readable(member) or (may_read_first and _has_typed_name(member))]
         parties.append(SignUpParty(members, shown))
     return parties
 
@@ -145,7 +150,9 @@ def find_sign_up_parties_for_viewer(activity: Activity, viewer: Viewer, code: st
         for activity_id, parent_id, own_code in own_sign_ups.values_list("activity", "activity__parent", "code"):
             if activity.pk in (activity_id, parent_id):
                 condition |= Q(activity=activity_id, code=own_code)
-    return _group_sign_ups_for_viewer(SignUp.objects.filter(condition), viewer) if condition else []
+    if not condition:
+        return []
+    return _group_sign_ups_for_viewer(SignUp.objects.filter(condition), viewer)
 
 
 def list_own_upcoming_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[SignUp]:
