@@ -88,7 +88,10 @@ def _find_editable_fact(opened: OpenForm, slot: Slot) -> str:
     assignment = opened.setup.get(slot)
     key = "birth_date" if assignment.fact in _FROM_BIRTH_DATE else assignment.fact
     fact = opened.catalogue.get(key)
-    return key if fact and is_editable_fact(fact) and not assignment.source.startswith(HEAD) else ""
+    is_own_fact = not assignment.source.startswith(HEAD)
+    if fact and is_editable_fact(fact) and is_own_fact:
+        return key
+    return ""
 
 
 def _name_fact(fact: Fact) -> str:
@@ -101,6 +104,14 @@ def _list_options(slot: Slot) -> tuple[str, ...]:
         return slot.choices
     is_yes_or_no = "是否" in slot.label or bool(slot.column and slot.column.tick)
     return ("是", "否") if is_yes_or_no else ()
+
+
+def _is_cell_unanswered(row: Row, slot: Slot, source: str, answers: dict[int, dict[str, str | bool]]) -> bool:
+    """Return whether a cell stays empty, and its resident still lives here and has not answered for it."""
+    person = row.item.person
+    if not person or person.left_on is not None or slot.key in answers.get(person.pk, {}):
+        return False
+    return row.item.values.get(source) is None and not row.is_filled(slot)
 
 
 def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
@@ -121,13 +132,10 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
             continue
 
         source = opened.setup.get(slot).source
-        people = frozenset(
-            person.pk
-            for row in rows
-            if (person := row.item.person) and person.left_on is None and slot.key not in answers.get(person.pk, {})
-            if row.item.values.get(source) is None and not row.is_filled(slot)
-            if not row.row or column.number in open_columns[row.row]
-        )
+        unanswered_rows = [row for row in rows if _is_cell_unanswered(row, slot, source, answers)]
+        # A new row has no number; a row that the file came with takes an answer only where its cell is open.
+        open_rows = [row for row in unanswered_rows if not row.row or column.number in open_columns[row.row]]
+        people = frozenset(row.item.person.pk for row in open_rows if row.item.person)
         if not people:
             continue
 

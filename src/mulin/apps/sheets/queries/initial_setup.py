@@ -32,11 +32,12 @@ from mulin.core.places.queries import COMMUNITIES
 from mulin.engines.workbook import Document
 
 _PUBLIC_POSTING = re.compile("公示|张榜|上墙|公布")
-_UNIT = re.compile("(?:填报)?单位(?:名称)?")
-_OF_FAMILIES = re.compile("家庭|户(?![籍口])")
+_REPORTING_UNIT_LABEL = re.compile("(?:填报)?单位(?:名称)?")
+_FAMILY_WORD = re.compile("家庭|户(?![籍口])")
 _HOUSEHOLD_SIZE = re.compile("家庭.{0,3}(?:人口|人数|成员数)|人口数")
 MONTH_DAYS = 30.44
 NAMES = (sources.FACT + "name", sources.FACT + "head_name")
+_IDENTIFYING_SOURCES = {*NAMES, sources.FACT + "id_number"}
 
 
 def is_for_public_posting(opened: OpenForm, title: str) -> bool:
@@ -101,7 +102,9 @@ def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool
     if last and last_month:
         month = shift_month(last_month, titles.count_months_between(last.day, day))
     if is_update and month <= printed_month:  # a list of a past month is brought up to date for a later one
-        month = max(printed_month, min(shift_month(printed_month, 1), day.replace(day=1)))
+        month_after_printed = shift_month(printed_month, 1)
+        latest_month = min(month_after_printed, day.replace(day=1))
+        month = max(printed_month, latest_month)
 
     title = titles.move_title_to_month(printed, month)
     return "" if title == printed else title
@@ -165,18 +168,25 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     assignments = {}
     for previous, slot in pairwise([None, *fields]):
         if slot and slot.key in proposed_sources:
-            is_unsure = mode == RowMode.COUNTS or (
-                mode != RowMode.SOURCE and headings.is_guess(slot, previous, proposed_sources)
-            )
+            is_unsure = mode == RowMode.COUNTS
+            if mode not in {RowMode.COUNTS, RowMode.SOURCE}:
+                is_unsure = headings.is_guess(slot, previous, proposed_sources)
             assignments[slot.key] = SlotAssignment(proposed_sources[slot.key], guessed=is_unsure)
 
     query = opened.setup.query
+    if query is None:
+        query = propose_resident_query(opened, *list_form_title_candidates(opened, title))
+
+    source_name = ""
+    if source and mode == RowMode.SOURCE:
+        source_name = source.name
+
     return replace(
         opened.setup,
         mode=mode,
-        source=source.name if source and mode == RowMode.SOURCE else "",
+        source=source_name,
         slots=assignments,
-        query=propose_resident_query(opened, *list_form_title_candidates(opened, title)) if query is None else query,
+        query=query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
 
@@ -192,14 +202,16 @@ def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: he
     if of_household:
         proposed_sources = headings.drop_ambiguous_household_columns(blanks, proposed_sources)
 
-    is_about_family = of_household or bool(_OF_FAMILIES.search(title))
+    is_about_family = of_household or bool(_FAMILY_WORD.search(title))
     return proposed_sources | headings.propose_member_sources(blanks, find, of_household=is_about_family)
 
 
 def _propose_sources_for_counts(slots: Sequence[Slot], as_list: dict[str, str]) -> dict[str, str]:
     kept_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
     has_named_rows = any(slot.row for slot in slots)
-    proposed = as_list | {slot.key: sources.FACT + "community" for slot in slots if _UNIT.fullmatch(slot.label)}
+    proposed = as_list | {
+        slot.key: sources.FACT + "community" for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)
+    }
 
     counted_sources = {
         key: sources.AS_LABELLED for key, source in proposed.items() if has_named_rows or source not in kept_sources
@@ -244,19 +256,19 @@ def _infer_form_row_meaning(
     ]
     has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
 
-    names_people = any(source in {*NAMES, sources.FACT + "id_number"} for source in proposed.values())
+    names_people = any(source in _IDENTIFYING_SOURCES for source in proposed.values())
     names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
 
-    if _OF_FAMILIES.search(opened.form.title):
+    if _FAMILY_WORD.search(opened.form.title):
         texts += "".join(slot.label for slot in columns)
     return headings.infer_person_or_household_rows(proposed.values(), texts)
 
 
 def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[str, str]) -> bool:
     """Return whether a form of labels and blanks names nobody, and asks for several numbers of residents."""
-    if any(source in {*NAMES, sources.FACT + "id_number"} for source in proposed.values()):
+    if any(source in _IDENTIFYING_SOURCES for source in proposed.values()):
         return False
 
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
@@ -288,10 +300,12 @@ def _find_record_type_for_columns(
     return record_types[0] if insist and record_types else None
 
 
-def _propose_data_for_tick_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
+def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
     """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    own_slots = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
+    own_slots = [
+        slot for slot in unassigned_slots if slot.writable and slot.heads and not headings.is_about_third_party(slot)
+    ]
     # After a household's size, such columns ask how many of its members there are of each.
     keys_before_size = {
         slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)
@@ -305,6 +319,7 @@ def _propose_data_for_tick_columns(opened: OpenForm, unknown: Sequence[Slot]) ->
     )
     proposed_sources = {}
     for slot, measure in zip(own_slots, measures, strict=True):
+        # A label that counts people or households asks for a figure, not for a tick.
         conditions = measure.conditions if measure and measure.households is None else ()
         if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
             proposed_sources[slot.key] = f"{sources.IS}{conditions[0]}"
@@ -314,14 +329,16 @@ def _propose_data_for_tick_columns(opened: OpenForm, unknown: Sequence[Slot]) ->
     return proposed_sources
 
 
-def _propose_fields_from_saved_forms(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
+def _propose_fields_from_saved_forms(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
     """Return the resident fields that workers chose for these headings in other forms, where all agreed."""
     wanted_keys = {
-        slot.key for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)
+        slot.key
+        for slot in unassigned_slots
+        if slot.writable and slot.heads and not headings.is_about_third_party(slot)
     }
     wanted_keys -= {
         slot.key
-        for slot in unknown
+        for slot in unassigned_slots
         if slot.heads and facts.find_fact_by_heading(slot.heads[-1], opened.catalogue.values())
     }
     if not wanted_keys:

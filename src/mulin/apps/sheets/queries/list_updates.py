@@ -69,7 +69,9 @@ def _has_lists_side_by_side(opened: OpenForm) -> bool:
 
 def _list_row_people(opened: OpenForm, item: RowSubject) -> set[UUID]:
     """Return the uuids of those whose row this is; a household's row may bear the name of any member."""
-    return set(item.people if opened.setup.mode == RowMode.HOUSEHOLDS else item.people[:1])
+    if opened.setup.mode == RowMode.HOUSEHOLDS:
+        return set(item.people)
+    return set(item.people[:1])  # the row's own person comes first, before the head of the household
 
 
 def _choose_rows_to_remove(
@@ -82,11 +84,10 @@ def _choose_rows_to_remove(
     """Remove those who have left or no longer belong; a row that the roll cannot judge stays."""
     belonging_uuids = {uuid for item in wanted_subjects for uuid in _list_row_people(opened, item)}
     for match in matches:
-        person = match.person
-        if person and (
-            match.reason == "left" or (person.uuid not in belonging_uuids and person not in undecided_people)
-        ):
-            update.outdated.add(match.row.number)
+        if person := match.person:
+            no_longer_belongs = person.uuid not in belonging_uuids and person not in undecided_people
+            if match.reason == "left" or no_longer_belongs:
+                update.outdated.add(match.row.number)
 
         answer = opened.answers.get(build_fate_key(match.row.number))
         if answer == REMOVE or (match.row.number in update.outdated and answer != KEEP):
@@ -110,13 +111,17 @@ def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) 
     age_slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
     for line in plan.lines:
         for slot in age_slots:
-            sheet_value = rows[line.row].values.get(slot.column.number) if slot.column else None
-            if sheet_value is None or not slot.column or line.item.values.get(opened.setup.get(slot).source) is None:
+            if not slot.column:
+                continue
+            sheet_value = rows[line.row].values.get(slot.column.number)
+            is_age_known = line.item.values.get(opened.setup.get(slot).source) is not None
+            if sheet_value is None or not is_age_known:
                 continue
 
             roll_value = speller.format_slot_value(line.item, slot, report=False)
-            if type(roll_value) is int and (unit := str(sheet_value).lstrip("0123456789 ")) in {"岁", "周岁"}:
-                roll_value = f"{roll_value}{unit}"
+            printed_unit = str(sheet_value).lstrip("0123456789 ")
+            if type(roll_value) is int and printed_unit in {"岁", "周岁"}:  # `isinstance` would let a tick's bool pass
+                roll_value = f"{roll_value}{printed_unit}"
             written_value = None if isinstance(roll_value, list) else format_value_for_column(slot.column, roll_value)
             if written_value is None or not matches_resident_roll_value(sheet_value, written_value):
                 line.changed[slot.key] = roll_value
@@ -169,7 +174,8 @@ def _read_household_numbers(
             numbers.setdefault(item.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
 
     printed_numbers = (str(match.row.values.get(column)) for match in matches.values())
-    next_numbers = count(max((int(number) for number in printed_numbers if number.isdecimal()), default=0) + 1)
+    highest_number = max((int(number) for number in printed_numbers if number.isdecimal()), default=0)
+    next_numbers = count(highest_number + 1)
     for _part, item in placements:
         if item.values.get(HOUSEHOLD_SERIAL) not in numbers:
             numbers[item.values.get(HOUSEHOLD_SERIAL)] = next(next_numbers)
@@ -196,8 +202,9 @@ def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, Wr
             number = slot.column.number
             value = row.values.get(number, row.results.get(number))
             # A sum in a merged cell is owed once, not once for each of its rows.
-            is_repeated_sum = number in row.continued and not isinstance(value, str)
-            is_repeated_sum = is_repeated_sum and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
+            is_repeated_figure = number in row.continued and not isinstance(value, str)
+            is_repeated_sum = is_repeated_figure and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
             cells[slot.key] = None if is_repeated_sum else value
 
-    return cells | {key: value for key, value in line.cells.items() if value is not None} | line.changed
+    filled_cells = {key: value for key, value in line.cells.items() if value is not None}
+    return cells | filled_cells | line.changed

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 
@@ -89,24 +89,24 @@ class _ResidentMatcher:
         )
         # Without a name, only the digits that a masked number shows can find anybody.
         has_nameless_rows = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
-        likely_people = (
-            self.people.values()
-            if has_nameless_rows
-            else {person for name in names for person in self.list_by_name(name)}
-        )
+        likely_people: Collection[Person]
+        if has_nameless_rows:
+            likely_people = self.people.values()
+        else:
+            likely_people = {person for name in names for person in self.list_by_name(name)}
         self.known = facts.load_fact_values(
             likely_people, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False
         )
 
     def list_by_name(self, name: str) -> list[Person]:
-        if is_masked(name):
-            return [
-                person
-                for name_key, namesakes in self.by_name.items()
-                if matches_masked_text(name, name_key)
-                for person in namesakes
-            ]
-        return self.by_name.get(build_name_key(name), [])
+        if not is_masked(name):
+            return self.by_name.get(build_name_key(name), [])
+
+        people = []
+        for name_key, namesakes in self.by_name.items():
+            if matches_masked_text(name, name_key):
+                people += namesakes
+        return people
 
     def get_fact_text(self, person: Person, key: str) -> str:
         """Return one loaded data field of a resident, such as the address, as text."""
@@ -142,6 +142,7 @@ class _ResidentMatcher:
         if masked:
             return namesakes, "masked"
 
+        # Nobody holds the row's number, so a namesake who has a number on the roll is somebody else.
         possible_people = [
             person for person in namesakes if not (has_number and self.get_fact_text(person, "id_number"))
         ]
@@ -160,7 +161,8 @@ class _ResidentMatcher:
 
         if door:
             return namesakes, "other-door"
-        return namesakes, "no-number" if has_number else ""
+        doubt = "no-number" if has_number else ""
+        return namesakes, doubt
 
 
 def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:

@@ -108,7 +108,8 @@ class CellFormatter:
         self.plan = plan
         self.notes = " ".join(opened.form.notes)
         self.withheld = list_withheld_form_fields(opened)
-        self.nothing = (opened.layout.nothing if opened.layout else "") or None
+        nothing_symbol = opened.layout.nothing if opened.layout else ""
+        self.nothing = nothing_symbol or None
         columns = opened.source.columns if opened.source else ()
         self.optional = {FACT + column.key for column in columns if column.optional}
         self.private = {column.key for column in columns if column.private}
@@ -116,9 +117,11 @@ class CellFormatter:
 
         # Columns that share out one fact, as 男 and 女 do, are ticked.
         assignments = [(slot, opened.setup.get(slot)) for slot in opened.slots]
-        test_slots = [(slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)]
-        slot_counts = Counter(fact for _slot, fact in test_slots)
-        self.ticked = {slot.key for slot, fact in test_slots if slot_counts[fact] > 1 and not slot.choices}
+        condition_slots = [
+            (slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)
+        ]
+        slot_counts = Counter(fact for _slot, fact in condition_slots)
+        self.ticked = {slot.key for slot, fact in condition_slots if slot_counts[fact] > 1 and not slot.choices}
 
     def get_constant_value(self, slot: Slot) -> WrittenValue:
         """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
@@ -150,7 +153,8 @@ class CellFormatter:
             return self.nothing
         if isinstance(value, bool) and slot.key in self.ticked:
             return "√" if value else None
-        if assignment.fact == "birth_date" and value and slot.heads and slot.heads[-1] in DAY_PARTS:
+        is_date_part = slot.heads and slot.heads[-1] in DAY_PARTS
+        if assignment.fact == "birth_date" and value and is_date_part:
             return _extract_date_part(value, slot.heads[-1])
 
         is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
@@ -170,7 +174,7 @@ class CellFormatter:
         assignment = self.opened.setup.get(slot)
         value = item.values.get(assignment.source)
         if assignment.fact == "door" and isinstance(value, str) and self.has_entrance_field:
-            value = value.rpartition("单元")[2]
+            _entrance, _separator, value = value.rpartition("单元")
         if self.opened.setup.wall:
             value = self._get_mask(assignment.fact)(value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
@@ -187,10 +191,12 @@ class CellFormatter:
         answer = self._door_answers.get(item.person.pk, {}).get(slot.key) if item.person else None
         if answer is None or slot.key in self.withheld or not gaps.is_open_to_answers(self.opened, slot):
             return None
-        return answer if item.values.get(self.opened.setup.get(slot).source) is None else None
+        roll_value = item.values.get(self.opened.setup.get(slot).source)
+        return answer if roll_value is None else None
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
-        if isinstance(answer, str) and not (slot.column and slot.column.tick and answer):
+        wants_tick = slot.column and slot.column.tick
+        if isinstance(answer, str) and not (wants_tick and answer):
             return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
 
         is_yes = answer is True or answer in value_formats.YES
@@ -221,13 +227,16 @@ class CellFormatter:
             return fact.on_walls if fact else masks.show_value
         if key not in self.private:
             return masks.show_value
-        return fact.on_walls if fact and fact.on_walls is not masks.show_value else masks.hide_text
+        if fact and fact.on_walls is not masks.show_value:
+            return fact.on_walls
+        return masks.hide_text
 
     def mask_for_preview(self, slot: Slot, value: object) -> object:
         """Mask a value for the web page; identity, phone and account numbers are whole only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         fact = self.opened.catalogue.get(key)
-        is_hidden = key in self.private if self.opened.source else fact is not None and fact.is_masked_on_pages
+        is_masked_fact = fact is not None and fact.is_masked_on_pages
+        is_hidden = key in self.private if self.opened.source else is_masked_fact
 
         if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
             return self._get_mask(key)(value)

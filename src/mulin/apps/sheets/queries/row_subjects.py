@@ -12,7 +12,17 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import is_value_within_condition
-from mulin.apps.sheets.rules.setup import FACT, HEAD, HOUSEHOLD_SERIAL, IS, MARKS, MEMBER, OR_NO, RowMode
+from mulin.apps.sheets.rules.setup import (
+    FACT,
+    HEAD,
+    HOUSEHOLD_SERIAL,
+    IS,
+    MARKS,
+    MEMBER,
+    OR_NO,
+    RowMode,
+    SlotAssignment,
+)
 from mulin.apps.sheets.rules.value_formats import NotRecorded, Value, Word
 from mulin.core.exports.row_sources import RowQuery
 from mulin.core.people import facts
@@ -48,7 +58,8 @@ class RowSubject:
 
 def build_empty_row_for_person(person: Person) -> RowSubject:
     """Return a form row's data for a resident, with name and link but no values yet."""
-    return RowSubject(person.name, reverse("people:person", args=[person.uuid]), {}, (person.uuid,), person)
+    url = reverse("people:person", args=[person.uuid])
+    return RowSubject(label=person.name, url=url, people=(person.uuid,), person=person)
 
 
 def sort_in_roll_order(people: Iterable[Person]) -> list[Person]:
@@ -59,7 +70,7 @@ def sort_in_roll_order(people: Iterable[Person]) -> list[Person]:
 def get_fact_word(fact: Fact) -> Word:
     """Return the spellings of a yes/no resident field's name, to match against a form's list of categories."""
     names = [heading for heading in fact.headings if not heading.startswith("是否")]
-    names = names or [fact.headings[0][2:]]  # the first heading without its 是否
+    names = names or [fact.headings[0].removeprefix("是否")]
     return Word(names[0], tuple(names))
 
 
@@ -84,7 +95,7 @@ def _list_form_data_sources(opened: OpenForm) -> set[str]:
 
 
 def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes: str) -> set[str]:
-    keys = {source.split(":")[1] for source in sources if source.startswith(prefixes)}
+    keys = {SlotAssignment(source).fact for source in sources if source.startswith(prefixes)}
     keys |= {key.removesuffix(DETAIL) for key in keys}
     if MARKS in sources and FACT in prefixes:
         keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
@@ -106,7 +117,8 @@ def _map_data_sources_to_values(
 ) -> dict[str, Value]:
     values: dict[str, Value] = {}
     for source in sources:
-        fact = opened.catalogue.get(source.partition(":")[2])
+        _prefix, _colon, fact_key = source.partition(":")
+        fact = opened.catalogue.get(fact_key)
         if source == MARKS:
             values[source] = tuple(
                 get_fact_word(tag) for key, tag in opened.catalogue.items() if roll_values.get(key) is True
@@ -140,19 +152,18 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
 
     if head_sources := [source for source in sources if source.startswith(HEAD)]:
         households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
-        head_by_member = {
-            member.pk: household.head for household in households if household.has_head for member in household.chosen
-        }
+        head_by_member: dict[int, Person] = {}
+        for household in households:
+            if household.has_head:
+                head_by_member |= {member.pk: household.head for member in household.chosen}
+
         head_values = load_facts(set(head_by_member.values()), HEAD)
         for person, item in zip(people, items, strict=True):
             if head := head_by_member.get(person.pk):
                 item.people += (head.uuid,)
-                item.values |= {
-                    source: _convert_resident_value_for_form(
-                        opened.catalogue[source.removeprefix(HEAD)], head_values[head.pk]
-                    )
-                    for source in head_sources
-                }
+                for source in head_sources:
+                    fact = opened.catalogue[source.removeprefix(HEAD)]
+                    item.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
     return items
 
 
@@ -209,9 +220,8 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
 
         values = _map_data_sources_to_values(opened, own_sources.values(), household_values)
         item = build_empty_row_for_person(household.head)
-        item.values = {source: values.get(own_source) for source, own_source in own_sources.items()} | {
-            HOUSEHOLD_SERIAL: number
-        }
+        item.values = {source: values.get(own_source) for source, own_source in own_sources.items()}
+        item.values[HOUSEHOLD_SERIAL] = number
         item.people = tuple(member.uuid for member in household.members)
         items.append(item)
 

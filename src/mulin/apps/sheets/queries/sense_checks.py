@@ -20,15 +20,18 @@ from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import Row, format_value_for_column
 
 MOST_NAMED = 5
-_NAMES = {FACT + "name": FACT, FACT + "head_name": HEAD}
+_OWNER_BY_NAME_SOURCE = {FACT + "name": FACT, FACT + "head_name": HEAD}
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
-_LABELS = (SERIAL, FACT + "street", FACT + "community", FACT + "grid")
+_LABEL_SOURCES = (SERIAL, FACT + "street", FACT + "community", FACT + "grid")
 _SEXES = {"male": "男", "female": "女"}
 
 
 def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
     """Add a question to the plan for whatever in the filled file would make no sense."""
-    rows = {row.number: row for row in opened.layout.rows} if opened.layout and not opened.setup.replace_rows else {}
+    rows = {}
+    if opened.layout and not opened.setup.replace_rows:
+        rows = {row.number: row for row in opened.layout.rows}
+
     plan.questions += _check_dropdowns(opened, plan, rows)
     if opened.setup.mode == RowMode.COUNTS:
         plan.questions += _check_parts(opened, plan)
@@ -36,7 +39,7 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
         plan.questions += _check_owners(opened, plan)
         plan.questions += _check_identity_numbers(opened, plan, rows)
 
-    keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABELS]
+    keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABEL_SOURCES]
     plan.is_empty = all(line.cells.get(key) is None for line in plan.lines for key in keys)
 
 
@@ -65,8 +68,12 @@ def _is_allowed(slot: Slot, value: object) -> bool:
 
 def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
     for slot in opened.slots:
-        has_dropdown = slot.column.has_dropdown if slot.column else bool(slot.blank and slot.blank.kind != "boxes")
-        if not (has_dropdown and slot.choices) or (slot.blank and opened.layout):
+        if slot.column:
+            has_dropdown = slot.column.has_dropdown
+        else:
+            has_dropdown = slot.blank is not None and slot.blank.kind != "boxes"
+        is_beside_table = slot.blank and opened.layout
+        if not has_dropdown or not slot.choices or is_beside_table:
             continue
 
         values = ((line, _read_final_value(line, slot, rows)) for line in plan.lines)
@@ -84,16 +91,24 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) 
             yield question % {"column": slot.label, "names": _name_lines(uploaded_lines)}
 
 
+def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
+    """Return the rows and total rows that a count table came with and keeps, by number."""
+    layout = opened.layout
+    if not layout or opened.setup.replace_rows:
+        return {}
+
+    rows: dict[int, Row] = {}
+    for row in (*layout.rows, *layout.total_rows):  # a table in two halves has two rows of one number
+        earlier_values = rows[row.number].values if row.number in rows else {}
+        rows[row.number] = Row(row.number, values={**earlier_values, **row.values}, open=())
+    return rows
+
+
 def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Question each figure that exceeds its whole; one that Mulin computed is also left out."""
-    layout = opened.layout
     columns = list_columns_or_blanks(opened)
     row_slots = [slot for slot in opened.slots if slot.row]
-    uploaded_rows = (*layout.rows, *layout.total_rows) if layout and not opened.setup.replace_rows else ()
-    rows: dict[int, Row] = {}
-    for row in uploaded_rows:  # a table in two halves has two rows of one number
-        earlier_row = rows.get(row.number)
-        rows[row.number] = Row(row.number, {**(earlier_row.values if earlier_row else {}), **row.values}, ())
+    rows = _index_uploaded_count_rows(opened)
 
     # Each pair is a part's cell and its whole's cell, a cell being a line and a slot.
     cell_pairs = []
@@ -150,19 +165,21 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     if setup.mode == RowMode.HOUSEHOLDS or is_known_household:
         return
 
-    owner = FACT
+    owner = FACT  # whose name stands last before a column: the resident's, or with `HEAD` the head's
     own_sources = set()
     for slot in opened.slots:
         assignment = setup.get(slot)
-        owner = _NAMES.get(assignment.source, owner)
+        owner = _OWNER_BY_NAME_SOURCE.get(assignment.source, owner)
         if not assignment.source.startswith(FACT) or assignment.fact not in _IDENTITY_FACTS:
             continue
 
         is_misplaced = setup.is_about_household or (owner == HEAD and assignment.source in own_sources)
         if owner == FACT:
             own_sources.add(assignment.source)
+        if not is_misplaced:
+            continue
 
-        lines = [line for line in plan.lines if is_misplaced and line.is_filled(slot) and not _is_head(line)]
+        lines = [line for line in plan.lines if line.is_filled(slot) and not _is_head(line)]
         for line in lines:
             line.cells[slot.key] = None
         if lines:
@@ -178,12 +195,14 @@ def _is_head(line: PlannedRow) -> bool:
 
 def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
     """Question a sex or a birth date that contradicts the identity number beside it."""
+    # The slots about one person: those with the same prefix and, in a small table, on the same line.
     blocks: dict[tuple[str, int], dict[str, Slot]] = {}
     for slot in opened.slots:
         assignment = opened.setup.get(slot)
         if assignment.source.startswith((FACT, HEAD, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
-            block = assignment.source.removesuffix(assignment.fact), slot.blank.line if slot.blank else 0
-            blocks.setdefault(block, {}).setdefault(assignment.fact, slot)
+            owner_prefix = assignment.source.removesuffix(assignment.fact)
+            line_number = slot.blank.line if slot.blank else 0
+            blocks.setdefault((owner_prefix, line_number), {}).setdefault(assignment.fact, slot)
 
     for slots in blocks.values():
         if "id_number" in slots and len(slots) > 1:
@@ -206,5 +225,6 @@ def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], ro
     birth_date = values.get("birth_date")
     is_a_day = isinstance(birth_date, date) or re.match(r"(?:19|20)\d\d", str(birth_date))
     # A spreadsheet stores 1940年10月 as the first of the month.
-    written_date = birth_date.strftime("%Y-%m") if isinstance(birth_date, date) and birth_date.day == 1 else birth_date
-    return has_other_sex or bool(is_a_day and not matches_resident_roll_value(written_date, extract_birth_date(number)))
+    if isinstance(birth_date, date) and birth_date.day == 1:
+        birth_date = birth_date.strftime("%Y-%m")
+    return has_other_sex or bool(is_a_day and not matches_resident_roll_value(birth_date, extract_birth_date(number)))

@@ -23,6 +23,7 @@ from mulin.core.refusals import Refusal, require
 FOR_EACH = "for-each"  # the answer that a copy is wanted for everybody in the selection
 RECORD = "record"  # the answer that holds a record's key
 MOST_COPIES = 300
+_MAX_QUOTED_LENGTH = 40  # characters of an unknown key that a refusal repeats
 _INCLUDES_HEAD = re.compile("(?<!不)(?:含|包括)(?:户主|本人|申请人)|第一行.{0,3}(?:户主|本人)")
 
 
@@ -53,9 +54,9 @@ def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
         households = [household_by_person[person] for person in people]
 
     has_members = any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots)
-    all_members = (
-        list(dict.fromkeys(member for household in households for member in household.members)) if has_members else []
-    )
+    all_members = []
+    if has_members:
+        all_members = list(dict.fromkeys(member for household in households for member in household.members))
     member_rows = dict(zip(all_members, row_subjects.load_member_rows(opened, all_members, log=log), strict=True))
     for item, household in zip(items, households, strict=True):
         plan.lines += _plan_copies(speller, item, _list_members(opened, item, household, member_rows))
@@ -92,7 +93,8 @@ def _list_members(
     texts = " ".join((*opened.form.notes, *(slot.hint for slot in opened.slots)))
     is_left_out = is_named_above and not _INCLUDES_HEAD.search(texts)
     listed_members = [members[member] for member in home.members if member in members]
-    listed_members = [member for member in listed_members if not (is_left_out and member.person == item.person)]
+    if is_left_out:
+        listed_members = [member for member in listed_members if member.person != item.person]
 
     # The roll knows only how members are related to the head.
     asks_relation_to_head = any(
@@ -113,7 +115,7 @@ def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[Row
 
     item.people = tuple(dict.fromkeys((*item.people, *(uuid for member in members for uuid in member.people))))
     copies = []
-    for start in range(0, max(1, len(members)), lines_per_copy):
+    for start in range(0, max(1, len(members)), lines_per_copy):  # one copy even without members
         copy_members = members[start : start + lines_per_copy]
         cells = {
             slot.key: speller.format_slot_value(copy_members[_get_line(slot) - 1], slot)
@@ -138,7 +140,7 @@ def plan_form_for_one_record(speller: CellFormatter) -> None:
     key = opened.answers.get(RECORD) or find_printed_record_key(opened, source)
     require(key, _("请先填写该表对应的编号。"))
     items = row_subjects.load_non_resident_record_rows(opened, [key])
-    require(items, _("未找到“%(key)s”，请核对编号。") % {"key": key[:40]})
+    require(items, _("未找到“%(key)s”，请核对编号。") % {"key": key[:_MAX_QUOTED_LENGTH]})
 
     line = speller.build_planned_row(items[-1], [slot for slot in opened.slots if slot.writable])
     speller.plan.lines = [line]
