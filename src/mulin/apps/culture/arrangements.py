@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from functools import partial
+from itertools import chain
 
 from django.db.models import Count
 from django.urls import reverse
@@ -59,11 +60,8 @@ def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
 
 def _list_people_in_oversized_parties(activity: Activity) -> list[Person]:
     seatless_sign_ups = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
-    oversized_parties = (
-        seatless_sign_ups.values("code")
-        .annotate(size=Count("pk"))
-        .filter(size__gt=(activity.places or 0) - activity.kept)
-    )
+    drawn_seats = (activity.places or 0) - activity.kept
+    oversized_parties = seatless_sign_ups.values("code").annotate(size=Count("pk")).filter(size__gt=drawn_seats)
     oversized_sign_ups = seatless_sign_ups.filter(code__in=oversized_parties.values("code"))
     return list(Person.with_guests.filter(pk__in=oversized_sign_ups.values("person")))
 
@@ -100,24 +98,20 @@ def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> 
 
     For somebody who died or moved away, a successor is asked for when that is recorded.
     """
-    if activity.group and activity.group.ended_on and activity.group.ended_on <= day:
+    group = activity.group
+    if group and group.ended_on and group.ended_on <= day:
         return True
 
-    if (
-        activity.leader_id is None
-        and activity.group
-        and activity.group.kind not in {GroupKind.ASSOCIATION, GroupKind.TEAM}
-    ):
-        return False  # its staff run it
+    is_run_by_staff = group is not None and group.kind not in {GroupKind.ASSOCIATION, GroupKind.TEAM}
+    if activity.leader_id is None and is_run_by_staff:
+        return False
 
     announced_on = to_local_date(activity.thread.opened_at)
     relevant_offices = [office for office in offices if office.ends_on is None or office.ends_on >= announced_on]
-    if any(office.person and office.person.left_on for office in relevant_offices):
+    if not relevant_offices or any(office.person and office.person.left_on for office in relevant_offices):
         return False
 
-    return bool(relevant_offices) and all(
-        office.ends_on is not None and office.ends_on < day for office in relevant_offices
-    )
+    return all(office.ends_on is not None and office.ends_on < day for office in relevant_offices)
 
 
 def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
@@ -135,9 +129,8 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
     )
     counts_by_activity = _count_sign_ups(activities)
     today = to_local_date(now)
-    history = HoursHistory(
-        occasion.room_id for occasions in occasions_by_activity.values() for occasion in occasions if occasion.room_id
-    )
+    all_occasions = chain.from_iterable(occasions_by_activity.values())
+    history = HoursHistory(occasion.room_id for occasion in all_occasions if occasion.room_id)
     offices = Office.objects.filter(group__in={activity.group_id for activity in activities if activity.group_id})
     offices_by_group: dict[int | None, list[Office]] = defaultdict(list)
     for office in offices.select_related("person"):
@@ -184,9 +177,10 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
         if activity.places and counts.people:
             text = f"“{title}”：名额已减少，不够您和同行人员一起参加。如仍想参加，请分开报名或减少人数。"
             too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额已减少，请分开报名", title=title)))
+            has_oversized_party = counts.largest > activity.places - activity.kept
             yield replace(
                 base,
-                obstacle=too_few if counts.largest > activity.places - activity.kept else None,
+                obstacle=too_few if has_oversized_party else None,
                 people=partial(_list_people_in_oversized_parties, activity),
             )
 

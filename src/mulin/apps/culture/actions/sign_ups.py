@@ -37,6 +37,7 @@ from mulin.core.refusals import Refusal, require
 
 Stage = Activity.Stage
 State = SignUp.State
+_MAX_STORED_CODES = 20  # that a repeated request gets back
 
 
 def _may_act_for_person(locked: ActivityTransaction, person: Person | None) -> bool:
@@ -45,6 +46,11 @@ def _may_act_for_person(locked: ActivityTransaction, person: Person | None) -> b
     if person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)):
         return True
     return locked.actor_is_organiser
+
+
+def _may_act_for_participant(locked: ActivityTransaction, participant: Participant) -> bool:
+    person = participant if isinstance(participant, Person) else None
+    return _may_act_for_person(locked, person)
 
 
 def _build_sign_up(
@@ -67,10 +73,12 @@ def _build_sign_up(
 
 def pick_sign_up_code(taken: Collection[str]) -> str:
     """Return a random sign-up code that is not yet taken."""
+    # Four digits, or six once a third of the four-digit codes are taken.
     lowest_code = 1000 if len(taken) < 3000 else 100_000
-    while (code := str(lowest_code + secrets.randbelow(9 * lowest_code))) in taken:
-        continue
-    return code
+    while True:
+        code = str(lowest_code + secrets.randbelow(9 * lowest_code))
+        if code not in taken:
+            return code
 
 
 class _SignUpRoster:
@@ -102,7 +110,9 @@ class _SignUpRoster:
 
     def has_unlinked_namesake(self, person: Person) -> bool:
         """Return whether a resident's name is on the list without being linked to a resident's record."""
-        return not person.guest and not person.left_on and False in self.names.get(person.name_key, ())
+        if person.guest or person.left_on:
+            return False
+        return not all(self.names.get(person.name_key, ()))
 
     def add_party(self, party: Sequence[SignUp], *, namesake: bool = False) -> str:
         """Add people who sign up together (a party) to the list and return their code, refusing duplicates.
@@ -116,7 +126,7 @@ class _SignUpRoster:
             namesake_residency = self.names.get(build_name_key(sign_up.who), set())
             require(sign_up.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % details)
             if not namesake and namesake_residency:
-                all_are_residents = False not in namesake_residency and sign_up.is_resident
+                all_are_residents = all(namesake_residency) and sign_up.is_resident
                 if not all_are_residents:
                     raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % details)
 
@@ -167,6 +177,22 @@ def _is_actor_or_household(sign_up: SignUp, by: Viewer) -> bool:
     return str(sign_up.person.uuid) == by.person or household.exists()
 
 
+def _link_to_namesake(
+    locked: ActivityTransaction, roster: _SignUpRoster, party: Sequence[Participant], *, is_confirmed: bool
+) -> str:
+    """Give a resident who comes alone the unlinked sign-up under their name; return its code, or "" if none."""
+    person, *companions = party
+    if companions or not isinstance(person, Person) or not roster.has_unlinked_namesake(person):
+        return ""
+
+    code = link_sign_up_to_resident(locked, person, is_confirmed=is_confirmed)
+    if not code:
+        return ""
+
+    roster.people.add(person.pk)
+    return code
+
+
 def sign_up_parties(
     *,
     number: str,
@@ -190,7 +216,7 @@ def sign_up_parties(
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         for party in parties:
-            if not party or not _may_act_for_person(locked, party[0] if isinstance(party[0], Person) else None):
+            if not party or not _may_act_for_participant(locked, party[0]):
                 raise Http404
 
         if kept and not locked.actor_is_organiser:
@@ -212,33 +238,27 @@ def sign_up_parties(
         entrants = []
         named_residents = []
         linked_codes = set()
+        may_link = not namesake and not kept
         for party in parties:
-            lone_person = (
-                party[0] if len(party) == 1 and isinstance(party[0], Person) and not (namesake or kept) else None
-            )
-            if (
-                lone_person
-                and roster.has_unlinked_namesake(lone_person)
-                and (code := link_sign_up_to_resident(locked, lone_person, is_confirmed=same))
-            ):
-                codes.append(code)
-                linked_codes.add(code)
-                roster.people.add(lone_person.pk)
+            linked_code = _link_to_namesake(locked, roster, party, is_confirmed=same) if may_link else ""
+            if linked_code:
+                codes.append(linked_code)
+                linked_codes.add(linked_code)
                 continue
 
             state = _choose_party_sign_up_state(locked, len(party), roster.size, has_reserved_seat=kept)
-            party_sign_ups = [_build_sign_up(locked, party[0], state=state, kept=kept)]
-            party_sign_ups += [
-                _build_sign_up(locked, companion, party_sign_ups[0].person, state=state, kept=kept)
-                for companion in party[1:]
+            first_participant, *companions = party
+            first_sign_up = _build_sign_up(locked, first_participant, state=state, kept=kept)
+            companion_sign_ups = [
+                _build_sign_up(locked, companion, comes_with=first_sign_up.person, state=state, kept=kept)
+                for companion in companions
             ]
-            named_residents += [sign_up for sign_up in party_sign_ups[1:] if sign_up.name and sign_up.is_resident]
+            party_sign_ups = [first_sign_up, *companion_sign_ups]
+            named_residents += [sign_up for sign_up in companion_sign_ups if sign_up.name and sign_up.is_resident]
             codes.append(roster.add_party(party_sign_ups, namesake=namesake))
 
-            require(
-                not (kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)),
-                _("不能将预留名额给本人或家人，请交由他人办理。"),
-            )
+            favours_own_household = kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)
+            require(not favours_own_household, _("不能将预留名额给本人或家人，请交由他人办理。"))
 
             if state == State.ENTERED:
                 entrants += party_sign_ups
@@ -253,7 +273,7 @@ def sign_up_parties(
         if on_paper:
             paper_sign_ups.add_sign_ups_to_lottery(locked, [code for code in codes if code not in linked_codes])
 
-        locked.store_result(" ".join(codes[:20]))
+        locked.store_result(" ".join(codes[:_MAX_STORED_CODES]))
 
     return codes
 
@@ -281,10 +301,7 @@ def sign_up_helpers(
     sign-up afterwards gives its day as `signed_on`.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
-        if not all(
-            _may_act_for_person(locked, participant if isinstance(participant, Person) else None)
-            for participant in people
-        ):
+        if not all(_may_act_for_participant(locked, participant) for participant in people):
             raise Http404
         if locked.earlier_result is not None:
             return locked.earlier_result.split()
@@ -314,7 +331,7 @@ def sign_up_helpers(
         availability.require_helpers_available(periods)
 
         SignUp.objects.bulk_create(shift_sign_ups)
-        locked.store_result(" ".join(codes[:20]))
+        locked.store_result(" ".join(codes[:_MAX_STORED_CODES]))
 
     return codes
 
@@ -334,7 +351,8 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
         party = _list_party_sign_ups_or_404(locked, code)
         offered = [sign_up for sign_up in party if sign_up.state == State.OFFERED]
         party = offered or party  # one of a party may have waited alone
-        if locked.is_replay or (party and party[0].state == State.IN):
+        has_accepted = bool(party) and party[0].state == State.IN
+        if locked.is_replay or has_accepted:
             return
 
         last_start = waiting_list_offers.find_last_occasion_start_time(locked.activity)
@@ -358,7 +376,9 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
     drop_date_notices_for_leavers(locked, [sign_up.person for sign_up in sign_ups])
 
     if first_sign_up.occasion:
-        leader = activity.leader or (activity.parent.leader if activity.parent else None)
+        leader = activity.leader
+        if not leader and activity.parent:
+            leader = activity.parent.leader
         if leader != first_sign_up.person:
             text = f"{format_spoken_time(first_sign_up.occasion.starts_at)}的场次有一名志愿者退出，需要补人。"
             locked.notify_people([(leader, activity.number, text)])
@@ -384,7 +404,8 @@ def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: s
         if party and not _may_act_for_person(locked, party[0].person):
             party = [sign_up for sign_up in party if _may_act_for_person(locked, sign_up.person)]
 
-        party = [sign_up for sign_up in party if not only or str(sign_up.uuid) == only]
+        if only:
+            party = [sign_up for sign_up in party if str(sign_up.uuid) == only]
         if locked.is_replay or not party:
             return
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import Http404, HttpResponse
@@ -63,9 +63,15 @@ def _may_create_activity(request: Request) -> bool:
     )
 
 
+class _Flag(NamedTuple):
+    label: Text
+    condition: Q
+
+
 def _filter_activities_by_community(rows: QuerySet[Activity], paths: list[str]) -> QuerySet[Activity]:
     """Filter activities by community, always including those of the whole sub-district."""
-    return rows.filter(place_path__in=[*paths, *(path.partition("/")[0] + "/" for path in paths)])
+    subdistrict_codes = [path.split("/")[0] for path in paths]
+    return rows.filter(place_path__in=[*paths, *(f"{code}/" for code in subdistrict_codes)])
 
 
 @declare_page_access(signed_in=True)
@@ -77,7 +83,8 @@ def list_managed_activities(request: Request) -> HttpResponse:
 
     active_sign_ups = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)
     rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
-    if viewer.grants and not (request.GET.get("kind") or request.GET.get("q")):  # a stall is found under its festival
+    is_searching = request.GET.get("kind") or request.GET.get("q")
+    if viewer.grants and not is_searching:  # a stall is found under its festival
         rows = rows.filter(parent=None)
     recorded_activities = Activity.objects.filter(viewer.build_scope_filter(RUN_PERMISSION)).exclude(
         thread__state="cancelled"
@@ -86,16 +93,17 @@ def list_managed_activities(request: Request) -> HttpResponse:
 
     own_or_parts = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
     lacks_helpers = Exists(activities.list_understaffed_occasions(now).filter(own_or_parts))
-    flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺志愿者"), Q(short=True))}
+    flags = {"open": _Flag(_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": _Flag(_("缺志愿者"), Q(short=True))}
     live_occasions = Occasion.objects.filter(cancelled=False)
 
     def build_title_cell(activity: Any) -> Cell:
-        tags = ((flags["helpers"][0], "warm"),) if activity.short else ()
+        tags = ((flags["helpers"].label, "warm"),) if activity.short else ()
         if activity.thread.public:
             url = reverse("culture:keep", args=[activity.number])
         else:
-            url = reverse("worklog:event", args=[activity.number, 1])
-        return Cell(activity.title, url, activity.number, tags=tags)
+            first_order = 1
+            url = reverse("worklog:event", args=[activity.number, first_order])
+        return Cell(activity.title, href=url, note=activity.number, tags=tags)
 
     links = []
     if viewer.can_somewhere(RUN_PERMISSION):
@@ -122,7 +130,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
         ],
         views=[
             ListTab(_("未结束")),
-            *(ListTab(label, f"?only={name}") for name, (label, _condition) in flags.items()),
+            *(ListTab(flag.label, f"?only={name}") for name, flag in flags.items()),
             ListTab(_("已结束"), "?over=1"),
         ],
         filters=[
@@ -137,8 +145,8 @@ def list_managed_activities(request: Request) -> HttpResponse:
             ChoiceFilter(
                 "only",
                 _("只看"),
-                [(name, label) for name, (label, _condition) in flags.items()],
-                apply=lambda activity_rows, ticked: activity_rows.filter(*(flags[name][1] for name in ticked)),
+                [(name, flag.label) for name, flag in flags.items()],
+                apply=lambda activity_rows, ticked: activity_rows.filter(*(flags[name].condition for name in ticked)),
             ),
             DateFilter(_("日期"), "at__date"),
         ],
@@ -308,10 +316,9 @@ def _suggest_next_activity_step(
     if actions["posted"].offered:
         return _("已抽签，请打印并张贴结果。"), "posted"
 
-    if unrolled_count := len(unrolled):
-        text = ngettext("有 %(n)s 场的点名册尚未录入。", "有 %(n)s 场的点名册尚未录入。", unrolled_count) % {
-            "n": unrolled_count
-        }
+    if unrolled:
+        count = len(unrolled)
+        text = ngettext("有 %(n)s 场的点名册尚未录入。", "有 %(n)s 场的点名册尚未录入。", count) % {"n": count}
         return text, build_occasion_link(unrolled[0], _("录入点名册"), "roll", "list-checks")
     if details.open and activity.traits.signs_up:
         return "", Link(_("登记报名"), desk.build_page_url("sign_ups", do="come"), "plus")
@@ -343,6 +350,12 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
             activity.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list"
         )
         paste_links = desk.list_paste_links() if activity.traits.signs_up and details.open else []
+        latest_sign_ups = sign_ups.none()
+        sign_up_totals = None
+        if activity.traits.signs_up:
+            latest_sign_ups = sign_ups.select_related("person").order_by("-pk")[:LATEST]
+            sign_up_totals = sign_up_lists.compute_sign_up_totals(activity)
+
         current_slots = [*(slot for slot in details.past if slot.unrolled), *details.coming]
         past_slots = [slot for slot in details.past if not slot.unrolled]
         return desk.build_context("keep") | {
@@ -352,8 +365,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
             "status": build_activity_state_cell(activity, over=not details.open),
             "current": current_slots[:DATES],
             "past": past_slots[-DATES:],
-            "latest": sign_ups.select_related("person").order_by("-pk")[:LATEST] if activity.traits.signs_up else [],
-            "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up else None,
+            "latest": latest_sign_ups,
+            "sums": sign_up_totals,
             "real": money.build_money_table(details.money, MONEY_KINDS),
             "planned": money.build_money_table(details.money, MONEY_KINDS, planned=True),
             "history": list_activity_history(activity),

@@ -36,6 +36,11 @@ STATES = {
 }
 
 
+def _build_state_tab(state: str) -> ListTab:
+    label, _style = STATES[state]
+    return ListTab(label, f"?state={state}")
+
+
 def build_association_state_cell(association: Association) -> Cell:
     """Return the table cell for an association's state; an open filing request shows as awaiting review."""
     label, style = STATES[APPLIED if association.applied_at else association.state]
@@ -45,10 +50,11 @@ def build_association_state_cell(association: Association) -> Cell:
 def list_filing_requirements() -> list[tuple[Text, list[associations.FilingRequirements]]]:
     """Return the requirements of each filing step, the newest local ones first and the defaults last."""
     local_rules = list(FilingRule.objects.order_by("-starts_on", "-pk"))
-    return [
-        (label, [*(rule.terms for rule in local_rules if rule.step == step), associations.DEFAULT_REQUIREMENTS[step]])
-        for step, label in FilingRule.Step.choices
-    ]
+    requirements_by_step: list[tuple[Text, list[associations.FilingRequirements]]] = []
+    for step, label in FilingRule.Step.choices:
+        local_requirements = [rule.terms for rule in local_rules if rule.step == step]
+        requirements_by_step.append((label, [*local_requirements, associations.DEFAULT_REQUIREMENTS[step]]))
+    return requirements_by_step
 
 
 def _filter_associations_by_state(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[Association]:
@@ -115,7 +121,8 @@ def build_association_listing(request: Request) -> Listing:
         )
 
     def filter_places(rows: QuerySet[Association], paths: list[str]) -> QuerySet[Association]:
-        return rows.filter(Q(group__place__path__in=paths) | Q(group__place__parent=None))
+        is_of_subdistrict = Q(group__place__parent=None)
+        return rows.filter(Q(group__place__path__in=paths) | is_of_subdistrict)
 
     return Listing(
         title=pgettext_lazy("menu", "社团"),
@@ -141,7 +148,8 @@ def build_association_listing(request: Request) -> Listing:
         ],
         views=[
             ListTab(_("全部")),
-            *(ListTab(STATES[name][0], f"?state={name}") for name in (associations.IDEA, APPLIED)),
+            _build_state_tab(associations.IDEA),
+            _build_state_tab(APPLIED),
             ListTab(_("已备案或登记"), "?state=filed&state=registered"),
         ],
         filters=[

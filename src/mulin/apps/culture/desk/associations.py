@@ -246,20 +246,23 @@ def _build_money_actions(
 def _build_account_year_context(request: Request, association: Association) -> dict[str, Any]:
     """Return the context for the requested year's account; by default last year if still owed, else this year."""
     today = timezone.localdate()
-    years = list(range(today.year, to_local_date(association.thread.opened_at).year - 1, -1))
+    first_year = to_local_date(association.thread.opened_at).year
+    years = sorted(range(first_year, today.year + 1), reverse=True)
     accounts = {account.year: account for account in association.accounts.all()}
 
     last_year = today.year - 1
     last_account = accounts.get(last_year)
-    owes_last_year = queries.owes_annual_account(association, last_year) and not (last_account and last_account.whole)
+    is_last_year_posted = last_account is not None and last_account.whole
+    owes_last_year = queries.owes_annual_account(association, last_year) and not is_last_year_posted
     default_year = last_year if owes_last_year else today.year
     chosen_year = next((year for year in years if str(year) == request.GET.get("year")), default_year)
 
     figures = queries.compute_annual_figures(association, chosen_year, today)
     account = accounts.get(chosen_year)
-    is_up_to_date = (
-        account and queries.parse_posted_figures(account) == figures and (account.whole or chosen_year == today.year)
-    )
+    is_up_to_date = False
+    if account and queries.parse_posted_figures(account) == figures:
+        is_up_to_date = account.whole or chosen_year == today.year
+
     return {
         "years": years,
         "chosen": chosen_year,
@@ -288,7 +291,8 @@ def _suggest_next_association_step(
         return _("上年度账目尚未公示。"), "post"
 
     is_active = association.state in associations.ACTIVE
-    return "", _build_new_activity_link(association) if is_active else "wake"
+    next_step = _build_new_activity_link(association) if is_active else "wake"
+    return "", next_step
 
 
 def _build_new_activity_link(association: Association) -> Link:
@@ -334,23 +338,25 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         "table": money.build_money_table(lines, KINDS),
     }
 
+    url = request.path
+    if "year" in request.GET:
+        url += f"?year={year_context['chosen']}"
+    list_route = "culture:associations_desk" if is_staff else "culture:associations"
+
     record = Record(
         title=association.group.title,
         number=number,
-        url=f"{request.path}?year={year_context['chosen']}" if "year" in request.GET else request.path,
-        parent=Link(
-            pgettext_lazy("menu", "社团"), reverse("culture:associations_desk" if is_staff else "culture:associations")
-        ),
+        url=url,
+        parent=Link(pgettext_lazy("menu", "社团"), reverse(list_route)),
         template="culture/association_keep.html",
         facts="culture/association_facts.html",
         dated=association,
         context=lambda: context | {"history": build_register_timeline(association.thread, ENTRIES)},
         layout="desk.html" if is_staff else "base.html",
     )
-    links = (
-        [_build_new_activity_link(association)]
-        if association.state not in {associations.CLOSED, associations.ASLEEP}
-        else []
-    )
+
+    links = []
+    if association.state not in {associations.CLOSED, associations.ASLEEP}:
+        links.append(_build_new_activity_link(association))
     links.append(Link(_("预览公开页面"), reverse("culture:association", args=[number]), "eye", _("资料和成员")))
     return serve_record(request, record, page_actions, next_step=next_step, links=links)

@@ -78,7 +78,8 @@ def _list_selectable_courses(viewer: Viewer, chosen: int | None = None) -> Query
 def _build_lesson_state_cell(lesson: Lesson) -> Cell:
     label, style = STATES[lesson.state]
     was_returned = lesson.state == State.DRAFT and lesson.note
-    return Cell(label, style=style, tags=((_("退回修改"), "gold"),) if was_returned else ())
+    tags = ((_("退回修改"), "gold"),) if was_returned else ()
+    return Cell(label, style=style, tags=tags)
 
 
 def _describe_lesson_media_type(lesson: Lesson) -> str:
@@ -102,6 +103,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
         )
         return reverse("culture:lesson_keep", args=[lesson.number])
 
+    state_labels = {name: label for name, (label, _style) in STATES.items()}
     lessons = Lesson.objects.select_related("thread", "place", "course").defer("text", "captions")
     new_action = Action(
         _("新建课时"),
@@ -129,11 +131,11 @@ def list_managed_lessons(request: Request) -> HttpResponse:
         ],
         views=[
             ListTab(_("全部")),
-            *(ListTab(STATES[name][0], f"?state={name}") for name in ("draft", "review", "published")),
+            *(ListTab(state_labels[name], f"?state={name}") for name in ("draft", "review", "published")),
         ],
         filters=[
             SearchFilter(_("标题、主讲人或编号"), ["title", "teacher", "thread__number"]),
-            ChoiceFilter("state", _("状态"), [(name, label) for name, (label, _style) in STATES.items()]),
+            ChoiceFilter("state", _("状态"), list(state_labels.items())),
             DateFilter(_("更新时间"), "thread__changed_at__date"),
         ],
         export=Export(NOBODY),
@@ -158,6 +160,10 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
         recording_uploads.receive_upload_chunk(
             size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **timed_arguments
         )
+
+    def upload_captions(form: forms.Form) -> None:
+        data = form.cleaned_data["captions"].read(MAX_CAPTION_BYTES + 1)  # one more shows that the file is too large
+        actions.set_lesson_captions(data=data, **arguments)
 
     lesson_actions = {
         "save": Action(
@@ -185,9 +191,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
         ),
         "caption": Action(
             _("上传字幕"),
-            lambda form: actions.set_lesson_captions(
-                data=form.cleaned_data["captions"].read(MAX_CAPTION_BYTES + 1), **arguments
-            ),
+            upload_captions,
             lesson_forms.CaptionsForm,
             offered=is_draft and bool(lesson.film),
             icon="upload",
@@ -261,9 +265,8 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     lesson = get_lesson_or_404(request, number, "desk")
     upload = Upload.objects.filter(lesson=lesson).first()
     lesson_actions = _build_lesson_actions(lesson, request.viewer, waits=upload is not None)
-    hint, next_step = _suggest_next_lesson_step(
-        lesson, upload, reviews="publish" in lesson_actions and lesson_actions["publish"].offered
-    )
+    may_publish = "publish" in lesson_actions and lesson_actions["publish"].offered
+    hint, next_step = _suggest_next_lesson_step(lesson, upload, reviews=may_publish)
 
     context: dict[str, Any] = {
         "upload": upload,

@@ -33,25 +33,25 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     details = activities.get_activity_or_404(number, viewer, now, "run")
-    occasion = gate.get_visible_or_404(
-        details.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MAX_OCCASIONS + 1)
-    )
+    capped_order = min(order, dates.MAX_OCCASIONS + 1)  # any number above the limit finds nothing
+    occasion = gate.get_visible_or_404(details.row.occasions.select_related("room"), viewer, "read", order=capped_order)
     desk = ActivityDesk(request, details, occasion)
     lines = attendance_queries.list_attendance_rows(details.row, occasion)
 
     takes_place = not occasion.cancelled
     is_over = occasion.ends_at <= now
     helpers = [line for line in lines if line.sign_up and line.sign_up.occasion_id]
-    unconfirmed_shifts = (
-        list(attendance_queries.list_occasion_unconfirmed_shifts(occasion)) if occasion.came and helpers else []
-    )
-    missing_helpers = max(0, occasion.helpers_wanted - len(helpers)) if takes_place and not is_over else 0
-    accepts_paper_sign_ups = (
-        takes_place
-        and occasion.helpers_wanted > len(helpers)
-        and paper_sign_ups.may_enter_paper_sign_ups(details.row, viewer)
-    )
-    is_recorder = occasion.recorder in (viewer.person, viewer.ref.rpartition(":")[2])
+    unconfirmed_shifts = []
+    if occasion.came and helpers:
+        unconfirmed_shifts = list(attendance_queries.list_occasion_unconfirmed_shifts(occasion))
+
+    open_places = occasion.helpers_wanted - len(helpers)
+    is_understaffed = takes_place and open_places > 0
+    missing_helpers = open_places if is_understaffed and not is_over else 0
+    accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(details.row, viewer)
+
+    _kind, _colon, login_id = viewer.ref.rpartition(":")
+    is_recorder = occasion.recorder in (viewer.person, login_id)
 
     actions = {
         "roll": desk.build_action(
@@ -120,10 +120,11 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         next_step = "help"
         hint = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers}
 
-    parent = details.row.parent
-    parent_activity = (
-        parent if parent and policies.may_run_activity(viewer, parent, to_local_date(now)) else details.row
-    )
+    festival = details.row.parent
+    parent_activity = details.row
+    if festival and policies.may_run_activity(viewer, festival, to_local_date(now)):
+        parent_activity = festival
+
     context = {"occasion": occasion, "lines": lines, "helpers": helpers, "waiting": unconfirmed_shifts, "turn": hint}
 
     def build_context() -> dict[str, Any]:
@@ -144,7 +145,8 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         layout=choose_base_template(request.viewer),
     )
 
-    links = [*(desk.list_paste_links() if missing_helpers > 0 else []), *desk.list_sign_up_check_links()]
+    paste_links = desk.list_paste_links() if missing_helpers else []
+    links = [*paste_links, *desk.list_sign_up_check_links()]
     if takes_place and occasion.starts_at <= now and viewer.can(policies.RUN_PERMISSION, details.row.place_path):
         label = _("照片和台账") if occasion.rolled_at else _("补记")
         links.append(Link(label, request.path + "?do=log", "camera", frequent=True))
