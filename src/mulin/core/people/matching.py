@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from mulin.core.people.match_rows import (
     EMPTY_LIST_INDEX,
@@ -22,6 +22,14 @@ from mulin.core.people.match_rows import (
     is_mere_row_counter,
 )
 from mulin.core.places.queries import get_community_path
+
+# The verdict on a candidate is one of these two, a `MatchDoubt`, or None for somebody else.
+_SURE: Final = True
+_LIKELY: Final = False  # a match unless somebody else fits
+
+_INSTITUTION_PEOPLE = 8  # so many people on one telephone are no household
+_UNRELATED_PEOPLE = 5  # nor are so many, if they have `_UNRELATED_SURNAMES` between them
+_UNRELATED_SURNAMES = 4
 
 
 class MatchDoubt(StrEnum):
@@ -101,18 +109,18 @@ def _rematch_row_after_user_rejection(
     """
     certain = [person for person in known if _matches_every_given_field(row, person) or _is_certain_match(row, person)]
     result = _match_against_candidates(row, certain, listed)
-    if result != MatchResult():
+    if result.person or result.ask:
         return result
 
     unanswered_row = row._replace(same=None)
     rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, known, listed).ask}
     remaining = [person for person in known if person.pk not in rejected_ids]
     unasked = _match_against_candidates(unanswered_row, remaining, listed).person
-    if unasked is None or unasked.pk < 0:
+    if unasked is None or unasked.pk < 0:  # a negative key is a person whom this import has yet to register
         return MatchResult()
 
     agreement = _compare_row_with_person(row, unasked)
-    if agreement.phone > 0 or min(agreement.door, agreement.year) > 0:
+    if agreement.phone > 0 or (agreement.door > 0 and agreement.year > 0):
         return MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
     return MatchResult()
 
@@ -129,10 +137,9 @@ def _match_against_candidates(
 
         agreement = _compare_row_with_person(row, person)
         verdict = _judge_candidate_against_row(row, person, agreement, listed)
-        # False is not a rejection: it means a match unless somebody else fits. None is the rejection.
-        if verdict is True:
+        if verdict is _SURE:
             sure.append(_ScoredCandidate(agreement.weight, person))
-        elif verdict is False:
+        elif verdict is _LIKELY:
             likely.append(_ScoredCandidate(agreement.weight, person))
         elif verdict is not None:
             doubtful.append(_ScoredCandidate(agreement.weight, person, verdict))
@@ -145,11 +152,7 @@ def _match_against_candidates(
         return MatchResult()
 
     is_only_row = listed.is_only_row_of_name(row)
-    agreeing = [candidate for candidate in likely if candidate.weight > 0]
-    numbered = [
-        candidate for candidate in likely if is_only_row and row.number and candidate.person.number == row.number
-    ]
-    best = _keep_best_scored_candidates(agreeing) or numbered or likely
+    best = _narrow_likely_candidates(row, likely, alone=is_only_row)
     return _choose_among_weak_matches(row, best, doubtful, alone=is_only_row)
 
 
@@ -166,18 +169,36 @@ def _keep_best_scored_candidates(candidates: list[_ScoredCandidate]) -> list[_Sc
     return [candidate for candidate in candidates if candidate.weight == best_weight]
 
 
+def _narrow_likely_candidates(
+    row: PersonInRow, likely: list[_ScoredCandidate], *, alone: bool
+) -> list[_ScoredCandidate]:
+    """Keep the candidates who agree best with a row, else those with its number, else all."""
+    agreeing = [candidate for candidate in likely if candidate.weight > 0]
+    if agreeing:
+        return _keep_best_scored_candidates(agreeing)
+
+    if alone and row.number:
+        numbered = [candidate for candidate in likely if candidate.person.number == row.number]
+        if numbered:
+            return numbered
+    return likely
+
+
 def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True) -> MatchResult:
     """Return the single candidate as the match, or a question if there are several or `sure` is false."""
-    best_by_person = {
-        candidate.person.pk: candidate for candidate in sorted(candidates, key=lambda candidate: candidate.weight)
-    }
+    # A person may have several entries; the best comes last and replaces the others.
+    worst_first = sorted(candidates, key=lambda candidate: candidate.weight)
+    best_by_person = {candidate.person.pk: candidate for candidate in worst_first}
+    if not best_by_person:
+        return MatchResult()
     if len(best_by_person) > 1:
-        return MatchResult(
-            ask=tuple(candidate.person for candidate in reversed(best_by_person.values())), why=MatchDoubt.SEVERAL
-        )
-    for candidate in best_by_person.values():
-        return MatchResult(candidate.person) if sure else MatchResult(ask=(candidate.person,), why=candidate.why)
-    return MatchResult()
+        people = tuple(candidate.person for candidate in reversed(best_by_person.values()))
+        return MatchResult(ask=people, why=MatchDoubt.SEVERAL)
+
+    (only_candidate,) = best_by_person.values()
+    if sure:
+        return MatchResult(only_candidate.person)
+    return MatchResult(ask=(only_candidate.person,), why=only_candidate.why)
 
 
 def _choose_among_weak_matches(
@@ -186,7 +207,8 @@ def _choose_among_weak_matches(
     """Choose among people whose address and phone do not confirm a row: the name must be unique on both sides."""
     same_name = [candidate for candidate in doubtful if candidate.person.name == row.name]
     likely_ids = {candidate.person.pk for candidate in likely}
-    if len(likely_ids) == 1 and (alone or row.same) and {candidate.person.pk for candidate in same_name} <= likely_ids:
+    has_no_rival = len(likely_ids) == 1 and all(candidate.person.pk in likely_ids for candidate in same_name)
+    if has_no_rival and (alone or row.same):
         return _build_match_result(likely)
 
     questions = likely + (same_name or doubtful)
@@ -199,29 +221,39 @@ def _judge_candidate_against_row(
     row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, listed: ImportedListIndex
 ) -> bool | MatchDoubt | None:
     """Judge whether a registered person is the one in an imported row, considering the list's other rows."""
-    verdict = (
-        _judge_same_name_candidate(row, person, agreement)
-        if person.name == row.name
-        else _judge_differently_named_candidate(row, person, agreement)
-    )
+    if person.name == row.name:
+        verdict = _judge_same_name_candidate(row, person, agreement)
+    else:
+        verdict = _judge_differently_named_candidate(row, person, agreement)
 
-    if person.former and verdict not in {True, MatchDoubt.LEFT, MatchDoubt.YEAR}:
+    if person.former and verdict not in {_SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
         return None  # a former entry counts only where its door or telephone fits
-    if listed.single and person.name == row.name and verdict is not True:
+    if verdict is _SURE:
+        return _check_sure_match_against_other_rows(row, person, agreement, listed)
+    if listed.single and person.name == row.name:
         return _doubt_typed_namesake(row, person, agreement, verdict)
-
-    if verdict is True:
-        if agreement.weight <= 0 and listed.has_other_row_for(person, row):  # door here, telephone in another row
-            return MatchDoubt.PHONE if agreement.phone < 0 else MatchDoubt.MOVED
-        has_namesake = listed.has_namesake_of_other_year(row) or (
-            agreement.phone <= 0 and listed.has_namesake_at_door(row)
-        )
-        return MatchDoubt.SEVERAL if agreement.year == 0 and has_namesake else True
 
     came_back = verdict is MatchDoubt.LEFT and agreement.phone > 0  # a namesake now at the old door is somebody else
     if verdict is None or (listed.has_other_row_for(person, row) and not came_back):
         return None
-    return False if verdict is MatchDoubt.PHONE and listed.bare else verdict
+    if verdict is MatchDoubt.PHONE and listed.bare:
+        return _LIKELY
+    return verdict
+
+
+def _check_sure_match_against_other_rows(
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, listed: ImportedListIndex
+) -> bool | MatchDoubt:
+    """Return the doubt that the list's other rows raise about an otherwise sure match, or `_SURE`."""
+    if agreement.weight <= 0 and listed.has_other_row_for(person, row):  # door here, telephone in another row
+        return MatchDoubt.PHONE if agreement.phone < 0 else MatchDoubt.MOVED
+
+    if agreement.year == 0:
+        if listed.has_namesake_of_other_year(row):
+            return MatchDoubt.SEVERAL
+        if agreement.phone <= 0 and listed.has_namesake_at_door(row):
+            return MatchDoubt.SEVERAL
+    return _SURE
 
 
 def _doubt_typed_namesake(
@@ -241,46 +273,47 @@ def _doubt_typed_namesake(
         return MatchDoubt.LEFT if is_here or agreement.year > 0 else None
     if is_here:
         return MatchDoubt.MOVED
-    return MatchDoubt.ELSEWHERE if agreement.year > 0 and compare_values_if_known(row.born, person.born) >= 0 else None
+
+    is_born_alike = agreement.year > 0 and compare_values_if_known(row.born, person.born) >= 0
+    return MatchDoubt.ELSEWHERE if is_born_alike else None
 
 
 def _judge_same_name_candidate(
     row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement
 ) -> bool | MatchDoubt | None:
-    """Judge a person with a row's name: True (sure), False (a match unless another fits), a doubt, or None."""
+    """Judge a person with a row's name: `_SURE`, `_LIKELY`, a doubt, or None."""
     same_birthday = compare_values_if_known(row.born, person.born)
-    agrees = max(agreement.door, agreement.phone, agreement.number, same_birthday) > 0
+    agrees_besides_door = agreement.phone > 0 or agreement.number > 0 or same_birthday > 0
+    agrees = agrees_besides_door or agreement.door > 0
     conflicts = (agreement.door < 0) + (agreement.phone < 0)
-    is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
 
     if person.left:
-        return MatchDoubt.LEFT if agreement.year >= 0 and (agrees or agreement.year > conflicts - 1) else None
+        # Where nothing else agrees, an agreeing year makes up for one conflict.
+        may_be_back = agreement.year >= 0 and (agrees or conflicts <= agreement.year)
+        return MatchDoubt.LEFT if may_be_back else None
     if get_community_path(person.path) != get_community_path(row.path):
-        return (
-            MatchDoubt.ELSEWHERE
-            if agreement.year >= 0 and max(agreement.phone, agreement.number, same_birthday) > 0
-            else None
-        )
+        may_have_moved_here = agreement.year >= 0 and agrees_besides_door
+        return MatchDoubt.ELSEWHERE if may_have_moved_here else None
     if agreement.year < 0:
         return MatchDoubt.YEAR if agrees else None
 
-    has_same_number = agreement.number > 0 and not is_mere_row_counter(row.number)
-    if (
-        is_identical
-        or agreement.door > 0
-        or agreement.phone > 0
-        or (has_same_number and conflicts <= agreement.year + 1)
-    ):
-        return True
-    if conflicts > agreement.year + 1:
-        return None
+    is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
+    if is_identical or agreement.door > 0 or agreement.phone > 0:
+        return _SURE
+    return _judge_unconfirmed_namesake(row, agreement)
 
-    why: MatchDoubt | None = None
+
+def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> bool | MatchDoubt | None:
+    """Judge a namesake in the row's community whose door and telephone are unknown or differ."""
+    if agreement.door < 0 and agreement.phone < 0 and agreement.year == 0:
+        return None
+    if agreement.number > 0:
+        return _LIKELY if is_mere_row_counter(row.number) else _SURE
     if agreement.door < 0 or agreement.number < 0:
-        why = MatchDoubt.MOVED
-    elif agreement.phone < 0 and agreement.year == 0:
-        why = MatchDoubt.PHONE
-    return False if why is None or agreement.number > 0 else why
+        return MatchDoubt.MOVED
+    if agreement.phone < 0 and agreement.year == 0:
+        return MatchDoubt.PHONE
+    return _LIKELY
 
 
 def _judge_differently_named_candidate(
@@ -295,9 +328,14 @@ def _judge_differently_named_candidate(
     if agreement.number > 0 and not is_mere_row_counter(row.number):
         return MatchDoubt.NUMBER
 
-    agreeing_fields = agreement.year + agreement.door + (0 if row.shared_phone else agreement.phone)
-    is_typo = agreeing_fields == 2 and min(agreement) >= 0 and are_names_similar(row.name, person.name)
-    return MatchDoubt.RENAMED if agreeing_fields == 3 or is_typo else None
+    agreeing_fields = agreement.year + agreement.door
+    if not row.shared_phone:
+        agreeing_fields += agreement.phone
+    if agreeing_fields == 3:  # year, door and telephone
+        return MatchDoubt.RENAMED
+
+    is_typo = agreeing_fields == 2 and -1 not in agreement and are_names_similar(row.name, person.name)
+    return MatchDoubt.RENAMED if is_typo else None
 
 
 def is_institution_phone(names: Collection[str]) -> bool:
@@ -308,7 +346,12 @@ def is_institution_phone(names: Collection[str]) -> bool:
     >>> is_institution_phone(list("王李赵孙周"))
     True
     """
-    return len(names) >= 8 or (len(names) >= 5 and len({name[:1] for name in names}) >= 4)
+    if len(names) >= _INSTITUTION_PEOPLE:
+        return True
+    if len(names) < _UNRELATED_PEOPLE:
+        return False
+    surnames = {name[:1] for name in names}
+    return len(surnames) >= _UNRELATED_SURNAMES
 
 
 def are_names_similar(name: str, other_name: str) -> bool:
@@ -326,21 +369,29 @@ def are_names_similar(name: str, other_name: str) -> bool:
     short, long = sorted((name, other_name), key=len)
     if len(long) == len(short):
         return sum(a != b for a, b in zip(short, long, strict=True)) == 1
-    return len(long) == len(short) + 1 and any(
-        long[:position] + long[position + 1 :] == short for position in range(len(long))
-    )
+    if len(long) == len(short) + 1:
+        return any(long[:position] + long[position + 1 :] == short for position in range(len(long)))
+    return False
 
 
 def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _FieldAgreement:
-    # Nobody is born after being registered: -1 stands for a year that conflicts with the row's.
-    birth_year = person.year or (-1 if row.year and row.year > person.since else None)
-    same_list = row.number.partition("#")[0] == person.number.partition("#")[0]
-    numbers_can_conflict = same_list and not is_mere_row_counter(row.number)
+    year = compare_values_if_known(row.year, person.year or None)
+    if not person.year and row.year and row.year > person.since:
+        year = -1  # nobody is born after being registered
+
+    number = compare_values_if_known(row.number, person.number)
+    if number < 0:
+        # A number is "<list>#<number in it>"; those of different lists, and row counters, cannot conflict.
+        row_list, _mark, _number = row.number.partition("#")
+        person_list, _mark, _number = person.number.partition("#")
+        if row_list != person_list or is_mere_row_counter(row.number):
+            number = 0
+
     return _FieldAgreement(
-        year=compare_values_if_known(row.year, birth_year),
+        year=year,
         door=_compare_address_paths(row.path, person.path),
         phone=compare_values_if_known(row.phone, person.phone),
-        number=max(compare_values_if_known(row.number, person.number), -1 if numbers_can_conflict else 0),
+        number=number,
     )
 
 
@@ -348,16 +399,22 @@ def _compare_address_paths(path: str, other_path: str) -> int:
     """Compare two address paths; a building neither agrees nor conflicts with a door in it."""
     if path == other_path:
         return 1 if get_door_or_building_path(path) else 0
-    return 0 if path.startswith(other_path) or other_path.startswith(path) else -1
+    if path.startswith(other_path) or other_path.startswith(path):
+        return 0
+    return -1
 
 
 def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
     """Return whether a record has every value the row gives, as after an earlier import of the same list."""
-    given_fields = (bool(row.year), bool(get_door_or_building_path(row.path)), bool(row.phone))
     if person.name != row.name:
         return False
+
+    # A field that the row gives must agree (1); one that it leaves out must be incomparable (0).
+    expected_year = 1 if row.year else 0
+    expected_door = 1 if get_door_or_building_path(row.path) else 0
+    expected_phone = 1 if row.phone else 0
     agreement = _compare_row_with_person(row, person)
-    return (agreement.year, agreement.door, agreement.phone) == given_fields
+    return (agreement.year, agreement.door, agreement.phone) == (expected_year, expected_door, expected_phone)
 
 
 def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
@@ -366,5 +423,6 @@ def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
     return (
         lives_here
         and person.name == row.name
-        and min(compare_values_if_known(row.year, person.year), compare_values_if_known(row.phone, person.phone)) > 0
+        and compare_values_if_known(row.year, person.year) > 0
+        and compare_values_if_known(row.phone, person.phone) > 0
     )

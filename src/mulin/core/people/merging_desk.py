@@ -42,8 +42,8 @@ def _parse_duplicate_person_uuid(request: Request) -> UUID | None:
     return parse_uuid(request.POST.get(OTHER) or request.GET.get(OTHER, ""))
 
 
-def _build_duplicate_pair_url(name: str, person: Person, other: Person) -> str:
-    return reverse(f"people:{name}", args=[person.uuid], query={OTHER: other.uuid})
+def _build_duplicate_pair_url(url_name: str, person: Person, other: Person) -> str:
+    return reverse(f"people:{url_name}", args=[person.uuid], query={OTHER: other.uuid})
 
 
 def _build_person_details_cell(person: Person) -> Cell:
@@ -60,13 +60,28 @@ def _build_person_details_cell(person: Person) -> Cell:
     return Cell(
         f"{get_community_title(person.place_path)} {door}".strip(),
         href=reverse("people:person", args=[person.uuid]),
-        note=" · ".join(filter(None, (born, mask_phone(person.phone)))),
+        note=" · ".join(part for part in (born, mask_phone(person.phone)) if part),
         tags=tags,
     )
 
 
 def _build_pairs_disclosure(pairs: list[tuple[Person, Person]]) -> Disclosure:
     return Disclosure([person.uuid for pair in pairs for person in pair], "resident", gettext_noop("导出居民名单"))
+
+
+def _build_name_cell(pair: tuple[Person, Person]) -> str:
+    older, _newer = pair
+    return older.name
+
+
+def _build_older_record_cell(pair: tuple[Person, Person]) -> Cell:
+    older, _newer = pair
+    return _build_person_details_cell(older)
+
+
+def _build_newer_record_cell(pair: tuple[Person, Person]) -> Cell:
+    _older, newer = pair
+    return _build_person_details_cell(newer)
 
 
 @declare_page_access(verb="people.edit")
@@ -79,9 +94,9 @@ def list_duplicate_records(request: Request) -> HttpResponse:
         views=list_resident_tabs(request.viewer),
         more_views=list_more_resident_views(request.viewer),
         columns=[
-            Column(gettext_lazy("姓名"), lambda pair: pair[0].name),
-            Column(gettext_lazy("较早的档案"), lambda pair: _build_person_details_cell(pair[0])),
-            Column(gettext_lazy("较新的档案"), lambda pair: _build_person_details_cell(pair[1])),
+            Column(gettext_lazy("姓名"), _build_name_cell),
+            Column(gettext_lazy("较早的档案"), _build_older_record_cell),
+            Column(gettext_lazy("较新的档案"), _build_newer_record_cell),
             Column(
                 _("是同一人"),
                 lambda pair: Cell(_("比对合并"), href=_build_duplicate_pair_url("same", *pair), style="button"),
@@ -178,7 +193,10 @@ def _find_merge_candidates(person: Person, text: str, viewer: Viewer) -> list[Pe
     """Return the other records that match a typed name, door, card or telephone."""
     editable = Person.with_guests.filter(viewer.build_scope_filter("people.edit")).exclude(pk=person.pk)
     digits = extract_phone_digits(text)
-    by_phone = editable.filter(phone__in={text.strip(), digits}) if len(digits) >= MIN_PHONE_DIGITS else editable.none()
+    if len(digits) >= MIN_PHONE_DIGITS:
+        by_phone = editable.filter(phone__in={text.strip(), digits}).select_related("place").order_by("pk")
+    else:
+        by_phone = editable.none()
 
     residents = (
         queries.search_people(text, viewer=viewer, include_departed=True)
@@ -187,8 +205,10 @@ def _find_merge_candidates(person: Person, text: str, viewer: Viewer) -> list[Pe
     )
     guests = editable.filter(guest=True, name_key=build_name_key(text)).select_related("place").order_by("pk")
 
-    phone_matches = list(by_phone.select_related("place").order_by("pk")[:MAX_CANDIDATES])
-    return phone_matches or [*residents[:MAX_CANDIDATES], *guests[:MAX_CANDIDATES]]
+    phone_matches = list(by_phone[:MAX_CANDIDATES])
+    if phone_matches:
+        return phone_matches
+    return [*residents[:MAX_CANDIDATES], *guests[:MAX_CANDIDATES]]
 
 
 def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewer: Viewer) -> list[dict[str, Any]]:
@@ -214,8 +234,10 @@ def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewe
 
         if name in parameters:
             taken = parameters[name] == OTHER
+        elif name == HOME and came_back:
+            taken = bool(theirs)
         else:
-            taken = bool(theirs and (not own or (name == HOME and came_back)))
+            taken = bool(theirs) and not own
 
         values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
         needs_choice = values_differ and bool(own and theirs)
@@ -237,7 +259,10 @@ def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewe
 
 
 def _get_comparable_value(person: Person, name: str) -> Any:
-    return extract_phone_digits(person.phone) if name == "phone" else getattr(person, get_selectable_fields()[name][0])
+    if name == "phone":
+        return extract_phone_digits(person.phone)
+    main_column, *_other_columns = get_selectable_fields()[name]
+    return getattr(person, main_column)
 
 
 def _format_person_field(person: Person, name: str) -> str:
@@ -245,11 +270,13 @@ def _format_person_field(person: Person, name: str) -> str:
         home = "" if person.guest else format_full_address(person.place)
         return _("%(home)s（已迁出）") % {"home": home} if person.left_on else home
 
-    display_values = {
-        "phone": mask_phone(person.phone),
-        "birth_year": person.birth_date or person.birth_year,
-    }
-    return str(display_values.get(name, getattr(person, name)) or "")
+    if name == "phone":
+        value = mask_phone(person.phone)
+    elif name == "birth_year" and person.birth_date:
+        value = str(person.birth_date)
+    else:
+        value = getattr(person, name)
+    return str(value or "")
 
 
 def _build_count_comparison_rows(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
@@ -270,7 +297,7 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")
     if other_uuid:
         merges = merges.filter(other__uuid=other_uuid)
-    elif request.method == "POST":
+    elif request.method == "POST":  # a post must name the merge; only a page may fall back on the latest
         merges = merges.none()
     merge = merges.first()
     if merge is None:

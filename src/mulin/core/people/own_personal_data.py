@@ -37,16 +37,19 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
     if person.left_on:
         departure_day = _("日期不详") if person.left_day_unknown else person.left_on.isoformat()
 
+    address_label = _("登记的社区") if person.guest else _("住址")
+    left_by_death = person.left_on and has_died(person)
+    departure_label = _("去世日期") if left_by_death else _("迁出日期")
     facts = [
         (_("姓名"), person.name),
-        (_("登记的社区") if person.guest else _("住址"), format_full_address(person.place)),
+        (address_label, format_full_address(person.place)),
         (_("电话"), person.phone),
         (_("出生年份"), str(person.birth_year or "")),
         *((str(fact.label), describe_detail(fact, person)) for fact in list_detail_facts()),
         (_("户号"), person.household.number if person.household else ""),
         (_("房屋使用"), _describe_door_use(person)),
         (_("原名单编号"), person.source_key),
-        (_("去世日期") if person.left_on and has_died(person) else _("迁出日期"), departure_day),
+        (departure_label, departure_day),
     ]
 
     for label, text in facts:
@@ -54,8 +57,9 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
             yield PersonalDataRow(person.added_at, label, text, where)
 
     if person.household is not None:
-        others = person.household.people.exclude(pk=person.pk).order_by("pk").values_list("name", flat=True)
-        yield PersonalDataRow(person.added_at, _("家庭成员"), _("、").join(others) or _("无其他成员"), where)
+        member_names = person.household.people.exclude(pk=person.pk).order_by("pk").values_list("name", flat=True)
+        members_text = _("、").join(member_names) or _("无其他成员")
+        yield PersonalDataRow(person.added_at, _("家庭成员"), members_text, where)
 
 
 def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -89,7 +93,8 @@ def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_consents(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete a person's consents, and withdraw those given for others, whose giver could no longer be shown."""
     Consent.objects.filter(given_by=person, withdrawn_at=None).exclude(person=person).update(withdrawn_at=now)
-    return ErasureResult(person.consents.all().delete()[0])
+    deleted_count, _counts_by_model = person.consents.all().delete()
+    return ErasureResult(deleted_count)
 
 
 def _list_delegation_data(person: Person) -> Iterator[PersonalDataRow]:
@@ -126,7 +131,9 @@ def _describe_delegation(delegation: Delegation, other: Person, purpose_labels: 
 
 
 def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    return ErasureResult(person.delegations_given.all().delete()[0] + person.delegations_held.all().delete()[0])
+    given_count, _counts_by_model = person.delegations_given.all().delete()
+    held_count, _counts_by_model = person.delegations_held.all().delete()
+    return ErasureResult(given_count + held_count)
 
 
 def _describe_request_retention() -> str:

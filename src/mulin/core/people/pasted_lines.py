@@ -29,17 +29,17 @@ from mulin.core.places.normalization import build_name_key
 _TITLE = (
     "(?:阿姨|大妈|大爷|大叔|大伯|大姐|大哥|叔叔?|伯伯?|奶奶|爷爷|阿婆|阿公|师傅|老师|医生|先生|女士|姐姐?|哥|姨|婶)"
 )
-_SURNAME = re.compile(rf"[老小阿](.)|(.){_TITLE}")
-_LIKE_A_NAME = re.compile(r"[一-鿿]{2,3}|.*[·•].*")
-_ELSEWHERE = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友|同事|亲戚")
-_OF_MEN = "爷|叔|伯|公|哥|先生"
-_OF_WOMEN = "姨|妈|姐|奶|婆|婶|女士"
+_FORM_OF_ADDRESS = re.compile(rf"[老小阿](?P<after_prefix>.)|(?P<before_title>.){_TITLE}")  # 老王, 王阿姨
+_LIKE_A_NAME = re.compile(r"[一-鿿]{2,3}|.*[·•].*")  # two or three characters, or a name with a dot in it
+_OUTSIDER_WORDS = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友|同事|亲戚")
+_MALE_TITLES = "爷|叔|伯|公|哥|先生"
+_FEMALE_TITLES = "姨|妈|姐|奶|婆|婶|女士"
 _SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
 # 小何 with a resident's door and phone may be a son; without a recorded sex, 何叔叔 or 何阿姨 may be a relative.
-_NOT_FOR = {
-    Sex.FEMALE.value: re.compile(f"(?:{_OF_MEN})$|^小"),
-    Sex.MALE.value: re.compile(f"(?:{_OF_WOMEN})$|^小"),
-    "": re.compile(f"(?:{_OF_MEN}|{_OF_WOMEN})$|^小"),
+_UNFITTING_ADDRESS_BY_SEX = {
+    Sex.FEMALE.value: re.compile(f"(?:{_MALE_TITLES})$|^小"),
+    Sex.MALE.value: re.compile(f"(?:{_FEMALE_TITLES})$|^小"),
+    "": re.compile(f"(?:{_MALE_TITLES}|{_FEMALE_TITLES})$|^小"),
 }
 
 
@@ -59,23 +59,29 @@ class LineMatch:
 def _list_possible_names_in_line(party: SignUpParty) -> set[str]:
     """Return a line's words and every run of 2 to 4 characters in them: a name may be joined to a nickname."""
     keys = {build_name_key(word) for word in party.words}
-    return keys | {
-        key[start : start + length]
-        for key in keys
-        if not key.isascii()
-        for length in (2, 3, 4)
-        for start in range(len(key) - length + 1)
-    }
+    names = set(keys)
+    for key in keys:
+        if key.isascii():
+            continue
+        for length in (2, 3, 4):
+            names.update(key[start : start + length] for start in range(len(key) - length + 1))
+    return names
+
+
+def _get_addressed_surname(form_of_address: re.Match[str]) -> str:
+    return form_of_address["after_prefix"] or form_of_address["before_title"]
 
 
 def _list_surnames(party: SignUpParty) -> set[str]:
-    return {match[1] or match[2] for word in party.words if (match := _SURNAME.fullmatch(word))}
+    matches = (_FORM_OF_ADDRESS.fullmatch(word) for word in party.words)
+    return {_get_addressed_surname(match) for match in matches if match}
 
 
 def _lives_at_typed_address(person: Person, door: str) -> bool:
     """Return whether a person lives at a typed door; a bare flat number matches the end of the door code."""
     digits = re.sub(r"\D", "", door)
-    is_flat_number = door.removesuffix("室") == digits and person.place.code.rpartition("-")[2] == digits
+    _building_code, _dash, flat_code = person.place.code.rpartition("-")
+    is_flat_number = door.removesuffix("室") == digits and flat_code == digits
     return is_flat_number or bool(queries.narrow_namesakes([person], door))
 
 
@@ -92,11 +98,17 @@ def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str],
     for position, word in enumerate(party.words):
         before, name, after = word.partition(person.name)
         is_longer_name = any(len(rest) == 1 and not rest.isascii() and rest not in _SEXES for rest in (before, after))
-        if name and not (is_longer_name or name.isascii() or "·" in word):
-            return [*party.words[:position], *filter(None, [before])], [
-                *filter(None, [after]),
-                *party.words[position + 1 :],
-            ]
+        if not name or is_longer_name or name.isascii() or "·" in word:
+            continue
+
+        words_before = list(party.words[:position])
+        words_after = list(party.words[position + 1 :])
+        if before:
+            words_before.append(before)
+        if after:
+            words_after.insert(0, after)
+        return words_before, words_after
+
     return None
 
 
@@ -104,17 +116,23 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
     """Return whether a word is a name that is not the resident's; 王阿姨 or 桂芳 beside 王桂芳 still means 王桂芳."""
     if word in person.name:
         return False
-    if any(word == other.name[1:] and len(word) > 1 for other in neighbours if other.place_id == person.place_id):
+
+    housemates_given_names = {other.name[1:] for other in neighbours if other.place_id == person.place_id}
+    if len(word) > 1 and word in housemates_given_names:
         return True
     if word in _SEXES:
         return person.sex not in {"", _SEXES[word]}
 
-    titled = _SURNAME.fullmatch(word)
-    if titled and (titled[1] or titled[2]) in person.name:
-        return bool(titled[2] and person.sex and _NOT_FOR[person.sex].search(word))
-    if titled:
-        return starts_with_surname(f"{titled[1] or titled[2]}某") or word == "阿姨"
-    return may_be_personal_name(word)
+    form_of_address = _FORM_OF_ADDRESS.fullmatch(word)
+    if not form_of_address:
+        return may_be_personal_name(word)
+
+    surname = _get_addressed_surname(form_of_address)
+    if surname in person.name:  # it means the resident, unless the title is that of the other sex
+        has_title = form_of_address["before_title"] is not None
+        return bool(has_title and person.sex and _UNFITTING_ADDRESS_BY_SEX[person.sex].search(word))
+    # 某 completes the surname to a name. 阿姨 is read as 阿 and a surname, but means a person all the same.
+    return starts_with_surname(f"{surname}某") or word == "阿姨"
 
 
 def _may_name_another_person(
@@ -127,8 +145,10 @@ def _may_name_another_person(
     """
     before, after = _split_words_at_name(party, person) or ([], [])
     if not confirmed:
-        return bool(after) or any(
-            _LIKE_A_NAME.fullmatch(word) or starts_with_surname(word) or _ELSEWHERE.search(word) for word in before
+        if after:
+            return True
+        return any(
+            _LIKE_A_NAME.fullmatch(word) or starts_with_surname(word) or _OUTSIDER_WORDS.search(word) for word in before
         )
 
     return (
@@ -139,25 +159,35 @@ def _may_name_another_person(
     )
 
 
+def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
+    """Return whether another resident's name is on the line; one of two characters counts only for a housemate."""
+    for other in mentioned:
+        is_telling = len(other.name_key) > 2 or other.place_id == person.place_id
+        if is_telling and other.name_key not in person.name_key:
+            return True
+    return False
+
+
 def _match_by_full_name(
     party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], near: list[Person]
 ) -> LineMatch:
     """Match a pasted line that contains the full name of at least one resident."""
-    fitting = [resident for resident in named if resident in by_phone] or named
+    fitting = [resident for resident in named if resident in by_phone]
+    if not fitting:
+        fitting = named
     if party.door:
         fitting = [resident for resident in fitting if _lives_at_typed_address(resident, party.door)]
 
     if len({resident.name_key for resident in named}) > 1:
         return LineMatch(question=_("包含多位居民的姓名。"))
     if len(fitting) != 1:
-        return LineMatch(question=_("有多位同名居民。") if fitting else _("门牌与档案不一致。"))
+        question = _("有多位同名居民。") if fitting else _("门牌与档案不一致。")
+        return LineMatch(question=question)
 
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
-    if _may_name_another_person(party, person, near, confirmed=confirmed) or any(
-        (len(other.name_key) > 2 or other.place_id == person.place_id) and other.name_key not in person.name_key
-        for other in mentioned
-    ):
+    may_name_another = _may_name_another_person(party, person, near, confirmed=confirmed)
+    if may_name_another or _mentions_another_resident(person, mentioned):
         return LineMatch(question=_("含有其他姓名或昵称。"))
     if by_phone and all(resident.place_id != person.place_id for resident in by_phone):
         return LineMatch(question=_("该电话属于另一户居民。"))
@@ -176,32 +206,38 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: s
     named = [person for person in people if person.name_key in words]
     by_phone = [person for person in people if party.phone and phone.extract_phone_digits(person.phone) == party.phone]
     near = [*by_phone, *(person for person in people if person.place_id in door_ids)]
-    near.sort(key=lambda person: person.name[0] not in surnames)
+    near.sort(key=lambda person: person.name[0] not in surnames)  # those with a surname from the line come first
     within_words = [person for person in people if person.name_key in possible_names]
-    # A name that is joined to other words counts only where the door or telephone fits too.
-    named = named or [person for person in within_words if person in near and _split_words_at_name(party, person)]
+    if not named:
+        # A name that is joined to other words counts only where the door or telephone fits too.
+        named = [person for person in within_words if person in near and _split_words_at_name(party, person)]
 
     near_first = sorted(named, key=lambda person: person not in near)
     candidates = tuple(dict.fromkeys([*near_first, *within_words, *near]))[:MOST]
+
+    # A lone word such as 王阿姨 is enough if door and telephone both fit the only resident with that surname.
+    addressed = None
     same_surname = [person for person in dict.fromkeys(near) if person.name[0] in surnames]
+    if len(words) == 1 and len(same_surname) == 1:
+        (person,) = same_surname
+        is_confirmed = person in by_phone and person.place_id in door_ids
+        if is_confirmed and not _UNFITTING_ADDRESS_BY_SEX[person.sex].search(party.words[0]):
+            addressed = person
 
     if party.for_another:
         match = LineMatch(question=_("可能是代他人报名。"))
     elif named:
         match = _match_by_full_name(party, named, by_phone, within_words, near)
-    elif (
-        len(words) == len(same_surname) == 1
-        and same_surname[0] in by_phone
-        and same_surname[0].place_id in door_ids
-        and not _NOT_FOR[same_surname[0].sex].search(party.words[0])
-    ):
-        match = LineMatch(resident=same_surname[0])
+    elif addressed:
+        match = LineMatch(resident=addressed)
     elif candidates:
         match = LineMatch(question=_("姓名不完整或与档案不一致。"))
     elif party.names:
         match = LineMatch(question=_("包含多个姓名。"))
+    elif not words:
+        match = LineMatch(question=_("未填写姓名。"))
     else:
-        match = LineMatch(question="" if words else _("未填写姓名。"))
+        match = LineMatch()  # a guest
     return replace(match, candidates=candidates)
 
 
@@ -223,12 +259,13 @@ def _ask_about_former_namesakes(
     parties: Sequence[SignUpParty], doors: Sequence[list[Place]], matches: list[LineMatch], within: str, viewer: Viewer
 ) -> list[LineMatch]:
     """Put the words of the lines that have no resident before the matcher of the counter and the import."""
-    typed = {
-        (position, word): build_pasted_person(word, doors[position], party.phone, within)
-        for position, party in enumerate(parties)
-        for word in party.words
-        if not matches[position].resident
-    }
+    typed = {}
+    for position, party in enumerate(parties):
+        if matches[position].resident:
+            continue
+        for word in party.words:
+            typed[position, word] = build_pasted_person(word, doors[position], party.phone, within)
+
     namesakes = find_former_namesakes(list(typed.values()), viewer, within)
     for (position, word), former in zip(typed, namesakes, strict=True):
         matches[position] = _add_former_namesakes(matches[position], word, former)

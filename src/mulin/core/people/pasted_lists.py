@@ -22,6 +22,8 @@ GUEST = "guest"
 SKIP = "skip"
 ALL_NAMED = "all"
 _ORGANISERS = ("社工", "网格员", "居委", "村委", "社区")
+_LONGEST_GUEST_NAME = LONGEST_NAME - 20  # leaves room for a suffix, as in the name of a guest's companion
+_LINE_KEY_LENGTH = 32  # of the `line_key` columns
 
 
 class SignUpListMember(NamedTuple):
@@ -68,7 +70,7 @@ class NewPastedLine:
         party = self.entry.party
         name = " ".join(party.words) or self.entry.text
         door = party.door if party.words else ""
-        return f"{name} {door}".strip()[: LONGEST_NAME - 20]
+        return f"{name} {door}".strip()[:_LONGEST_GUEST_NAME]
 
     @property
     def names(self) -> list[str]:
@@ -92,7 +94,9 @@ class NewPastedLine:
             *(GuestDetails(name, written.phone) for name in self.named_guests),
         ]
         has_namesakes = len({person.name_key for person in residents}) != len(residents)
-        return people if len(people) > 1 and not has_namesakes else []
+        if len(people) <= 1 or has_namesakes:
+            return []
+        return people
 
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
@@ -102,12 +106,21 @@ class NewPastedLine:
             party += self.everybody
         elif not party and self.names and size > 1:
             party.append(GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone))
-        party = party or [GuestDetails(self.guest_name, written.phone)]
+        if not party:
+            party.append(GuestDetails(self.guest_name, written.phone))
 
-        chosen_names = {build_name_key(person.name.partition(" ")[0]) for person in party}
+        chosen_names = set()
+        for person in party:
+            name_without_door, _space, _door = person.name.partition(" ")
+            chosen_names.add(build_name_key(name_without_door))
+
         other_names = [name for name in self.names if build_name_key(name) not in chosen_names]
-        party += [GuestDetails(name) for name in other_names[: max(size - len(party), 0)]]
-        return party + [GuestDetails(f"{party[0].name}的同行人{number}") for number in range(1, size - len(party) + 1)]
+        free_places = max(size - len(party), 0)
+        party += [GuestDetails(name) for name in other_names[:free_places]]
+
+        companion_count = size - len(party)
+        companions = [GuestDetails(f"{party[0].name}的同行人{number}") for number in range(1, companion_count + 1)]
+        return party + companions
 
 
 @dataclass(frozen=True)
@@ -122,6 +135,14 @@ class PastePlan:
     lines: dict[str, SignUpLine] = field(default_factory=dict)  # every line of this paste, by its key
 
 
+class _Preselection(NamedTuple):
+    """The choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
+
+    answer: str
+    remark: str
+    may_be_void: bool
+
+
 def _hash_pasted_lines(entries: Sequence[SignUpLine]) -> list[str]:
     """Return a keyed hash of each line's text; line numbers are ignored, as they shift when one is deleted."""
     seen: Counter[str] = Counter()
@@ -129,7 +150,8 @@ def _hash_pasted_lines(entries: Sequence[SignUpLine]) -> list[str]:
     for entry in entries:
         words = "".join(entry.text.split()).casefold()
         seen[words] += 1
-        keys.append(salted_hmac("pasted line", f"{seen[words]} {words}", algorithm="sha256").hexdigest()[:32])
+        digest = salted_hmac("pasted line", f"{seen[words]} {words}", algorithm="sha256").hexdigest()
+        keys.append(digest[:_LINE_KEY_LENGTH])
     return keys
 
 
@@ -139,31 +161,39 @@ def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
         return _("序号从此处重新开始。如以下是其他活动的名单，请在“修改粘贴的内容”中删除。") + entry.party.doubt
     if entry.party.doubt:
         return entry.party.doubt
-    return _("该行没有序号，可能不是报名信息。") if numbered and entry.number is None else ""
+    if numbered and entry.number is None:
+        return _("该行没有序号，可能不是报名信息。")
+    return ""
 
 
 def _preselect_choice_for_pasted_line(
     entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
-) -> tuple[str, str, bool]:
-    """Return the choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
+) -> _Preselection:
+    """Preselect the choice for a pasted line; `taken` holds the people and name keys already on the list."""
     party = entry.party
     name = build_name_key("".join(entry.party.words))
     names_organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
 
     if entry.number == 1 and names_organiser and not party.door:
-        return SKIP, _("可能是接龙发起人。"), True
+        return _Preselection(answer=SKIP, remark=_("可能是接龙发起人。"), may_be_void=True)
     if doubt := _describe_sign_up_doubt(entry, numbered=numbered):
-        return "", doubt, True
+        return _Preselection(answer="", remark=doubt, may_be_void=True)
     if match.resident in taken:
-        return SKIP, _("该居民已在名单中，或与上文重复。"), True
+        return _Preselection(answer=SKIP, remark=_("该居民已在名单中，或与上文重复。"), may_be_void=True)
 
     if match.resident:
-        remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)} if match.remarks else ""
-        return str(match.resident.uuid), remark, False
-    if name and (build_name_key(name + party.door) in taken or (name in taken and not match.candidates)):
-        return "", _("已有同名人员报名。"), True
+        remark = ""
+        if match.remarks:
+            remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)}
+        return _Preselection(answer=str(match.resident.uuid), remark=remark, may_be_void=False)
+
+    is_name_and_door_taken = build_name_key(name + party.door) in taken
+    is_guest_name_taken = name in taken and not match.candidates
+    if name and (is_name_and_door_taken or is_guest_name_taken):
+        return _Preselection(answer="", remark=_("已有同名人员报名。"), may_be_void=True)
+
     answer = "" if match.question else GUEST
-    return answer, match.question, False
+    return _Preselection(answer=answer, remark=match.question, may_be_void=False)
 
 
 def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
@@ -172,28 +202,46 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
     named = [person for person in match.candidates if person.name_key in words]
     if member.person in (named or match.candidates):
         return True
-    return any(build_name_key(word) in words for word in member.name.split()[:1])
+
+    name_words = member.name.split()  # a guest's name may be followed by a door
+    return bool(name_words) and build_name_key(name_words[0]) in words
 
 
 def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether an edited line, say with a telephone added, still means exactly these people."""
     written = entry.party
     first_member = party[0]
-    if written.doubt or written.for_another or (written.names and not match.resident) or written.size != len(party):
+    names_several_strangers = written.names and not match.resident
+    if written.doubt or written.for_another or names_several_strangers or written.size != len(party):
         return False
-    if match.resident or match.candidates:
-        return match.resident is not None and match.resident == first_member.person
+    if match.resident:
+        return match.resident == first_member.person
+    if match.candidates:
+        return False
+
+    stored_phone = first_member.person.phone if first_member.person else ""
+    if written.phone and stored_phone and written.phone != stored_phone:
+        return False
 
     earlier = parse_sign_up_line(first_member.name)
-    same_phone = (
-        not (written.phone and first_member.person and first_member.person.phone)
-        or first_member.person.phone == written.phone
-    )
-    return bool(written.words) and written.words == earlier.words and earlier.door in {"", written.door} and same_phone
+    return bool(written.words) and written.words == earlier.words and earlier.door in {"", written.door}
 
 
 def _join_member_names(party: Sequence[SignUpListMember]) -> str:
     return _("、").join(member.name for member in party)
+
+
+def _find_withdrawn_parties(
+    parties: Mapping[str, Sequence[SignUpListMember]], vanished_keys: Collection[str], leaving: Sequence[NewPastedLine]
+) -> dict[str, str]:
+    """Return, by line key, the names of the listed parties that one of the `leaving` lines may mean."""
+    withdrawn = {}
+    for key, party in parties.items():
+        if key in vanished_keys:
+            continue
+        if any(_could_line_mean_list_member(party[0], line.entry, line.match) for line in leaving):
+            withdrawn[key] = _join_member_names(party)
+    return withdrawn
 
 
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
@@ -235,13 +283,12 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     for position, match in matches.items():
         entry = pasted.entries[position]
         proposal = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
+        may_mean_vanished = (_could_line_mean_list_member(parties[key][0], entry, match) for key in vanished_keys)
         if keys[position] in skipped:
-            proposal = SKIP, _("上次已选择“不加入”。"), True
-        elif (
-            any(_could_line_mean_list_member(parties[key][0], entry, match) for key in vanished_keys)
-            and not entry.party.withdrawn
-        ):
-            proposal = "", _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。"), True
+            proposal = _Preselection(answer=SKIP, remark=_("上次已选择“不加入”。"), may_be_void=True)
+        elif any(may_mean_vanished) and not entry.party.withdrawn:
+            remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
+            proposal = _Preselection(answer="", remark=remark, may_be_void=True)
 
         new_line = NewPastedLine(position, keys[position], entry, match, *proposal)
         new_lines.append(new_line)
@@ -259,10 +306,5 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         vanished={key: _join_member_names(parties[key]) for key in vanished_keys},
         other=pasted.other,
         lines=dict(zip(keys, pasted.entries, strict=True)),
-        withdrawn={
-            key: _join_member_names(party)
-            for key, party in parties.items()
-            if key not in vanished_keys
-            and any(_could_line_mean_list_member(party[0], line.entry, line.match) for line in leaving)
-        },
+        withdrawn=_find_withdrawn_parties(parties, vanished_keys, leaving),
     )

@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django import forms
 from django.contrib import messages
@@ -32,6 +32,18 @@ from mulin.core.workbench.pasting import PasteForm
 
 TITLE = gettext_lazy("粘贴接龙")
 LARGEST_PARTY = 20
+# A line's token is the start of the form's token or a page's hash, then the line's key; `Once.key` must hold both.
+_FORM_TOKEN_PART_LENGTH = 32
+_PAGE_HASH_LENGTH = 16
+
+
+class _LineChange(NamedTuple):
+    """One line to add to or remove from the list; `kind` is "added" or "removed"."""
+
+    kind: str
+    line_key: str
+    text: str
+    apply: Callable[[], None]
 
 
 def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, str]]:
@@ -130,13 +142,12 @@ def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], 
 
 def _build_skipped_line_token_prefix(request: Request) -> str:
     """Return the prefix of the form tokens that record which pasted lines were left out of this list."""
-    return "skip:" + hashlib.sha256(request.path.encode()).hexdigest()[:16]
+    return "skip:" + hashlib.sha256(request.path.encode()).hexdigest()[:_PAGE_HASH_LENGTH]
 
 
 def _list_skipped_line_keys(prefix: str) -> set[str]:
-    return {
-        key.removeprefix(prefix) for key in Once.objects.filter(key__startswith=prefix).values_list("key", flat=True)
-    }
+    tokens = Once.objects.filter(key__startswith=prefix).values_list("key", flat=True)
+    return {token.removeprefix(prefix) for token in tokens}
 
 
 def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
@@ -147,7 +158,9 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
     prefix = _build_skipped_line_token_prefix(request)
     now = timezone.now()
     answers = [(line, form.cleaned_data[person_field.name]) for line, (person_field, _size_field) in form.list_rows()]
-    withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]] if form.plan else []
+    withdrawn = []
+    if form.plan:
+        withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]]
 
     with write_to_register(by=request.viewer, now=now):
         Once.objects.filter(key__in=[prefix + line.key for line, answer in answers if answer != SKIP]).delete()
@@ -162,24 +175,27 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
     counts = {"added": 0, "removed": 0}
     refused = []
 
-    removable = form.plan.vanished | form.plan.withdrawn if form.plan else {}
-    changes: list[tuple[str, str, str, Callable[[], None]]] = [
-        ("removed", key, names, partial(target.remove_party, key))
-        for key, names in removable.items()
-        if data[f"remove{key}"]
-    ]
-    for line, (person_field, size_field) in form.list_rows():
-        if data[person_field.name] != SKIP:
-            party = line.build_party(data[person_field.name], data[size_field.name] or line.entry.party.size)
-            changes.append(("added", line.key, line.entry.text, partial(target.add_party, party, line.key, data)))
+    changes = []
+    if form.plan:
+        for key, names in (form.plan.vanished | form.plan.withdrawn).items():
+            if data[f"remove{key}"]:
+                changes.append(_LineChange("removed", key, text=names, apply=partial(target.remove_party, key)))
 
-    for kind, key, line_text, change in changes:
+    for line, (person_field, size_field) in form.list_rows():
+        answer = data[person_field.name]
+        if answer != SKIP:
+            size = data[size_field.name] or line.entry.party.size
+            add_party = partial(target.add_party, line.build_party(answer, size), line.key, data)
+            changes.append(_LineChange("added", line.key, text=line.entry.text, apply=add_party))
+
+    form_token = data["key"]
+    for change in changes:
         # Each line has its own form token and transaction, so one refused line does not block the others.
-        token = data["key"] and f"{data['key'][:32]}{key}"
-        if reason := _apply_sign_up_change_once(request.viewer, token, change):
-            refused.append(_("%(line)s：%(why)s") % {"line": line_text, "why": reason})
+        token = f"{form_token[:_FORM_TOKEN_PART_LENGTH]}{change.line_key}" if form_token else ""
+        if reason := _apply_sign_up_change_once(request.viewer, token, change.apply):
+            refused.append(_("%(line)s：%(why)s") % {"line": change.text, "why": reason})
         else:
-            counts[kind] += 1
+            counts[change.kind] += 1
 
     _record_skipped_lines(request, form)
     messages.success(request, _("已加入 %(added)s 行，取消 %(removed)s 行。") % counts)
@@ -203,7 +219,9 @@ def serve_signup_paste_page(
     """
 
     def build_form(*sent: Any, pasted: str = "") -> SignUpListForm:
-        skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(request)) if sent or pasted else set()
+        skipped: set[str] = set()
+        if sent or pasted:
+            skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(request))
         return SignUpListForm(
             *sent, pasted=pasted, target=target, viewer=request.viewer, options=options or {}, skipped=skipped
         )
@@ -217,10 +235,11 @@ def serve_signup_paste_page(
                 return None
 
         preview = build_form(pasted=form.cleaned_data["text"])
-        require(
-            preview.plan and (preview.plan.new or preview.plan.known), _("未识别到报名信息，请粘贴完整的接龙内容。")
-        )
-        return render_action(request, subject, replace(action, button=_("确认加入名单")), "", preview)
+        has_sign_ups = preview.plan and (preview.plan.new or preview.plan.known)
+        require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
+
+        confirmation = replace(action, button=_("确认加入名单"))
+        return render_action(request, subject, confirmation, "", preview)
 
     confirming = bool(request.POST.get("previewed"))
     button = _("确认加入名单") if confirming else _("下一步：核对")
