@@ -52,6 +52,11 @@ STATES = {
 }
 
 
+def _get_state_filter(state: str) -> Q:
+    _label, condition = STATES[state]
+    return condition
+
+
 def _build_status_cell(sheet: Sheet) -> Cell:
     if sheet.approved is None or sheet.unfiled:
         style = "state state--waiting"
@@ -86,7 +91,7 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
                 "state",
                 _("状态"),
                 [(state, label) for state, (label, _rule) in STATES.items()],
-                apply=build_any_choice_filter(lambda state: STATES[state][1]),
+                apply=build_any_choice_filter(_get_state_filter),
             ),
         ],
         columns=[
@@ -133,7 +138,8 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
         raise Http404
 
     today = timezone.localdate()
-    initial: dict[str, Any] = {"year": get_due_audit_year(today) if kind == SheetKind.AUDIT else today.year}
+    year = get_due_audit_year(today) if kind == SheetKind.AUDIT else today.year
+    initial: dict[str, Any] = {"year": year}
     if returned_sheet := _find_compliance_sheet_to_revise(request, kind):
         initial = {
             "subject": returned_sheet.subject,
@@ -175,7 +181,8 @@ def _list_compliance_sheet_history(sheet: Sheet) -> list[TimelineItem]:
     names = get_public_actor_names([sheet.made_by, sheet.decided_by])
     items = [TimelineItem(sheet.made_at, pgettext("history", "提交审核"), names.get(sheet.made_by, ""), icon="send")]
     if sheet.decided_at:
-        title, icon = (_("批准"), "check") if sheet.approved else (_("退回修改"), "undo-2")
+        title = _("批准") if sheet.approved else _("退回修改")
+        icon = "check" if sheet.approved else "undo-2"
         items.append(TimelineItem(sheet.decided_at, title, names.get(sheet.decided_by, ""), sheet.note, icon=icon))
     if sheet.filed_on:
         items.append(TimelineItem(sheet.filed_on, _("已报送"), text=sheet.filed_with, icon="upload"))
@@ -187,7 +194,8 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Show one compliance sheet with its next step: approval, filing or resubmission."""
     sheet = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
     action_kwargs: dict[str, Any] = {"uuid": uuid, "by": request.viewer, "now": timezone.now()}
-    may_decide = sheet.approved is None and request.viewer.ref not in {sheet.made_by, *sheet.staff.split()}
+    is_involved = request.viewer.ref in {sheet.made_by, *sheet.staff.split()}
+    may_decide = sheet.approved is None and not is_involved
     sheet_actions = {
         "decide": Action(
             _("审批"),
@@ -209,6 +217,9 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
         ),
     }
 
+    posts_decision = "approved" in request.POST  # a field of `SheetDecisionForm`
+    is_filing = sheet.unfiled and not posts_decision
+    default_post = "file" if is_filing else "decide"
     record = Record(
         title=sheet.subject,
         url=request.path,
@@ -223,7 +234,7 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
             "sections": queries.build_compliance_sheet_sections(sheet),
             "history": _list_compliance_sheet_history(sheet),
         },
-        default_post="file" if sheet.unfiled and "approved" not in request.POST else "decide",
+        default_post=default_post,
     )
 
     next_step: str | Link = "file" if sheet.unfiled else "decide"

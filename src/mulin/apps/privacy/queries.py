@@ -48,9 +48,9 @@ def get_data_controller() -> Controller:
     kind = GroupKind.COMMITTEE if is_community_alone() else GroupKind.OFFICE
     office = Group.objects.filter(kind=kind, ended_on=None).order_by("pk").first()
     subdistrict = find_subdistrict()
-    return Controller(
-        name=office.title if office else _("街道办事处"), contact=subdistrict.phone if subdistrict else ""
-    )
+    name = office.title if office else _("街道办事处")
+    contact = subdistrict.phone if subdistrict else ""
+    return Controller(name=name, contact=contact)
 
 
 def _build_sensitive_data_notice_section() -> DocumentSection:
@@ -62,7 +62,9 @@ def _build_sensitive_data_notice_section() -> DocumentSection:
     template = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
     facts = []
     for kind in kinds:
-        label = kind.title if kind.is_shipped else f"{kind.title} · {place_titles.get(kind.place_path, '')}"
+        label = kind.title
+        if not kind.is_shipped:
+            label = f"{kind.title} · {place_titles.get(kind.place_path, '')}"
         description = template % {"purpose": kind.purpose_text, "ground": kind.ground_text, "months": kind.months}
         facts.append((label, description))
 
@@ -105,6 +107,12 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
         _("儿童受到侵害或面临危险时，我们会依法立即报告，无需监护人同意。"),
     ]
 
+    purpose_facts = [
+        (str(store.title), str(PURPOSES.get(store.name, ""))) for store in personal_data.list_personal_data_stores()
+    ]
+    longest_first = sorted(retention.list_retention_periods(on=today), key=lambda period: -period.days)
+    period_facts = [(str(period.kept.title), period.span) for period in longest_first]
+
     return [
         DocumentSection(
             "holder", _("谁保管您的信息"), facts=[(label, value) for label, value in controller_facts if value]
@@ -112,23 +120,13 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
         DocumentSection("readers", _("谁可以查看"), readers),
         DocumentSection("rights", _("您的权利"), rights),
         DocumentSection("children", _("未满 %(age)s 周岁的儿童") % {"age": CONSENT_AGE}, children),
-        DocumentSection(
-            "kinds",
-            _("信息种类和用途"),
-            facts=[
-                (str(store.title), str(PURPOSES.get(store.name, "")))
-                for store in personal_data.list_personal_data_stores()
-            ],
-        ),
+        DocumentSection("kinds", _("信息种类和用途"), facts=purpose_facts),
         _build_sensitive_data_notice_section(),
         DocumentSection(
             "periods",
             _("保存期限"),
             [_("保存期限自事情结束时起算。档案到期后，经两人鉴定、批准方可销毁；其他信息到期自动删除。")],
-            [
-                (str(period.kept.title), period.span)
-                for period in sorted(retention.list_retention_periods(on=today), key=lambda period: -period.days)
-            ],
+            facts=period_facts,
         ),
     ]
 
@@ -161,18 +159,14 @@ def _compute_privacy_audit_statistics(year: int) -> LabelledValues:
     )
     unapproved_viewers = set(accesses.filter(~Exists(approvals)).values_list("viewer", flat=True))
     names = get_actor_names_for_data_subject(unapproved_viewers)
+    unapproved_names = "、".join(sorted(names.get(ref, ref) for ref in unapproved_viewers))
+    guardian_consents = Consent.objects.filter(person__in=minors, withdrawn_at=None).exclude(given_by=None)
 
     return [
         (gettext_noop("登记的未成年人"), str(minors.count())),
-        (
-            gettext_noop("监护人代为同意的项数"),
-            str(Consent.objects.filter(person__in=minors, withdrawn_at=None).exclude(given_by=None).count()),
-        ),
+        (gettext_noop("监护人代为同意的项数"), str(guardian_consents.count())),
         (gettext_noop("记下的查看次数"), str(accesses.count())),
-        (
-            gettext_noop("没有审批就查看的人"),
-            "、".join(sorted(names.get(ref, ref) for ref in unapproved_viewers)) or "0",
-        ),
+        (gettext_noop("没有审批就查看的人"), unapproved_names or "0"),
     ]
 
 
@@ -181,8 +175,10 @@ def compute_compliance_sheet_statistics(kind: str, year: int, staff: Sequence[st
     if kind == SheetKind.AUDIT:
         return _compute_privacy_audit_statistics(year)
     if kind == SheetKind.ACCESS:
+        if not staff:
+            return []
         names = get_public_actor_names(staff)
-        return [(gettext_noop("可以查看的人"), "、".join(names.get(ref, ref) for ref in staff))] if staff else []
+        return [(gettext_noop("可以查看的人"), "、".join(names.get(ref, ref) for ref in staff))]
 
     consenting_people = Consent.objects.filter(withdrawn_at=None).values("person").distinct()
     return [

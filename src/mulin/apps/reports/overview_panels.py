@@ -72,6 +72,17 @@ def format_rate(rate: Rate) -> str:
     return f"{rate.good}/{rate.n}" if rate.n else "—"
 
 
+def _build_rate_figure(label: Text, rate: Rate, href: str) -> LinkedFigure:
+    style = "" if rate.enough else "soft"
+    return LinkedFigure(label, rate.n, href, text=format_rate(rate), style=style)
+
+
+def _list_rate_cells(rate: Rate) -> list[object]:
+    """Return a rate's total, its good count, and the percentage if there are enough matters for one."""
+    percentage = format_rate(rate) if rate.enough else ""
+    return [rate.n, rate.good, percentage]
+
+
 class OverviewPanels:
     """A builder of the overview template's panels."""
 
@@ -94,39 +105,36 @@ class OverviewPanels:
         if since is None:
             return ""
         days = (to_local_date(self.now) - to_local_date(since)).days
-        return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
+        if not days:
+            return _("不到 1 天")
+        return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days}
 
     def _build_matter_count_for_state(self, state: str, group: str = TOTAL, label: str = "") -> LinkedFigure:
         count = self.overview.counts[state, group]
-        style = "late" if count and state == "late" else ""
+        is_alarming = state == "late" and count != 0
+        style = "late" if is_alarming else ""
         return LinkedFigure(label or STATE_NAMES[state], count, self.links.build_state_url(state, group), style=style)
 
     def _build_completion_and_solved_rates(self, group: str) -> list[LinkedFigure]:
+        *_count_headings, completion_heading, solved_heading = self.heads
         completion = self.overview.get_completion_rate(group)
         solved = self.overview.get_solved_rate(group)
-        due_url, judged_url = (
-            self.links.build_figure_url(name, self.overview.period, group) for name in ("due", "judged")
-        )
+        due_url = self.links.build_figure_url("due", self.overview.period, group)
+        judged_url = self.links.build_figure_url("judged", self.overview.period, group)
+
+        solved_meter = render_meter(solved.percent) if solved.enough else ""
         return [
-            LinkedFigure(
-                self.heads[3], completion.n, due_url, format_rate(completion), style="" if completion.enough else "soft"
-            ),
-            LinkedFigure(
-                self.heads[4],
-                solved.n,
-                judged_url,
-                format_rate(solved),
-                style="" if solved.enough else "soft",
-                meter=render_meter(solved.percent) if solved.enough else "",
-            ),
+            _build_rate_figure(completion_heading, completion, due_url),
+            _build_rate_figure(solved_heading, solved, judged_url)._replace(meter=solved_meter),
         ]
 
     def build_headline_figures(self) -> list[LinkedFigure]:
         """Return the five headline figures at the top of the overview."""
         overview = self.overview
-        month_note = (
-            _("本月 %(n)s") % {"n": overview.list_monthly_counts("opened")[-1]} if overview.period != self.month else ""
-        )
+        month_note = ""
+        if overview.period != self.month:
+            month_note = _("本月 %(n)s") % {"n": overview.list_monthly_counts("opened")[-1]}
+
         opened_url = self.links.build_figure_url("opened", overview.period)
         completion, solved = self._build_completion_and_solved_rates(TOTAL)
 
@@ -149,19 +157,24 @@ class OverviewPanels:
         rows = []
         for month, *counts in zip(months, *series, strict=True):
             links = [self.links.build_figure_url(name, Period((month,))) for name in TREND]
-            rows.append((dateformat.format(month.first, _("Y年n月")), [*map(LinkedFigure, headings, counts, links)]))
+            figures = [
+                LinkedFigure(heading, count, link) for heading, count, link in zip(headings, counts, links, strict=True)
+            ]
+            rows.append((dateformat.format(month.first, _("Y年n月")), figures))
 
         description = _("每月受理、办结、解决的数量；数字见下方数据表")
-        chart = render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2])
+        opened, delivered, solved = series
+        chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved)
         return {"chart": chart, "heads": headings, "rows": rows}
 
     def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
         """Return the table row of one community or category, or of the total."""
         opened = self.overview.list_monthly_counts("opened", group)
+        opened_heading, running_heading, late_heading, *_rate_headings = self.heads
         numbers = [
-            LinkedFigure(self.heads[0], opened[-1], self.links.build_figure_url("opened", self.month, group)),
-            self._build_matter_count_for_state("running", group, self.heads[1]),
-            self._build_matter_count_for_state("late", group, self.heads[2]),
+            LinkedFigure(opened_heading, opened[-1], self.links.build_figure_url("opened", self.month, group)),
+            self._build_matter_count_for_state("running", group, running_heading),
+            self._build_matter_count_for_state("late", group, late_heading),
             *self._build_completion_and_solved_rates(group),
         ]
         sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)))
@@ -170,12 +183,12 @@ class OverviewPanels:
     def build_overdue_unit_rows(self) -> list[LinkedFigure]:
         """Return the responsible organisations with the most overdue matters; the rest share the last line."""
         units = self.overview.late_units
+        # A single remaining organisation is named too, as it would take a line anyway.
         named_units = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
         unit_groups = [(choose_localized_name(unit.name, unit.name_en), [unit]) for unit in named_units]
         if other_units := units[len(named_units) :]:
-            unit_groups.append(
-                (ngettext("其他 %(n)s 家", "其他 %(n)s 家", len(other_units)) % {"n": len(other_units)}, other_units)
-            )
+            other_name = ngettext("其他 %(n)s 家", "其他 %(n)s 家", len(other_units)) % {"n": len(other_units)}
+            unit_groups.append((other_name, other_units))
 
         counts = [sum(unit.n for unit in group_units) for _name, group_units in unit_groups]
         return [
@@ -191,11 +204,14 @@ class OverviewPanels:
 
     def build_pending_counts(self) -> list[LinkedFigure]:
         """Return the counts of residents' reports (voices) and of matters that await a decision."""
-        pile_url = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
-        has_meetings = self.overview.counts["meeting", TOTAL] or get_feature_switches().is_on_within(
-            "meetings", self.place
-        )
-        states = [state for state in PENDING if has_meetings or state != "meeting"]
+        pile_url = reverse("voice:pile")
+        if self.place:
+            pile_url += f"?{urlencode({'place': self.place})}"
+
+        states = list(PENDING)
+        meeting_count = self.overview.counts["meeting", TOTAL]
+        if not meeting_count and not get_feature_switches().is_on_within("meetings", self.place):
+            states.remove("meeting")
         if is_community_alone():
             states.remove("watched")
 
@@ -209,12 +225,13 @@ class OverviewPanels:
         rows_url = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
         names = dict(Channel.choices)
         channel_counts = self.overview.count_channels()
+        largest_count = max((count for _code, count in channel_counts), default=0)
         return [
             LinkedFigure(
                 names.get(code, code),
                 count,
                 f"{rows_url}?{urlencode({'place': self.place, 'key': code})}",
-                meter=render_meter(100 * count // channel_counts[0][1], "meter--wide"),
+                meter=render_meter(100 * count // largest_count, "meter--wide"),
             )
             for code, count in channel_counts
         ]
@@ -239,16 +256,14 @@ def list_overview_export_rows(
     for group, name in groups:
         completion = overview.get_completion_rate(group)
         solved = overview.get_solved_rate(group)
-        completion_cells, solved_cells = (
-            (rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (completion, solved)
-        )
-        counts = overview.sum_period("opened", group), overview.counts["running", group], overview.counts["late", group]
         yield [
             str(name),
             period,
-            *counts,
-            *completion_cells,
-            *solved_cells,
+            overview.sum_period("opened", group),
+            overview.counts["running", group],
+            overview.counts["late", group],
+            *_list_rate_cells(completion),
+            *_list_rate_cells(solved),
             solved.silent,
             *overview.list_monthly_counts("opened", group),
         ]

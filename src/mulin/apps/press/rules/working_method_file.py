@@ -27,6 +27,7 @@ MAX_FILE_BYTES = 512 * 1024
 MAX_CARDS = 20  # in one file
 MAX_NAME_LENGTH = 120
 MAX_REPORTED_ERRORS = 6  # faults that are named at once
+_MAX_REVISION = 2**15 - 1  # what `Method.revision`, a small integer, can hold
 _TEXTS = ("title", "problem", "people", "cost", "result", "why")
 
 
@@ -127,10 +128,10 @@ def _list_import_file_errors(methods: Sequence[Any]) -> Iterator[str]:
     uuids = [method["uuid"] for method in methods]
     if len(set(uuids)) < len(uuids):
         yield _("同一工作法重复出现。")
-    if (
-        any(method["came_from"] != original["uuid"] for method, original in pairwise(methods))
-        or methods[-1]["came_from"]
-    ):
+
+    # Each method must be a copy of the next, and the last an original.
+    is_chain = all(method["came_from"] == original["uuid"] for method, original in pairwise(methods))
+    if not is_chain or methods[-1]["came_from"]:
         yield _("借鉴来源不一致。")
 
 
@@ -145,7 +146,7 @@ def _list_imported_working_method_errors(method: Any) -> Iterator[str]:
 
     revision = method.get("revision")
     home = method.get("home")
-    if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision < 2**15:
+    if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision <= _MAX_REVISION:
         yield _("缺少版本号。")
     if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:
         yield _("缺少所属单位。")

@@ -37,6 +37,8 @@ NOTICES = 5
 STORY_KINDS = (Kind.STORY, Kind.LETTER, Kind.PRAISE)
 SENTENCE = re.compile(r".{1,60}?[。！？]")
 FIRST_RARE_CODE_POINT = 0x20000  # many phones have no glyphs from this code point on
+_MAX_TEASER_LENGTH = 60
+_MAX_SECTION_LENGTH = 12  # of `Article.section`
 
 
 def _parse_list_filters(request: Request) -> dict[str, Any]:
@@ -46,30 +48,34 @@ def _parse_list_filters(request: Request) -> dict[str, Any]:
     if kind not in Kind.values:
         kind = ""
 
-    place_title = get_community_title(place) if _require_known_place(place) else ""
+    place_title = ""
+    if place:
+        if not Place.objects.filter(path=place).exists():
+            raise Http404
+        place_title = get_community_title(place)
     return {"place": place, "kind": kind, "where": place_title}
-
-
-def _require_known_place(place: str) -> bool:
-    if place and not Place.objects.filter(path=place).exists():
-        raise Http404
-    return bool(place)
 
 
 def summarize_article(article: Article) -> str:
     """Return an article's teaser for lists: its subtitle, or else the start of its text."""
+    if article.deck:
+        return article.deck
+
     text = " ".join(list_article_text_lines(article.parts))
-    first_sentence = SENTENCE.match(text)
-    return article.deck or (first_sentence[0] if first_sentence else Truncator(text).chars(60))
+    if first_sentence := SENTENCE.match(text):
+        return first_sentence.group()
+    return Truncator(text).chars(_MAX_TEASER_LENGTH)
+
+
+def _is_rare_character(char: str) -> bool:
+    is_private_use = "\ue000" <= char <= "\uf8ff"
+    return is_private_use or ord(char) >= FIRST_RARE_CODE_POINT
 
 
 def list_rare_characters(texts: Iterable[str]) -> list[tuple[str, str]]:
     """Return the characters that many phones cannot display, each with a name to look it up by."""
-    return [
-        (char, describe_character(char))
-        for char in dict.fromkeys("".join(texts))
-        if ord(char) >= FIRST_RARE_CODE_POINT or "\ue000" <= char <= "\uf8ff"
-    ]
+    distinct_chars = dict.fromkeys("".join(texts))
+    return [(char, describe_character(char)) for char in distinct_chars if _is_rare_character(char)]
 
 
 @declare_page_access(everybody=True)
@@ -77,7 +83,7 @@ def list_public_articles(request: Request) -> HttpResponse:
     """List a place's published articles, newest first, beside its current notices."""
     filters = _parse_list_filters(request)
     now = timezone.now()
-    section = request.GET.get("section", "")[:12]
+    section = request.GET.get("section", "")[:_MAX_SECTION_LENGTH]
 
     kinds = [filters["kind"]] if filters["kind"] else STORY_KINDS
     articles = list_published_articles(filters["place"], now, kinds=kinds, above=True)
@@ -89,11 +95,9 @@ def list_public_articles(request: Request) -> HttpResponse:
     photos = article_display.get_first_photo_per_article(list(page))
     teasers = [(article, summarize_article(article), photos.get(article.pk)) for article in page]
 
-    notices = (
-        list_published_articles(filters["place"], now, kinds=[Kind.NOTICE], above=True)
-        if page.number == 1 and not section
-        else ()
-    )
+    notices: Iterable[Article] = ()
+    if page.number == 1 and not section:
+        notices = list_published_articles(filters["place"], now, kinds=[Kind.NOTICE], above=True)[:NOTICES]
 
     context = {
         **filters,
@@ -103,7 +107,7 @@ def list_public_articles(request: Request) -> HttpResponse:
         "rows": teasers[1:],
         "section": section,
         "sections": sections,
-        "pinned": notices[:NOTICES],
+        "pinned": notices,
         "communities": list_communities(),
     }
     return render(request, "press/articles.html", context)
@@ -117,13 +121,15 @@ def show_notice_board(request: Request) -> HttpResponse:
     notices = list_published_articles(filters["place"], now, kinds=[Kind.NOTICE], above=True)
     page = Paginator(notices, ROWS).get_page(request.GET.get("page"))
 
+    rows = []
+    for notice in page:
+        parts = [part for part in article_display.build_text_only_blocks(notice) if part.kind != "figure"]
+        rows.append((notice, parts))
+
     context = {
         **filters,
         "page": page,
-        "rows": [
-            (notice, [part for part in article_display.build_text_only_blocks(notice) if part.kind != "figure"])
-            for notice in page
-        ],
+        "rows": rows,
         "communities": list_communities(),
         "day": find_latest_day_with_checksum(),
         "now": now,
@@ -145,17 +151,17 @@ def show_article(request: Request, number: str) -> HttpResponse:
         return render(request, "press/withdrawn.html", {"article": article}, status=GONE)
 
     parts = article_display.build_article_display_blocks(article)
+    texts = [article.title, article.deck, article.byline, *list_article_text_lines(article.parts)]
+    first_photo = next((part.photo for part in parts if part.photo), None)
     context = {
         "article": article,
         "parts": parts,
         "corrections": article_display.list_article_corrections(article),
         "expired": article.expire_at and article.expire_at <= now,
-        "rare": list_rare_characters(
-            [article.title, article.deck, article.byline, *list_article_text_lines(article.parts)]
-        ),
+        "rare": list_rare_characters(texts),
         "more": article_display.list_related_articles(article, now),
         "summary": summarize_article(article),
-        "photo": next((part.photo for part in parts if part.photo), None),
+        "photo": first_photo,
     }
     return render(request, "press/article.html", context)
 
@@ -168,9 +174,11 @@ def download_article_poster(request: Request, number: str) -> HttpResponse:
         raise Http404
 
     sealed_day = find_latest_day_with_checksum()
-    paragraphs = [
-        text for block in article.parts if not isinstance(block, Picture) for text in list_article_text_lines([block])
-    ]
+    paragraphs: list[str] = []
+    for block in article.parts:
+        if not isinstance(block, Picture):
+            paragraphs += list_article_text_lines([block])
+
     notice = typeset.Notice(
         community=article.place.title,
         title=article.title,

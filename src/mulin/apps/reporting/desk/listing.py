@@ -36,6 +36,11 @@ STATES = {
 }
 
 
+def _get_state_filter(state: str) -> Q:
+    _label, condition = STATES[state]
+    return condition
+
+
 def list_visible_reports(viewer: Viewer) -> QuerySet[Report]:
     """Return the mandatory reports that the viewer may list, open ones first."""
     reports = gate.filter_visible(Report.objects.select_related("place"), viewer, "list")
@@ -45,11 +50,14 @@ def list_visible_reports(viewer: Viewer) -> QuerySet[Report]:
 def build_report_status_cell(report: Report) -> Cell:
     """Build the table cell that shows a mandatory report as open, reported or dismissed."""
     if not report.closed_at:
-        state, style = "open", "tag tag--urgent"
+        state = "open"
+        style = "tag tag--urgent"
     elif report.authority:
-        state, style = "reported", "state state--done"
+        state = "reported"
+        style = "state state--done"
     else:
-        state, style = "dismissed", ""
+        state = "dismissed"
+        style = ""
 
     label, _rule = STATES[state]
     return Cell(label, style=style)
@@ -72,7 +80,7 @@ def list_mandatory_reports(request: Request) -> HttpResponse:
                 "state",
                 _("状态"),
                 [(state, label) for state, (label, _rule) in STATES.items()],
-                apply=build_any_choice_filter(lambda state: STATES[state][1]),
+                apply=build_any_choice_filter(_get_state_filter),
             ),
             ChoiceFilter("kind", _("类别"), ReportKind.choices),
             *build_exact_place_filters(request.viewer, CARE_WORK_PERMISSION, "place__path"),

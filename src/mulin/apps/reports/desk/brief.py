@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from functools import partial
 
 from django import forms
@@ -48,6 +49,7 @@ STATES = {
     Brief.State.PUBLISHED.value: (_("已公布，待答复"), "tag tag--gold"),
     Brief.State.ANSWERED.value: (_("已答复"), "tag"),
 }
+_MAX_NUMBER_LENGTH = 24  # of `Thread.number`
 
 
 def get_editable_brief_or_404(request: Request, number: str) -> Brief:
@@ -65,6 +67,10 @@ def build_brief_link(brief: Brief) -> Link:
 def _build_brief_state_cell(brief: Brief) -> Cell:
     label, style = STATES[brief.state]
     return Cell(label, style=style)
+
+
+def _get_publication_day(brief: Brief) -> date | None:
+    return to_local_date(brief.published_at) if brief.published_at else None
 
 
 @declare_page_access(verb=brief_actions.WRITE, post=True)
@@ -100,18 +106,14 @@ def list_staff_briefs(request: Request) -> HttpResponse:
         columns=[
             Column(
                 _("标题"),
-                lambda brief: Cell(brief.title, build_brief_link(brief).href, brief.thread.number),
+                lambda brief: Cell(brief.title, href=build_brief_link(brief).href, note=brief.thread.number),
                 sort="title",
             ),
             Column(_("主送单位"), "asked", sort="asked"),
             Column(_("涉及范围"), "place__title", sort="place_path"),
             Column(_("依据事项"), "matter_count", sort="matter_count", numeric=True),
             Column(_("状态"), _build_brief_state_cell, sort="state"),
-            Column(
-                _("公布日期"),
-                lambda brief: brief.published_at and to_local_date(brief.published_at),
-                sort="published_at",
-            ),
+            Column(_("公布日期"), _get_publication_day, sort="published_at"),
         ],
         actions={"new": create_action},
         primary="new",
@@ -153,7 +155,8 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
     by = request.viewer
     number = brief.thread.number
     is_draft = brief.state == Brief.State.DRAFT
-    matter_to_drop = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
+    requested_matter = request.POST.get("matter") or request.GET.get("matter", "")
+    matter_to_drop = requested_matter.replace("\x00", "")  # PostgreSQL refuses NUL in a query
 
     def save_brief_text(form: BriefTextForm) -> None:
         update_form_version(form, brief.version, "version")
@@ -198,7 +201,8 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
             _("移除依据事项"),
             lambda _form: brief_actions.remove_matter_from_brief(number=number, matter=matter_to_drop, by=by),
             offered=is_draft,
-            note=_("%(number)s 将不再作为该建议的依据，事项本身不受影响。") % {"number": matter_to_drop[:24]},
+            note=_("%(number)s 将不再作为该建议的依据，事项本身不受影响。")
+            % {"number": matter_to_drop[:_MAX_NUMBER_LENGTH]},
             in_menu=False,
         ),
     }
@@ -210,8 +214,9 @@ def show_staff_brief(request: Request, number: str) -> HttpResponse:
     brief = get_editable_brief_or_404(request, number)
     actions = _build_brief_actions(request, brief)
     if brief.state == Brief.State.DRAFT:
-        links = [Link(_("选择事项"), reverse("reports:brief_choose", args=[number]), "plus")]
-        next_step: str | Link = "publish" if actions["publish"].offered else links[0]
+        choose_link = Link(_("选择事项"), reverse("reports:brief_choose", args=[number]), "plus")
+        links = [choose_link]
+        next_step: str | Link = "publish" if actions["publish"].offered else choose_link
     else:
         links = [
             Link(_("预览公开页面"), reverse("reports:brief", args=[number]), "eye"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from functools import partial
+from typing import Any
 
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
@@ -51,6 +52,8 @@ from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, serve_action, serve_list
 from mulin.core.workbench.action_pages import get_requested_action
 
+_MAX_KEY_LENGTH = 40  # of a breakdown key in the query string
+
 
 def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
     """Return the requested month and place and all communities; the place defaults to the widest permitted."""
@@ -62,19 +65,17 @@ def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Pl
     subdistrict = next((place for place in places if place.kind == Kind.STREET), None)
 
     requested_path = request.GET.get("place", "")
-    place = next(
-        (
-            candidate
-            for candidate in places
-            if requested_path in {"", candidate.path} and viewer.can(COMMUNITY, candidate.path)
-        ),
-        None,
-    )
+    candidates = places  # sorted by path, so the widest comes first
+    if requested_path:
+        candidates = [candidate for candidate in places if candidate.path == requested_path]
+
+    place = next((candidate for candidate in candidates if viewer.can(COMMUNITY, candidate.path)), None)
     if not number or place is None:
         raise Http404
 
     month_path = "" if place == subdistrict else place.path
-    return Month(number, month_path), place, [candidate for candidate in places if candidate != subdistrict]
+    communities = [candidate for candidate in places if candidate != subdistrict]
+    return Month(number, month_path), place, communities
 
 
 def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, Place]:
@@ -85,16 +86,11 @@ def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, P
 def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeString:
     """Render a section's table rows: each figure beside last month's and last year's."""
     months = (month, *month.compared)
-    rows = [
-        (
-            line.named,
-            [
-                (count, line.build_rows_url(line_month))
-                for count, line_month in zip((line.n, *line.compared), months, strict=True)
-            ],
-        )
-        for line in lines
-    ]
+    rows = []
+    for line in lines:
+        counts = (line.n, *line.compared)
+        urls = [line.build_rows_url(line_month) for line_month in months]
+        rows.append((line.named, list(zip(counts, urls, strict=True))))
     return render_community_rows(summary.get_comparison_headings(), rows)
 
 
@@ -119,7 +115,9 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
         raise Http404
 
     note = MonthNote.objects.filter(month=month.number, place_path=month.place, section=section).first()
-    initial = {"section": section, "version": note.version if note else 0, "text": note.text if note else ""}
+    initial: dict[str, Any] = {"section": section, "version": 0, "text": ""}
+    if note:
+        initial |= {"version": note.version, "text": note.text}
     link = build_month_report_link(month, place)
 
     def save_section_comment(form: MonthNoteForm) -> str:
@@ -138,11 +136,13 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
 
         return f"{link.href}#{section}"
 
+    has_text = note is not None and bool(note.text)
+    facts_template = "reports/month_note.html" if has_text else ""
     subject = ActionSubject(
         title=link.label,
         url=link.href,
         number=str(TITLES[section]),
-        facts="reports/month_note.html" if note and note.text else "",
+        facts=facts_template,
         context=lambda: {"note": note},
     )
     action = Action(
@@ -177,25 +177,29 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
     if month.place:
         link_query["place"] = month.place
 
+    subdistrict_path, *_lower_paths = list_path_prefixes(place.path)
+    decided_rows = [
+        (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided
+    ]
+    following_month = Month(month.following) if month.end <= timezone.now() else None
+
     context = {
         "title": build_month_report_link(month, place).label,
         "parent": build_overview_link(viewer),
         "report": report,
         "place": place,
         "communities": [community for community in places if viewer.can(COMMUNITY, community.path)],
-        "sees_street": viewer.can(COMMUNITY, list_path_prefixes(place.path)[0]),
+        "sees_street": viewer.can(COMMUNITY, subdistrict_path),
         "ten": summary.build_summary_sentences(report, place.title),
         "pictures": charts,
         "sections": [(section, _render_report_section_rows(section.lines, month)) for section in report.sections],
         "heads": summary.get_comparison_headings(),
         "shares": [(*comparison, kind, rate) for comparison, (kind, rate) in rate_rows],
         "late": [(row, summary.describe_office_follow_up(row)) for row in report.late],
-        "decided": [
-            (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided
-        ],
+        "decided": decided_rows,
         "table": render_community_comparison_rows(report.heads, report.across, month),
         "before": Month(month.before),
-        "after": Month(month.following) if month.end <= timezone.now() else None,
+        "after": following_month,
         "link": urlencode(link_query),
     }
     return render(request, "reports/month.html", context)
@@ -208,7 +212,7 @@ def list_records_behind_monthly_figure(request: Request, text: str, what: str) -
     if what not in figures.FIGURE_TYPES:
         raise Http404
 
-    key = request.GET.get("key", "")[:40].replace("\x00", "")
+    key = request.GET.get("key", "")[:_MAX_KEY_LENGTH].replace("\x00", "")  # PostgreSQL refuses NUL in a query
     now = timezone.now()
     records = figures.list_records_counted_in_month(what, month, key, now=now)
     if records.model is Voice:  # a petition (信访) is hidden from staff who are recused from it
@@ -251,21 +255,33 @@ def download_month_docx(request: Request, text: str) -> HttpResponse:
     )
 
 
+def _serialize_figure(section: str, line: ReportLine, place: Place) -> dict[str, Any]:
+    last_month, last_year = line.compared
+    return {
+        "section": section,
+        "what": line.what,
+        "label": line.label,
+        "place": line.place or place.path,
+        "by": line.parted,
+        "key": line.key,
+        "n": line.n,
+        "last_month": last_month,
+        "last_year": last_year,
+    }
+
+
+def _to_csv_line(figure_row: dict[str, Any]) -> tuple[Any, ...]:
+    return tuple("" if value is None else value for value in figure_row.values())
+
+
 @declare_page_access(verb=COMMUNITY)
 def download_month_figures(request: Request, text: str, form: str) -> HttpResponse:
     """Return the monthly report's figures as CSV or JSON, each with its place and breakdown key."""
     report, place = _build_requested_report(request, text)
-    figure_rows = [
-        {"section": section, "what": line.what, "label": line.label, "place": line.place or place.path,
-         "by": line.parted, "key": line.key, "n": line.n,
-         "last_month": line.compared[0], "last_year": line.compared[1]}
-        for section, line in report.iter_lines()
-    ]  # fmt: skip
+    figure_rows = [_serialize_figure(section, line, place) for section, line in report.iter_lines()]
     if form == "csv":
-        lines = [
-            tuple(figure_rows[0]),
-            *(tuple("" if value is None else value for value in row.values()) for row in figure_rows),
-        ]
+        headings = tuple(figure_rows[0].keys())
+        lines = [headings, *(_to_csv_line(row) for row in figure_rows)]
         return _build_download_response(build_csv(lines), "text/csv; charset=utf-8", f"month-{text}.csv")
 
     document = {
@@ -273,8 +289,9 @@ def download_month_figures(request: Request, text: str, form: str) -> HttpRespon
         "place": place.path,
         "made_at": format_local_timestamp(report.made_at),
         "figures": figure_rows,
+        "rates": _serialize_rates(report),
     }
-    body = json.dumps(document | {"rates": _serialize_rates(report)}, ensure_ascii=False, indent=1)
+    body = json.dumps(document, ensure_ascii=False, indent=1)
     return _build_download_response(body.encode(), "application/json; charset=utf-8", f"month-{text}.json")
 
 

@@ -176,13 +176,14 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
         (path, get_community_title(path), community_counts[path])
         for path in sorted(community_counts, key=lambda path: (-community_counts[path], path))
     ]
+    category_rows = [(code, categories.get_category_name(code), count) for code, count in category_counts.most_common()]
 
     return BriefEvidence(
         matters=matters,
         figures=figures,
         compared=compare_figures_with_published(brief.counted.get("figures", {}), figures),
         places=places,
-        categories=[(code, categories.get_category_name(code), count) for code, count in category_counts.most_common()],
+        categories=category_rows,
         three=rates.compute_rates_of_matter_rounds(
             _list_brief_handling_rounds(brief), now=now, least=rates.get_minimum_sample_size(to_local_date(now))
         ),
@@ -204,9 +205,12 @@ def _count_voices_by_month(brief: Brief) -> list[tuple[Month, int]]:
         for month_start, count in voices_by_month.annotate(n=Count("pk", distinct=True))
     }
 
+    if not counts:
+        return []
+
     months: list[tuple[Month, int]] = []
-    number = min(counts, default=0)
-    while counts and number <= max(counts):
+    number = min(counts)
+    while number <= max(counts):
         months.append((Month(number), counts.get(number, 0)))
         number = Month(number).following
     return months[-MONTHS:]
@@ -232,10 +236,12 @@ def _group_attempts_by_matter(
 
 def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: list[Round]) -> list[TimelineEvent]:
     links = VoiceLink.objects.filter(matter__briefs=brief, undone_at=None).exclude(voice__state__in=Voice.GONE)
-    earliest_links = links.select_related("voice", "matter__thread").order_by(
+    earliest_first = links.select_related("voice", "matter__thread").order_by(
         "voice__heard_at", "matter__opened_at", "pk"
-    )[:1]
-    events = [TimelineEvent(to_local_date(link.voice.heard_at), "heard", link.matter) for link in earliest_links]
+    )
+    events = []
+    if earliest_link := earliest_first.first():
+        events.append(TimelineEvent(to_local_date(earliest_link.voice.heard_at), "heard", earliest_link.matter))
 
     for promise in promises:
         if promise.promised_at:
