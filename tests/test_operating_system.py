@@ -31,17 +31,22 @@ import mulin.demo.build, mulin.operations.serving.one_process, mulin.project.cli
 """
 
 
+def get_top_package(module: str) -> str:
+    return module.split(".", maxsplit=1)[0]
+
+
 def list_unix_uses(source: str) -> set[str]:
-    uses = set()
+    packages = set()
+    attributes = set()
     for node in list_nodes(source):
         if isinstance(node, ast.Import):
-            uses |= {alias.name.partition(".")[0] for alias in node.names} & UNIX_MODULES
-        elif isinstance(node, ast.ImportFrom):
-            uses |= {(node.module or "").partition(".")[0]} & UNIX_MODULES
+            packages |= {get_top_package(alias.name) for alias in node.names}
+        elif isinstance(node, ast.ImportFrom) and node.module:
+            packages.add(get_top_package(node.module))
         elif isinstance(node, ast.Attribute):
-            uses |= {get_dotted_name(node)} & UNIX_NAMES
+            attributes.add(get_dotted_name(node))
 
-    return uses
+    return (packages & UNIX_MODULES) | (attributes & UNIX_NAMES)
 
 
 def test_only_three_modules_use_what_windows_lacks() -> None:

@@ -54,48 +54,63 @@ def list_changed_names(nodes: Iterable[ast.AST]) -> Iterator[str]:
         while isinstance(target, ast.Subscript):
             target = target.value
 
-        if isinstance(target, ast.Name | ast.Attribute) and re.fullmatch(r"[\w.]+", name := ast.unparse(target)):
+        if not isinstance(target, ast.Name | ast.Attribute):
+            continue
+        name = ast.unparse(target)
+        if re.fullmatch(r"[\w.]+", name):  # not `f().b`
             yield name
 
 
 def map_imports(nodes: Iterable[ast.AST]) -> dict[str, str]:
+    """Map each name that an import of Mulin binds to its dotted path."""
     paths_by_name = {}
     for node in nodes:
         if isinstance(node, ast.ImportFrom):
             paths_by_name |= {alias.asname or alias.name: f"{node.module}.{alias.name}" for alias in node.names}
         elif isinstance(node, ast.Import):
-            paths_by_name |= {alias.asname or "mulin": alias.name if alias.asname else "mulin" for alias in node.names}
-    return {name: path for name, path in paths_by_name.items() if path.partition(".")[0] == "mulin"}
+            paths_by_name |= {alias.asname: alias.name for alias in node.names if alias.asname}
+            if any(alias.asname is None for alias in node.names):
+                paths_by_name["mulin"] = "mulin"  # all that `import mulin.core.gate` binds
+    return {name: path for name, path in paths_by_name.items() if re.match(r"mulin(\.|$)", path)}
+
+
+def map_variables(tree: ast.Module) -> dict[str, str]:
+    """Map each variable of the module to the source of its value."""
+    variables = {}
+    for node in tree.body:
+        if isinstance(node, ast.Assign):
+            variables[ast.unparse(node.targets[0])] = ast.unparse(node.value)
+        elif isinstance(node, ast.AnnAssign) and node.value:
+            variables[ast.unparse(node.target)] = ast.unparse(node.value)
+    return variables
 
 
 def read_module(text: str) -> Module:
     tree = parse_module(text)
-    changed_names = [name.partition(".") for name in list_changed_names(list_nodes(text))]
+    changed_names = list(list_changed_names(list_nodes(text)))
+
+    changes_by_function = {}
+    if changed_names and re.search("Registry|def register", text):
+        functions = [node for node in tree.body if isinstance(node, ast.FunctionDef)]
+        changes_by_function = {node.name: set(list_changed_names(ast.walk(node))) for node in functions}
+
+    registries = {}
+    plain_registries = []
+    for name, value in map_variables(tree).items():
+        fillers = [function for function, names in changes_by_function.items() if name in names]
+        if re.match(r"(\w+\.)*Registry\b", value):
+            registries[name] = fillers
+        if PLAIN_COLLECTION.match(value) and any(function.startswith("register") for function in fillers):
+            plain_registries.append(name)
+
     imports = map_imports(list_nodes(text)) if changed_names else {}
-    variables = {
-        ast.unparse(node.target if isinstance(node, ast.AnnAssign) else node.targets[0]): ast.unparse(node.value)
-        for node in tree.body
-        if isinstance(node, ast.Assign | ast.AnnAssign) and node.value
-    }
-    changes_by_function = {
-        node.name: set(list_changed_names(ast.walk(node)))
-        for node in (tree.body if changed_names and re.search("Registry|def register", text) else ())
-        if isinstance(node, ast.FunctionDef)
-    }
-    return Module(
-        registries={
-            name: [function for function, names in changes_by_function.items() if name in names]
-            for name, value in variables.items()
-            if re.match(r"(\w+\.)*Registry\b", value)
-        },
-        plain_registries=[
-            name
-            for name, value in variables.items()
-            if PLAIN_COLLECTION.match(value)
-            and any(name in names for function, names in changes_by_function.items() if function.startswith("register"))
-        ],
-        changed_imports={imports[first] + dot + rest for first, dot, rest in changed_names if first in imports},
-    )
+    changed_imports = set()
+    for name in changed_names:
+        first, dot, rest = name.partition(".")
+        if first in imports:
+            changed_imports.add(imports[first] + dot + rest)
+
+    return Module(registries, plain_registries, changed_imports)
 
 
 @cache
@@ -110,12 +125,11 @@ def read_modules() -> dict[str, Module]:
 
 def list_points() -> set[str]:
     """Return the dotted path of every function that adds to a registry."""
-    return {
-        f"{path}.{function}"
-        for path, module in read_modules().items()
-        for functions in module.registries.values()
-        for function in functions
-    }
+    points = set()
+    for path, module in read_modules().items():
+        for functions in module.registries.values():
+            points |= {f"{path}.{function}" for function in functions}
+    return points
 
 
 def list_changed_collections(module: Module) -> list[str]:
@@ -130,36 +144,39 @@ def find_object(path: str) -> object:
 
 
 def read_rows() -> list[list[str]]:
+    """Return the cells of each row of the page's table; the first names the function."""
     lines = PAGE.read_text(encoding="utf-8").splitlines()
     return [[cell.strip() for cell in line.strip("|").split("|")] for line in lines if line.startswith("| `mulin.")]
 
 
+def list_documented_paths() -> list[str]:
+    return [first_cell.strip("`") for first_cell, *_other_cells in read_rows()]
+
+
 def test_the_page_lists_every_registration_point() -> None:
-    listed_functions = [find_object(row[0].strip("`")) for row in read_rows()]
+    listed_functions = [find_object(path) for path in list_documented_paths()]
+    unlisted_points = sorted(path for path in list_points() if resolve_name(path) not in listed_functions)
+
     assert len(list_points()) > 60
-    assert not sorted(path for path in list_points() if resolve_name(path) not in listed_functions), (
-        f"add a row to {PAGE.name}"
-    )
+    assert not unlisted_points, f"add a row to {PAGE.name}"
 
 
 def test_every_row_of_the_page_names_one_registration_point() -> None:
-    rows = read_rows()
     points = [resolve_name(path) for path in list_points()]
-    listed_functions = [find_object(row[0].strip("`")) for row in rows]
+    paths = list_documented_paths()
 
-    assert not [row[0] for row, function in zip(rows, listed_functions, strict=True) if function not in points]
-    assert len(set(listed_functions)) == len(rows), "a point has two rows"
-    assert not [row[0] for row in rows if len(row) != 4 or not all(row)]
+    assert not [path for path in paths if find_object(path) not in points]
+    assert len({find_object(path) for path in paths}) == len(paths), "a point has two rows"
+    for cells in read_rows():
+        assert len(cells) == 4, cells
+        assert all(cells), cells
 
 
 def test_every_registry_is_private_and_filled_by_a_register_function() -> None:
-    unconventional_registries = [
-        f"{path}.{name}"
-        for path, module in read_modules().items()
-        for name, functions in module.registries.items()
-        if not (name.startswith("_") and functions)
-    ]
-    assert not unconventional_registries
+    for path, module in read_modules().items():
+        for name, functions in module.registries.items():
+            assert name.startswith("_"), f"{path}.{name} is public"
+            assert functions, f"no function fills {path}.{name}"
 
     misnamed_functions = [
         path
@@ -202,4 +219,5 @@ def test_registries_and_their_functions_are_found() -> None:
         "_hooks: Registry[str, int] = Registry()\n_plain = {}\n_cache = {}\n"
         "def hook(n): _hooks.add('a', n)\ndef register(n): _plain[n] = n\ndef load(n): _cache[n] = n"
     )
-    assert (module.registries, module.plain_registries) == ({"_hooks": ["hook"]}, ["_plain"])
+    assert module.registries == {"_hooks": ["hook"]}
+    assert module.plain_registries == ["_plain"]

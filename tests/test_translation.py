@@ -17,13 +17,13 @@ Nodes = list[tuple[Path, list[Any]]]
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "src/mulin/locale/en/LC_MESSAGES"
 HAN = re.compile(r"[\u3400-\u9fff]")
-BLANKS = re.compile(r"%\(\w+\)[sd]")
+PLACEHOLDER = re.compile(r"%\(\w+\)[sd]")
 GETTEXT_FUNCTIONS = {"gettext", "gettext_lazy", "gettext_noop", "ngettext", "_", "say"}
 CONTEXT_FUNCTIONS = {"pgettext", "pgettext_lazy"}  # these take a context, since one word may have two meanings
 CONTEXT_SEPARATOR = "\x04"  # stands between context and text in a compiled catalogue
 HALF_WIDTH = re.compile(r"[\u3400-\u9fff][,;:!?()]|[,;:!?()][\u3400-\u9fff]")
 FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")
-PATTERN = re.compile(r"\(\?|\\")  # a regular expression
+REGEX_SYNTAX = re.compile(r"\(\?|\\")
 MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")
 PATTERN_MODULE = "src/mulin/apps/voice/rules/danger_words.py"  # nothing but parts of regular expressions
 HALF_WIDTH_EXCEPTIONS = {"社区(村)"}  # a column heading in other people's tables
@@ -36,12 +36,14 @@ TAG = re.compile(
 def read_catalogue() -> dict[str, str]:
     """Read the compiled catalogue from its bytes; a plural's first form is listed under its singular id."""
     data = (FOLDER / "django.mo").read_bytes()
-    order = "<" if data[:4] == b"\xde\x12\x04\x95" else ">"
-    count, id_table, text_table = struct.unpack(f"{order}3I", data[8:20])
+    is_little_endian = data.startswith(b"\xde\x12\x04\x95")
+    order = "<" if is_little_endian else ">"
+    count, id_table, text_table = struct.unpack_from(f"{order}3I", data, offset=8)  # after magic and revision
 
     def read_string(table: int, index: int) -> str:
-        size, offset = struct.unpack(f"{order}2I", data[table + 8 * index :][:8])
-        return data[offset : offset + size].split(b"\x00")[0].decode()
+        size, offset = struct.unpack_from(f"{order}2I", data, offset=table + 8 * index)
+        first_form, *_plurals = data[offset : offset + size].split(b"\x00")
+        return first_form.decode()
 
     return {read_string(id_table, index): read_string(text_table, index) for index in range(count)}
 
@@ -50,11 +52,19 @@ def read_catalogue() -> dict[str, str]:
 def nodes() -> Nodes:
     """Each module that holds Chinese, migrations aside, with its calls, strings and bare expressions."""
     node_types = (ast.Call, ast.Constant, ast.Expr)
-    return [
-        (path.relative_to(ROOT), [node for node in list_nodes(text) if isinstance(node, node_types)])
-        for path in (ROOT / "src/mulin").rglob("*.py")
-        if path.parent.name != "migrations" and not (text := path.read_text("utf-8")).isascii()
-    ]
+    nodes_by_module = []
+    for path in (ROOT / "src/mulin").rglob("*.py"):
+        if path.parent.name == "migrations":
+            continue
+        text = path.read_text("utf-8")
+        if not text.isascii():
+            module_nodes = [node for node in list_nodes(text) if isinstance(node, node_types)]
+            nodes_by_module.append((path.relative_to(ROOT), module_nodes))
+    return nodes_by_module
+
+
+def is_string_literal(node: ast.AST) -> bool:
+    return isinstance(node, ast.Constant) and isinstance(node.value, str)
 
 
 def list_python_strings(nodes: Nodes) -> Iterator[tuple[str, str]]:
@@ -62,7 +72,7 @@ def list_python_strings(nodes: Nodes) -> Iterator[tuple[str, str]]:
     for path, module_nodes in nodes:
         docstring_ids = {id(node.value) for node in module_nodes if isinstance(node, ast.Expr)}
         for node in module_nodes:
-            if isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in docstring_ids:
+            if is_string_literal(node) and id(node) not in docstring_ids:
                 yield f"{path}:{node.lineno}", node.value
 
 
@@ -74,7 +84,7 @@ def list_file_lines() -> Iterator[tuple[str, str]]:
                 yield f"{path.relative_to(ROOT)}:{number}", MARKUP.sub(" ", line)
 
 
-PAIR = r'^(?:msgctxt "(?P<context>.+)"\n)?msgid "(?P<id>.+)"\nmsgstr "(?P<english>.+)"$'
+PO_ENTRY = r'^(?:msgctxt "(?P<context>.+)"\n)?msgid "(?P<id>.+)"\nmsgstr "(?P<english>.+)"$'
 TRANSLATIONS = read_catalogue()
 
 
@@ -84,16 +94,12 @@ def list_python_messages(nodes: Nodes) -> set[str]:
         for node in module_nodes:
             if not isinstance(node, ast.Call) or not node.args:
                 continue
-            name = getattr(node.func, "id", getattr(node.func, "attr", ""))
-            first_argument = node.args[0]
+            name = node.func.attr if isinstance(node.func, ast.Attribute) else getattr(node.func, "id", "")
             if name in CONTEXT_FUNCTIONS:
-                messages.add(CONTEXT_SEPARATOR.join(ast.literal_eval(argument) for argument in node.args[:2]))
-            if (
-                name in GETTEXT_FUNCTIONS
-                and isinstance(first_argument, ast.Constant)
-                and isinstance(first_argument.value, str)
-            ):
-                messages.add(first_argument.value)
+                context_and_text = [ast.literal_eval(argument) for argument in node.args[:2]]
+                messages.add(CONTEXT_SEPARATOR.join(context_and_text))
+            if name in GETTEXT_FUNCTIONS and is_string_literal(node.args[0]):
+                messages.add(node.args[0].value)
 
     return messages
 
@@ -103,7 +109,8 @@ def list_template_messages() -> set[str]:
     for path in (ROOT / "src/mulin").rglob("templates/**/*.html"):
         for match in TAG.finditer(path.read_text("utf-8")):
             context_prefix = match["context"] + CONTEXT_SEPARATOR if match["context"] else ""
-            messages.add(context_prefix + (match["text"] or match["text2"] or ""))
+            text = match["text"] if match["quote"] else match["text2"]  # of a `translate` tag, or of `_("…")`
+            messages.add(context_prefix + text)
     return {text for text in messages if HAN.search(text)}
 
 
@@ -117,32 +124,34 @@ def test_translations_are_not_empty_and_keep_their_placeholders() -> None:
     assert len(TRANSLATIONS) > 800
 
     for text, english in TRANSLATIONS.items():
-        if text:
+        if text:  # the empty id holds the catalogue's header
             assert english.strip(), text
-            assert sorted(set(BLANKS.findall(text))) == sorted(set(BLANKS.findall(english))), text
+            assert set(PLACEHOLDER.findall(text)) == set(PLACEHOLDER.findall(english)), text
 
 
 def test_punctuation_is_full_width_in_chinese_and_half_width_in_english(nodes: Nodes) -> None:
-    half_width_texts = [
-        f"{location} {text}"
-        for location, text in [
-            *list_python_strings(nodes),
-            *list_file_lines(),
-            *(("msgid", text) for text in TRANSLATIONS),
-        ]
-        if HALF_WIDTH.search(text) and not PATTERN.search(text) and text not in HALF_WIDTH_EXCEPTIONS
-        if not location.startswith(PATTERN_MODULE)
-    ]
+    message_ids = [("msgid", text) for text in TRANSLATIONS]
+    half_width_texts = []
+    for location, text in [*list_python_strings(nodes), *list_file_lines(), *message_ids]:
+        if not HALF_WIDTH.search(text) or text in HALF_WIDTH_EXCEPTIONS:
+            continue
+        is_regex = REGEX_SYNTAX.search(text) or location.startswith(PATTERN_MODULE)
+        if not is_regex:
+            half_width_texts.append(f"{location} {text}")
 
     assert half_width_texts == []
     assert [english for english in TRANSLATIONS.values() if FULL_WIDTH.search(english)] == []
 
 
+def unescape_po_string(text: str) -> str:
+    return text.replace('\\"', '"').replace("\\n", "\n")
+
+
 def test_compiled_catalogue_matches_the_po_file() -> None:
     """Whoever changes django.po compiles it too (make messages)."""
     text = (FOLDER / "django.po").read_text("utf-8")
-    for match in re.finditer(PAIR, text, re.MULTILINE):
-        message_id = match["id"].replace('\\"', '"').replace("\\n", "\n")
+    for match in re.finditer(PO_ENTRY, text, re.MULTILINE):
+        message_id = unescape_po_string(match["id"])
         if match["context"]:
             message_id = match["context"] + CONTEXT_SEPARATOR + message_id
-        assert TRANSLATIONS.get(message_id) == match["english"].replace('\\"', '"').replace("\\n", "\n"), message_id
+        assert TRANSLATIONS.get(message_id) == unescape_po_string(match["english"]), message_id

@@ -159,7 +159,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         if _is_full(item):
             item.add_marker(pytest.mark.full)
-        if item.nodeid.startswith(ONCE_PATHS) or not (item.get_closest_marker("full") or _uses_database(item)):
+        may_use_database = item.get_closest_marker("full") or _uses_database(item)
+        if item.nodeid.startswith(ONCE_PATHS) or not may_use_database:
             item.add_marker(pytest.mark.once)
 
     disabled_marks = {mark for mark, variable in ON_REQUEST.items() if not os.environ.get(variable)}

@@ -87,7 +87,8 @@ class Page:
     @cached_property
     def tree(self) -> lxml.html.HtmlElement:
         """The parsed document; an empty one for a file or a redirect."""
-        text = self.answer.content.decode() if is_html(self.answer) and not self.answer.streaming else ""
+        is_document = is_html(self.answer) and not self.answer.streaming
+        text = self.answer.content.decode() if is_document else ""
         return lxml.html.document_fromstring(text or "<html>")
 
     def links(self) -> list[str]:
@@ -100,9 +101,14 @@ class Page:
         for form in self.tree.iter("form"):
             target = urljoin(self.path, form.get("action", ""))
             method = form.get("method", "get")
-            action = target if method == "post" else urlsplit(target).path
+            action = target if method == "post" else urlsplit(target).path  # a GET form replaces the query
             yield Form(
-                self.path, action, method, "multipart" in form.get("enctype", ""), self.cookies, _read_fields(form)
+                page=self.path,
+                action=action,
+                method=method,
+                multipart="multipart" in form.get("enctype", ""),
+                cookies=self.cookies,
+                fields=_read_fields(form),
             )
 
 
@@ -110,7 +116,8 @@ def _read_fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
     fields: dict[str, Field] = {}
     # the attribute `form` gives a field to another form than the one it stands in
     for element in form.xpath(".//*[not(@form)] | //*[@form = $id]", id=form.get("id", "")):
-        if element.tag not in {"input", "textarea", "select", "button"} or not (name := element.get("name")):
+        name = element.get("name")
+        if not name or element.tag not in {"input", "textarea", "select", "button"}:
             continue
 
         kind = element.get("type", "text") if element.tag == "input" else element.tag
@@ -121,7 +128,8 @@ def _read_fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
             form_field.value += element.value.removeprefix("\n")  # browsers drop the first line break of a textarea
         elif kind == "select":
             form_field.options += [option.get("value", "") for option in element.iter("option")]
-            form_field.value = "".join(element.xpath(".//option[@selected]/@value")[-1:])
+            selected_values = element.xpath(".//option[@selected]/@value")
+            form_field.value = str(selected_values[-1]) if selected_values else ""
         else:
             form_field.value = element.get("value", "")
 
@@ -136,7 +144,8 @@ def identify_page(path: str) -> tuple[str, ...] | None:
     except Resolver404:
         return None
     action = parse_qs(urlsplit(path).query).get("do", [])  # each action of a record or list has a page of its own
-    return (match.view_name, *(str(match.kwargs.get(name, "")) for name in SHAPES), *action)
+    shape = [str(match.kwargs.get(name, "")) for name in SHAPES]
+    return (match.view_name, *shape, *action)
 
 
 def build_client(cookies: Cookies, **options: Any) -> Client:
@@ -156,36 +165,46 @@ class Ground:
             build_rows()
 
         self.pages: list[Page] = []
-        seen_pages: set[tuple[str, ...]] = set()
-        queue: list[tuple[str, Cookies]] = []
+        links = self._visit_samples()
+        self._follow_links(links)
+        self.forms = self._list_distinct_forms()
+
+    def _visit_samples(self) -> list[tuple[str, Cookies]]:
+        """Open every sampled page; return their links, each with the cookies of the visitor who saw it."""
+        links: list[tuple[str, Cookies]] = []
         sessions: dict[object, Cookies] = {}  # each visitor signs in once, and again when a sample ended her session
         session_data: dict[str, dict[str, Any]] = {}
         for sample in samples.PAGES:
             path = sample.url()
             visitor = (sample.sign_in, sample.prepare)
-            if sample.prepare or not _is_signed_in(sessions.get(visitor, {}).get(settings.SESSION_COOKIE_NAME)):
+            earlier_key = sessions.get(visitor, {}).get(settings.SESSION_COOKIE_NAME)
+            if sample.prepare or not _is_signed_in(earlier_key):
                 sessions[visitor] = sample.cookies()
                 if session_key := sessions[visitor].get(settings.SESSION_COOKIE_NAME):
                     session_data[session_key] = SessionStore(session_key).load()
 
             cookies = sessions[visitor]
-            seen_pages.add(identify_page(path) or ())
-            queue += [(link, cookies) for link in self._look(path, cookies, sampled=True)]
+            links += [(link, cookies) for link in self._visit(path, cookies, sampled=True)]
 
         for session_key, session in session_data.items():
             _restore_session(session_key, session)
+        return links
 
+    def _follow_links(self, links: list[tuple[str, Cookies]]) -> None:
+        """Open one page of each kind that the links lead to, and follow its links in turn."""
+        seen_pages = {identify_page(page.path) for page in self.pages}
+        queue = list(links)
         while queue:
             path, cookies = queue.pop(0)
             page_key = identify_page(path)
-            if page_key is None or page_key in seen_pages or path.startswith(("/size/", "/language/")):
+            sets_preference = path.startswith(("/size/", "/language/"))
+            if page_key is None or page_key in seen_pages or sets_preference:
                 continue
             seen_pages.add(page_key)
-            queue += [(link, cookies) for link in self._look(path, cookies, sampled=False)]
+            queue += [(link, cookies) for link in self._visit(path, cookies, sampled=False)]
 
-        self.forms = self._forms()
-
-    def _look(self, path: str, cookies: Cookies, *, sampled: bool) -> list[str]:
+    def _visit(self, path: str, cookies: Cookies, *, sampled: bool) -> list[str]:
+        """Open a page, add it to `pages` and return its links."""
         with record_statements() as queries:
             response = build_client(cookies, raise_request_exception=False).get(path)
         written_tables = {match[1] for sql in queries if (match := WRITING.match(sql))}
@@ -193,11 +212,12 @@ class Ground:
         self.pages.append(page)
         return page.links()
 
-    def _forms(self) -> list[Form]:
+    def _list_distinct_forms(self) -> list[Form]:
         distinct_forms: dict[tuple[object, ...], Form] = {}
         for page in self.pages:
             for form in page.forms():
-                distinct_forms.setdefault((form.method, identify_page(form.action), *sorted(form.fields)), form)
+                form_key = (form.method, identify_page(form.action), *sorted(form.fields))
+                distinct_forms.setdefault(form_key, form)
         return list(distinct_forms.values())
 
     def posts(self) -> list[Form]:
@@ -212,7 +232,8 @@ class Ground:
         for form in self.posts():
             with self.undone():
                 client = build_client({**form.cookies, "csrf": token}, enforce_csrf_checks=True)
-                status = client.post(form.action, {**build_form_values(form), "csrfmiddlewaretoken": token}).status_code
+                values = {**build_form_values(form), "csrfmiddlewaretoken": token}
+                status = client.post(form.action, values).status_code
             assert status != 403, form
             if status in {200, 302}:
                 accepted_forms.append(form)
@@ -273,6 +294,22 @@ def is_html(answer: HttpResponse) -> bool:
     return answer.headers.get("Content-Type", "").startswith("text/html")
 
 
+def _build_upload(form: Form, field_name: str) -> io.BytesIO:
+    if field_name == "recording":
+        content = build_wav()
+        file_name = "x.wav"
+    elif "import" in form.action:
+        content = "姓名,门牌\n赵小满,3-201\n".encode()
+        file_name = "x.csv"
+    else:
+        content = build_jpeg()
+        file_name = "x.jpg"
+
+    upload = io.BytesIO(content)
+    upload.name = file_name
+    return upload
+
+
 def build_form_values(form: Form, **overrides: object) -> dict[str, object]:
     """Return plausible values for every field of the form; keyword arguments replace some of them."""
     today = to_local_date(timezone.now())
@@ -283,17 +320,13 @@ def build_form_values(form: Form, **overrides: object) -> dict[str, object]:
     }  # fmt: skip
     values: dict[str, object] = {}
     for form_field in form.fields.values():
-        if form_field.kind == "file" and form_field.name == "recording":
-            values[form_field.name] = io.BytesIO(build_wav())
-            values[form_field.name].name = "x.wav"  # type: ignore[attr-defined]
-        elif form_field.kind == "file":
-            content = "姓名,门牌\n赵小满,3-201\n".encode() if "import" in form.action else build_jpeg()
-            values[form_field.name] = io.BytesIO(content)
-            values[form_field.name].name = "x.csv" if "import" in form.action else "x.jpg"  # type: ignore[attr-defined]
+        if form_field.kind == "file":
+            values[form_field.name] = _build_upload(form, form_field.name)
         elif form_field.kind == "checkbox":
             values[form_field.name] = form_field.options[0]
         elif form_field.options:
-            values[form_field.name] = form_field.value or next((value for value in form_field.options if value), "")
+            first_real_option = next((value for value in form_field.options if value), "")
+            values[form_field.name] = form_field.value or first_real_option
         elif form_field.kind == "date":
             values[form_field.name] = str(today + timedelta(days=3))
         else:

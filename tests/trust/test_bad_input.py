@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import io
 import random
+import re
 import zipfile
 import zlib
 from collections.abc import Callable
@@ -92,17 +93,20 @@ def build_big_photo() -> bytes:
 
 
 def build_animated_png() -> bytes:
-    """A PNG whose second frame claims to be a thousand times larger."""
-    frames = [Image.new("RGB", (10, 10), colour) for colour in ("red", "blue")]
+    """A PNG with two frames."""
+    first_frame = Image.new("RGB", (10, 10), "red")
+    second_frame = Image.new("RGB", (10, 10), "blue")
     buffer = io.BytesIO()
-    frames[0].save(buffer, "PNG", save_all=True, append_images=frames[1:])
+    first_frame.save(buffer, "PNG", save_all=True, append_images=[second_frame])
     return buffer.getvalue()
 
 
 def build_text_bomb() -> bytes:
     """A photo that carries fifty megabytes of nothing in a comment of a few kilobytes."""
-    body = b"k\0\0" + zlib.compress(b"0" * 50_000_000)
-    chunk = len(body).to_bytes(4, "big") + b"zTXt" + body + zlib.crc32(b"zTXt" + body).to_bytes(4, "big")
+    body = b"k\0\0" + zlib.compress(b"0" * 50_000_000)  # keyword "k", separator, compression method, text
+    length = len(body).to_bytes(4, "big")
+    checksum = zlib.crc32(b"zTXt" + body).to_bytes(4, "big")
+    chunk = length + b"zTXt" + body + checksum
     buffer = io.BytesIO()
     Image.new("RGB", (8, 8)).save(buffer, "PNG")
     png = buffer.getvalue()
@@ -110,6 +114,7 @@ def build_text_bomb() -> bytes:
     return png[:33] + chunk + png[33:]
 
 
+# What builds each file, the name under which it is sent, and part of the refusal.
 HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
     "svg with script": (lambda: SVG, "x.jpg", "仅支持照片"),
     "html": (lambda: b"<html><script>alert(1)</script>", "x.png", "仅支持照片"),
@@ -139,7 +144,8 @@ def test_hostile_file_is_refused_with_a_message_and_the_typed_text_is_kept(
     assert status == 422
     assert message in page
     assert TYPED in page
-    assert (Attachment.objects.count(), Entry.objects.count()) == (0, entry_count)
+    assert Attachment.objects.count() == 0
+    assert Entry.objects.count() == entry_count
     assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
 
 
@@ -170,7 +176,9 @@ def test_photo_is_reencoded_and_stored_under_a_generated_name(
     assert b"PK\x03\x04" not in stored_bytes
 
     with Image.open(io.BytesIO(stored_bytes)) as image:
-        assert (image.format, dict(image.getexif()), max(image.size) <= attachments.MAX_LONG_EDGE) == ("JPEG", {}, True)
+        assert image.format == "JPEG"
+        assert dict(image.getexif()) == {}
+        assert max(image.size) <= attachments.MAX_LONG_EDGE
 
     response = unit.get(f"/photo/{attachment.uuid}/")
     assert response["Content-Type"] == "image/jpeg"
@@ -178,7 +186,9 @@ def test_photo_is_reencoded_and_stored_under_a_generated_name(
 
 
 def test_pdf_is_served_as_a_download(unit: Client, number: str) -> None:
-    assert post_delivery(unit, number, b"%PDF-1.7 <script>alert(1)</script>\n%%EOF\n", "x.html")[0] == 302
+    status, _page = post_delivery(unit, number, b"%PDF-1.7 <script>alert(1)</script>\n%%EOF\n", "x.html")
+
+    assert status == 302
 
     attachment = Attachment.objects.get()
     response = unit.get(f"/photo/{attachment.uuid}/")
@@ -236,7 +246,7 @@ def test_invalid_spreadsheet_is_refused_with_a_message(secretary: Client, conten
         page = secretary.get(response["Location"]).content.decode()
 
     assert message in page
-    assert Person.objects.count() == 2
+    assert Person.objects.count() == 2  # those of the world
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gbk", "gb18030"])
@@ -249,15 +259,17 @@ def test_a_list_in_any_encoding_people_have_is_read(secretary: Client, encoding:
 
 
 def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) -> None:
+    heading = "姓名,门牌,出生年份\n".encode("gbk")
     rows = "".join(f"赵建国,3-201,{1940 + turn % 60}\n" for turn in range(60)).encode("gbk")
-    content = "姓名,门牌,出生年份\n".encode("gbk") + rows + "王桂芳".encode("gbk")[:-1] + b",3-202,1944\n"
+    name_without_last_byte = "王桂芳".encode("gbk")[:-1]
+    content = heading + rows + name_without_last_byte + b",3-202,1944\n"
     response = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", content)})
 
     assert response.status_code == 302
 
     page = secretary.get(response["Location"]).content.decode()
     assert "部分文字为乱码" in page
-    assert "62" in page
+    assert "62" in page  # the line after the heading and 60 rows
 
 
 @pytest.mark.parametrize(
@@ -267,24 +279,30 @@ def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) ->
 def test_unusual_name_is_stored_or_refused_beside_its_field(
     worker: Client, world: World, name: str, status: int
 ) -> None:
-    fields = {"name": name, "community": str(world.gh.uuid), "door": "3-201", "key": "n1"}
-    response = worker.post("/desk/people/new/", fields | {"community": read_offered_community(worker)})
+    fields = {"name": name, "community": read_offered_community(worker), "door": "3-201", "key": "n1"}
+    response = worker.post("/desk/people/new/", fields)
     page = response.content.decode()
     is_stored = Person.objects.filter(name=name).exists()
 
-    assert response.status_code in {status, 302 if is_stored else 422}
+    fitting_status = 302 if is_stored else 422
+    assert response.status_code in {status, fitting_status}
     assert is_stored is (response.status_code == 302)
     if response.status_code == 422:
         assert html.escape(name)[:120] in page
         assert 'aria-invalid="true"' in page
 
 
+def find_first_value(markup: str) -> str:
+    """Return the first `value` attribute that is not empty."""
+    return re.findall(r'value="([^"]+)"', markup)[0]
+
+
 def read_offered_community(client: Client) -> str:
     """The value the form itself offers for the community."""
     page = client.get("/desk/people/new/").content.decode()
-    select_markup = page.partition('name="community"')[2].partition("</select>")[0]
-    values = [option.partition('"')[0] for option in select_markup.split('value="')[1:]]
-    return next(value for value in values if value)
+    _before, _name, from_field = page.partition('name="community"')
+    select_markup, _end, _after = from_field.partition("</select>")
+    return find_first_value(select_markup)
 
 
 @pytest.mark.parametrize("words", ["🏮👵🏽‍🦳 楼道灯坏了", "𠮷大爷家𣑊木门坏了", "话" * 20000])
@@ -328,23 +346,22 @@ def test_implausible_dates_are_refused(unit: Client, worker: Client, number: str
 
 def read_first_pause_reason(client: Client, number: str) -> str:
     page = client.get(f"/desk/matter/{number}/?do=pause").content.decode()
-    select_markup = page.partition('name="reason"')[2]
-    values = [option.partition('"')[0] for option in select_markup.split('value="')[1:]]
-    return next(value for value in values if value)
+    _before, _name, from_field = page.partition('name="reason"')
+    return find_first_value(from_field)
 
 
 @pytest.mark.parametrize(
-    ("typed", "said"),
+    ("typed", "search_message"),
     [
         ("GH-2026-000999-9", "未找到相关内容"), ("12", ""), ("GH-2026-000001-0", "未找到相关内容"),
         ("𠮷", "未找到相关内容"), ("", ""),
     ],
 )  # fmt: skip
-def test_unknown_number_or_code_gets_a_message(client: Client, world: World, typed: str, said: str) -> None:
+def test_unknown_number_or_code_gets_a_message(client: Client, world: World, typed: str, search_message: str) -> None:
     search_response = client.get("/search/", {"q": typed})
 
     assert search_response.status_code == 200
-    assert said in search_response.content.decode()
+    assert search_message in search_response.content.decode()
 
     slip_response = client.post("/slip/", {"number": typed, "secret": "7K3Q9XHB"})
     assert slip_response.status_code == 422
@@ -380,8 +397,10 @@ def test_two_workers_edit_one_matter_and_the_second_sees_both(worker: Client, nu
     version = Matter.objects.get().version
     fields = {"title": "水管滴水", "description": "二楼到三楼", "based_on": version}
 
-    assert worker.post(f"/desk/matter/{number}/edit/", fields).status_code == 302
+    first_response = worker.post(f"/desk/matter/{number}/edit/", fields)
+    assert first_response.status_code == 302
 
+    # The second edit is based on the same version, which is no longer the latest.
     response = worker.post(f"/desk/matter/{number}/edit/", {**fields, "title": "另一个标题"})
     page = response.content.decode()
     assert response.status_code == 422

@@ -32,10 +32,31 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 Rows = dict[str, dict[object, tuple[object, ...]]]
 PRESSES = 8
-OWN = ("id", "uuid", "at", "hash", "previous", "seq", "key", "number", "path", "secret", "mac", "pin", "password")
+IGNORED_COLUMN_ENDINGS = (
+    "id",
+    "uuid",
+    "at",
+    "hash",
+    "previous",
+    "seq",
+    "key",
+    "number",
+    "path",
+    "secret",
+    "mac",
+    "pin",
+    "password",
+)
 # counters, sessions and looks are written for each request, as they should be; how SQLite lays the words that are found
 # into pages of its own is no row of ours
-BESIDE = {"django_session", "access_attempt", "access_look", "records_once", "records_sealkey", "records_found_idx"}
+IGNORED_TABLES = {
+    "django_session",
+    "access_attempt",
+    "access_look",
+    "records_once",
+    "records_sealkey",
+    "records_found_idx",
+}
 # one sentence goes to several people, namesakes stand on one voters' list, a round's stops differ only in the person
 TOLD_APART_BY = {"notifications_notification": ["number"], "election_voter": ["person_id"], "care_stop": ["person_id"]}
 
@@ -79,7 +100,7 @@ def run_concurrently(work: Callable[[int], object], times: int = PRESSES) -> lis
 
 def read_last_writes() -> set[tuple[str, int]]:
     """Each table with the last transaction of PostgreSQL that left a row in it."""
-    tables = sorted(set(connection.introspection.table_names()) - BESIDE)
+    tables = sorted(set(connection.introspection.table_names()) - IGNORED_TABLES)
     selects = (f"SELECT %s, max(xmin::text::bigint) FROM {connection.ops.quote_name(table)}" for table in tables)  # noqa: S608 - the database's own names
     with connection.cursor() as cursor:
         cursor.execute(" UNION ALL ".join(selects), tables)
@@ -92,8 +113,8 @@ def read_rows(tables: Iterable[str]) -> Rows:
     with connection.cursor() as cursor:
         for table in tables:
             cursor.execute(f"SELECT * FROM {connection.ops.quote_name(table)}")  # noqa: S608 - the database's own names
-            names = [column[0] for column in cursor.description]
-            compared_columns = [index for index, name in enumerate(names) if not name.endswith(OWN) and name not in OWN]
+            names = [name for name, *_details in cursor.description]
+            compared_columns = [index for index, name in enumerate(names) if not name.endswith(IGNORED_COLUMN_ENDINGS)]
             compared_columns += [names.index(name) for name in TOLD_APART_BY.get(table, ())]
             rows_by_table[table] = {
                 row[0]: tuple(_mask_identifiers(row[index]) for index in compared_columns) for row in cursor.fetchall()
@@ -103,6 +124,7 @@ def read_rows(tables: Iterable[str]) -> Rows:
 
 
 def _mask_identifiers(value: object) -> object:
+    """Replace UUIDs and SHA-256 hashes, in which two otherwise equal rows would differ."""
     text = value if isinstance(value, str) else repr(value)
     return re.sub(r"[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}|[0-9a-f]{64}", "·", text)
 
@@ -118,11 +140,19 @@ def find_duplicate_rows(before: Rows, after: Rows) -> list[str]:
 
 def has_once_token(form: Form) -> bool:
     """A form that carries a token of its own, or the version it was read from."""
-    return bool({"key", "based_on"} & set(form.fields)) and "gallery" not in form.action
+    is_sample_of_gallery = "gallery" in form.action
+    return ("key" in form.fields or "based_on" in form.fields) and not is_sample_of_gallery
+
+
+def submit_at_once(pool: ThreadPoolExecutor, form: Form, times: int) -> list[object]:
+    """Send the form with equal values from several threads; return each one's status code or exception."""
+    values = build_form_values(form)
+    return run_together(pool, lambda _number: submit_crawled_form(form, copy_files(values)).status_code, times)
 
 
 @pytest.mark.postgresql  # SQLite lets one write at a time, so it would show less
 @pytest.mark.usefixtures("_unset_paper")
+# How often the forms are sent, in turn: every eighth one `PRESSES` times and the others twice; in soak, all of them.
 @pytest.mark.parametrize("presses", [(PRESSES, *[2] * 7), pytest.param((PRESSES,), marks=pytest.mark.soak)], ids=str)
 def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int, ...]) -> None:
     """Equal requests in parallel, for each accepted form that has one: no new row twice, the register whole."""
@@ -132,25 +162,22 @@ def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int
 
     accepted_count = 0
     writes = read_last_writes()
-    before = read_rows(dict(writes))
+    before = read_rows(table for table, _transaction in writes)
     with open_thread_pool(PRESSES) as pool:
         for form, times in zip(forms, cycle(presses)):
-            values = build_form_values(form)
-            statuses = run_together(
-                pool,
-                lambda _number, form=form, values=values: submit_crawled_form(form, copy_files(values)).status_code,
-                times,
-            )
+            statuses = submit_at_once(pool, form, times)
 
             assert all(isinstance(code, int) and code < 500 for code in statuses), f"{form} {statuses}"
 
             earlier_writes = writes
             writes = read_last_writes()
-            after = read_rows(dict(writes - earlier_writes))
+            written_tables = [table for table, _transaction in writes - earlier_writes]
+            after = read_rows(written_tables)
             assert not find_duplicate_rows(before, after), form
 
             before |= after
-            accepted_count += any(code in {200, 302} for code in statuses)
+            if any(code in {200, 302} for code in statuses):
+                accepted_count += 1
 
     assert accepted_count > 80, "the others are refused after what earlier forms did, and prove nothing"
     assert list(checks.run_integrity_checks()) == []
@@ -168,6 +195,15 @@ def world(transactional_db: None) -> World:
     return build_world()
 
 
+def count_successes(outcomes: list[object]) -> int:
+    return sum(not isinstance(outcome, Exception) for outcome in outcomes)
+
+
+def list_crashes(outcomes: list[object]) -> list[Exception]:
+    errors = [outcome for outcome in outcomes if isinstance(outcome, Exception)]
+    return [error for error in errors if not isinstance(error, Refusal)]
+
+
 def test_concurrent_acceptances_and_evaluations_count_once(world: World) -> None:
     now = timezone.now()
     slip = intake.record_voice(
@@ -179,18 +215,21 @@ def test_concurrent_acceptances_and_evaluations_count_once(world: World) -> None
         by=world.worker, now=now,
     )  # fmt: skip
 
-    def accept(by: Viewer) -> object:
-        return unit_actions.accept_matter(number=number, by=by, now=now)
+    # The unit that was asked and another one accept at once.
+    def accept(turn: int) -> object:
+        unit = world.unit if turn % 2 == 0 else world.water_unit
+        return unit_actions.accept_matter(number=number, by=unit, now=now)
 
-    outcomes = run_concurrently(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
+    outcomes = run_concurrently(accept)
     assert Entry.objects.filter(verb="accepted").count() == 1
-    assert sum(not isinstance(outcome, Exception) for outcome in outcomes) == 1
+    assert count_successes(outcomes) == 1
 
+    # The unit makes several promises at once, and delivers those that stand.
     due = to_local_date(now) + timedelta(days=2)
     outcomes = run_concurrently(
         lambda turn: unit_actions.make_commitment(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now)
     )
-    assert not [outcome for outcome in outcomes if isinstance(outcome, Exception) and not isinstance(outcome, Refusal)]
+    assert not list_crashes(outcomes)
 
     open_commitments = list(Commitment.objects.filter(delivered_at=None, dropped_at=None))
     for promise in open_commitments:
@@ -203,6 +242,7 @@ def test_concurrent_acceptances_and_evaluations_count_once(world: World) -> None
             now=now,
         )
 
+    # The holder of the slip sends contradicting evaluations at once.
     holder = Viewer(slips=frozenset([number]))
 
     def judge(turn: int) -> object:
@@ -211,7 +251,7 @@ def test_concurrent_acceptances_and_evaluations_count_once(world: World) -> None
         )
 
     outcomes = run_concurrently(judge)
-    assert not [outcome for outcome in outcomes if isinstance(outcome, Exception) and not isinstance(outcome, Refusal)]
+    assert not list_crashes(outcomes)
     assert Evaluation.objects.count() == 1
-    assert sum(not isinstance(outcome, Exception) for outcome in outcomes) == 1
+    assert count_successes(outcomes) == 1
     assert list(checks.run_integrity_checks()) == []
