@@ -22,7 +22,7 @@ import numpy.typing as npt
 from mulin.engines.text.stock_phrases import STOCK_PHRASES, WEAK_WORDS
 from mulin.engines.text.tokens import normal
 
-_COLUMNS = 1 << 22
+_COLUMNS = 1 << 22  # terms are hashed into this many columns
 _MAX_CHARACTERS = 1000
 _WEAK_WEIGHT = 0.2
 _SINGLE_CHARACTER_WEIGHT = 0.6
@@ -55,8 +55,8 @@ _ESTATE = re.compile(
     r"([^\W\d_a-z我们本该的此这个在是了到和及与各对进入出为给把将从于老旧新住宅居民整全有等些多部内]{2})"
     r"(?:小区|花园|家园|社区|公寓|大厦|广场|职业技术学院|小学|中学|幼儿园)"
 )
-_RUN = re.compile(r"[a-z0-9]+|[^\W_a-z0-9]+")
-_LINE = re.compile(r"[0-9]+(?:路|号线)")  # a bus or underground line is a name, not a number
+_LATIN_OR_CHINESE_RUN = re.compile(r"[a-z0-9]+|[^\W_a-z0-9]+")
+_TRANSIT_LINE = re.compile(r"[0-9]+(?:路|号线)")  # a bus or underground line is a name, not a number
 
 
 @dataclass(frozen=True)
@@ -86,8 +86,10 @@ def combine_scores(first: float, second: float) -> float:
 def _parse_building_number(written: str) -> int:
     if written.isascii():
         return int(written)
-    tens, ten, ones = written.rpartition("十")
-    return (_DIGITS.index(tens or "一") * 10 if ten else 0) + _DIGITS.index(ones or "〇")
+    tens_digit, ten, ones_digit = written.rpartition("十")
+    tens = _DIGITS.index(tens_digit or "一") if ten else 0  # a bare 十 is one ten
+    ones = _DIGITS.index(ones_digit or "〇")
+    return tens * 10 + ones
 
 
 class _Places(NamedTuple):
@@ -122,14 +124,15 @@ def _compare_places(message: _Places, item: _Places) -> float:
 def _weigh_terms(text: str) -> dict[str, float]:
     """Return a text's terms with their weights before rarity; numbers of buildings are compared apart."""
     stripped_text = _STOCK_PHRASE.sub(" ", _BUILDING.sub(" ", normal(text[:_MAX_CHARACTERS])))
-    sizes = [(2, 1 / 2), (3, 1 / 3)]
+    sizes = [(2, 1 / 2), (3, 1 / 3)]  # a term's length, and the factor on the sum of its characters' weights
     if len(text) <= _MAX_SHORT_TEXT:
         sizes.append((1, _SINGLE_CHARACTER_WEIGHT))
 
-    terms = dict.fromkeys(_LINE.findall(stripped_text), 1.0)
-    for run in _RUN.findall(stripped_text):
+    terms = dict.fromkeys(_TRANSIT_LINE.findall(stripped_text), 1.0)
+    for run in _LATIN_OR_CHINESE_RUN.findall(stripped_text):
         if run.isascii():
-            terms[run] = 1.0 if run.isalpha() and len(run) > 3 else _WEAK_WEIGHT
+            is_long_word = run.isalpha() and len(run) > 3
+            terms[run] = 1.0 if is_long_word else _WEAK_WEIGHT
             continue
 
         weights = [1.0] * len(run)
@@ -157,6 +160,7 @@ def _hash_terms(text: str) -> _Terms:
     emphasis = np.array([1 if term in opening else _AFTER_OPENING for term in terms], np.float64)
     weights = np.fromiter(terms.values(), np.float64) * emphasis
 
+    # Of terms that share a column, the first is kept.
     columns, order = np.unique(hashes, return_index=True)
     return _Terms(columns, weights[order], emphasis[order])
 
@@ -173,10 +177,16 @@ def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
     pairs = {term for term in _weigh_terms(text) if len(term) == 2}
     spans: list[tuple[int, int]] = []
     for position in range(min(len(other), _MAX_CHARACTERS) - 1):
-        if normal(other[position : position + 2]) in pairs:
-            overlaps_previous = bool(spans) and position < spans[-1][1]
-            start = spans.pop()[0] if overlaps_previous else position
-            spans.append((start, position + 2))
+        if normal(other[position : position + 2]) not in pairs:
+            continue
+
+        start = position
+        if spans:
+            previous_start, previous_end = spans[-1]
+            if position < previous_end:  # the two overlap, and become one
+                spans.pop()
+                start = previous_start
+        spans.append((start, position + 2))
     return spans
 
 
@@ -240,7 +250,7 @@ class RepeatIndex:
             self._item_of_row.append(item)
 
         self._items[key] = item
-        self._count_terms(item, 1)
+        self._count_terms(item, step=1)
 
     def discard(self, key: str) -> None:
         """Remove an item if it is there; its words no longer affect any score."""
@@ -248,7 +258,7 @@ class RepeatIndex:
         if item is None:
             return
 
-        self._count_terms(item, -1)
+        self._count_terms(item, step=-1)
         for row in item.rows:
             self._item_of_row[row] = None
 
@@ -309,22 +319,28 @@ class RepeatIndex:
         columns = terms.columns
         stored_columns = np.frombuffer(self._columns, np.int32)
         sorted_count = len(self._sorted_columns)
+
+        # Find where the message's terms are stored: by bisection in the sorted part, by a scan in the rest.
         firsts = np.searchsorted(self._sorted_columns, columns, "left")
         lasts = np.searchsorted(self._sorted_columns, columns, "right")
         sorted_hits = [self._sorted_positions[first:last] for first, last in zip(firsts, lasts, strict=True)]
         unsorted_hits = sorted_count + np.flatnonzero(np.isin(stored_columns[sorted_count:], columns))
         positions = np.concatenate([*sorted_hits, unsorted_hits])
 
+        # A position belongs to the last text that starts at or before it.
         rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
-        weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored_columns[positions])
-        weights *= terms.emphasis[np.searchsorted(columns, stored_columns[positions])]
-        return np.bincount(rows, weights, len(self._item_of_row)).astype(np.float64)
+        hit_columns = stored_columns[positions]
+        weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(hit_columns)
+        weights *= terms.emphasis[np.searchsorted(columns, hit_columns)]  # the message's emphasis on each term
+        return np.bincount(rows, weights, minlength=len(self._item_of_row)).astype(np.float64)  # summed by text
 
     def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
+        """Return the texts that share the most weight, up to `most` of distinct items and as many of the others."""
         rows = np.flatnonzero(shared)
-        slots_left = {True: most, False: most}
+        heaviest_first = rows[np.argsort(-shared[rows], kind="stable")]
+        slots_left = {True: most, False: most}  # by `item.distinct`
         candidates = []
-        for row in rows[np.argsort(-shared[rows], kind="stable")].tolist():
+        for row in heaviest_first.tolist():
             item = self._item_of_row[row]
             if item is not None and slots_left[item.distinct]:
                 slots_left[item.distinct] -= 1

@@ -14,7 +14,9 @@ from mulin.engines.workbook.references import REFERENCE, parse_cell_range
 from mulin.engines.workbook.sheet import Value
 from mulin.engines.workbook.slots import is_placeholder_text
 
-_TOTAL = re.compile(r".{0,6}(?:合计|总计|小计|共计)(?:[:(].*|人数|金额)?|总数|汇总|累计|全(?:街道?|镇|乡|区|社区)")
+_TOTAL_LABEL = re.compile(
+    r".{0,6}(?:合计|总计|小计|共计)(?:[:(].*|人数|金额)?|总数|汇总|累计|全(?:街道?|镇|乡|区|社区)"
+)
 _FOOTER_TEXT = re.compile(
     r"\(?(?:注意?|备注|附注|说明|填[表报写]说明|填[表报写]要求|注意事项|逻辑关系|以下空白)(?:[:\d)]|$)"
     r"|.{0,8}(?:负责人|填[表报]人|制表人?|审核人?|经办人|领导|书记|主任|电话|日期|时间|单位|签字|签名|意见)(?:\(.*\))?:"
@@ -27,11 +29,14 @@ _EXAMPLE_MARKER = re.compile(
 _DUMMY_VALUE = re.compile(
     r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例|^测试|(?<!\d)1\d\d?12345678"
 )
-_PLACE = re.compile(r"街道|乡镇|区县|社区")
+_PLACE_HEADING = re.compile(r"街道|乡镇|区县|社区")
 _FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")
 _DOTS = re.compile(r"[.…·]{2,}|…")
 AGE_OR_GRID_HEADING = re.compile("岁|网格(?![员长])")
 MOST_EXAMPLES = 3
+_MAX_HEADING_LENGTH = 20  # of a section or a table; a longer text is a note
+_MAX_ROWS_OF_NOTES = 20  # below the table, which are searched for a mention of examples
+_ROWS_BELOW_INSTRUCTION = 50  # that must be empty
 
 
 @dataclass
@@ -60,6 +65,11 @@ def is_placeholder_value(value: Value) -> bool:
     return isinstance(value, str) and (is_placeholder_text(value) or is_ellipsis_cell(value))
 
 
+def _read_first_text(content: dict[int, Value]) -> str:
+    first_value = next(iter(content.values()))
+    return remove_spaces_nfkc(str(first_value))
+
+
 class _RowClassifier:
     def __init__(
         self,
@@ -83,23 +93,30 @@ class _RowClassifier:
 
     def read_content(self, row: int) -> dict[int, Value]:
         """Return a row's values within the table, without placeholders and preprinted serial numbers."""
-        return {
-            column: value
-            for column, value in self.grid.read_row(row).items()
-            if self.heads.left <= column <= self.heads.right
-            and not is_placeholder_value(value)
-            and not (column in self.serials and str(value).strip(" .、").isdigit())
-        }
+        content = {}
+        for column, value in self.grid.read_row(row).items():
+            if not self.heads.left <= column <= self.heads.right or is_placeholder_value(value):
+                continue
+            is_serial_number = column in self.serials and str(value).strip(" .、").isdigit()
+            if not is_serial_number:
+                content[column] = value
+        return content
 
     def is_repeated_header(self, row: int) -> bool:
         return len(self.grid.read_row(row)) == len(self.signature) and self.read_row_signature(row) == self.signature
+
+    def find_repeated_header(self, rows: Sequence[int]) -> int | None:
+        """Return the first of these rows that repeats the header, as on the next printed page."""
+        return next((row for row in rows if self.is_repeated_header(row)), None)
 
     def is_total(self, row: int, content: dict[int, Value]) -> bool:
         """Return whether a row is a total: labelled as one, or without text and summing the rows above."""
         texts = [value for value in content.values() if isinstance(value, str)]
         if texts:
-            first, *rest = map(remove_spaces_nfkc, texts[:2])  # the first may be the name of a group
-            return bool(_TOTAL.fullmatch(first)) or (len(texts) == 2 and rest[0] in {"合计", "小计"})
+            if _TOTAL_LABEL.fullmatch(remove_spaces_nfkc(texts[0])):
+                return True
+            # The first of two texts may be the name of a group.
+            return len(texts) == 2 and remove_spaces_nfkc(texts[1]) in {"合计", "小计"}
 
         for column in self.columns:
             if self.grid.sheet.has_formula(row, column):
@@ -113,17 +130,25 @@ class _RowClassifier:
         """Return whether a row has a single text merged across most of the table."""
         area = self.grid.find_area(row, min(content))
         covered_columns = sum(area.left <= column <= area.right for column in self.columns)
-        return len(content) == 1 and covered_columns > 1 and 2 * covered_columns > len(self.columns)
+        covers_most_columns = covered_columns > 1 and 2 * covered_columns > len(self.columns)
+        return len(content) == 1 and covers_most_columns
 
     def is_footer_row(self, row: int, content: dict[int, Value]) -> bool:
-        first_text = remove_spaces_nfkc(str(next(iter(content.values()))))
+        first_text = _read_first_text(content)
         if _FOOTER_TEXT.match(first_text) or self.is_banner(row, content):
             return True
-        if 2 * len(content) > len(self.columns) or self.grid.is_ruled(row, self.columns):
+
+        is_mostly_filled = 2 * len(content) > len(self.columns)
+        if is_mostly_filled or self.grid.is_ruled(row, self.columns):
             return False
 
         has_serial_number = any(str(self.grid.read_row(row).get(column, "")).isdigit() for column in self.serials)
-        return not has_serial_number and (self.ruled or (len(content) == 1 and len(first_text) > 20))
+        if has_serial_number:
+            return False
+
+        # The row is not ruled, so in a ruled table it stands outside.
+        is_lone_note = len(content) == 1 and len(first_text) > _MAX_HEADING_LENGTH
+        return self.ruled or is_lone_note
 
     def is_new_table(self, row: int) -> bool:
         """Return whether a row looks like the header of another table."""
@@ -138,6 +163,7 @@ class _RowClassifier:
         body = self.body
         while row <= grid.last:
             content = self.read_content(row)
+            # Merged cells may make one entry several rows high.
             height = min(grid.find_area(row, column).bottom for column in self.columns) - row + 1
             if content and self.is_repeated_header(row):
                 height = self.heads.bottom - self.heads.rows[0] + 1
@@ -145,7 +171,8 @@ class _RowClassifier:
             elif self.is_total(row, content):
                 body.totals.append(row)
                 is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
-                if (self.started or body.free) and not is_subtotal and not self.table_continues_below(row):
+                has_rows_above = self.started or body.free
+                if has_rows_above and not is_subtotal and not self.table_continues_below(row):
                     return row + 1
             else:
                 is_in_table = self.classify_filled_row(row, content) if content else self.classify_empty_row(row)
@@ -159,23 +186,23 @@ class _RowClassifier:
     def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
         """Classify a row that has content, and return whether it belongs to the table."""
         if not self.is_footer_row(row, content):
-            if self.started and not self.read_content(row - 1) and self.is_new_table(row):
+            follows_gap = self.started and not self.read_content(row - 1)
+            if follows_gap and self.is_new_table(row):
                 return False
             self.body.entries.append(row)
             self.started = True
             return True
 
-        text = remove_spaces_nfkc(str(next(iter(content.values()))))
-        if (
-            self.is_banner(row, content)
-            and len(text) <= 20
-            and not _FOOTER_TEXT.match(text)
-            and self.table_continues_below(row)
-        ):
+        text = _read_first_text(content)
+        could_be_heading = len(text) <= _MAX_HEADING_LENGTH and not _FOOTER_TEXT.match(text)
+        if could_be_heading and self.is_banner(row, content) and self.table_continues_below(row):
             self.body.sections[row] = text
             return True
 
-        return not self.started and (self.table_continues_below(row) or _is_instruction_row(self.grid, row, text))
+        if self.started:
+            return False
+        # Before the first entry, such a text may be a note inside the table.
+        return self.table_continues_below(row) or _is_instruction_row(self.grid, row, text)
 
     def classify_empty_row(self, row: int) -> bool:
         """Classify an empty row, and return whether the table continues."""
@@ -192,9 +219,12 @@ class _RowClassifier:
 
     def table_continues_below(self, row: int) -> bool:
         """Return whether the row below the given one still belongs to the table."""
-        if self.read_content(row + 1):
-            return self.is_entry(row + 1) and (not self.ruled or self.grid.is_ruled(row + 1, self.columns))
-        return self.ruled and self.grid.is_ruled(row + 1, self.columns)
+        next_row = row + 1
+        if not self.read_content(next_row):
+            return self.ruled and self.grid.is_ruled(next_row, self.columns)
+        if not self.is_entry(next_row):
+            return False
+        return not self.ruled or self.grid.is_ruled(next_row, self.columns)
 
     def mark_example_rows(self, notes: str) -> None:
         """Mark the leading example rows; an unmarked row among real entries is never taken for an example."""
@@ -206,9 +236,10 @@ class _RowClassifier:
             texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
             is_red = all(self.grid.sheet.read_style(row, column).red for column in content)
             has_dummy_value = any(_DUMMY_VALUE.search(text) for text in texts)
-            is_declared_example = row == entries[0] and _FIRST_IS_EXAMPLE.search(notes) and len(entries) == 1
-            hint_count = is_red + has_dummy_value + notes_mention_example
-            if is_declared_example or any(_EXAMPLE_MARKER.fullmatch(text) for text in texts) or hint_count >= 2:
+            is_declared_example = len(entries) == 1 and _FIRST_IS_EXAMPLE.search(notes)
+            is_marked_example = any(_EXAMPLE_MARKER.fullmatch(text) for text in texts)
+            hint_count = sum([is_red, has_dummy_value, notes_mention_example])
+            if is_declared_example or is_marked_example or hint_count >= 2:
                 self.body.examples.append(row)
             elif is_red or has_dummy_value:
                 suspect_rows.append(row)
@@ -225,7 +256,11 @@ class _RowClassifier:
         """Treat rows as free to fill if they only repeat the same few values, such as the sub-district's name."""
         body = self.body
         content_counts = Counter(tuple(self.read_content(row).items()) for row in body.entries)
-        common_content, count = content_counts.most_common(1)[0] if content_counts else ((), 0)
+        common_content: tuple[tuple[int, Value], ...] = ()
+        count = 0
+        if content_counts:
+            [(common_content, count)] = content_counts.most_common(1)
+        common_values = dict(common_content)
 
         headings = {
             column: remove_spaces_nfkc(self.grid.read_text(self.heads.rows[-1], column)) for column in self.columns
@@ -237,15 +272,12 @@ class _RowClassifier:
         only_names_place = (
             identity_columns
             and len(body.entries) == 1
-            and all(_PLACE.search(headings.get(column, "")) for column, _ in common_content)
+            and all(_PLACE_HEADING.search(headings.get(column, "")) for column in common_values)
         )
-        if (
-            (is_repeated or only_names_place)
-            and matching_rows[-1] == body.entries[-1]
-            and identity_columns.isdisjoint(dict(common_content))
-        ):
+        looks_prefilled = (is_repeated or only_names_place) and identity_columns.isdisjoint(common_values)
+        if looks_prefilled and matching_rows[-1] == body.entries[-1]:  # no real entry comes after them
             body.free = sorted([*body.free, *matching_rows])
-            body.printed = dict(common_content)
+            body.printed = common_values
             body.entries = sorted({*body.entries} - {*matching_rows})
 
         if body.free:
@@ -258,7 +290,7 @@ def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
     """Return whether a text just below the header is an instruction for the list, not a signature line."""
     if re.search(r"签|章|人\s*:", text):
         return False
-    rows_below = range(row + 1, min(grid.last, row + 50) + 1)
+    rows_below = range(row + 1, min(grid.last, row + _ROWS_BELOW_INSTRUCTION) + 1)
     return not any(grid.read_row(lower_row) for lower_row in rows_below)
 
 
@@ -275,9 +307,7 @@ def classify_table_body_rows(
     end = classifier.classify_rows_from(heads.bottom + 1)
     rows_below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
 
-    while next_header_row := next(
-        (row for row in rows_below if classifier.is_repeated_header(row)), 0
-    ):  # the next printed page
+    while next_header_row := classifier.find_repeated_header(rows_below):
         title_rows = [
             row for row in rows_below if row < next_header_row and _is_title_of_second_table(grid, row, heads)
         ]
@@ -291,7 +321,7 @@ def classify_table_body_rows(
 
     body.second_table = any(classifier.is_new_table(row) or classifier.is_repeated_header(row) for row in rows_below)
     if examples is None:
-        surrounding_rows = [*range(1, heads.bottom + 1), *rows_below[:20]]
+        surrounding_rows = [*range(1, heads.bottom + 1), *rows_below[:_MAX_ROWS_OF_NOTES]]
         notes = " ".join(str(value) for row in surrounding_rows for value in grid.read_row(row).values())
         classifier.mark_example_rows(notes)
     else:
@@ -310,9 +340,12 @@ def classify_table_body_rows(
 def _read_section_heading(grid: SheetView, row: int) -> str:
     """Return a row's only text if it names an age band or a grid, else ""; a form's title does not count."""
     texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
-    if len(texts) == 1 and AGE_OR_GRID_HEADING.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0]):
-        return texts[0]
-    return ""
+    if len(texts) != 1:
+        return ""
+
+    (text,) = texts
+    is_title_or_label = re.search(r"[表册单账]|:$", text)
+    return text if AGE_OR_GRID_HEADING.search(text) and not is_title_or_label else ""
 
 
 def _is_title_of_second_table(grid: SheetView, row: int, heads: TableHeader) -> bool:
@@ -321,9 +354,9 @@ def _is_title_of_second_table(grid: SheetView, row: int, heads: TableHeader) -> 
     texts_above_header = {
         remove_spaces_nfkc(text) for upper_row in range(1, heads.top) for text in grid.list_texts(upper_row).values()
     }
-    return (
-        len(texts) == 1
-        and texts[0] not in texts_above_header
-        and len(texts[0]) <= 20
-        and not re.search("[续页。]|:", texts[0])
-    )
+    if len(texts) != 1:
+        return False
+
+    (title,) = texts
+    is_page_mark_or_note = re.search("[续页。]|:", title)
+    return title not in texts_above_header and len(title) <= _MAX_HEADING_LENGTH and not is_page_mark_or_note

@@ -34,6 +34,7 @@ from mulin.engines.workbook.sheet import CellRefusedError, SharedParts, Sheet, r
 from mulin.engines.workbook.styles import StyleTable, read_bool_attribute
 
 BEFORE_CALCULATION = ("sheets", "functionGroups", "externalReferences", "definedNames")  # the schema's order
+# By whether the workbook uses the 1904 date system.
 EPOCHS = {False: datetime.fromisoformat("1899-12-30"), True: datetime.fromisoformat("1904-01-01")}
 
 
@@ -75,7 +76,8 @@ class Workbook:
             for part in list_related("sharedStrings").values()
             for string_element in package.parse(part).iterchildren("*")
         ]
-        styles = next((package.parse(part) for part in list_related("styles").values()), etree.Element("none"))
+        style_parts = list(list_related("styles").values())
+        styles = package.parse(style_parts[0]) if style_parts else etree.Element("none")
         uses_1904_epoch = read_bool_attribute(self._root.find(f"{MAIN}workbookPr"), "date1904")
         shared_parts = SharedParts(strings, StyleTable(styles), EPOCHS[uses_1904_epoch])
 
@@ -94,26 +96,24 @@ class Workbook:
     def list_rules(self, sheet: Sheet, row: int, column: int) -> list[tuple[Element, Area]]:
         """Return a cell's data validations, of the older and the newer kind, each with the area it applies to."""
         if sheet not in self._rules:
-            parts = sheet.root.iterchildren(f"{MAIN}dataValidations", f"{MAIN}extLst")
-            self._rules[sheet] = [
-                (rule, parse_cell_range(area))
-                for part in parts
-                for rule in part.iter("{*}dataValidation")
-                for area in (rule.get("sqref") or rule.findtext(f"{EXCEL_2006}sqref", "")).split()
-            ]
+            self._rules[sheet] = list(_read_validation_rules(sheet))
 
         return [(rule, area) for rule, area in self._rules[sheet] if area.contains_cell(row, column)]
 
     def list_choices(self, sheet: Sheet, row: int, column: int) -> list[str]:
         """Return the entries of a cell's drop-down list; empty if it has none or a formula computes them."""
         for rule, _area in self.list_rules(sheet, row, column):
-            if rule.get("type") == "list" and (source := rule.find("{*}formula1")) is not None:
+            if rule.get("type") != "list":
+                continue
+            source = rule.find("{*}formula1")
+            if source is not None:
                 return self._read_dropdown_choices(sheet, "".join(source.itertext()).strip())
         return []
 
     def _read_dropdown_choices(self, sheet: Sheet, source: str) -> list[str]:
         if source.startswith('"'):
-            return [choice.strip() for choice in source[1:-1].replace('""', '"').split(",") if choice.strip()]
+            listed_choices = source[1:-1].replace('""', '"')  # without its quotes; an inner quote is doubled
+            return [choice.strip() for choice in listed_choices.split(",") if choice.strip()]
 
         reference = re.fullmatch(REFERENCE, self._resolve_defined_name(sheet, source.removeprefix("=")))
         if not reference:
@@ -133,15 +133,18 @@ class Workbook:
         """Return what a name stands for on a sheet: the sheet's own name rules, then the workbook's."""
         sheet_names = [element.get("name") for element in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet")]
         owner, _mark, bare_name = name.rpartition("!")
-        scope = unquote_sheet_name(owner) if unquote_sheet_name(owner) in sheet_names else sheet.name
+        owner_name = unquote_sheet_name(owner)
+        scope = owner_name if owner_name in sheet_names else sheet.name
 
+        # `localSheetId` is the position of the sheet that a name belongs to; the workbook's names have none.
         definitions = {
             element.get("localSheetId"): element.text or ""
             for element in self._root.iter(f"{MAIN}definedName")
             if element.get("name", "").casefold() == bare_name.casefold()
         }
         workbook_definition = definitions.get(None, name)
-        return str(definitions.get(str(sheet_names.index(scope)), workbook_definition))
+        sheet_id = str(sheet_names.index(scope))
+        return str(definitions.get(sheet_id, workbook_definition))
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
         """Insert empty copies of a row below it, moving later rows down and growing ranges that end in that row.
@@ -154,8 +157,10 @@ class Workbook:
         """
         if count <= 0:
             return
-        if sheet.protected or max(sheet.extent.bottom, after) + count > LAST_ROW:
-            raise CellRefusedError("locked" if sheet.protected else "too-long", format_cell_reference(after + 1, 1))
+        if sheet.protected:
+            raise CellRefusedError("locked", format_cell_reference(after + 1, 1))
+        if max(sheet.extent.bottom, after) + count > LAST_ROW:
+            raise CellRefusedError("too-long", format_cell_reference(after + 1, 1))
 
         self._rules.clear()
         try:
@@ -179,6 +184,8 @@ class Workbook:
                 dimension.set("ref", str(sheet.extent))
 
         self._clear_unused_shared_strings()
+
+        # Copied rows are not in the tree: a marker stands for them while the package is saved, and is removed again.
         copies_by_part = {sheet.part: sheet.copies for sheet in self.sheets if sheet.copies}
         for copied_rows in copies_by_part.values():
             copied_rows.model.addnext(etree.PI(ADDED_ROWS_MARKER))
@@ -191,15 +198,27 @@ class Workbook:
 
     def _clear_unused_shared_strings(self) -> None:
         """Empty the shared strings that no cell uses any more, so that a removed name does not stay in the file."""
-        used_numbers = {
-            int(number)
-            for sheet in self.sheets
-            for number in sheet.data.xpath("*/*[@t='s']/m:v/text()", namespaces={"m": MAIN[1:-1]}, smart_strings=False)
-        }
+        namespaces = {"m": MAIN.strip("{}")}
+        used_numbers: set[int] = set()
+        for sheet in self.sheets:
+            # The value of a cell of type "s" is the number of a shared string.
+            numbers = sheet.data.xpath("*/*[@t='s']/m:v/text()", namespaces=namespaces, smart_strings=False)
+            used_numbers.update(map(int, numbers))
+
         for part in self.package.list_related(self._part, "sharedStrings").values():
             for number, string in enumerate(self.package.parse(part).iterchildren("*")):
                 if number not in used_numbers:
                     string[:] = [etree.Element(f"{MAIN}t")]
+
+
+def _read_validation_rules(sheet: Sheet) -> Iterator[tuple[Element, Area]]:
+    """Yield a sheet's data validations, once for each area that they apply to."""
+    for part in sheet.root.iterchildren(f"{MAIN}dataValidations", f"{MAIN}extLst"):
+        for rule in part.iter("{*}dataValidation"):
+            # The older kind names its areas in an attribute, the newer one in a child element.
+            areas = rule.get("sqref") or rule.findtext(f"{EXCEL_2006}sqref", "")
+            for area in areas.split():
+                yield rule, parse_cell_range(area)
 
 
 def _validate_worksheet_cell_values(sheet: Sheet) -> None:
@@ -209,8 +228,11 @@ def _validate_worksheet_cell_values(sheet: Sheet) -> None:
             sheet.read_height(row)
             sheet.read_style(row, 0)
             for column, cell in cells.items():
-                int(cell.get("s", 0))
-                if len(cell) and isinstance(value := sheet.read_raw(row, column), Decimal) and not value.is_finite():
+                int(cell.get("s", 0))  # the style's number; raises if it is none
+                if len(cell) == 0:  # it has no value
+                    continue
+                value = sheet.read_raw(row, column)
+                if isinstance(value, Decimal) and not value.is_finite():
                     raise BadWorkbookError("not-xlsx")
     except (ArithmeticError, IndexError) as error:
         raise BadWorkbookError("not-xlsx") from error

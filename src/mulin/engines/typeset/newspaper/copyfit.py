@@ -32,7 +32,8 @@ class CharWidths(dict[str, int]):
         if unicodedata.category(char) in {"Mn", "Cf"}:
             width = 0
         else:
-            width = EM if unicodedata.east_asian_width(char) in "WFA" else HALF
+            is_wide = unicodedata.east_asian_width(char) in "WFA"  # wide, full-width or ambiguous
+            width = EM if is_wide else HALF
         self[char] = width
         return width
 
@@ -91,20 +92,26 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
     for group in _split_into_unbreakable_text_runs(text, limit, widths):
         new_width = width + _measure_text_advance_width(group, previous_char, widths)
         hanging_width = HALF if group[-1] in CLOSING else 0
-        if line_groups[-1] and new_width - hanging_width > limit and not group.isspace():
+        overflows = new_width - hanging_width > limit
+        if overflows and line_groups[-1] and not group.isspace():
             line_groups.append([])
-            new_width = _measure_text_advance_width(group, "", widths) - (HALF if group[0] in OPENING else 0)
-        if line_groups[-1] or not group.isspace():
+            new_width = _measure_text_advance_width(group, "", widths)
+            if group[0] in OPENING:
+                new_width -= HALF
+
+        is_leading_space = not line_groups[-1] and group.isspace()
+        if not is_leading_space:
             line_groups[-1].append(group)
             width = new_width
             previous_char = group[-1]
 
-    if len(line_groups) > 1 and len(line_groups[-1]) == 1 and HAN.match(line_groups[-1][0]):
+    last_line = line_groups[-1]
+    if len(line_groups) > 1 and len(last_line) == 1 and HAN.match(last_line[0]):
         _avoid_single_character_last_line(line_groups, limit, first_line_indent, widths)
 
     lines = ["".join(groups).strip() for groups in line_groups]
     for index, line in enumerate(lines[:-1]):
-        line_indent = 0 if index else first_line_indent
+        line_indent = first_line_indent if index == 0 else 0
         if line and limit - _measure_text_advance_width(line, "", widths) - line_indent >= RAGGED:
             lines[index] = line + " "
 
@@ -116,15 +123,16 @@ def _avoid_single_character_last_line(
 ) -> None:
     """Avoid a single character on the last line by moving line ends down until a line can spare one."""
     new_groups = [list(groups) for groups in line_groups]
-    for index in range(len(line_groups) - 2, -1, -1):
+    for index in reversed(range(len(line_groups) - 1)):
         new_groups[index + 1].insert(0, new_groups[index].pop())
         next_line = "".join(new_groups[index + 1])
         line = "".join(new_groups[index])
-        next_line_width = _measure_text_advance_width(next_line, "", widths) - (HALF if next_line[-1] in CLOSING else 0)
+        hanging_width = HALF if next_line[-1] in CLOSING else 0
+        next_line_width = _measure_text_advance_width(next_line, "", widths) - hanging_width
         if next_line_width > limit or not line:
             return
 
-        line_indent = 0 if index else indent
+        line_indent = indent if index == 0 else 0
         if limit - _measure_text_advance_width(line, "", widths) - line_indent <= LOOSEST:
             line_groups[:] = new_groups
             return
@@ -142,9 +150,13 @@ def _measure_text_advance_width(group: str, before: str, widths: CharWidths) -> 
     for char in group:
         total += widths[char]
         if before in MARKS and char in MARKS:
-            total -= HALF if before in CLOSING or char in OPENING else 0
-        elif before and ((LETTER.match(char) and HAN.match(before)) or (HAN.match(char) and LETTER.match(before))):
-            total += EM // 4
+            if before in CLOSING or char in OPENING:  # their empty halves overlap
+                total -= HALF
+        elif before:
+            # A quarter em is set between Chinese and a letter or digit.
+            is_letter_after_chinese = LETTER.match(char) and HAN.match(before)
+            if is_letter_after_chinese or (HAN.match(char) and LETTER.match(before)):
+                total += EM // 4
         before = char
 
     return total
@@ -154,10 +166,15 @@ def _split_into_unbreakable_text_runs(text: str, limit: int, widths: CharWidths)
     """Split text into groups that must stay on one line; a group wider than a line may break anywhere."""
     groups: list[str] = []
     for unit in UNIT.findall(text):
-        if unit[0] in CLOSING and len(groups) > 1 and groups[-1].isspace():
-            groups[-2:] = ["".join(groups[-2:])]
+        first_char = unit[0]
+        # A space must not leave a closing mark at the start of a line, so it joins the group before it.
+        if first_char in CLOSING and len(groups) > 1 and groups[-1].isspace():
+            space = groups.pop()
+            groups[-1] += space
+
         touches_previous = groups and not unit.isspace() and not groups[-1].isspace()
-        if touches_previous and (unit[0] in NEVER_FIRST or groups[-1][-1] in NEVER_LAST or not widths[unit[0]]):
+        # No break before a closing mark or a character without width, or after an opening mark.
+        if touches_previous and (first_char in NEVER_FIRST or groups[-1][-1] in NEVER_LAST or not widths[first_char]):
             groups[-1] += unit
         else:
             groups.append(unit)
@@ -241,7 +258,7 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
             block = runs[block_index]
             lines_left = len(block.lines) - lines_placed
             if block.kind == "head":
-                air = int(loose > 0 and row > 0)
+                air = 1 if loose > 0 and row > 0 else 0  # an empty row above it
                 # A heading needs at least two lines of text below it.
                 if row + air + lines_left + 2 > column_height:
                     break

@@ -54,6 +54,9 @@ MEASURE_WORDS: Final = frozenset("年月日号户人元个位幢楼次场项条�
 FORBIDDEN_BREAK_COST: Final = 10_000
 INSIDE_WORD_COST: Final = 400
 DOUBTFUL_BREAK_COST: Final = 60
+_GOOD_BREAK_COST: Final = 20
+_UNEVENNESS_PER_COST: Final = 200  # thousandths of an em by which a line may differ from the mean for a cost of 1
+_ROW_OVERHANG: Final = 0.15  # of a row, by which a headline may exceed its rows
 
 
 class HeadlineBreakCosts:
@@ -79,25 +82,24 @@ class HeadlineBreakCosts:
         """Return the cost of breaking a title before the character at index `gap`; lower is better."""
         before = title[gap - 1]
         after = title[gap]
-        if after in NEVER_FIRST or before in NEVER_LAST or (LETTER.match(before) and LETTER.match(after)):
+        splits_latin_word = LETTER.match(before) and LETTER.match(after)
+        if after in NEVER_FIRST or before in NEVER_LAST or splits_latin_word:
             return FORBIDDEN_BREAK_COST
         if before in CLOSING or before.isspace() or after.isspace():
             return 0
 
-        if (
-            before + after in WORDS
-            or after in BAD_LINE_STARTS
-            or before in BAD_LINE_ENDS
-            or (LETTER.match(before) and after in MEASURE_WORDS)
-        ):
+        splits_listed_word = before + after in WORDS
+        splits_quantity = LETTER.match(before) and after in MEASURE_WORDS
+        if splits_listed_word or splits_quantity or after in BAD_LINE_STARTS or before in BAD_LINE_ENDS:
             return INSIDE_WORD_COST
 
+        # A repeated pair is a word if it accounts for a third of its rarer character's occurrences.
         pair_count = self._pairs[before + after]
         if pair_count > 1 and pair_count * 3 >= min(self._single[before], self._single[after]):
             return INSIDE_WORD_COST
 
         if before in GOOD_LINE_ENDS or after in GOOD_LINE_STARTS or not HAN.match(after):
-            return 20
+            return _GOOD_BREAK_COST
         return DOUBTFUL_BREAK_COST
 
 
@@ -150,15 +152,23 @@ def break_headline_into_lines(
     typed_lines = split_title_lines(title)
     if 1 < len(typed_lines) <= most and all(_measure_headline(line, widths) <= room for line in typed_lines):
         return 0, typed_lines
+    return _find_cheapest_breaks("".join(typed_lines), room, most, seams, widths)
 
-    title = "".join(typed_lines)
+
+def _find_cheapest_breaks(
+    title: str, room: int, most: int, seams: HeadlineBreakCosts, widths: CharWidths
+) -> tuple[int, tuple[str, ...]] | None:
+    """Return the cost of the worst break and the lines of the cheapest way to break a title, or None."""
     gaps = _compute_chinese_latin_spacing(title)
     offsets = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
-    if offsets[-1] - sum(gaps) - HALF > room * most:
+    total_width = offsets[-1]
+    least_width = total_width - sum(gaps) - HALF
+    if least_width > room * most:
         return None
 
     def measure_line_width(start: int, end: int) -> int:
-        return offsets[end] - offsets[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
+        hanging_width = HALF if title[end - 1] in CLOSING else 0
+        return offsets[end] - offsets[start] - gaps[start] - hanging_width
 
     @cache
     def find_best_line_breaks(start: int, lines_left: int) -> tuple[int, int, tuple[str, ...]] | None:
@@ -179,7 +189,7 @@ def break_headline_into_lines(
 
             rest_cost, rest_worst_break, rest_lines = rest
             break_cost = seams.compute_break_cost(title, end)
-            unevenness = abs(measure_line_width(start, end) - offsets[-1] // most) // 200
+            unevenness = abs(measure_line_width(start, end) - total_width // most) // _UNEVENNESS_PER_COST
             lines = (title[start:end].strip(), *rest_lines)
             candidate = (rest_cost + break_cost + unevenness, max(break_cost, rest_worst_break), lines)
             best = candidate if best is None else min(best, candidate)
@@ -187,7 +197,10 @@ def break_headline_into_lines(
         return best
 
     best_breaks = find_best_line_breaks(0, most)
-    return best_breaks[1:] if best_breaks else None  # without the total cost
+    if best_breaks is None:
+        return None
+    _total_cost, worst_break_cost, best_lines = best_breaks
+    return worst_break_cost, best_lines
 
 
 class _HeadlineOption(NamedTuple):
@@ -228,7 +241,9 @@ def lay_out_headline(
 
     """
     width = grid.get_span_width(columns)
-    sizes = SIZES[columns][min(modest, len(SIZES[columns]) - 2) :]
+    skipped_sizes = min(modest, len(SIZES[columns]) - 2)  # the two smallest always remain
+    sizes = SIZES[columns][skipped_sizes:]
+    # Try every size in the usual numbers of lines, then only the smallest in more lines.
     attempts = [(size, max_lines) for max_lines in range(1, LINES[columns] + 1) for size in sizes]
     attempts += [(sizes[-1], max_lines) for max_lines in range(LINES[columns] + 1, MOST_LINES + 1)]
 
@@ -243,10 +258,11 @@ def lay_out_headline(
     options_as_typed = [option for option in options if option.lines == typed_lines]
     best = _pick_headline_option(options_as_typed or options)
     if best is None:
-        return Headline((), sizes[-1], (), (), UNFIT, doubtful=False)
+        return Headline(lines=(), size=sizes[-1], deck=(), byline=(), rows=UNFIT, doubtful=False)
 
-    deck_lines = break_into_lines(deck, int(width / DECK), 0, widths) if deck else ()
-    byline_lines = break_into_lines(story.byline, int(width / SMALL), 0, widths) if story.byline else ()
+    deck_lines = break_into_lines(deck, int(width / DECK), indent=0, widths=widths) if deck else ()
+    byline_lines = break_into_lines(story.byline, int(width / SMALL), indent=0, widths=widths) if story.byline else ()
     is_doubtful = best.break_cost >= DOUBTFUL_BREAK_COST
-    headline = Headline(best.lines, best.size, deck_lines, byline_lines, 0, doubtful=is_doubtful)
-    return replace(headline, rows=math.ceil((headline.height + HEADLINE_PADDING) / grid.pitch - 0.15))
+    headline = Headline(best.lines, best.size, deck_lines, byline_lines, rows=0, doubtful=is_doubtful)
+    rows = math.ceil((headline.height + HEADLINE_PADDING) / grid.pitch - _ROW_OVERHANG)
+    return replace(headline, rows=rows)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Iterable
 from copy import copy
 from typing import Final, TypeVar
@@ -34,7 +35,8 @@ FIRST_PART_SHARE: Final = 0.35  # of a page's lines, before the first jump
 
 def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidths, CharWidths]:
     """Ask typst for the widths of the texts' non-Chinese characters in the body and headline fonts."""
-    chars = sorted({char for text in texts for char in text if char.isprintable() and not HAN.match(char)} - MARKS)
+    all_chars = set("".join(texts))
+    chars = sorted(char for char in all_chars - MARKS if char.isprintable() and not HAN.match(char))
     compiler = typst.Compiler(
         str(TEMPLATES / "widths.typ"),
         root=str(TEMPLATES),
@@ -119,9 +121,9 @@ def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: 
     for block in story.text:
         for paragraph in split_paragraphs([block.text]):
             if isinstance(block, Heading):
-                line_blocks.append(LineBlock("head", break_into_lines(paragraph, measure, 0, bold)))
+                line_blocks.append(LineBlock("head", break_into_lines(paragraph, measure, indent=0, widths=bold)))
             else:
-                line_blocks.append(LineBlock("text", break_into_lines(paragraph, measure, 2, plain)))
+                line_blocks.append(LineBlock("text", break_into_lines(paragraph, measure, indent=2, widths=plain)))
 
     while line_blocks[-1].kind == "head":
         line_blocks.pop()
@@ -143,7 +145,8 @@ def split_long_story(
     if total_lines <= max_part_lines:
         return [StoryPart(story, 0, runs, photo, table=story.table)]
 
-    continuations = -(-(total_lines - int(page_lines * FIRST_PART_SHARE)) // max_part_lines)  # rounded up
+    first_part_lines = int(page_lines * FIRST_PART_SHARE)
+    continuations = math.ceil((total_lines - first_part_lines) / max_part_lines)
     if not story.must or page + continuations >= pages:
         reason = "又不是必登稿" if not story.must else f"从第 {page + 1} 版起接排也放不下"
         return DroppedStory(
@@ -152,19 +155,22 @@ def split_long_story(
 
     story_parts = []
     rest = runs
-    line_limit = int(page_lines * FIRST_PART_SHARE)
+    line_limit = first_part_lines
     for part in range(continuations + 1):
-        part_blocks, rest = split_text_at_line_limit(rest, line_limit if part < continuations else total_lines)
-        if part < continuations:
-            part_blocks += (LineBlock("jump", (f"（下转第{page + part + 2}版）",)),)
+        page_number = page + part + 1  # `page` counts from 0
+        is_last_part = part == continuations
+        part_blocks, rest = split_text_at_line_limit(rest, total_lines if is_last_part else line_limit)
+        if not is_last_part:
+            part_blocks += (LineBlock("jump", (f"（下转第{page_number + 1}版）",)),)
 
         if part:
-            story_parts.append(StoryPart(story, part, part_blocks, None, f"（上接第{page + part}版）", None))
+            follows = f"（上接第{page_number - 1}版）"
+            story_parts.append(StoryPart(story, part, part_blocks, photo=None, follows=follows))
         else:
-            story_parts.append(StoryPart(story, part, part_blocks, photo, "", story.table))
+            story_parts.append(StoryPart(story, part, part_blocks, photo, table=story.table))
 
         # Share the remaining lines evenly among the remaining parts, rounding up.
         lines_left = sum(len(block.lines) for block in rest)
-        line_limit = -(-lines_left // max(1, continuations - part))
+        line_limit = math.ceil(lines_left / max(1, continuations - part))
 
     return story_parts
