@@ -6,6 +6,7 @@ The rows are inserted in bulk, like the places: who lives where is not part of t
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -20,7 +21,9 @@ from mulin.demo.names import NameGenerator
 from mulin.demo.neighbourhood import DemoPlaces, create_door_places
 from mulin.demo.stories import StoryVoice
 
-POPULATION_WEIGHTS = {"XZ": 12, "XS": 8, "LP": 8, "YQ": 6, "HB": 6, "HT": 5, "ZW": 4, "LJ": 4, "CP": 3}  # others 7 each
+POPULATION_WEIGHTS = {"XZ": 12, "XS": 8, "LP": 8, "YQ": 6, "HB": 6, "HT": 5, "ZW": 4, "LJ": 4, "CP": 3}
+_DEFAULT_POPULATION_WEIGHT = 7
+_FLATS_PER_FLOOR = 4
 NAMESAKES = ("王秀英", "陈建国", "李桂兰", "张志强", "周素珍", "沈阿毛")
 # Household types, as the range of ages of each member.
 OLD_PAIR = ((66, 92), (64, 90))
@@ -87,7 +90,7 @@ def generate_households(
 
     households = list(story_homes.values())
     remaining_count = residents - sum(len(home) for home in households)
-    weights = {plan.code: POPULATION_WEIGHTS.get(plan.code, 7) for plan in COMMUNITIES}
+    weights = {plan.code: POPULATION_WEIGHTS.get(plan.code, _DEFAULT_POPULATION_WEIGHT) for plan in COMMUNITIES}
     for area in town.areas:
         code = area.plan.code
         target_count = remaining_count * weights[code] // sum(weights.values())
@@ -108,15 +111,16 @@ def _generate_free_doors(
     building_numbers = [building.number for part in area.parts for building in part.buildings]
     household_count = resident_count // 2 + 10
     if area.plan.village:
-        doors_per_group = max(9, -(-household_count // len(building_numbers)) + 2)
+        doors_per_group = max(9, math.ceil(household_count / len(building_numbers)) + 2)
         doors = [f"{number}-{door}" for number in building_numbers for door in range(1, doors_per_group + 1)]
     else:
-        floors = max(6, -(-household_count // (4 * len(building_numbers))) + 1)
+        floors_needed = math.ceil(household_count / (_FLATS_PER_FLOOR * len(building_numbers)))
+        floors = max(6, floors_needed + 1)
         doors = [
             f"{number}-{floor * 100 + door}"
             for number in building_numbers
             for floor in range(1, floors + 1)
-            for door in range(1, 5)
+            for door in range(1, _FLATS_PER_FLOOR + 1)
         ]
 
     free_doors = [door for door in doors if door not in taken_doors]
@@ -143,7 +147,8 @@ def _generate_community_households(
     doors = _generate_free_doors(area, target_count, taken_doors.union(visited_doors), rng)
 
     if target_count > 40:
-        for name in NAMESAKES[: 2 if area.plan.village else 4]:
+        namesake_count = 2 if area.plan.village else 4
+        for name in NAMESAKES[:namesake_count]:
             for _ in range(2):  # two neighbours of one name, told apart by the door
                 count += 1
                 yield [PlannedResident(area.plan.code, next(doors), name, year - rng.randint(60, 88))]
@@ -155,7 +160,7 @@ def _generate_community_households(
             door = visited_doors.pop()
         else:
             (household_type,) = rng.choices(types, weights)
-            ages = household_type[: max(1, target_count - count)]
+            ages = household_type[: max(1, target_count - count)]  # the last household is cut to fit
             door = next(doors)
 
         home = _generate_household(area.plan.code, door, ages, names, year)
@@ -171,12 +176,12 @@ def _generate_household(
     home = []
     for position, (youngest, oldest) in enumerate(ages):
         born = year - rng.randint(youngest, oldest)
-        is_woman = (position + (rng.random() < 0.5)) % 2 == 0
+        coin_toss = rng.random() < 0.5
+        is_woman = coin_toss if position % 2 else not coin_toss  # either sex is equally likely at any position
         is_child = len(ages) > 2 and position == len(ages) - 1
         family_name = surname if position == 0 or is_child else ""
-        home.append(
-            PlannedResident(community, door, names.pick_full_name(born, woman=is_woman, surname=family_name), born)
-        )
+        name = names.pick_full_name(born, woman=is_woman, surname=family_name)
+        home.append(PlannedResident(community, door, name, born))
 
     return home
 
@@ -207,7 +212,8 @@ def generate_neighbours(
     neighbours = []
     for door in free_doors:
         is_shown = door.startswith(f"{SHOWCASE_BUILDING}-")  # older people, so that its chart shows every tag
-        types, weights = zip(*(HOUSEHOLD_TYPES["city"] if is_shown else NEIGHBOUR_TYPES), strict=True)
+        weighted_types = HOUSEHOLD_TYPES["city"] if is_shown else NEIGHBOUR_TYPES
+        types, weights = zip(*weighted_types, strict=True)
         (ages,) = rng.choices(types, weights)
         neighbours.append(_generate_household(SHOWCASE_COMMUNITY, door, ages, names, year))
     return neighbours
@@ -261,8 +267,9 @@ def create_demo_residents(
     Person.objects.bulk_create(people, batch_size=2000)
     search.index_people(people)
 
+    residents = [resident for home in households for resident in home]
     people_by_key: dict[tuple[str, str], Person] = {}
-    for person, resident in zip(people, (resident for home in households for resident in home), strict=True):
+    for person, resident in zip(people, residents, strict=True):
         people_by_key.setdefault((f"{resident.community} {resident.door}", resident.name), person)
 
     return people_by_key

@@ -29,7 +29,7 @@ DISTRICT = "990101"
 _FEMALE_NAME_CHARACTERS, _MALE_NAME_CHARACTERS = (Counter("".join(names.values())) for names in (WOMEN, MEN))
 _ETHNICITIES = dict(zip(MINORITY, ("维吾尔族",) * 3 + ("藏族",) * 2 + ("蒙古族",) * 2 + ("维吾尔族",), strict=True))
 _HOMETOWNS = ("云岭省青溪县石桥镇", "江原省柳河县双井乡", "南泽省平湾市白沙镇")  # invented
-_UPDATE = (
+_UPDATE_PERSON_SQL = (
     "UPDATE people_person SET sex = %s, relation = %s, ethnicity = %s, hukou_kind = %s,"
     " hukou_area = %s, hukou_address = %s WHERE id = %s"
 )
@@ -37,7 +37,8 @@ _UPDATE = (
 
 def _guess_sex(name: str) -> str:
     """Guess a sex from the characters of a given name; some stay unknown, as on a real roll."""
-    leaning = sum(_FEMALE_NAME_CHARACTERS[character] - _MALE_NAME_CHARACTERS[character] for character in name[1:])
+    given_name = name[1:]
+    leaning = sum(_FEMALE_NAME_CHARACTERS[character] - _MALE_NAME_CHARACTERS[character] for character in given_name)
     if not leaning or name in MINORITY:
         return ""
     return Sex.FEMALE if leaning > 0 else Sex.MALE
@@ -50,16 +51,19 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
     if not (head.birth_year and person.birth_year and person.sex):
         return ""
 
+    age = year - person.birth_year
     years_younger = person.birth_year - head.birth_year
     is_woman = person.sex == Sex.FEMALE
     if years_younger < 18:
-        is_couple = person is home[1] and head.sex not in {"", person.sex} and year - person.birth_year > 22
-        return Relation.SPOUSE if is_couple and years_younger > -18 else Relation.OTHER_KIN
+        is_of_other_sex = head.sex not in {"", person.sex}
+        is_spouse = person is home[1] and is_of_other_sex and age > 22 and years_younger > -18
+        return Relation.SPOUSE if is_spouse else Relation.OTHER_KIN
     if years_younger > 46:
         return Relation.SONS_DAUGHTER if is_woman else Relation.SONS_SON
 
     previous_member = home[home.index(person) - 1]
-    if previous_member.relation not in {Relation.SON, Relation.DAUGHTER} or year - person.birth_year < 23:
+    may_be_married_to_previous = previous_member.relation in {Relation.SON, Relation.DAUGHTER} and age >= 23
+    if not may_be_married_to_previous:
         return Relation.DAUGHTER if is_woman else Relation.SON
 
     in_law = Relation.SONS_WIFE if is_woman else Relation.DAUGHTERS_HUSBAND
@@ -68,22 +72,25 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
 
 def _set_household_details(home: Sequence[Person], kind: str, today: date, rng: random.Random) -> None:
     ages = [today.year - (member.birth_year or 0) for member in home]
-    is_renting = all(18 <= age <= 50 for age in ages) and rng.random() < (0.35 if kind == "city" else 0.6)
+    renting_share = 0.35 if kind == "city" else 0.6
+    is_renting = all(18 <= age <= 50 for age in ages) and rng.random() < renting_share
     hometown = rng.choice(_HOMETOWNS) if is_renting else ""
     for person in home:
         person.sex = _guess_sex(person.name)
 
     for person, age in zip(home, ages, strict=True):
         person.relation = _choose_relation_to_household_head(person, home, today.year)
-        person.ethnicity = _ETHNICITIES.get(person.name, "汉族" if age >= 60 or is_renting else "")
+        usual_ethnicity = "汉族" if age >= 60 or is_renting else ""
+        person.ethnicity = _ETHNICITIES.get(person.name, usual_ethnicity)
         person.hukou_kind = HukouKind.NEWCOMER if is_renting else HukouKind.LOCAL
         person.hukou_area = HukouArea.RURAL if is_renting or kind == "village" else HukouArea.URBAN
         person.hukou_address = hometown
 
 
 def _generate_resident_marks(home: Sequence[Person], kind: str, year: int, rng: random.Random) -> Iterator[Mark]:
-    is_poor = home[0].hukou_kind != HukouKind.NEWCOMER and rng.random() < 0.03
-    lost_land = kind in {"estate", "village"} and home[0].hukou_kind != HukouKind.NEWCOMER and rng.random() < 0.2
+    is_local = home[0].hukou_kind != HukouKind.NEWCOMER
+    is_poor = is_local and rng.random() < 0.03
+    lost_land = kind in {"estate", "village"} and is_local and rng.random() < 0.2
     for person in home:
         age = year - (person.birth_year or year)
         applies_by_kind = {
@@ -93,7 +100,8 @@ def _generate_resident_marks(home: Sequence[Person], kind: str, year: int, rng: 
             mark_kinds.VETERAN: person.sex == Sex.MALE and age >= 30 and rng.random() < 0.05,
             mark_kinds.LANDLESS: lost_land and age >= 40,
         }
-        for code in (code for code, applies in applies_by_kind.items() if applies):
+        applying_codes = [code for code, applies in applies_by_kind.items() if applies]
+        for code in applying_codes:
             value = rng.choice(("一级", "二级", "三级", "四级")) if code == mark_kinds.DISABLED else ""
             yield Mark(person=person, kind=code, value=value)
 
@@ -137,15 +145,12 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
 
     marks: list[Mark] = []
     for home in homes.values():
-        code = home[0].place_path.split("/")[1]
+        _street_code, code, *_below_community = home[0].place_path.split("/")
         _set_household_details(home, plans[code].kind, today, rng)
         home_marks = list(_generate_resident_marks(home, plans[code].kind, today.year, rng))
         is_couple = [member.relation for member in home] == [Relation.HEAD, Relation.SPOUSE]
-        if (
-            code == SHOWCASE_COMMUNITY
-            and is_couple
-            and all((member.birth_year or today.year) < today.year - 70 for member in home)
-        ):
+        are_all_over_70 = all((member.birth_year or today.year) < today.year - 70 for member in home)
+        if code == SHOWCASE_COMMUNITY and is_couple and are_all_over_70:
             home_marks += [Mark(person=member, kind=empty_nester_kind.code) for member in home]
 
         for mark in home_marks:
@@ -180,7 +185,7 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
         for person in people
     ]
     with connection.cursor() as cursor:
-        cursor.executemany(_UPDATE, rows)  # `bulk_update` takes several seconds for a whole street
+        cursor.executemany(_UPDATE_PERSON_SQL, rows)  # `bulk_update` takes several seconds for a whole street
 
     Mark.objects.bulk_create(marks)
     seed_dwellings(stage, list(homes.values()), showcase=SHOWCASE_COMMUNITY, seed=seed, now=now)

@@ -17,6 +17,7 @@ from mulin.demo.people import SHOWCASE_COMMUNITY
 from mulin.demo.stories import Story, StoryStep, StoryVoice
 from mulin.demo.units import PROPERTY_NAMES
 
+_REPORT_CHANNELS = ("counter", "phone", "visit")
 FILE = Path(__file__).parent / "everyday" / "routine.toml"
 DUE = 6  # days from the promise
 DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and "overdue" are not delivered
@@ -38,7 +39,7 @@ def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tupl
         steps.append(StoryStep("deliver", DELIVERED_AFTER[course], {"text": done, "photo": done}))
 
     if course in {"solved", "late"}:
-        satisfied = 3 if course == "late" else 4 + day % 2
+        satisfied = 3 if course == "late" else 4 + day % 2  # 4 and 5 by turns
         steps.append(
             StoryStep("judge", 1, {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"})
         )
@@ -51,7 +52,10 @@ def _invent_speaker(day: int) -> StoryVoice:
     rng = random.Random(f"speaker {day}")
     born = rng.randint(1952, 1992)
     name = NameGenerator(rng).pick_full_name(born, woman=rng.random() < 0.5)
-    door = f"{rng.randint(1, 16)}-{rng.randint(1, 6)}0{rng.randint(5, 6)}"
+    building = rng.randint(1, 16)
+    floor = rng.randint(1, 6)
+    flat = rng.randint(5, 6)
+    door = f"{building}-{floor}0{flat}"
     return StoryVoice(SHOWCASE_COMMUNITY, channel="", day=day, words="", door=door, speaker=name, born=born)
 
 
@@ -69,10 +73,12 @@ def load_showcase_repair_stories() -> tuple[Story, ...]:
 
 def _build_repair_stories(rows: Sequence[Sequence[Any]], *, invent_speakers: bool) -> tuple[Story, ...]:
     categories = {default.code: default.name for default in DEFAULT_CATEGORIES}
-    speakers = {community: cycle(_list_named_story_residents(community)) for community in {row[0] for row in rows}}
+    communities = {community for community, *_rest in rows}
+    speakers = {community: cycle(_list_named_story_residents(community)) for community in communities}
     repair_stories = []
     for community, day, category, course, title, _english, words, promised, done in rows:
-        channel = ("counter", "phone", "visit")[day % 3]
+        channel = _REPORT_CHANNELS[day % len(_REPORT_CHANNELS)]
+        unit = "property" if community in PROPERTY_NAMES else "committee"
         is_invented = invent_speakers and community == SHOWCASE_COMMUNITY
         speaker = _invent_speaker(day) if is_invented else next(speakers[community])
         voice = replace(speaker, channel=channel, day=day, words=words, where="", consent=False)
@@ -84,7 +90,7 @@ def _build_repair_stories(rows: Sequence[Sequence[Any]], *, invent_speakers: boo
                 public=f"居民反映：{title}。",
                 klass="ordinary",
                 category=categories[category],
-                ask=f"{community}:{'property' if community in PROPERTY_NAMES else 'committee'}",
+                ask=f"{community}:{unit}",
                 steps=_build_repair_steps(course, promised, done, day),
             )
         )

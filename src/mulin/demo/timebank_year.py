@@ -29,6 +29,11 @@ FIRST = 40
 FORGED = 300
 APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, ROUND_INTERVAL_DAYS), YEAR - 14, YEAR - 3)  # when slips were typed in
 EXTRA_RECIPIENTS = 2  # more neighbours in a community who are helped now and then
+_HELPER_COUNT = 3
+# Indexes for `get_staff_member`
+_WORKER = 0
+_SECOND_WORKER = 1
+_SECRETARY = 2
 
 
 class TimebankSeeder:
@@ -50,7 +55,9 @@ class TimebankSeeder:
             and person.birth_year
             and this_year - 70 < person.birth_year < this_year - 30
         ]
-        self.helpers = candidates[turn :: len(candidates) // 3][:3]
+        # Spread evenly over the candidates; another `turn` gets other helpers.
+        spacing = len(candidates) // _HELPER_COUNT
+        self.helpers = candidates[turn::spacing][:_HELPER_COUNT]
 
     def get_staff_member(self, turn: int) -> Viewer:
         """Return one of the community's staff by index: its workers first, then its secretary."""
@@ -64,16 +71,12 @@ class TimebankSeeder:
     ) -> Help:
         """Arrange a ninety-minute session of help, earlier in the day if the helper is already booked."""
         self.stage.done += 1
-        for start in (
-            starts_at,
-            starts_at - HELP_DURATION,
-            starts_at - 2 * HELP_DURATION,
-            starts_at - 3 * HELP_DURATION,
-        ):
+        for sessions_earlier in range(4):
+            start = starts_at - sessions_earlier * HELP_DURATION
             plan = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
             with suppress(Refusal):
                 return helping.schedule_help_session(
-                    plan=plan, place_path=served.place_path, by=self.get_staff_member(0), now=now
+                    plan=plan, place_path=served.place_path, by=self.get_staff_member(_WORKER), now=now
                 )
         raise RuntimeError(f"{helper.name} has no hour left on {starts_at:%d %B}")
 
@@ -83,13 +86,13 @@ class TimebankSeeder:
         began = row.planned_from or now
         ended = row.planned_until or now
         return helping.record_help_given(
-            row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(0), now=now
+            row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(_WORKER), now=now
         )
 
     def approve_help(self, row: Help, now: datetime) -> Help:
         """Approve a helper's claimed time bank hours, acting as a second community worker."""
         self.stage.done += 1
-        return claims.approve_help(row=row, by=self.get_staff_member(1), now=now)
+        return claims.approve_help(row=row, by=self.get_staff_member(_SECOND_WORKER), now=now)
 
     def seed_regular_help(self) -> Timeline:
         """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
@@ -100,10 +103,10 @@ class TimebankSeeder:
             first_day = FIRST
             interval = EVERY
 
-        for turn, day in enumerate(range(first_day, YEAR + 3, interval)):
+        for index, day in enumerate(range(first_day, YEAR + 3, interval)):
             starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
-            helper = self.helpers[turn % len(self.helpers)]
-            kind = KINDS[turn % len(KINDS)]
+            helper = self.helpers[index % len(self.helpers)]
+            kind = KINDS[index % len(KINDS)]
 
             yield starts_at - 28 * HOUR
             session = self.plan_help(helper, self.served, kind, starts_at, starts_at - 28 * HOUR)
@@ -118,7 +121,7 @@ class TimebankSeeder:
             if session.state == Help.State.HELD:  # the two help each other
                 yield starts_at + 21 * HOUR
                 claims.review_help_on_hold(
-                    row=session, accept=True, by=self.get_staff_member(2), now=starts_at + 21 * HOUR
+                    row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=starts_at + 21 * HOUR
                 )
 
     def seed_returned_help(self) -> Timeline:
@@ -136,14 +139,16 @@ class TimebankSeeder:
             if is_reviewed and session.state == Help.State.HELD:
                 yield starts_at + 26 * HOUR
                 claims.review_help_on_hold(
-                    row=session, accept=True, by=self.get_staff_member(2), now=starts_at + 26 * HOUR
+                    row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=starts_at + 26 * HOUR
                 )
 
     def seed_forged_claim(self) -> Timeline:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
-        day = FIRST + (FORGED - FIRST) // EVERY * EVERY
+        # The day and the helper of the last session of `seed_regular_help` up to day `FORGED`.
+        session_index = (FORGED - FIRST) // EVERY
+        day = FIRST + session_index * EVERY
         starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
-        helper = self.helpers[(day - FIRST) // EVERY % len(self.helpers)]
+        helper = self.helpers[session_index % len(self.helpers)]
         other_recipient = next(person for person in self.helpers if person.pk != helper.pk)
 
         yield starts_at - 7 * HOUR
@@ -152,21 +157,17 @@ class TimebankSeeder:
         )
 
         yield starts_at + 21 * HOUR
-        real_session = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=starts_at).latest(
-            "planned_from"
-        )
-        planned_times = [
-            at
-            for session in (real_session, forged_session)
-            for at in (session.planned_from, session.planned_until)
-            if at
-        ]
+        earlier_sessions = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=starts_at)
+        real_session = earlier_sessions.latest("planned_from")
+        planned_times: list[datetime] = []
+        for session in (real_session, forged_session):
+            planned_times += filter(None, (session.planned_from, session.planned_until))
         forged_session = helping.record_help_given(
             row=forged_session,
             began=min(planned_times),
             ended=max(planned_times),
             signed=True,
-            by=self.get_staff_member(0),
+            by=self.get_staff_member(_WORKER),
             now=starts_at + 21 * HOUR,
         )
         with suppress(Refusal):
@@ -176,13 +177,15 @@ class TimebankSeeder:
 
         yield starts_at + 22 * HOUR
         reason = "那个时候他在别家帮忙，有签过名的条子。"
-        claims.reject_help(row=forged_session, reason=reason, by=self.get_staff_member(2), now=starts_at + 22 * HOUR)
+        secretary = self.get_staff_member(_SECRETARY)
+        claims.reject_help(row=forged_session, reason=reason, by=secretary, now=starts_at + 22 * HOUR)
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """File a resident's one-hour time bank application for them, as staff at the service desk."""
         self.stage.done += 1
+        worker = self.get_staff_member(_WORKER)
         return applications.create_card_application(
-            person=person, kind=kind, minutes=60, words=words, service=service, by=self.get_staff_member(0), now=now
+            person=person, kind=kind, minutes=60, words=words, service=service, by=worker, now=now
         )
 
     def seed_hour_spending(self) -> Timeline:
@@ -192,13 +195,13 @@ class TimebankSeeder:
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
         transfers.donate_minutes_to_public_pool(
-            holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key
+            holder=holder, minutes=90, by=self.get_staff_member(_WORKER), now=now, key=key
         )
 
         now += 48 * HOUR
         yield now
         application = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
-        applications.approve_card_application(row=application, by=self.get_staff_member(1), now=now + HOUR)
+        applications.approve_card_application(row=application, by=self.get_staff_member(_SECOND_WORKER), now=now + HOUR)
 
         starts_at = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
         yield starts_at - 20 * HOUR
@@ -212,14 +215,14 @@ class TimebankSeeder:
 
         now = start_of_day(self.stage.today) - 7 * HOUR
         yield now
-        self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
+        self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, service="hair")
         self.stage.done += 2
 
     def seed_request_and_offer(self) -> Timeline:
         """Seed one request for help and one offer of help, both made yesterday."""
         now = start_of_day(self.stage.today) - 8 * HOUR
         yield now
-        by = self.get_staff_member(0)
+        by = self.get_staff_member(_WORKER)
         words = "星期四上午要去社区医院，想请人陪一下。"
         helping.request_or_offer_help(person=self.served, service="clinic", words=words, is_offer=False, by=by, now=now)
 

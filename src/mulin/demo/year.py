@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import calendar
 import heapq
 import random
 import uuid
@@ -77,7 +78,7 @@ class Simulation:
 
     now: datetime
     today: date
-    queue: list[tuple[datetime, int, Timeline]] = field(default_factory=list)
+    queue: list[tuple[datetime, int, Timeline]] = field(default_factory=list)  # a heap of (next step, order, timeline)
     count: int = 0
 
     def add_timeline(self, timeline: Timeline) -> None:
@@ -106,7 +107,8 @@ class Simulation:
             night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
             days_left = (self.today - to_local_date(night)).days
-            if days_left < FINAL_FULL_TICKS or days_left % FULL_TICK_INTERVAL == 0 or days_left == YEAR - 1:
+            is_first_night = days_left == YEAR - 1
+            if is_first_night or days_left < FINAL_FULL_TICKS or days_left % FULL_TICK_INTERVAL == 0:
                 run_minute_tick(night)
             else:
                 run_essential_demo_nightly_jobs(night)
@@ -116,14 +118,15 @@ class Simulation:
 def run_essential_demo_nightly_jobs(now: datetime) -> None:
     """Run only the nightly jobs that leave a dated register entry; the rest wait for the next full run."""
     today = to_local_date(now)
-    open_matters = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
-    if any(window_ends and window_ends <= now for window_ends, _paused, _due, _told in open_matters):
+    open_matters = Matter.objects.filter(closed_at=None).values_list(
+        "window_ends", "paused_until", "due_at", "told", named=True
+    )
+    if any(matter.window_ends and matter.window_ends <= now for matter in open_matters):
         evaluations.close_evaluation_windows(now=now)
-    if any(paused_until and paused_until < today for _ends, paused_until, _due, _told in open_matters):
+    if any(matter.paused_until and matter.paused_until < today for matter in open_matters):
         deadlines.resume_expired_pauses(now=now)
-    if any(
-        due_at and due_at <= now and steps_taken < len(STEPS) for _ends, _paused, due_at, steps_taken in open_matters
-    ):
+    # `told` counts the escalation steps already taken.
+    if any(matter.due_at and matter.due_at <= now and matter.told < len(STEPS) for matter in open_matters):
         deadlines.escalate_overdue_matters(now=now)
 
     record_daily_checksum(today - timedelta(days=1), now=now)
@@ -233,7 +236,8 @@ def seed_meetings(stage: DemoContext, year_stories: Sequence[Story], communities
 
 def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timeline:
     """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
-    friday = to_local_date(start) + timedelta(days=(4 - to_local_date(start).weekday()) % 7)
+    first_day = to_local_date(start)
+    friday = first_day + timedelta(days=(calendar.FRIDAY - first_day.weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
     oldest_residents = [
         person for person in stage.people.values() if person.birth_year and person.birth_year < friday.year - 90
@@ -263,7 +267,8 @@ def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
     last_day = today - timedelta(days=2)
     while friday <= last_day:
         yield start_of_day(friday) + timedelta(hours=16)
-        friday += timedelta(days=14 if (today - friday).days < 90 else 28)
+        is_recent = (today - friday).days < 90
+        friday += timedelta(weeks=2 if is_recent else 4)
     yield start_of_day(last_day) + timedelta(hours=20)
 
 
@@ -292,15 +297,16 @@ class EverydayVoiceSeeder:
         this_year = stage.today.year
         for (home, _name), person in stage.people.items():
             if person.birth_year and this_year - 85 < person.birth_year < this_year - 25:
-                self.neighbours.setdefault(home.partition(" ")[0], []).append(person)
+                community, _space, _door = home.partition(" ")
+                self.neighbours.setdefault(community, []).append(person)
         self.communities = set(self.neighbours) & communities
 
-    def _pick_speaker(self, raw: dict[str, Any], index: int) -> Person:
-        chance = random.Random(f"{raw['community']} {index} {raw['words']}")
-        candidates = self.neighbours[raw["community"]]
-        if "door" in raw:
-            community_segment = f"{raw['community']}/"
-            building, _, code = raw["door"].partition("-")
+    def _pick_speaker(self, voice_spec: dict[str, Any], index: int) -> Person:
+        rng = random.Random(f"{voice_spec['community']} {index} {voice_spec['words']}")
+        candidates = self.neighbours[voice_spec["community"]]
+        if "door" in voice_spec:
+            community_segment = f"{voice_spec['community']}/"
+            building, _, code = voice_spec["door"].partition("-")
             residents_at_door = [
                 person
                 for person in candidates
@@ -308,13 +314,15 @@ class EverydayVoiceSeeder:
             ]
             candidates = residents_at_door or candidates
 
-        return chance.choice(candidates)
+        return rng.choice(candidates)
 
-    def _record_voice(self, raw: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None) -> str:
-        person = self._pick_speaker(raw, index)
-        worker = self.stage.cast.get_worker(raw["community"], index)
-        is_web = raw["channel"] == "web"
-        is_box = raw["channel"] == "box"
+    def _record_voice(
+        self, voice_spec: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None
+    ) -> str:
+        person = self._pick_speaker(voice_spec, index)
+        worker = self.stage.cast.get_worker(voice_spec["community"], index)
+        is_web = voice_spec["channel"] == "web"
+        is_box = voice_spec["channel"] == "box"
         if is_box:
             speaker = intake.ANONYMOUS
         elif is_web:
@@ -323,15 +331,15 @@ class EverydayVoiceSeeder:
             speaker = Speaker(person)
 
         if stack is not None:
-            worker = self.stage.cast.get_worker(raw["community"], 0)
+            worker = self.stage.cast.get_worker(voice_spec["community"], 0)
 
         slip = intake.record_voice(
             by=ANONYMOUS if is_web else worker,
             now=now,
-            words=raw["words"],
-            channel=raw["channel"],
-            kind=raw.get("kind", "complaint"),
-            place=self.stage.ground.communities[raw["community"]] if is_box else person.place,
+            words=voice_spec["words"],
+            channel=voice_spec["channel"],
+            kind=voice_spec.get("kind", "complaint"),
+            place=self.stage.ground.communities[voice_spec["community"]] if is_box else person.place,
             speaker=speaker,
             heard_at=now - timedelta(hours=5) if stack else now,
             with_slip=not is_box and stack is None,
@@ -341,32 +349,33 @@ class EverydayVoiceSeeder:
         self.stage.done += 1
         return slip.voice.thread.number
 
-    def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
+    def seed_handled_voice(self, index: int, voice_spec: dict[str, Any]) -> Timeline:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
-        chance = random.Random(f"answered {index}")
-        time_of_day = timedelta(minutes=chance.randint(510, 990), seconds=index % 60)
-        at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + time_of_day
+        rng = random.Random(f"answered {index}")
+        minute_of_day = rng.randint(8 * 60 + 30, 16 * 60 + 30)
+        time_of_day = timedelta(minutes=minute_of_day, seconds=index % 60)
+        at = start_of_day(get_demo_date(self.stage.today, voice_spec["day"])) + time_of_day
         yield at
-        number = self._record_voice(raw, f"small-{index}", index, at, None)
+        number = self._record_voice(voice_spec, f"small-{index}", index, at, stack=None)
 
-        handled_at = at + timedelta(minutes=raw["after"])
+        handled_at = at + timedelta(minutes=voice_spec["after"])
         yield handled_at
-        worker = self.stage.cast.get_worker(raw["community"], index)
-        if "answer" in raw:
-            intake.answer_voice_directly(number=number, text=raw["answer"], by=worker, now=handled_at)
-        elif "refer" in raw:
-            intake.refer_voice_elsewhere(number=number, where=raw["refer"], by=worker, now=handled_at)
+        worker = self.stage.cast.get_worker(voice_spec["community"], index)
+        if "answer" in voice_spec:
+            intake.answer_voice_directly(number=number, text=voice_spec["answer"], by=worker, now=handled_at)
+        elif "refer" in voice_spec:
+            intake.refer_voice_elsewhere(number=number, where=voice_spec["refer"], by=worker, now=handled_at)
         else:
-            intake.withdraw_voice(number=number, by=worker, now=handled_at, forget=raw.get("forget", False))
+            intake.withdraw_voice(number=number, by=worker, now=handled_at, forget=voice_spec.get("forget", False))
 
         self.stage.done += 1
 
-    def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
+    def seed_unhandled_voice(self, index: int, voice_spec: dict[str, Any]) -> Timeline:
         """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
-        at = start_of_day(self.stage.today) + MORNING - timedelta(minutes=raw["before"])
+        at = start_of_day(self.stage.today) + MORNING - timedelta(minutes=voice_spec["before"])
         yield at
-        stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if raw.get("stack") else None
-        self._record_voice(raw, f"waiting-{index}", index, at, stack)
+        stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if voice_spec.get("stack") else None
+        self._record_voice(voice_spec, f"waiting-{index}", index, at, stack)
 
 
 def compute_setup_time(today: date) -> datetime:

@@ -78,9 +78,9 @@ EXPORT_INDICATOR_HEADINGS = {
 }
 
 
-def _build_matter_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
+def _build_matter_statistics_cells(counts: Counter[str] | None, min_sample_size: int) -> list[Cell]:
     if counts is None:
-        return [Cell(UNKNOWN, style="soft")] * 5
+        return [Cell(UNKNOWN, style="soft")] * 5  # three counts and two rates
 
     cells = [
         Cell(counts["opened"]),
@@ -88,7 +88,7 @@ def _build_matter_statistics_cells(counts: Counter[str] | None, least: int) -> l
         Cell(counts["late"], style="late" if counts["late"] else ""),
     ]
     for numerator, denominator in (("on_time", "due"), ("solved", "judged")):
-        rate = Rate(counts[numerator], counts[denominator], least=least)
+        rate = Rate(counts[numerator], counts[denominator], least=min_sample_size)
         cells.append(Cell(format_rate(rate), note=f"{counts[numerator]}/{counts[denominator]}"))
     return cells
 
@@ -112,7 +112,8 @@ def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
     missing_streets = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
 
-    chart = render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2])
+    opened, delivered, solved = series
+    chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved)
     month_texts = [month.text for month in months]
     counts_by_month = zip(*series, strict=True)
     return {"chart": chart, "rows": list(zip(month_texts, counts_by_month, missing_streets, strict=True))}
@@ -128,16 +129,16 @@ def _list_streets_missing_an_indicator(
 
 
 def _build_indicator_tables(
-    figures: Sequence[DistrictIndicator], streets: Sequence[Street], least: int, now: datetime
+    figures: Sequence[DistrictIndicator], streets: Sequence[Street], min_sample_size: int, now: datetime
 ) -> Iterator[dict[str, Any]]:
     def build_street_cell(indicator: DistrictIndicator, street: Street) -> Cell:
         sums = indicator.sent.get(street, {})
-        return build_indicator_cell(sums.get("kept"), sums.get("recounted"), least)
+        return build_indicator_cell(sums.get("kept"), sums.get("recounted"), min_sample_size)
 
     def build_total_cell(indicator: DistrictIndicator) -> Cell:
         total = indicator.compute_total()
         recounted_total = indicator.compute_total(recounted=True)
-        return build_indicator_cell(total, recounted_total, least, str(indicator.definition.silent))
+        return build_indicator_cell(total, recounted_total, min_sample_size, str(indicator.definition.silent))
 
     for heading, title in DISTANCES.items():
         indicators = [indicator for indicator in figures if indicator.definition.heading == heading]
@@ -157,20 +158,24 @@ def _build_indicator_tables(
         }
 
 
+def _get_total_counts(totals: DistrictTotals, streets: Sequence[Street]) -> Counter[str] | None:
+    """Return the district's counts; if no sub-district has sent figures they are unknown (None), not zero."""
+    return totals.counts if len(totals.lacking) < len(streets) else None
+
+
 def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
     streets = [row.street for row in totals.rows]
     month, indicators = combine_resident_closeness_indicators(streets)
     days = f"{period.first_day}–{period.last_day}"
 
     part_labels = {"good": "分子", "n": "分母", "median": "中位数"}
-    columns = [
-        (indicator, part)
-        for indicator in indicators
-        for part in (("median", "n") if indicator.definition.shape.name == "MEDIAN" else ("good", "n"))
-    ]
-    titles = {
-        indicator.definition.key: indicator.definition.title for indicator in indicators
-    } | EXPORT_INDICATOR_HEADINGS
+    columns = []
+    for indicator in indicators:
+        is_median = indicator.definition.shape.name == "MEDIAN"
+        columns += [(indicator, "median" if is_median else "good"), (indicator, "n")]
+
+    titles = {indicator.definition.key: indicator.definition.title for indicator in indicators}
+    titles |= EXPORT_INDICATOR_HEADINGS
     indicator_headings = [
         f"{month:%Y-%m} {titles[indicator.definition.key]}（{part_labels[part]}）" for indicator, part in columns
     ]
@@ -229,25 +234,26 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         for label, gap_streets in gaps.items()
         if gap_streets
     )
-    total_counts = list_matter_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
+    total_counts = list_matter_count_values(_get_total_counts(totals, streets))
     yield [
         "合计",
         days,
         gap_summary or "齐全",
-        "",
+        "",  # last answer
         *total_counts,
-        "",
-        "",
-        "",
+        "",  # version
+        "",  # last backup
+        "",  # last verification
         *list_indicator_values(indicator.compute_total() for indicator, _part in columns),
     ]
 
 
 def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> str:
+    if not streets:
+        return ""
+
     responding_count = sum(not street.is_stale(now) for street in streets)
-    return (
-        _("共 %(n)s 个街道，%(fresh)s 个应答正常") % {"n": len(streets), "fresh": responding_count} if streets else ""
-    )
+    return _("共 %(n)s 个街道，%(fresh)s 个应答正常") % {"n": len(streets), "fresh": responding_count}
 
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION)
@@ -261,16 +267,12 @@ def show_district_overview(request: Request) -> HttpResponse:
     min_sample_size = get_minimum_sample_size(to_local_date(now))
 
     totals = sum_street_figures(streets, [month.text for month in period.months], now)
-    if file := build_spreadsheet_response(
-        request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY
-    ):
+    file = build_spreadsheet_response(request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY)
+    if file:
         return file
 
     headings = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
-    # If no sub-district has sent figures, the total is shown as unknown, not as zero.
-    total_cells = _build_matter_statistics_cells(
-        totals.counts if len(totals.lacking) < len(streets) else None, min_sample_size
-    )
+    total_cells = _build_matter_statistics_cells(_get_total_counts(totals, streets), min_sample_size)
     month, indicators = combine_resident_closeness_indicators(streets)
     alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
     year = Period.ending_this_month(now, TREND_MONTHS)

@@ -72,7 +72,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
         title=TITLE,
         rows=sorted(streets, key=lambda street: street.removed_at is not None),
         columns=[
-            Column(gettext_lazy("街道"), lambda street: Cell(street.title, street.url, street.address)),
+            Column(gettext_lazy("街道"), lambda street: Cell(street.title, href=street.url, note=street.address)),
             Column(gettext_lazy("状态"), lambda street: build_connection_status_cell(street, now), wraps=True),
             Column(gettext_lazy("最近应答"), "answered_at"),
             Column(gettext_lazy("版本"), lambda street: street.last_status.get("version", "")),
@@ -93,7 +93,13 @@ def _build_street_context(street: Street) -> dict[str, Any]:
         codes_by_day[code.day].append(code)
 
     differing_days = [day for day, codes in codes_by_day.items() if len(codes) > 1]
-    shown_days = sorted({*list(codes_by_day)[:RECENT_DAYS], *differing_days[-DIFFERING_DAYS:]}, reverse=True)
+    recent_days = list(codes_by_day)[:RECENT_DAYS]
+    earliest_differing_days = differing_days[-DIFFERING_DAYS:]
+    code_rows = []
+    for day in sorted({*recent_days, *earliest_differing_days}, reverse=True):
+        first_code, *later_codes = codes_by_day[day]
+        code_rows.append((first_code, later_codes))
+
     return {
         "street": street,
         "state": build_connection_status_cell(street, timezone.now()),
@@ -102,7 +108,7 @@ def _build_street_context(street: Street) -> dict[str, Any]:
             (_("最近核对"), build_nightly_job_cell(street, "verification")),
         ],
         "witnessed": len(codes_by_day),
-        "codes": [(codes_by_day[day][0], codes_by_day[day][1:]) for day in shown_days],
+        "codes": code_rows,
         "alarms": street.alarms.order_by("-pk"),
     }
 
@@ -152,9 +158,8 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
         facts="district/street_facts.html",
         context=lambda: _build_street_context(street),
     )
-    return serve_record(
-        request, record, page_actions if has_sitewide_permission(request.viewer, ADMIN_PERMISSION) else {}
-    )
+    is_admin = has_sitewide_permission(request.viewer, ADMIN_PERMISSION)
+    return serve_record(request, record, page_actions if is_admin else {})
 
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)

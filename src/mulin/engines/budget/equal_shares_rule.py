@@ -28,10 +28,11 @@ class _EqualSharesRun:
     def __init__(self, poll: _GroupedVotes, total: int) -> None:
         self.poll = poll
         self.total = total
+        # A purse is what each voter of a group has left, times `scale`.
         self.scale = sum(poll.sizes)
         self.purses = [total] * len(poll.sizes)
         self.chosen: list[str] = []
-        self.level: list[list[str]] = []
+        self.ties_by_purchase: list[list[str]] = []
         # The part of its cost that the voter who pays most must pay. It only rises, so an old one is a lower bound.
         self.parts = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
         while self._fund_next_budget_option():
@@ -86,7 +87,7 @@ class _EqualSharesRun:
             self.purses[group] = max(0, self.purses[group] - due)
 
         self.chosen.append(winner)
-        self.level.append(tied_keys)
+        self.ties_by_purchase.append(tied_keys)
         del self.parts[winner]
         return True
 
@@ -96,14 +97,17 @@ class _EqualSharesRun:
         return sum(self.purses[group] * self.poll.sizes[group] for group in groups) // self.scale
 
 
+def _can_afford_another_option(poll: _GroupedVotes, run: _EqualSharesRun, money: int) -> bool:
+    """Return whether the money that a run leaves would pay for an option that it did not choose."""
+    return any(key not in run.chosen and poll.costs[key] <= money - run.spent for key in poll.backers)
+
+
 def _rerun_with_rising_voter_shares(poll: _GroupedVotes, money: int, step: int | None) -> _EqualSharesRun:
     """Rerun Equal Shares with rising shares until nothing more fits or the next step would overspend."""
     last_run = _EqualSharesRun(poll, money)
-    while step != 0 and any(
-        key not in last_run.chosen and poll.costs[key] <= money - last_run.spent for key in poll.backers
-    ):
-        # By default one percent, rounded up.
-        increase = -(-last_run.total // 100) if step is None else step * sum(poll.sizes)
+    while step != 0 and _can_afford_another_option(poll, last_run, money):
+        one_percent = -(-last_run.total // 100)  # rounded up
+        increase = one_percent if step is None else step * sum(poll.sizes)
         next_run = _EqualSharesRun(poll, last_run.total + increase)
         if next_run.spent > money:
             break
@@ -156,14 +160,18 @@ def equal_shares(
     last_run = _rerun_with_rising_voter_shares(poll, money, step)
 
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last_run.chosen]
-    for key in sorted((key for key in costs if key not in last_run.chosen), key=lambda key: -ticks[key]):
-        shares_missing = costs[key] - (last_run.sum_backer_funds(key) if voters else 0)
-        money_missing = max(0, costs[key] - money + last_run.spent)
+    unchosen_keys = [key for key in costs if key not in last_run.chosen]
+    for key in sorted(unchosen_keys, key=lambda key: -ticks[key]):
+        backer_funds = last_run.sum_backer_funds(key) if voters else 0
+        shares_missing = costs[key] - backer_funds
+        money_missing = max(0, costs[key] - (money - last_run.spent))
         lines.append(Line(key, costs[key], ticks[key], State.OUT, money_missing, shares_missing=shares_missing))
 
     ties: list[tuple[str, ...]] = []
-    for tied_keys in last_run.level:
-        if not set(tied_keys) <= set(last_run.chosen) and not any(set(tied_keys) <= set(tie) for tie in ties):
+    for tied_keys in last_run.ties_by_purchase:
+        were_all_chosen = set(tied_keys) <= set(last_run.chosen)
+        if not were_all_chosen and not any(set(tied_keys) <= set(tie) for tie in ties):
             ties.append(tuple(tied_keys))
 
-    return Outcome(money, voters, tuple(lines), tuple(ties), last_run.total // voters if voters else 0)
+    share_per_voter = last_run.total // voters if voters else 0
+    return Outcome(money, voters, tuple(lines), tuple(ties), share_per_voter)
