@@ -48,8 +48,9 @@ class SiteContact:
 
     def title(self) -> str:
         """Return the place's name in the active language."""
-        english = is_english_active()
-        return (self.name_en if english else "") or self.name
+        if is_english_active() and self.name_en:
+            return self.name_en
+        return self.name
 
 
 @dataclass(frozen=True)
@@ -168,15 +169,17 @@ def _get_disabled_feature_title(request: HttpRequest, viewer: Viewer) -> Text:
 def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact) -> str:
     """Return the telephone of the page's community, else of the visitor's own, else the sub-district's."""
     url_kwargs = request.resolver_match.kwargs if request.resolver_match else {}
-    place_reference = (
-        url_kwargs.get("code")
-        or url_kwargs.get("number")
-        or request.GET.get("community")
-        or request.GET.get("place", "")
+    references = (
+        url_kwargs.get("code"),
+        url_kwargs.get("number"),
+        request.GET.get("community"),
+        request.GET.get("place"),
     )
+    place_reference = next((str(reference) for reference in references if reference), viewer.home)
+
     # A place code, a path and a register number all yield the community's code this way.
-    last_segment = (str(place_reference) or viewer.home).strip("/").rpartition("/")[2]
-    code = last_segment.partition("-")[0]
+    _parents, _slash, last_segment = place_reference.strip("/").rpartition("/")
+    code, _dash, _rest = last_segment.partition("-")
     return dict(street.own_phones).get(code, street.phone)
 
 
@@ -197,6 +200,15 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         account_entry = MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY
         return build_nav_links((account_entry, *_list_footer_navigation_entries(viewer)), "")
 
+    def find_session_end() -> object:
+        if not viewer.ref:
+            return None
+        return sessions.find_imminent_session_end(request, now=timezone.now())
+
+    def get_idle_seconds() -> int:
+        return sessions.get_idle_timeout_seconds(request) if viewer.ref else 0
+
+    # A template calls a callable when it meets one, so such a value costs nothing on pages that do not use it.
     return {
         "size": get_text_size(request),
         "language": language,
@@ -209,8 +221,8 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "hotline": HOTLINE,
         "filings": list_website_licence_numbers(),
         "viewer": viewer,
-        "session_ends": lambda: sessions.find_imminent_session_end(request, now=timezone.now()) if viewer.ref else None,
-        "idle_seconds": lambda: sessions.get_idle_timeout_seconds(request) if viewer.ref else 0,
+        "session_ends": find_session_end,
+        "idle_seconds": get_idle_seconds,
         "here": request.get_full_path(),
         "tabs": render_lazily("tabs", lambda: build_nav_links(TABS, request.path)),
         "mast_links": render_lazily("mast_links", lambda: build_nav_links((*TABS, SEARCH), request.path)),

@@ -53,6 +53,9 @@ from mulin.portal.public_pages import get_thread_link
 
 PAGE_SIZE = 20
 WITHHELD_MARK = "-"
+# values of `Observation.good`
+_FAILS = 0
+_MEETS = 1
 TITLE = gettext_lazy("我们离得有多近")
 METHOD_NOTE = gettext_lazy("数据来自办理记录和随机抽样调查，不能人工填报，不排名、不评奖。")
 BREAKDOWN_LABELS = {
@@ -72,19 +75,29 @@ def _load_stored_indicators_or_404(
         raise Http404
 
     in_force = indicator_definitions.list_indicators_in_force(month)
-    indicators = [indicator for indicator in in_force if key in {"", indicator.key}]
+    indicators = list(in_force)
+    if key:
+        indicators = [indicator for indicator in in_force if indicator.key == key]
     if not indicators:
         raise Http404
 
     caveat_indicators = indicator_definitions.list_caveat_indicators(indicators[0], month) if key else []
     history = IndicatorHistory(month, [*indicators, *caveat_indicators], series=series)
 
-    path = request.GET.get("place", "")
-    place = next((candidate for candidate in (history.top, *history.communities) if path in {"", candidate.path}), None)
-    if place is None:
-        raise Http404
+    requested_path = request.GET.get("place", "")
+    if not requested_path:
+        return history, history.top, indicators
 
-    return history, place, indicators
+    for place in (history.top, *history.communities):
+        if place.path == requested_path:
+            return history, place, indicators
+    raise Http404
+
+
+def _has_failing_buildings(text: IndicatorText) -> bool:
+    if text.definition.rows != "buildings" or not text.cell:
+        return False
+    return text.cell.good < text.cell.n
 
 
 def _find_indicator_action_link(request: Request, text: IndicatorText, place: Place) -> tuple[str, str] | None:
@@ -92,10 +105,13 @@ def _find_indicator_action_link(request: Request, text: IndicatorText, place: Pl
     for door in text.definition.doors:
         if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
-        if not door.verb and text.definition.rows == "buildings" and text.cell and text.cell.good < text.cell.n:
+
+        is_for_residents = not door.verb
+        if is_for_residents and _has_failing_buildings(text):
             return f"{reverse('distance-rows', args=[text.definition.key])}?place={place.path}", _("查看未覆盖的楼栋")
-        if not door.verb or request.viewer.can(door.verb, place.path):
-            query = door.query.format(path=quote(place.path, safe=""), code=place.code if place.parent_id else "")
+        if is_for_residents or request.viewer.can(door.verb, place.path):
+            community_code = place.code if place.parent_id else ""
+            query = door.query.format(path=quote(place.path, safe=""), code=community_code)
             return f"{reverse(door.name)}?{query}".rstrip("?"), str(door.title)
 
     return None
@@ -138,11 +154,23 @@ def _format_indicator_value_cells(
     return [format_indicator_value(indicator, cell), sample_size]
 
 
+def _describe_recount(
+    history: IndicatorHistory, indicator: IndicatorDefinition, count: IndicatorCount, place: str
+) -> str:
+    """Return a note on a later count that gave another figure, or "" if there is none that may be shown."""
+    recount = count.again
+    if not recount or not recount[place].n or recount[place].figure == count[place].figure:
+        return ""
+    if place in history.compute_suppressed_places(indicator, recount):
+        return ""
+    return _("（重新统计为 %(n)s）") % {"n": format_indicator_value(indicator, recount[place])}
+
+
 def _list_monthly_indicator_rows(
     history: IndicatorHistory, indicator: IndicatorDefinition, place: str
 ) -> Iterator[list[str]]:
     """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
-    year = history.month.year
+    year = history.month.year  # the latest year that has no row yet; the counts come newest first
     version = indicator.version
     for count, is_disclosed in history.list_monthly_counts(indicator, place):
         if indicator.shape is Aggregation.ASKED:
@@ -152,21 +180,17 @@ def _list_monthly_indicator_rows(
             version = count.version
             yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
 
-        cells = _format_indicator_value_cells(indicator, count[place], is_published=is_disclosed)
-        recount = count.again
-        if is_disclosed and recount and recount[place].n and recount[place].figure != count[place].figure:
-            recount_note = _("（重新统计为 %(n)s）") % {"n": format_indicator_value(indicator, recount[place])}
-            if place not in history.compute_suppressed_places(indicator, recount):
-                cells[0] += recount_note
-
-        yield [format_year_month(count.month), *cells]
+        value, sample_size = _format_indicator_value_cells(indicator, count[place], is_published=is_disclosed)
+        if is_disclosed:
+            value += _describe_recount(history, indicator, count, place)
+        yield [format_year_month(count.month), value, sample_size]
 
 
 def _format_place_comparison_cells(text: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
     indicator = text.definition
     cell = count[place]
     is_disclosed = place not in text.hidden
-    verdicts = (_("无明显差异"), _("明显较高"), _("明显较低"))
+    verdicts = {0: _("无明显差异"), 1: _("明显较高"), -1: _("明显较低")}
     verdict = ""
     if is_disclosed and cell.n:
         verdict = verdicts[cell.compare_significantly(count[text.book.top.path])]
@@ -253,13 +277,15 @@ def _build_indicator_rows_for_buildings(
     door_counts: list[tuple[str, Counter[int | None]]],
 ) -> list[tuple[str, str, str, str]]:
     buildings = Place.objects.filter(path__in=[path for path, _doors in door_counts]).select_related("parent")
-    names = {
-        building.path: f"{building.parent.title if building.parent else ''} {building.title}" for building in buildings
-    }
+    names = {}
+    for building in buildings:
+        parent_title = building.parent.title if building.parent else ""
+        names[building.path] = f"{parent_title} {building.title}"
 
     rows = []
     for path, doors in door_counts:
-        coverage = _("未在地图上标注") if doors[None] else f"{doors[1]} / {doors.total()}"
+        has_unmeasured_doors = doors[None] > 0
+        coverage = _("未在地图上标注") if has_unmeasured_doors else f"{doors[_MEETS]} / {doors.total()}"
         rows.append((f"{get_community_title(path)} {names[path]}", "", "", coverage))
     return rows
 
@@ -282,7 +308,7 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
         if observation.path.startswith(place.path)
     ]
     if indicator.rows == "threads":
-        observations_failing_first = sorted(observations, key=lambda observation: observation.good != 0)
+        observations_failing_first = sorted(observations, key=lambda observation: observation.good != _FAILS)
         thread_page = Paginator(observations_failing_first, PAGE_SIZE).get_page(page_number)
         context: dict[str, object] = {
             "page": thread_page,
@@ -293,11 +319,10 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
         for observation in observations:
             doors[observation.path][observation.good] += 1
 
-        # A building's count under 0 is the number of its doors that fail the indicator.
-        paths_failing_first = sorted(doors, key=lambda path: (not doors[path][0], path))
-        building_page = Paginator([(path, doors[path]) for path in paths_failing_first], PAGE_SIZE).get_page(
-            page_number
-        )
+        failing_paths = sorted(path for path in doors if doors[path][_FAILS])
+        other_paths = sorted(path for path in doors if not doors[path][_FAILS])
+        door_counts = [(path, doors[path]) for path in (*failing_paths, *other_paths)]
+        building_page = Paginator(door_counts, PAGE_SIZE).get_page(page_number)
         context = {"page": building_page, "rows": _build_indicator_rows_for_buildings(list(building_page))}
 
     totals = {
@@ -364,6 +389,7 @@ def download_indicator_poster(request: Request) -> HttpResponse:
 
 def _build_yearly_indicator_article(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield the yearly indicators story for the first newspaper issue after December's count was stored."""
+    # Turn 0 is the count as it was first stored, not a later recount.
     december_counts = Measured.objects.filter(
         month__month=12, turn=0, counted_at__gt=span.since, counted_at__lte=span.until
     )
@@ -398,7 +424,8 @@ def _build_yearly_indicator_article(span: news.NewsPeriod) -> Iterator[news.Stor
 
 def _get_stored_indicator_value(key: str, place: str, _since: date, until: date) -> int | None:
     """Return an indicator's stored value for the last month that had ended by a given day, or None."""
-    month = compute.find_latest_indicator_month(min(until + timedelta(days=1), timezone.localdate()))
+    day_after = until + timedelta(days=1)
+    month = compute.find_latest_indicator_month(min(day_after, timezone.localdate()))
     if not month:
         return None
 
@@ -426,7 +453,6 @@ def register_indicators() -> None:
     compute.register_indicator_job()
     news.register("distances", _build_yearly_indicator_article)
     for indicator in indicator_definitions.list_indicators_in_force(date.max):
-        caveats = map(
-            _wrap_indicator_as_citable_figure, indicator_definitions.list_caveat_indicators(indicator, date.max)
-        )
-        figures.register(replace(_wrap_indicator_as_citable_figure(indicator), against=tuple(caveats)))
+        caveat_indicators = indicator_definitions.list_caveat_indicators(indicator, date.max)
+        caveats = tuple(_wrap_indicator_as_citable_figure(caveat) for caveat in caveat_indicators)
+        figures.register(replace(_wrap_indicator_as_citable_figure(indicator), against=caveats))

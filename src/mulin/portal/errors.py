@@ -64,9 +64,11 @@ def _filter_form_values_worth_showing(fields: list[tuple[str, str]]) -> list[str
 
 def _list_submitted_fields(request: HttpRequest) -> list[tuple[str, str]]:
     """List the posted fields and their values, without secrets and uploaded files."""
-    return [
-        (name, str(value)) for name, values in request.POST.lists() if not SECRET_NAMES.search(name) for value in values
-    ]
+    fields = []
+    for name, values in request.POST.lists():
+        if not SECRET_NAMES.search(name):
+            fields += [(name, str(value)) for value in values]
+    return fields
 
 
 def _build_submitted_text_context(request: HttpRequest) -> Facts:
@@ -85,9 +87,14 @@ def build_form_resubmit_context(request: HttpRequest) -> Facts:
 
     There is no button if the CSRF check fails: another site's form would pass for the visitor's own.
     """
+    # The check is run by hand; the view that it is given is a placeholder and is never called.
     csrf_check = _SilentCsrfCheck(handle_server_error)
     csrf_check.process_request(request)
-    if request.method != "POST" or csrf_check.process_view(request, handle_server_error, (), {}) is not None:
+    if request.method != "POST":
+        return _build_submitted_text_context(request)
+
+    rejection = csrf_check.process_view(request, handle_server_error, (), {})
+    if rejection is not None:
         return _build_submitted_text_context(request)
 
     fields = _list_submitted_fields(request)
@@ -178,7 +185,7 @@ def _render_signed_out_page(request: HttpRequest) -> HttpResponse:
 
 def handle_server_error(request: HttpRequest) -> HttpResponse:
     """Return a 500 page without using the database: 507 if the disk is full, 503 if the database is down."""
-    fault = sys.exc_info()[1]
+    fault = sys.exception()
     if any(map(is_disk_full_error, iter_exception_chain(fault))):
         context = _build_error_context_or_empty(_build_submitted_text_context, request)
         return _render_error_page_without_database(request, "errors/507.html", 507, **context)
@@ -206,7 +213,8 @@ def is_disk_full_error(fault: BaseException) -> bool:
 
 
 def _get_postgres_error_origin_function(fault: BaseException) -> str:
-    return str(getattr(getattr(fault, "diag", None), "source_function", None) or "")
+    diagnostics = getattr(fault, "diag", None)
+    return str(getattr(diagnostics, "source_function", None) or "")
 
 
 def _build_error_context_or_empty(build_context: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:

@@ -118,9 +118,8 @@ class NewGroupForm(GroupForm):
     def __init__(self, *args: object, viewer: Viewer, **kwargs: object) -> None:
         super().__init__(*args, **kwargs)  # type: ignore[arg-type]
         limit_place_choices(self.fields["place"], list_permitted_places(viewer, "places.edit"))
-        cast("forms.ModelChoiceField[Group]", self.fields["parent"]).queryset = queries.list_groups_in_scope(
-            viewer, verb="places.edit"
-        )
+        parent_field = cast("forms.ModelChoiceField[Group]", self.fields["parent"])
+        parent_field.queryset = queries.list_groups_in_scope(viewer, verb="places.edit")
 
     def clean(self) -> dict[str, Any]:
         """Derive a missing key from the place and name, so that a double submission fails as a duplicate."""
@@ -231,18 +230,27 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     today = to_local_date(now)
     sees_members = queries.may_see_member_list(viewer, organisation)
     may_write_up = may_write_up_for_group(viewer, organisation)
-    if sees_members and (paper_response := serve_member_papers(request, organisation, today)):
+    is_branch = organisation.kind == GroupKind.BRANCH
+
+    paper_response = serve_member_papers(request, organisation, today) if sees_members else None
+    if paper_response:
         return paper_response
 
     def build_organisation_page_context() -> dict[str, object]:
         page = Paginator(open_matters, PAGE_SIZE).get_page(request.GET.get("page"))
         logins = gate.filter_visible(Login.objects.filter(group=organisation, kind=Login.Kind.UNIT), viewer, "list")
-        return {
-            **(build_member_panel_context(request, organisation, today) if sees_members else {}),
-            **(build_group_work_context(request, organisation, today) if may_write_up else {}),
+
+        context: dict[str, object] = {}
+        if sees_members:
+            context |= build_member_panel_context(request, organisation, today)
+        if may_write_up:
+            context |= build_group_work_context(request, organisation, today)
+
+        is_mainly_members = is_branch or not organisation.answers
+        return context | {
             "group": organisation,
-            "is_branch": organisation.kind == GroupKind.BRANCH,
-            "members_come_first": sees_members and (organisation.kind == GroupKind.BRANCH or not organisation.answers),
+            "is_branch": is_branch,
+            "members_come_first": sees_members and is_mainly_members,
             "page": page,
             "matters": [_build_matter_row_with_deadline(matter, viewer, now) for matter in page],
             "late": open_matters.filter(due_at__lte=now).count(),
@@ -262,6 +270,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
         edits=True,
     )
 
+    # The record has the header of the action pages, with a context of its own.
     subject = {**vars(build_organisation_page_header(organisation)), "context": build_organisation_page_context}
     record = Record(**subject, template="portal/group.html", default_post="edit", dated=organisation)
 
@@ -275,7 +284,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     if may_write_up and organisation.ended_on is None:
         write_up_link = build_write_up_link(organisation)
         links += [write_up_link, build_year_log_link(request, organisation, today)]
-        if organisation.kind == GroupKind.BRANCH or not shows_matters:
+        if is_branch or not shows_matters:
             next_step = write_up_link
 
     page_actions = build_member_actions(request, organisation, build_organisation_page_header(organisation))

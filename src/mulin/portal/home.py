@@ -21,11 +21,17 @@ def show_home_page(request: Request) -> HttpResponse:
     viewer = request.viewer
     own_voices = voices.list_recent_person_voices(viewer.person) if viewer.person else []
     own_community = next((community for community in list_cached_communities() if community.path == viewer.home), None)
-    context = build_home_context(request, own_community, own_page=False) | {
+    context = build_home_context(request, own_community, own_page=False)
+
+    voices_to_judge = [voice for voice in own_voices if voice.to_judge]  # type: ignore[attr-defined]
+    mediations = list_own_open_mediations(viewer) if viewer.person else []
+    stop_to_answer = find_stop_to_answer(viewer) if viewer.person else None
+    communities_to_choose = [] if own_community else list_cached_communities()
+    context |= {
         "mine": own_voices,
-        "mediations": list_own_open_mediations(viewer) if viewer.person else [],
-        "to_judge": [voice for voice in own_voices if voice.to_judge][:1],  # type: ignore[attr-defined]
-        "stop_to_answer": find_stop_to_answer(viewer) if viewer.person else None,
-        "homes": [] if own_community else list_cached_communities(),
+        "mediations": mediations,
+        "to_judge": voices_to_judge[:1],  # the page asks about one at a time
+        "stop_to_answer": stop_to_answer,
+        "homes": communities_to_choose,
     }
     return render(request, "portal/home.html", context)

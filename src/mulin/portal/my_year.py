@@ -43,7 +43,8 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     first = start_of_day(date(year, 1, 1))
     last = end_of_day(date(year, 12, 31))
 
-    if year == today.year:
+    is_this_year = year == today.year
+    if is_this_year:
         since = until = today
     else:
         since = date(year, 1, 1)
@@ -51,7 +52,7 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     held_in_period = Q(person=person, starts_on__lte=until) & (Q(ends_on=None) | Q(ends_on__gte=since))
 
     pairs = Pair.objects.filter(helper__person=person)
-    if year == today.year:
+    if is_this_year:
         pairs = pairs.filter(state=Pair.State.ACTIVE)
     else:
         pairs = pairs.filter(Q(ended_at=None) | Q(ended_at__gte=first), began_at__lt=last)
@@ -64,6 +65,7 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     attendances = attendances.select_related("meeting__thread").order_by("-meeting__starts_at")
     attended_activities = attendance.list_attended_activities(person, first, last)
     proofs = Proof.objects.filter(person=person, last_on__year=year).select_related("thread")
+    helper = Helper.objects.filter(person=person, left_at=None).first() if is_this_year else None
 
     return {
         "courses": [attended for attended in attended_activities if attended.activity.traits.learning],
@@ -76,7 +78,7 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
         "proofs": proofs.order_by("-issued_at", "-pk"),
         "duties": Office.objects.filter(held_in_period).select_related("group").order_by("starts_on", "pk"),
         "groups": Membership.objects.filter(held_in_period).select_related("group").order_by("starts_on", "pk"),
-        "helper": Helper.objects.filter(person=person, left_at=None).first() if year == today.year else None,
+        "helper": helper,
         "homes": pairs.values("person").distinct().count(),
         "service": [(Service(code).label, times, minutes) for code, times, minutes in service_totals],
         "party": attendances.filter(meeting__kind=Meeting.Kind.PARTY),

@@ -102,7 +102,9 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
 
     # Residents are counted only in the communities that the filter leaves on the page.
     requested_paths = set(request.GET.getlist("community")) - {""}
-    counted_paths = set(community_paths) & requested_paths if requested_paths else set(community_paths)
+    counted_paths = set(community_paths)
+    if requested_paths:
+        counted_paths &= requested_paths
     within = Q(pk__in=[])
     for path in counted_paths:
         within |= Q(place_path__below=path)
@@ -115,20 +117,25 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
             return Cell(_("未划入网格"), href=build_grid_resident_selection((row.home, NO_GRID)).url, style="soft")
         return Cell(get_grid_title(row.grid), href=reverse("grid", args=[row.grid.uuid]))
 
-    community_choices = [(path, get_community_title(path)) for path in community_paths]
+    has_several_communities = len(community_paths) > 1
+    filters = []
+    if has_several_communities:
+        community_choices = [(path, get_community_title(path)) for path in community_paths]
+        filters.append(ChoiceFilter("community", _("社区"), community_choices, "home"))
+
+    count_columns = [
+        _build_grid_count_table_column(label, build) for label, build in _list_grid_count_cell_builders(counts, viewer)
+    ]
     listing = Listing(
         title=TITLE,
         subtitle=_("“不详”指缺少出生日期或门牌、无法统计的居民") if grids else "",
         rows=rows,
-        filters=[ChoiceFilter("community", _("社区"), community_choices, "home")] if len(community_paths) > 1 else [],
+        filters=filters,
         columns=[
             Column(gettext_lazy("网格"), build_grid_name_cell),
-            Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(community_paths) > 1),
+            Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=has_several_communities),
             Column(gettext_lazy("网格员"), lambda row: _build_grid_worker_name_cell(row.grid, workers)),
-            *(
-                _build_grid_count_table_column(label, build)
-                for label, build in _list_grid_count_cell_builders(counts, viewer)
-            ),
+            *count_columns,
         ],
         primary=Link(_("新增网格"), reverse("grid-new"), "plus") if viewer.can_somewhere(MANAGE) else "",
         export=Export(NOBODY),
@@ -147,9 +154,11 @@ def create_grid(request: Request) -> HttpResponse:
 
     communities = list_permitted_communities(viewer, MANAGE)
     requested_path = request.GET.get("community", "")
-    candidates = [community for community in communities if requested_path in {"", community.path}]
-    if requested_path and not candidates:
-        raise Http404
+    candidates = list(communities)
+    if requested_path:
+        candidates = [community for community in candidates if community.path == requested_path]
+        if not candidates:
+            raise Http404
 
     if len(candidates) != 1:
         choose_community = Action(
@@ -161,12 +170,14 @@ def create_grid(request: Request) -> HttpResponse:
         )
         return serve_action(request, subject, choose_community)
 
+    [community] = candidates
+
     def save_new_grid(form: GridForm) -> str:
         key = form.cleaned_data["key"]
-        grid = actions.create_grid(community=candidates[0], key=key, by=viewer, now=now, **form.read_values())
+        grid = actions.create_grid(community=community, key=key, by=viewer, now=now, **form.read_values())
         return reverse("grid", args=[grid.uuid])
 
-    build_form = partial(GridForm, community=candidates[0], today=to_local_date(now))
+    build_form = partial(GridForm, community=community, today=to_local_date(now))
     return serve_action(request, subject, Action(_("新增网格"), save_new_grid, build_form, note=NOTE, button=_("保存")))
 
 
@@ -234,5 +245,5 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
 
     residents_link = Link(_("住户名单"), build_grid_resident_selection(area).url, "users-round")
     links = [Link(_("本网格待办"), reverse("tasks", query={"grid": grid.uuid}), "layout-list")]
-    may_change = gate.has_permission(viewer, MANAGE, grid)
-    return serve_record(request, record, edit_actions if may_change else {}, next_step=residents_link, links=links)
+    offered_actions = edit_actions if gate.has_permission(viewer, MANAGE, grid) else {}
+    return serve_record(request, record, offered_actions, next_step=residents_link, links=links)

@@ -37,14 +37,14 @@ def _count_open_work_of_features(practices: list[Practice], place: Place, by: Vi
     kinds = [
         kind for kind in tasks.list_task_types() if counts[kind.name] and find_owning_feature(kind.name) in practices
     ]
+    codes = {practice.code for practice in practices}
 
     loans = Loan.objects.filter(station__place_path__startswith=place.path, state="out")
     pairs = Pair.objects.filter(person__place_path__startswith=place.path, state=Pair.State.ACTIVE)
-    return {
-        "pairs": pairs.count() if any(practice.code == "care" for practice in practices) else 0,
-        "tasks": [(kind.title, counts[kind.name], tasks.is_always_listed_task(kind)) for kind in kinds],
-        "loans": loans.count() if any(practice.code == "sharing" for practice in practices) else 0,
-    }
+    pair_count = pairs.count() if "care" in codes else 0
+    loan_count = loans.count() if "sharing" in codes else 0
+    task_rows = [(kind.title, counts[kind.name], tasks.is_always_listed_task(kind)) for kind in kinds]
+    return {"pairs": pair_count, "tasks": task_rows, "loans": loan_count}
 
 
 def _serve_feature_switch_form(request: Request, place: Place, url: str, name: str) -> HttpResponse:
@@ -67,7 +67,8 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
 
     def build_feature_switch_context() -> dict[str, Any]:
         open_work = {} if on else _count_open_work_of_features(affected_features, place, request.viewer, now)
-        return {"practice": practice, "others": affected_features[1:], "on": on, "place": place, **open_work}
+        _practice, *other_features = affected_features
+        return {"practice": practice, "others": other_features, "on": on, "place": place, **open_work}
 
     subject = ActionSubject(
         title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_feature_switch_context
@@ -79,9 +80,13 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
 def show_feature_switches(request: Request) -> HttpResponse:
     """Show every switchable feature with its purpose, prerequisites and where it is on."""
     places = list(list_permitted_places(request.viewer, VERB))
-    place = next((candidate for candidate in places if request.GET.get("place", "") in {"", candidate.code}), None)
-    if place is None:
+    requested_code = request.GET.get("place", "")
+    candidates = places
+    if requested_code:
+        candidates = [candidate for candidate in places if candidate.code == requested_code]
+    if not candidates:
         raise Http404
+    place = candidates[0]
 
     url = reverse("practices", query={"place": place.code})
     action_name = get_requested_action(request)
