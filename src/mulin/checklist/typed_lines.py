@@ -22,10 +22,13 @@ from mulin.core.refusals import Refusal
 
 Cells = dict[str, str]  # by the codes of the list's fields
 
-_NUMBERING = re.compile(r"^\s*(?:\(\d{1,3}\)|\d{1,3}\s*[.、)\t ])\s*(?=\D)")
-_PHONE = re.compile(r"(?:(?:值班|联系)?电话:?\s*)?(\+?\(?\d[\d ()-]{3,}\d(?:\s*(?:转|分机)\s*\d+)?)")
-_BETWEEN = re.compile(r"[\s,、;:]+")
-_CODE = re.compile(r"[A-Za-z]{2,8}")
+_QUOTED_LENGTH = 20  # of a word that a refusal quotes
+
+_LINE_NUMBER = re.compile(r"^\s*(?:\(\d{1,3}\)|\d{1,3}\s*[.、)\t ])\s*(?=\D)")  # (2), 2. or 2、
+# An optional label such as 值班电话, then the number with any extension.
+_PHONE = re.compile(r"(?:(?:值班|联系)?电话:?\s*)?(?P<number>\+?\(?\d[\d ()-]{3,}\d(?:\s*(?:转|分机)\s*\d+)?)")
+_WORD_SEPARATORS = re.compile(r"[\s,、;:]+")
+_COMMUNITY_CODE = re.compile(r"[A-Za-z]{2,8}")
 _USERNAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 _UNIT_KINDS = (
     (re.compile("物业|物管|property", re.IGNORECASE), GroupKind.PROPERTY),
@@ -41,12 +44,13 @@ def split_words_and_phone(line: str) -> tuple[list[str], str]:
     >>> split_words_and_phone("2、桂花社区，电话：0571-8800 1234")
     (['桂花社区'], '0571-8800 1234')
     """
-    text = _NUMBERING.sub("", normalize_input(line))
+    text = _LINE_NUMBER.sub("", normalize_input(line))
     phone_matches = []
     for match in _PHONE.finditer(text):
         previous_character = text[: match.start()][-1:]
-        # Digits that follow a Latin letter belong to a word, such as a username. Only ASCII bytes are alphabetic.
-        if not previous_character.encode().isalpha():
+        # Digits that follow a Latin letter belong to a word, such as a username.
+        follows_latin_letter = previous_character.isascii() and previous_character.isalpha()
+        if not follows_latin_letter:
             phone_matches.append(match)
     if len(phone_matches) > 1:
         raise Refusal(_("每行只能填写一个电话。"))
@@ -54,11 +58,18 @@ def split_words_and_phone(line: str) -> tuple[list[str], str]:
     phone = ""
     if phone_matches:
         (match,) = phone_matches
-        phone = match[1]
+        phone = match["number"]
         text = f"{text[: match.start()]} {text[match.end() :]}"
 
-    words = [word for word in _BETWEEN.split(text) if word.strip("()")]
+    words = [word for word in _WORD_SEPARATORS.split(text) if word.strip("()")]
     return words, phone
+
+
+def _guess_unit_kind(name: str) -> GroupKind:
+    for pattern, kind in _UNIT_KINDS:
+        if pattern.search(name):
+            return kind
+    return GroupKind.UNIT
 
 
 class SetupLineParser:
@@ -74,29 +85,31 @@ class SetupLineParser:
     def parse_community_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with one community's name, optional code and phone number, or with several names."""
         words, phone = split_words_and_phone(line)
-        codes = [word.upper() for word in words if _CODE.fullmatch(word)]
-        names = [word for word in words if not _CODE.fullmatch(word)]
+        codes = [word.upper() for word in words if _COMMUNITY_CODE.fullmatch(word)]
+        names = [word for word in words if not _COMMUNITY_CODE.fullmatch(word)]
 
         kind = None
         if len(names) == 2 and names[1] in KINDS_BY_ENDING:
             stem, ending = names
             kind = KINDS_BY_ENDING[ending]
             names = [stem.removesuffix(ending) + ending]
-        if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
+
+        has_details_for_several = len(names) > 1 and (phone or codes)
+        if not names or len(codes) > 1 or has_details_for_several:
             raise Refusal(_("每行填写一个社区或村的名称，名称后可加代号和电话。"))
 
+        typed_code = codes[0] if codes else ""
         for written_name in names:
             name, named_kind = parse_community_name(written_name)
             place_kind = kind or named_kind
             if place_kind is None:
-                raise Refusal(
-                    _("无法判断“%(name)s”是社区还是村。请在名称后加空格，注明“社区”或“村”。") % {"name": name[:20]}
-                )
+                message = _("无法判断“%(name)s”是社区还是村。请在名称后加空格，注明“社区”或“村”。")
+                raise Refusal(message % {"name": name[:_QUOTED_LENGTH]})
 
             yield {
                 "name": name,
                 "kind": str(place_kind.label),
-                "code": self._choose_community_code(name, codes[0] if codes else ""),
+                "code": self._choose_community_code(name, typed_code),
                 "phone": phone,
             }
 
@@ -108,10 +121,14 @@ class SetupLineParser:
         if not known_code and typed_code in self._codes.values():
             raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": typed_code})
 
-        self._codes[name_key] = (
-            known_code or typed_code or suggest_place_code(name, {self._street.code, *self._codes.values()})
-        )
-        return self._codes[name_key]
+        if known_code:
+            code = known_code
+        elif typed_code:
+            code = typed_code
+        else:
+            code = suggest_place_code(name, {self._street.code, *self._codes.values()})
+        self._codes[name_key] = code
+        return code
 
     def parse_staff_line(self, line: str) -> Iterator[Cells]:
         """Parse a name followed by roles, community or unit, and username in any order; drop any phone number."""
@@ -126,15 +143,21 @@ class SetupLineParser:
             field_code = "role" if is_role_name(word) else self._classify_staff_word(word)
             if field_code == "role":
                 roles.append(word)
-            elif cells.setdefault(field_code, word) != word:
+            elif field_code not in cells:
+                cells[field_code] = word
+            elif cells[field_code] != word:
                 raise Refusal(_("每行填写一人。兼管两个社区的请分两行填写，并使用相同的登录名。"))
 
         if not roles and "group" not in cells:
             raise Refusal(_("请在姓名后填写角色，如社工、书记、街道办。"))
-        if len(self._homes) == 1 and roles and not {"街道办", "管理员"} & set(roles) and "group" not in cells:
+
+        has_street_role = "街道办" in roles or "管理员" in roles
+        works_in_community = roles and not has_street_role and "group" not in cells
+        if works_in_community and len(self._homes) == 1:
             cells.setdefault("community", self._homes[0].name)
 
-        yield cells | {"role": "、".join(roles) or get_role_labels()[UNIT]}
+        cells["role"] = "、".join(roles) if roles else get_role_labels()[UNIT]
+        yield cells
 
     def _classify_staff_word(self, word: str) -> str:
         if self._atlas.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
@@ -143,7 +166,7 @@ class SetupLineParser:
             return "group"
         if _USERNAME.fullmatch(word):
             return "username"
-        raise Refusal(_("无法识别“%(word)s”：不是角色，也不是已登记的社区或单位。") % {"word": word[:20]})
+        raise Refusal(_("无法识别“%(word)s”：不是角色，也不是已登记的社区或单位。") % {"word": word[:_QUOTED_LENGTH]})
 
     def parse_unit_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with a unit's name and, optionally, its kind, the places served and its phone number."""
@@ -151,20 +174,25 @@ class SetupLineParser:
         if not words:
             raise Refusal(_("请填写名称。"))
 
-        kind_labels = {str(kind.label) for kind in GroupKind}
-        kind = next((kind for pattern, kind in _UNIT_KINDS if pattern.search(words[0])), GroupKind.UNIT)
-        named_community = self._atlas.find_place_by_name(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
-        cells = {"name": words[0], "kind": str(kind.label), "phone": phone}
+        name, *other_words = words
+        kind = _guess_unit_kind(name)
+        cells = {"name": name, "kind": str(kind.label), "phone": phone}
 
-        places = [named_community] if named_community else []
-        for word in words[1:]:
+        places = []
+        if kind == GroupKind.COMMITTEE:
+            named_community = self._atlas.find_place_by_name(name, COMMUNITIES)
+            if named_community:
+                places.append(named_community)
+
+        kind_labels = {str(group_kind.label) for group_kind in GroupKind}
+        for word in other_words:
             if word in kind_labels:
                 cells["kind"] = word
             elif place := self._atlas.find_place_by_name(word):
                 places.append(place)
             else:
                 message = _("无法识别“%(word)s”：不是已登记的社区或小区。每行填写一家单位，名称中请勿加空格。")
-                raise Refusal(message % {"word": word[:20]})
+                raise Refusal(message % {"word": word[:_QUOTED_LENGTH]})
 
         if kind == GroupKind.COMMITTEE and not places:
             raise Refusal(_("请填写所属社区。"))
@@ -198,5 +226,7 @@ class SetupLineParser:
 
     def format_preview_cell(self, code: str, text: str) -> str:
         """Format a cell for the preview, replacing a place's path with its name."""
-        place = self._atlas.find_place_by_name(text) if code == "community" and text else None
+        if code != "community" or not text:
+            return text
+        place = self._atlas.find_place_by_name(text)
         return place.title if place else text

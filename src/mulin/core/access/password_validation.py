@@ -35,7 +35,10 @@ PHRASES = frozenset(
 ROWS = ("1234567890", "qwertyuiop", "asdfghjkl", "zxcvbnm", "1qaz2wsx3edc4rfv5tgb6yhn7ujm",
         "abcdefghijklmnopqrstuvwxyz",
         "qazwsxedcrfvtgbyhnujm", "1q2w3e4r5t6y7u8i9o0p", "零一二三四五六七八九十", "甲乙丙丁戊己庚辛壬癸")  # fmt: skip
-_EDGE = re.compile(r"^[\W\d_]+|[\W\d_]+$")
+_OUTER_DIGITS_AND_SIGNS = re.compile(r"^[\W\d_]+|[\W\d_]+$")
+_FEWEST_DISTINCT_CHARACTERS = 4
+_LONGEST_REPEATED_PART = 6
+_SHORTEST_RUN = 3
 
 
 def _normalize_password(password: str) -> str:
@@ -61,20 +64,23 @@ def is_predictable_password(password: str) -> bool:
     False
     """
     text = _normalize_password(password)
-    if not text or text.isdigit() or len(set(text)) < 4:
+    if not text or text.isdigit() or len(set(text)) < _FEWEST_DISTINCT_CHARACTERS:
         return True
 
     alphanumeric = re.sub(r"[\W_]", "", text)
     period = (alphanumeric + alphanumeric).find(alphanumeric, 1)  # the length after which it repeats itself
-    if 0 < period <= len(alphanumeric) // 2 and period <= 6:
-        return True
-    if any(alphanumeric in row * 2 or alphanumeric in row[::-1] * 2 for row in ROWS) or _consists_of_keyboard_runs(
-        alphanumeric
-    ):
+    repeats_itself = 0 < period <= len(alphanumeric) // 2
+    if repeats_itself and period <= _LONGEST_REPEATED_PART:
         return True
 
-    phrase = _EDGE.sub("", text)
-    return phrase in PHRASES or re.sub(r"[\d\W_]", "", phrase) in PHRASES
+    # A row is doubled, so that a run may go past its end and start again.
+    follows_one_row = any(alphanumeric in row * 2 or alphanumeric in row[::-1] * 2 for row in ROWS)
+    if follows_one_row or _consists_of_keyboard_runs(alphanumeric):
+        return True
+
+    phrase = _OUTER_DIGITS_AND_SIGNS.sub("", text)
+    letters = re.sub(r"[\d\W_]", "", phrase)
+    return phrase in PHRASES or letters in PHRASES
 
 
 def _consists_of_keyboard_runs(text: str) -> bool:
@@ -82,9 +88,10 @@ def _consists_of_keyboard_runs(text: str) -> bool:
     rows = [*ROWS, *(row[::-1] for row in ROWS)]
     position = 0
     while position < len(text):
-        sizes = range(3, len(text) - position + 1)
-        run_sizes = [size for row in rows for size in sizes if text[position : position + size] in row]
-        longest_run = max(run_sizes, default=0)
+        longest_run = 0
+        for size in range(_SHORTEST_RUN, len(text) - position + 1):
+            if any(text[position : position + size] in row for row in rows):
+                longest_run = size
         if not longest_run:
             return False
         position += longest_run

@@ -79,12 +79,14 @@ def compute_task_hash(task: Task) -> str:
 
 
 def _get_task_thread_number(task: Task) -> str:
-    return task.key.partition("/")[0]
+    thread_number, _slash, _rest = task.key.partition("/")
+    return thread_number
 
 
 def _normalize_login_ref(ref: str) -> str:
     """Return the actor reference for a reference or a bare UUID, which the two databases format differently."""
-    uuid = parse_uuid(ref.rpartition(":")[2]) if ref else None
+    _prefix, _colon, uuid_text = ref.rpartition(":")
+    uuid = parse_uuid(uuid_text) if ref else None
     return f"login:{uuid}" if uuid else ""
 
 
@@ -104,16 +106,17 @@ def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> di
         thread__number__in={_get_task_thread_number(task) for task in tasks}, actor__startswith="login:"
     )
     rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("last")
-    return {number: actor for number, actor, _last in rows if actor in staff}
+    return {number: actor for number, actor, _last in rows if actor in staff}  # a later author replaces an earlier
 
 
 def _supervises(viewer: Viewer, colleague: Viewer) -> bool:
     """Return whether the viewer assigns tasks at a place above all of a colleague's, as the office does."""
-    return any(
-        all(len(colleague_grant.path) > len(grant.path) for colleague_grant in colleague.grants)
-        for grant in viewer.grants
-        if grant.verb == ASSIGN
-    )
+    assigning_paths = [grant.path for grant in viewer.grants if grant.verb == ASSIGN]
+    for path in assigning_paths:
+        # A longer path is a lower place.
+        if all(len(colleague_grant.path) > len(path) for colleague_grant in colleague.grants):
+            return True
+    return False
 
 
 class _Roster:
@@ -128,8 +131,8 @@ class _Roster:
 
     def _list_heads(self, verb: str, place: str) -> list[str]:
         """Return the staff who hold a permission at a place: the nearest first, and among them the widest role."""
-        if not place:
-            paths = (grant.path for grant in self.viewer.grants if verb in {"", grant.verb})
+        if not place:  # a task without a place counts as being at the viewer's highest one
+            paths = (grant.path for grant in self.viewer.grants if not verb or grant.verb == verb)
             place = min(paths, key=len, default="")
 
         roles = [role for role in self.staff.roles if place.startswith(role.path)]
@@ -171,26 +174,32 @@ class _Roster:
 
         The first candidate nearly always may, so the others are asked about only where she may not.
         """
-        chosen_by_hash: dict[str, _Candidate] = {}
         # Two passes: each task's first candidate, then the rest for the tasks that still have nobody.
-        for start, stop in ((0, 1), (1, None)):
-            undecided_tasks: list[tuple[Task, str, list[_Candidate]]] = []
-            for task, preferred_candidates in preferred:
-                task_hash = compute_task_hash(task)
-                if task_hash not in chosen_by_hash:
-                    candidates_in_pass = islice(self.iter_candidates(task, preferred_candidates), start, stop)
-                    undecided_tasks.append((task, task_hash, self._end_at_viewer(candidates_in_pass)))
+        first_chosen = self._choose_among(preferred, start=0, stop=1)
+        undecided = [
+            (task, candidates) for task, candidates in preferred if compute_task_hash(task) not in first_chosen
+        ]
+        return first_chosen | self._choose_among(undecided, start=1, stop=None)
 
-            permitted_pairs = self.find_permitted(
-                (candidate.ref, task) for task, _hash, candidates in undecided_tasks for candidate in candidates
-            )
-            for _task, task_hash, candidates in undecided_tasks:
-                permitted_candidates = [
-                    candidate for candidate in candidates if (candidate.ref, task_hash) in permitted_pairs
-                ]
-                if permitted_candidates:
-                    chosen_by_hash[task_hash] = permitted_candidates[0]
+    def _choose_among(
+        self, preferred: Sequence[tuple[Task, list[_Candidate]]], *, start: int, stop: int | None
+    ) -> dict[str, _Candidate]:
+        """Return each task's first permitted candidate within a slice of its candidates, by task hash."""
+        candidates_by_task = []
+        pairs: list[tuple[str, Task]] = []
+        for task, preferred_candidates in preferred:
+            candidates = self._end_at_viewer(islice(self.iter_candidates(task, preferred_candidates), start, stop))
+            candidates_by_task.append((compute_task_hash(task), candidates))
+            pairs.extend((candidate.ref, task) for candidate in candidates)
 
+        permitted_pairs = self.find_permitted(pairs)
+
+        chosen_by_hash = {}
+        for task_hash, candidates in candidates_by_task:
+            for candidate in candidates:
+                if (candidate.ref, task_hash) in permitted_pairs:
+                    chosen_by_hash[task_hash] = candidate
+                    break
         return chosen_by_hash
 
     def _end_at_viewer(self, candidates: Iterable[_Candidate]) -> list[_Candidate]:
@@ -207,8 +216,11 @@ class _Roster:
         ground = candidate.ground
         is_viewer = candidate.ref == self.viewer.ref
         passed_on = ground is _Ground.HEAD and had_owner
-        assigned_by = claim.assigned_by if claim and ground is _Ground.CLAIM else ""
-        is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
+        assigned_by = ""
+        is_unacknowledged = False
+        if claim and claim.assigned_by and ground is _Ground.CLAIM:
+            assigned_by = claim.assigned_by
+            is_unacknowledged = not claim.acknowledged
 
         return Assignee(
             self.staff.viewers[candidate.ref].name,
@@ -248,11 +260,15 @@ def find_task_assignees(
     `now` is the moment for which the tasks were listed, if not the present one.
     """
     viewer_as_assignee = Assignee(viewer.name, taken=True, is_viewer=True, ref=viewer.ref)
-    assignees = {
-        compute_task_hash(task): viewer_as_assignee if task.kind.whose == "viewer" else Assignee(head=True)
-        for task in tasks
-    }
-    shared_tasks = [task for task in tasks if task.kind.whose != "viewer"]
+    assignees = {}
+    shared_tasks = []
+    for task in tasks:
+        if task.kind.whose == "viewer":
+            assignees[compute_task_hash(task)] = viewer_as_assignee
+        else:
+            assignees[compute_task_hash(task)] = Assignee(head=True)
+            shared_tasks.append(task)
+
     if not (shared_tasks and viewer.grants):
         return assignees
 
@@ -264,9 +280,8 @@ def find_task_assignees(
     for task in shared_tasks:
         last_author = authors.get(_get_task_thread_number(task), "")
         candidates = _list_preferred_candidates(task, claims.get(compute_task_hash(task)), last_author, grids)
-        preferred_by_task.append(
-            (task, [candidate for candidate in candidates if candidate.ref in roster.staff.viewers])
-        )
+        staff_candidates = [candidate for candidate in candidates if candidate.ref in roster.staff.viewers]
+        preferred_by_task.append((task, staff_candidates))
 
     chosen_by_hash = roster.choose_candidates(preferred_by_task)
     for task, candidates in preferred_by_task:

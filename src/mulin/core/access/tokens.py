@@ -75,6 +75,10 @@ def normalize_pin(typed: str) -> str:
     return re.sub(r"[\s.-]+", "", normalize_input(typed))
 
 
+def _is_month_and_day(month: int, day: int) -> bool:
+    return 1 <= month <= 12 and 1 <= day <= 31
+
+
 def is_guessable_pin(pin: str) -> bool:
     """Return whether a PIN is easy to guess: a run, a repeat, a mirror, few digits or a birthday.
 
@@ -85,13 +89,17 @@ def is_guessable_pin(pin: str) -> bool:
     has_few_digits = len(set(digits)) < 3
     steps = {(after - before) % 10 for before, after in pairwise(digits)}
     is_run = steps in ({1}, {9})  # counting up or down
-    is_repeat = pin[:3] == pin[3:] or pin == pin[::-1] or all(pin[index] == pin[index + 1] for index in (0, 2, 4))
 
-    starts_with_century = pin[:2] in {"19", "20"}
-    month_first = "" if starts_with_century else pin[:4]
-    month_days = (pin[2:], month_first)  # YYMMDD and MMDDYY
-    is_birthday = any(1 <= int(text[:2]) <= 12 and 1 <= int(text[2:]) <= 31 for text in month_days if text)
-    is_year_and_month = starts_with_century and 1 <= int(pin[4:]) <= 12  # YYYYMM
+    half = PIN_LENGTH // 2
+    has_equal_halves = pin[:half] == pin[half:]
+    is_mirrored = pin == pin[::-1]
+    has_doubled_digits = pin[0::2] == pin[1::2]  # as in 112233
+    is_repeat = has_equal_halves or is_mirrored or has_doubled_digits
+
+    first_pair, middle_pair, last_pair = (int(pin[start : start + 2]) for start in (0, 2, 4))
+    # YYMMDD or MMDDYY
+    is_birthday = _is_month_and_day(middle_pair, last_pair) or _is_month_and_day(first_pair, middle_pair)
+    is_year_and_month = first_pair in {19, 20} and 1 <= last_pair <= 12  # YYYYMM
 
     return has_few_digits or is_run or is_repeat or is_birthday or is_year_and_month
 

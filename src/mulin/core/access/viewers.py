@@ -48,12 +48,21 @@ def _list_role_verbs(role: str) -> tuple[str, ...]:
 def _build_viewer(
     login: Login, roles: Iterable[tuple[str, str]], *, slips: frozenset[str] = frozenset(), powers: bool = True
 ) -> Viewer:
+    grants: list[Grant] = []
+    for role, path in roles:
+        if role in ROLES:
+            grants.extend(Grant(verb, path) for verb in _list_role_verbs(role))
+
+    groups = set()
+    if login.group and powers:
+        groups.add(str(login.group.uuid))
+
     return Viewer(
         ref=f"login:{login.uuid}",
         name=login.display_name,
         person=str(login.owner.uuid) if login.owner else "",
-        groups=frozenset({str(login.group.uuid)} if login.group and powers else ()),
-        grants=tuple(Grant(verb, path) for role, path in roles if role in ROLES for verb in _list_role_verbs(role)),
+        groups=frozenset(groups),
+        grants=tuple(grants),
         slips=slips,
         home=get_community_path(login.owner.place_path) if login.owner else "",
     )

@@ -91,7 +91,8 @@ def _read_sent_texts(field: forms.BoundField, data: QueryDict) -> list[str]:
 
 
 def _hash_text(text: str) -> str:
-    return salted_hmac(SNAPSHOT, text.encode("utf-8", "replace"), algorithm="sha256").hexdigest()[:HASH_LENGTH]
+    digest = salted_hmac(SNAPSHOT, text.encode("utf-8", "replace"), algorithm="sha256").hexdigest()
+    return digest[:HASH_LENGTH]
 
 
 def _hash_texts(texts: list[str]) -> set[str]:
@@ -141,11 +142,12 @@ def describe_edit_conflict(stored: str, submitted: str) -> str:
 
 def _merge_ticked_choices(opened_hashes: set[str], stored_texts: list[str], sent_texts: list[str]) -> list[str]:
     """Merge a set of ticks choice by choice; two users cannot change one tick in different ways."""
-    kept_ticks = [text for text in sent_texts if text in stored_texts or _hash_text(text) not in opened_hashes]
-    colleagues_ticks = [
-        text for text in stored_texts if text not in sent_texts and _hash_text(text) not in opened_hashes
-    ]
-    return kept_ticks + colleagues_ticks
+    ticked_by_user = [text for text in sent_texts if _hash_text(text) not in opened_hashes]
+    ticked_by_colleague = [text for text in stored_texts if _hash_text(text) not in opened_hashes]
+
+    # A tick that the form was opened with, and that is no longer stored, was removed by the colleague.
+    kept_ticks = [text for text in sent_texts if text in stored_texts or text in ticked_by_user]
+    return kept_ticks + [text for text in ticked_by_colleague if text not in sent_texts]
 
 
 def _build_conflict(field: forms.BoundField, stored_texts: list[str], sent_texts: list[str]) -> ValidationError:
@@ -169,14 +171,14 @@ def _merge_field(field: forms.BoundField, opened_hashes: set[str], data: QueryDi
     unshown_value = _get_unshown_values(field.form).get(field.name)
     if unshown_value:
         stored_value, description = unshown_value
-        is_settled = sent_texts in ([], [stored_value])
+        is_settled = not sent_texts or sent_texts == [stored_value]  # left empty, or the same as the colleague's
         return None if is_settled else _build_conflict(field, [description], sent_texts)
 
     if isinstance(field.field, forms.MultipleChoiceField | forms.ModelMultipleChoiceField):
         data.setlist(field.html_name, _merge_ticked_choices(opened_hashes, stored_texts, sent_texts))
         return None
 
-    if _hash_texts(sent_texts) == opened_hashes:
+    if _hash_texts(sent_texts) == opened_hashes:  # the user left the field alone
         data.setlist(field.html_name, stored_texts)
         return None
 
@@ -200,7 +202,7 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
     conflicts = {}
     for field in _list_merged_fields(current_form):
         opened_hashes = set(snapshot.get(field.html_name, "").split(".")) - {""}
-        if opened_hashes == _hash_stored_value(field):
+        if opened_hashes == _hash_stored_value(field):  # no colleague changed it
             continue
         conflict = _merge_field(field, opened_hashes, merged_data)
         if conflict:
@@ -214,5 +216,8 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
     form = build_form(merged_data, request.FILES)
     visible_names = {field.name for field in form.visible_fields()}
     for name, conflict in conflicts.items():
-        form.add_error(name if name in visible_names else None, conflict)
+        if name in visible_names:
+            form.add_error(name, conflict)
+        else:
+            form.add_error(None, conflict)
     return form

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from datetime import date, datetime, timedelta
 from functools import partial
-from typing import Any, cast
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -58,15 +58,19 @@ State = DataRequest.State
 
 
 def _build_data_request_status_cell(data_request: DataRequest) -> Cell:
-    return Cell(data_request.status, style="tag tag--gold" if data_request.state == State.OPEN else "tag")
+    style = "tag tag--gold" if data_request.state == State.OPEN else "tag"
+    return Cell(data_request.status, style=style)
 
 
 def _build_data_request_due_cell(data_request: DataRequest, today: date) -> Cell:
-    return (
-        build_due_cell(data_request.due_on, today)
-        if data_request.state == State.OPEN
-        else Cell(data_request.due_on, style="soft")
-    )
+    if data_request.state == State.OPEN:
+        return build_due_cell(data_request.due_on, today)
+    return Cell(data_request.due_on, style="soft")
+
+
+def _build_requester_cell(data_request: DataRequest) -> Cell:
+    name = data_request.person.name if data_request.person else _("已删除")
+    return Cell(name, href=reverse("access:request", args=[data_request.uuid]), note=data_request.thread.number)
 
 
 @declare_page_access(verb="people.edit")
@@ -86,14 +90,7 @@ def show_data_request_list(request: Request) -> HttpResponse:
             DateFilter(_("申请日期"), "asked_at__date"),
         ],
         columns=[
-            Column(
-                _("居民"),
-                lambda data_request: Cell(
-                    data_request.person.name if data_request.person else _("已删除"),
-                    href=reverse("access:request", args=[data_request.uuid]),
-                    note=data_request.thread.number,
-                ),
-            ),
+            Column(_("居民"), _build_requester_cell),
             Column(_("类别"), lambda data_request: data_request.get_kind_display(), sort="kind"),
             Column(_("状态"), _build_data_request_status_cell, sort="state"),
             Column(_("申请日期"), lambda data_request: to_local_date(data_request.asked_at), sort="asked_at"),
@@ -124,12 +121,13 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
 
     def create_request_from_form(form: DataRequestForm) -> HttpResponse:
         cleaned_data = form.cleaned_data
+        delegate = Person.objects.get(uuid=cleaned_data["delegate"]) if cleaned_data["delegate"] else None
         data_request = actions.create_data_request(
             person=person,
             kind=kind,
             proof=cleaned_data["proof"],
             channel=cleaned_data["channel"],
-            delegate=Person.objects.get(uuid=cleaned_data["delegate"]) if cleaned_data["delegate"] else None,
+            delegate=delegate,
             wrong=form.build_correction(),
             note=cleaned_data["note"],
             key=cleaned_data["key"],
@@ -171,14 +169,10 @@ def _get_data_request_or_404(request: Request, uuid: UUID) -> DataRequest:
 
 
 def _may_print_personal_data_copy(data_request: DataRequest, viewer: Viewer, now: datetime) -> bool:
-    is_granted_copy = (
-        data_request.kind == Kind.COPY and data_request.state == State.DONE and data_request.answered_at is not None
-    )
-    return (
-        is_granted_copy
-        and data_request.answered_by == viewer.ref
-        and now < cast("datetime", data_request.answered_at) + PRINT_WINDOW
-    )
+    is_granted_copy = data_request.kind == Kind.COPY and data_request.state == State.DONE
+    if not is_granted_copy or data_request.answered_at is None:
+        return False
+    return data_request.answered_by == viewer.ref and now < data_request.answered_at + PRINT_WINDOW
 
 
 def _load_erasure_summary(data_request: DataRequest) -> list[data_request_documents.ErasureSummary]:
@@ -210,16 +204,20 @@ def _build_data_request_detail_page(data_request: DataRequest, viewer: Viewer, n
     def build_data_request_context() -> dict[str, Any]:
         correction = Correction.from_request(data_request)
         is_open = data_request.state == State.OPEN and data_request.person is not None
+        field_label = dict(actions.FIELDS).get(correction.field, "") if correction else ""
+
+        erasure_plan = []
+        if is_open and data_request.person and data_request.kind == Kind.ERASURE:
+            erasure_plan = personal_data.preview_person_erasure(data_request.person)
+
         return {
             "row": data_request,
             "wrong": correction,
-            "field": dict(actions.FIELDS).get(correction.field, "") if correction else "",
+            "field": field_label,
             "history": _list_data_request_history(data_request),
             "status": _build_data_request_status_cell(data_request),
             "due": build_due_cell(data_request.due_on, to_local_date(now)) if is_open else None,
-            "plan": personal_data.preview_person_erasure(data_request.person)
-            if is_open and data_request.person and data_request.kind == Kind.ERASURE
-            else [],
+            "plan": erasure_plan,
             "may_erase": viewer.can("people.erase", data_request.place_path),
             "may_print": _may_print_personal_data_copy(data_request, viewer, now),
             "result": _load_erasure_summary(data_request),
@@ -375,7 +373,6 @@ def download_data_request_answer(request: Request, uuid: UUID) -> HttpResponse:
     letter = data_request_documents.build_data_request_answer_letter(
         data_request, _load_erasure_summary(data_request), today=to_local_date(timezone.now())
     )
-    disclosure = Disclosure(
-        [data_request.person.uuid if data_request.person else None], "request", data_request.thread.number
-    )
+    person_uuid = data_request.person.uuid if data_request.person else None
+    disclosure = Disclosure([person_uuid], "request", data_request.thread.number)
     return paper.render_pdf_or_explain("answer", "letter", letter, data_request.place_path, discloses=disclosure)

@@ -47,6 +47,9 @@ PAGE_SIZE = 100
 MAP_EDIT_PERMISSION = "map.edit"
 MAP_RADIUS_METRES = 800  # wide enough to show where the other coordinate systems would put the point
 MAX_INLINE_ROWS = 500  # longer lists are imported in the background
+_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates"}
+_LONGEST_SHEET_NAME = 120
+_CLICK_KEY_LENGTH = 32
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -54,20 +57,17 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     """Preview what an uploaded list would do; a POST imports its valid rows."""
     finished_import = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
     if finished_import is not None:  # a double click, or the browser's back button
-        return (
-            show_import(request, finished_import.uuid)
-            if request.method == "GET"
-            else redirect("imports:one", finished_import.uuid)
-        )
+        if request.method == "GET":
+            return show_import(request, finished_import.uuid)
+        return redirect("imports:one", finished_import.uuid)
 
     upload, kind = get_own_upload_or_404(request, uuid)
-    if request.method == "POST" and {"instead", "sheet", "coordinates"} & request.POST.keys():
+    if request.method == "POST" and any(option in request.POST for option in _UPLOAD_OPTIONS):
         return _update_upload_options(request, upload)
 
     try:
-        sheet = rejected_rows.strip_error_column_and_example_rows(
-            read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
-        )
+        uploaded_sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
+        sheet = rejected_rows.strip_error_column_and_example_rows(uploaded_sheet)
     except WhichSheet as error:
         return _choose_worksheets_to_import(request, upload, kind, error.names)
 
@@ -89,7 +89,7 @@ def _choose_worksheets_to_import(
     next_sheet = request.POST.get("next_sheet")
     if "all_sheets" in request.POST:
         upload = workbooks.queue_worksheets_for_import(upload, sheet_choices)
-        next_sheet = next(iter(upload.waiting), None)
+        next_sheet = next(iter(upload.waiting), None)  # the first in the queue
 
     if next_sheet in upload.waiting:
         sheet_upload = workbooks.stage_queued_worksheet_as_upload(upload, next_sheet, now=timezone.now())
@@ -134,7 +134,8 @@ def _preview_or_import_worksheet(
 
     context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
     shown_sheet = draft.sheet if draft else sheet
-    context |= _build_preview_context(request, upload, kind, shown_sheet, draft.mapped if draft else {})
+    mapped = draft.mapped if draft else {}
+    context |= _build_preview_context(request, upload, kind, shown_sheet, mapped)
     if draft and plan:
         context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
         context["column_offers"] = _list_column_offers(request, kind, draft)
@@ -149,7 +150,8 @@ def _preview_or_import_worksheet(
         }
 
     context["remembered"] = not form.chosen and bool(last_choices.columns)
-    context |= _paginate_problems(request, plan.problems if plan else staging.load_upload_problems(upload.uuid))
+    problems = plan.problems if plan else staging.load_upload_problems(upload.uuid)
+    context |= _paginate_problems(request, problems)
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
 
 
@@ -177,10 +179,11 @@ def _update_upload_options(request: Request, upload: staging.StagedUpload) -> Ht
     """Save the posted sheet, coordinate system or import type with the upload, and redirect to the preview."""
     kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
-        sheet = request.POST.get("sheet", upload.sheet)[:120]
+        sheet = request.POST.get("sheet", upload.sheet)[:_LONGEST_SHEET_NAME]
         posted_system = request.POST.get("coordinates", "")
         coordinates = posted_system if posted_system in CoordinateSystem else upload.coordinates
-        answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
+        is_same_list = kind.code == upload.kind and sheet == upload.sheet
+        answers = upload.answers if is_same_list else {}
         staging.save_upload_metadata(
             replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
         )
@@ -215,7 +218,8 @@ def _apply_posted_answers(
             choice = question.find_choice(request.POST.get(question.field_name, ""))
             if choice:
                 posted_answers[question.key] = choice
-        if posted_answers.items() <= answers.items():
+        has_new_answer = any(answers.get(key) != choice for key, choice in posted_answers.items())
+        if not has_new_answer:
             return draft
 
         answers = answers | posted_answers
@@ -272,15 +276,21 @@ def _build_preview_context(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet, mapped: Mapped
 ) -> dict[str, Any]:
     better_kind = suggest_import_type(kind, sheet.head)
+    if better_kind and not request.viewer.can_somewhere(better_kind.verb):
+        better_kind = None
+
+    workbook = None
+    if upload.digest:
+        workbook = workbooks.find_unfinished_workbook(upload.digest, by=request.viewer, now=timezone.now())
+
     return {
         "rows": len(sheet.lines),
         "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单行数")],
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],
         "key": secrets.token_hex(16),
         "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),
-        "workbook": upload.digest
-        and workbooks.find_unfinished_workbook(upload.digest, by=request.viewer, now=timezone.now()),
-        "other": better_kind if better_kind and request.viewer.can_somewhere(better_kind.verb) else None,
+        "workbook": workbook,
+        "other": better_kind,
         "maps": _build_map_previews(request, sheet, mapped) if kind.points else [],
     }
 
@@ -353,9 +363,9 @@ def _store_valid_rows(
                 leave_out=True,
                 source=source,
             )
-            if plan.rows == len({problem.line for problem in plan.problems}):
-                # No row is valid: roll back the `Import` row and the idempotency claim, so that the user can try
-                # again.
+            refused_lines = {problem.line for problem in plan.problems}
+            if len(refused_lines) == plan.rows:
+                # No row is valid: roll back the `Import` row and the claimed token, so that the user can try again.
                 transaction.set_rollback(True)
                 return plan, None
 
@@ -378,9 +388,8 @@ def _queue_import_job(
     """Queue a long list for import in the background; a double submission creates only one job."""
     now = timezone.now()
     community = form.get_default_community()
-    click_key = "".join(
-        character for character in request.POST.get("key", "")[:32] if character.isascii() and character.isalnum()
-    )
+    posted_key = request.POST.get("key", "")[:_CLICK_KEY_LENGTH]
+    click_key = "".join(character for character in posted_key if character.isascii() and character.isalnum())
     with transaction.atomic():
         job = jobs.enqueue_job(
             IMPORT_JOB,
