@@ -20,6 +20,11 @@ BACKWARDS_REFUSAL = "结束时间不能早于开始时间。"
 WEEKS_REFUSAL = "每周预约最多连续 52 周。"
 
 
+def read_state_and_reason(loan: Loan) -> tuple[str, str]:
+    stored_loan = reload_loan(loan)
+    return stored_loan.state, stored_loan.why
+
+
 @pytest.fixture
 def town(town: Town) -> Town:
     return town.set_clock("2027-03-01 07:00")
@@ -48,18 +53,20 @@ def town(town: Town) -> Town:
 def test_requested_period_is_validated(
     first_day: str, last_day: str, hours: tuple[str, ...], weeks: int, refusal: str
 ) -> None:
-    wish = RequestedPeriod(day(first_day), day(last_day), *map(time.fromisoformat, hours), weeks=weeks)
+    times = [time.fromisoformat(hour) for hour in hours]  # none, or the beginning and the end
+    wish = RequestedPeriod(day(first_day), day(last_day), *times, weeks=weeks)
+
     assert refusal_of(wish.list_spans, moment("2027-03-01 07:00")) == refusal
 
 
 def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
     now = moment("2027-03-01 07:00")
     first_day = day("2027-03-02")
+    two_whole_days = RequestedPeriod(first_day, day("2027-03-03"))
+    three_afternoons = RequestedPeriod(first_day, first_day, begins=time(14), ends=time(16), weeks=3)
 
-    assert RequestedPeriod(first_day, day("2027-03-03")).list_spans(now) == [
-        (moment("2027-03-02"), moment("2027-03-04"))
-    ]
-    assert RequestedPeriod(first_day, first_day, time(14), time(16), weeks=3).list_spans(now) == [
+    assert two_whole_days.list_spans(now) == [(moment("2027-03-02"), moment("2027-03-04"))]
+    assert three_afternoons.list_spans(now) == [
         (moment("2027-03-02 14:00"), moment("2027-03-02 16:00")),
         (moment("2027-03-09 14:00"), moment("2027-03-09 16:00")),
         (moment("2027-03-16 14:00"), moment("2027-03-16 16:00")),
@@ -83,17 +90,21 @@ def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town)
         **town.how,
     }
     assert "每次最多借 7 天" in refusal_of(reservations.reserve_item, **overlong_request)
-    assert reservations.reserve_item(override=True, **overlong_request)[0].overruled
+
+    (overlong_loan,) = reservations.reserve_item(override=True, **overlong_request)
+    assert overlong_loan.overruled
 
 
 def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
     ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
+    # Neither her request for another kind of thing nor a neighbour's counts against Wang.
     town.reserve(town.add_item("三轮车", kind="vehicle"), wang, "2027-03-02")
     town.reserve(ladder, town.world.li, "2027-03-02")
     weekly_loans = town.reserve(ladder, wang, "2027-03-02", weeks=4)
 
-    assert [refusal_of(town.reserve, ladder, wang, on) for on in ("2027-03-03", "2027-03-04")] == ["", ""]
+    assert refusal_of(town.reserve, ladder, wang, "2027-03-03") == ""
+    assert refusal_of(town.reserve, ladder, wang, "2027-03-04") == ""
     assert "已借 3 件，每次限借 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
 
     waiting_list.cancel_loan_request(loan=weekly_loans[1], **town.how)
@@ -108,27 +119,37 @@ def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: To
     wang = town.world.wang
 
     for person in (town.keeper, town.world.li):
-        assert town.reserve_and_approve(ladder, person, "2027-03-10", "2027-03-11")[0].state == "ready"
+        (loan,) = town.reserve_and_approve(ladder, person, "2027-03-10", "2027-03-11")
+        assert loan.state == "ready"
 
-    days = ("2027-03-09", "2027-03-10", "2027-03-11", "2027-03-11", "2027-03-12")
-    assert [town.reserve(ladder, wang, on)[0].state for on in days] == ["asked", "missed", "missed", "missed", "asked"]
+    for requested_day, state in (
+        ("2027-03-09", "asked"),
+        ("2027-03-10", "missed"),
+        ("2027-03-11", "missed"),
+        ("2027-03-11", "missed"),  # asked for a second time
+        ("2027-03-12", "asked"),
+    ):
+        (loan,) = town.reserve(ladder, wang, requested_day)
+        assert loan.state == state, requested_day
+
     assert Loan.objects.filter(state="missed", why="taken", closed_at=town.now).count() == 2
 
 
 def test_a_room_is_taken_to_the_minute(town: Town) -> None:
     hall = town.add_room("礼堂")
     town.reserve_and_approve(hall, town.world.wang, "2027-03-02", hours=(14, 16))
+    # Requests that are not approved book nothing.
     town.reserve(hall, town.world.li, "2027-03-02", hours=(9, 20))
     town.reserve(hall, town.keeper, "2027-03-02", hours=(9, 14))
-    times = (("09:00", "14:00"), ("09:00", "14:01"), ("15:59", "18:00"), ("16:00", "18:00"))
-    bookings = [
-        loans.list_room_loan_bookings(
-            [hall.item.facility_id], *(moment(f"2027-03-02 {clock_time}") for clock_time in period)
-        )
-        for period in times
-    ]
 
-    assert list(map(len, bookings)) == [0, 1, 1, 0]
+    def count_bookings(begins: str, ends: str) -> int:
+        period = moment(f"2027-03-02 {begins}"), moment(f"2027-03-02 {ends}")
+        return len(loans.list_room_loan_bookings([hall.item.facility_id], *period))
+
+    assert count_bookings("09:00", "14:00") == 0
+    assert count_bookings("09:00", "14:01") == 1
+    assert count_bookings("15:59", "18:00") == 1
+    assert count_bookings("16:00", "18:00") == 0
 
 
 def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
@@ -157,29 +178,32 @@ def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
     (earlier_request,) = town.set_clock("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
     (next_day_request,) = town.reserve(ladder, town.keeper, "2027-03-11")
 
-    assert reservations.approve_reservation(loan=later_request, **town.how) == reservations.ApprovalResult(
-        [], [], [later_request]
-    )
-    assert reservations.approve_reservation(loan=earlier_request, **town.how) == reservations.ApprovalResult(
-        [earlier_request], [], []
-    )
-    assert [(reload_loan(loan).state, reload_loan(loan).why) for loan in (later_request, next_day_request)] == [
-        ("missed", "earlier"),
-        ("asked", ""),
-    ]
+    later_result = reservations.approve_reservation(loan=later_request, **town.how)
+    earlier_result = reservations.approve_reservation(loan=earlier_request, **town.how)
+
+    assert later_result == reservations.ApprovalResult(approved=[], taken=[], behind=[later_request])
+    assert earlier_result == reservations.ApprovalResult(approved=[earlier_request], taken=[], behind=[])
+    assert read_state_and_reason(later_request) == ("missed", "earlier")
+    assert read_state_and_reason(next_day_request) == ("asked", "")
 
 
 def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> None:
     ladder = town.add_item("梯子", kind="tool", count=2)
-    people = (town.world.wang, town.world.li, town.keeper)
-    Turn.objects.create(item=ladder.item, person=people[0], year=2027)
-    last_in_turn, first_in_turn, second_in_turn = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
+    Turn.objects.create(item=ladder.item, person=town.world.wang, year=2027)  # she has had it once already
+    (last_in_turn,) = town.reserve(ladder, town.world.wang, "2027-03-10")
+    (first_in_turn,) = town.reserve(ladder, town.world.li, "2027-03-10")
+    (second_in_turn,) = town.reserve(ladder, town.keeper, "2027-03-10")
 
-    assert reservations.approve_reservation(loan=last_in_turn, **town.how).behind == [last_in_turn]
-    assert reservations.approve_reservation(loan=second_in_turn, **town.how).approved == [second_in_turn]
+    result = reservations.approve_reservation(loan=last_in_turn, **town.how)
+    assert result.behind == [last_in_turn]
+
+    result = reservations.approve_reservation(loan=second_in_turn, **town.how)
+    assert result.approved == [second_in_turn]
     assert reload_loan(last_in_turn).state == "asked"
-    assert reservations.approve_reservation(loan=first_in_turn, **town.how).approved == [first_in_turn]
-    assert (reload_loan(last_in_turn).state, reload_loan(last_in_turn).why) == ("missed", "turn")
+
+    result = reservations.approve_reservation(loan=first_in_turn, **town.how)
+    assert result.approved == [first_in_turn]
+    assert read_state_and_reason(last_in_turn) == ("missed", "turn")
 
 
 def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> None:
@@ -196,8 +220,8 @@ def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> 
     Turn.objects.bulk_create(Turn(item=ladder.item, person=li, year=year) for year in (2026, 2027))
 
     assert loans.count_item_uses_per_borrower(ladder.item, 2027) == {
-        ("person", wang.pk): 4,
-        ("person", li.pk): 3,
+        ("person", wang.pk): 4,  # ready, out, back and lost
+        ("person", li.pk): 3,  # two loans and one turn of 2027
         ("group", town.world.committee.pk): 1,
     }
 
@@ -211,14 +235,16 @@ def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
     ]
     request_expiry.expire_loan_requests(now=moment("2027-03-02 23:59"))
 
-    assert [(reload_loan(loan).state, reload_loan(loan).confirm_by) for loan in reserved_loans] == [
+    stored_loans = [reload_loan(loan) for loan in reserved_loans]
+    assert [(loan.state, loan.confirm_by) for loan in stored_loans] == [
         ("asked", None),
         ("ready", None),
         ("ready", None),
     ]
 
     request_expiry.expire_loan_requests(now=moment("2027-03-03 00:00"))
-    assert [(reload_loan(loan).state, reload_loan(loan).why, reload_loan(loan).out_at) for loan in reserved_loans] == [
+    stored_loans = [reload_loan(loan) for loan in reserved_loans]
+    assert [(loan.state, loan.why, loan.out_at) for loan in stored_loans] == [
         ("missed", "lapsed", None),
         ("dropped", "lapsed", None),
         ("back", "", moment("2027-03-02 14:00")),
@@ -237,11 +263,12 @@ def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town:
 
     sizes = {name: size for name, _title, size in loans.count_loans_per_tab(town.city, day("2027-03-04"))}
     assert sizes == {"asked": 2, "held": 0, "late": 0, "agreed": 0, "waiting": 1, "out": 1}
-    assert [count for _loan, count in loans.group_loans_by_request(loans.list_open_loans(ladder.item))] == [3, 1]
+
+    requests = loans.group_loans_by_request(loans.list_open_loans(ladder.item))
+    assert [date_count for _loan, date_count in requests] == [3, 1]
 
 
-def count_reminders(when: str) -> int:
-    request_expiry.expire_loan_requests(now=moment(when))
+def count_reminders() -> int:
     return Notification.objects.filter(text__contains="如需继续使用").count()
 
 
@@ -249,30 +276,41 @@ def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(to
     reserved_loans = town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
 
     assert {reload_loan(loan).confirm_by for loan in reserved_loans} == {day("2027-05-31")}
-    assert [count_reminders(when) for when in ("2027-05-16 23:59", "2027-05-17 00:00")] == [0, 1]
+
+    request_expiry.expire_loan_requests(now=moment("2027-05-16 23:59"))
+    assert count_reminders() == 0
+
+    request_expiry.expire_loan_requests(now=moment("2027-05-17 00:00"))
+    assert count_reminders() == 1
 
     deliver_all_notifications(moment("2027-05-17 09:00"))
-    assert count_reminders("2027-05-31 23:59") == 1
+    request_expiry.expire_loan_requests(now=moment("2027-05-31 23:59"))
+    assert count_reminders() == 1
     assert [reload_loan(loan).state for loan in reserved_loans] == ["ready"] * 3
 
     request_expiry.expire_loan_requests(now=moment("2027-06-01 00:00"))
-    assert [(reload_loan(loan).state, reload_loan(loan).why) for loan in reserved_loans] == [
+    assert [read_state_and_reason(loan) for loan in reserved_loans] == [
         ("back", ""),
-        *[("dropped", "silent")] * 2,
+        ("dropped", "silent"),
+        ("dropped", "silent"),
     ]
 
 
 def test_confirming_gives_91_days_from_that_day(town: Town) -> None:
     reserved_loans = town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
     request_expiry.expire_loan_requests(now=moment("2027-05-17"))
+    town.set_clock("2027-05-20 00:30")
 
-    assert reservations.confirm_weekly_reservation(
-        loan=reserved_loans[0], **town.set_clock("2027-05-20 00:30").how
-    ) == day("2027-08-19")
+    confirm_by = reservations.confirm_weekly_reservation(loan=reserved_loans[0], **town.how)
+
+    assert confirm_by == day("2027-08-19")
     assert set(Loan.objects.values_list("confirm_by", "reminded")) == {(day("2027-08-19"), False)}
 
 
 def test_a_late_reminder_still_leaves_14_days(town: Town) -> None:
     town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
-    assert count_reminders("2027-06-10 10:00") == 1
+
+    request_expiry.expire_loan_requests(now=moment("2027-06-10 10:00"))
+
+    assert count_reminders() == 1
     assert set(Loan.objects.values_list("state", "confirm_by")) == {("ready", day("2027-06-24"))}

@@ -23,39 +23,44 @@ def in_may(day: int, hour: int = 0, minute: int = 0) -> datetime:
     return datetime(2027, 5, day, hour, minute, tzinfo=ZoneInfo("Asia/Shanghai"))
 
 
-def build_loan(starts: datetime, ends: datetime, state: str = "ready", due: int = 31) -> Loan:
-    return Loan(state=state, asked_at=in_may(1), starts_at=starts, ends_at=ends, due_on=date(2027, 5, due))
+def build_loan(starts: datetime, ends: datetime, state: str = "ready", due_day: int = 31) -> Loan:
+    return Loan(state=state, asked_at=in_may(1), starts_at=starts, ends_at=ends, due_on=date(2027, 5, due_day))
 
 
-def build_rule(pk: int, starts: int, *, station: int | None = None, item: int | None = None) -> Rule:
+def build_rule(*, pk: int, from_day: int, station: int | None = None, item: int | None = None) -> Rule:
     figures = {"most": 4, "days": 21, "renewals": 3, "least_age": 6}
-    return Rule(pk=pk, starts_on=date(2027, 5, starts), station_id=station, item_id=item, source=f"第{pk}条", **figures)
+    return Rule(
+        pk=pk, starts_on=date(2027, 5, from_day), station_id=station, item_id=item, source=f"第{pk}条", **figures
+    )
 
 
 @pytest.mark.parametrize(
-    ("kind", "figures"),
-    [("book", (5, 30, 2, 0)), ("tool", (3, 7, 1, 14)), ("vehicle", (1, 2, 0, 18)), ("room", (3, 3, 0, 18))],
+    ("kind", "most", "days", "renewals", "least_age"),
+    [("book", 5, 30, 2, 0), ("tool", 3, 7, 1, 14), ("vehicle", 1, 2, 0, 18), ("room", 3, 3, 0, 18)],
 )
-def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int, int, int]) -> None:
-    assert select_lending_terms([], kind) == LendingTerms(*figures, source_label="默认规则")
+def test_the_usual_terms_hold_without_a_rule(kind: str, most: int, days: int, renewals: int, least_age: int) -> None:
+    assert select_lending_terms([], kind) == LendingTerms(most, days, renewals, least_age, source_label="默认规则")
 
 
 @pytest.mark.parametrize(
     ("winner", "loser", "source_label"),
     [
-        (build_rule(1, 1, station=1, item=1), build_rule(2, 9, station=1), "单件物品规则：第1条"),
-        (build_rule(1, 1, station=1), build_rule(2, 9), "本借用点规则：第1条"),
-        (build_rule(1, 9), build_rule(2, 8), "通用规则：第1条"),
-        (build_rule(2, 9), build_rule(1, 9), "通用规则：第2条"),
+        (
+            build_rule(pk=1, from_day=1, station=1, item=1),
+            build_rule(pk=2, from_day=9, station=1),
+            "单件物品规则：第1条",
+        ),
+        (build_rule(pk=1, from_day=1, station=1), build_rule(pk=2, from_day=9), "本借用点规则：第1条"),
+        (build_rule(pk=1, from_day=9), build_rule(pk=2, from_day=8), "通用规则：第1条"),
+        (build_rule(pk=2, from_day=9), build_rule(pk=1, from_day=9), "通用规则：第2条"),
     ],
     ids=["item before station", "station before sub-district", "later day", "set later"],
 )
 def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: Rule, source_label: str) -> None:
-    assert (
-        select_lending_terms([winner, loser], "book")
-        == select_lending_terms([loser, winner], "book")
-        == LendingTerms(4, 21, 3, 6, source_label)
-    )
+    expected_terms = LendingTerms(most=4, days=21, renewals=3, least_age=6, source_label=source_label)
+
+    assert select_lending_terms([winner, loser], "book") == expected_terms
+    assert select_lending_terms([loser, winner], "book") == expected_terms
 
 
 def test_age_is_counted_by_the_year_of_birth() -> None:
@@ -73,11 +78,14 @@ def test_one_more_is_refused_from_the_limit_on() -> None:
 
 
 def test_a_limit_of_none_means_not_for_lending() -> None:
-    assert LendingTerms(0, 7, 1, 14, "规矩").describe_quantity_objection(0) == "仅限现场使用，不外借（规矩）。"
+    terms = LendingTerms(most=0, days=7, renewals=1, least_age=14, source_label="规矩")
+    assert terms.describe_quantity_objection(borrowed_count=0) == "仅限现场使用，不外借（规矩）。"
 
 
 def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
-    assert [TERMS.describe_length_objection(days) for days in (6, 7, 8)] == ["", "", "每次最多借 7 天（规矩）。"]
+    assert TERMS.describe_length_objection(6) == ""
+    assert TERMS.describe_length_objection(7) == ""
+    assert TERMS.describe_length_objection(8) == "每次最多借 7 天（规矩）。"
 
 
 @pytest.mark.parametrize(
@@ -91,15 +99,16 @@ def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
     ],
 )
 def test_the_day_of_lending_is_the_first_day(days: int, today: date, due: date) -> None:
-    assert LendingTerms(3, days, 1, 0, "").compute_last_day(today) == due
+    terms = LendingTerms(most=3, days=days, renewals=1, least_age=0, source_label="")
+    assert terms.compute_last_day(today) == due
 
 
 def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> None:
-    assert get_requested_loan_period(Loan(asked_at=in_may(1, 9), due_on=date(2027, 5, 10))) == (
-        in_may(1, 9),
-        in_may(11),
-    )
-    assert get_requested_loan_period(build_loan(in_may(3, 14), in_may(3, 16))) == (in_may(3, 14), in_may(3, 16))
+    without_hours = Loan(asked_at=in_may(1, 9), due_on=date(2027, 5, 10))
+    with_hours = build_loan(in_may(3, 14), in_may(3, 16))
+
+    assert get_requested_loan_period(without_hours) == (in_may(1, 9), in_may(11))
+    assert get_requested_loan_period(with_hours) == (in_may(3, 14), in_may(3, 16))
 
 
 @pytest.mark.parametrize(
@@ -113,7 +122,8 @@ def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> No
     ],
 )
 def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *, expected: bool) -> None:
-    assert is_loan_overlapping_period(build_loan(in_may(10, 14), in_may(10, 16)), starts, ends, in_may(1)) is expected
+    loan = build_loan(in_may(10, 14), in_may(10, 16))
+    assert is_loan_overlapping_period(loan, starts, ends, now=in_may(1)) is expected
 
 
 @pytest.mark.parametrize(
@@ -127,10 +137,8 @@ def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *
     ids=["due today", "late: today", "late: tomorrow", "never fetched"],
 )
 def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: datetime, *, expected: bool) -> None:
-    assert (
-        is_loan_overlapping_period(build_loan(in_may(10, 14), in_may(10, 16), state, due=10), starts, in_may(13), now)
-        is expected
-    )
+    loan = build_loan(in_may(10, 14), in_may(10, 16), state, due_day=10)
+    assert is_loan_overlapping_period(loan, starts, ends=in_may(13), now=now) is expected
 
 
 @pytest.mark.parametrize(
@@ -147,27 +155,31 @@ def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: 
     ],
 )
 def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, int]], spare_count: int) -> None:
+    """There are three copies; `days` holds the days in May on which each loan starts and ends, at midnight."""
     booked_loans = [build_loan(in_may(first), in_may(last)) for first, last in days]
-    assert count_spare_copies(3, booked_loans, in_may(10), in_may(20), in_may(1)) == spare_count
+    assert count_spare_copies(3, booked_loans, starts=in_may(10), ends=in_may(20), now=in_may(1)) == spare_count
 
 
 def test_only_what_is_kept_or_out_is_not_spare() -> None:
-    spare_by_state = {
-        state: count_spare_copies(1, [build_loan(in_may(10), in_may(12), state)], in_may(10), in_may(12), in_may(1))
-        for state in Loan.State.values
-    }
+    starts = in_may(10)
+    ends = in_may(12)
+    spare_by_state = {}
+    for state in Loan.State.values:
+        loan = build_loan(starts, ends, state)
+        spare_by_state[state] = count_spare_copies(stock=1, loans=[loan], starts=starts, ends=ends, now=in_may(1))
+
     assert spare_by_state == {"asked": 1, "ready": 0, "out": 0, "back": 1, "lost": 1, "missed": 1, "dropped": 1}
 
 
 def test_a_late_thing_is_not_spare_today() -> None:
-    late_loans = [build_loan(in_may(1), in_may(6), "out", due=5)]
-    assert count_spare_copies(1, late_loans, in_may(10, 9), in_may(11), in_may(10, 9)) == 0
-    assert count_spare_copies(1, late_loans, in_may(11), in_may(12), in_may(10, 9)) == 1
+    late_loans = [build_loan(in_may(1), in_may(6), "out", due_day=5)]
+    now = in_may(10, 9)
+
+    assert count_spare_copies(stock=1, loans=late_loans, starts=now, ends=in_may(11), now=now) == 0
+    assert count_spare_copies(stock=1, loans=late_loans, starts=in_may(11), ends=in_may(12), now=now) == 1
 
 
 def test_with_a_birth_date_the_least_age_is_reached_on_the_birthday():
     birth_date = date(2013, 6, 30)
-    assert [bool(TERMS.describe_age_objection(2013, date(2027, 6, day), birth_date)) for day in (29, 30)] == [
-        True,
-        False,
-    ]
+    assert TERMS.describe_age_objection(2013, today=date(2027, 6, 29), birth_date=birth_date)
+    assert not TERMS.describe_age_objection(2013, today=date(2027, 6, 30), birth_date=birth_date)

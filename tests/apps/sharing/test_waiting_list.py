@@ -30,16 +30,12 @@ def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Tow
     second_request = town.request_book(book, town.world.li)
     request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
 
-    assert [read_state_and_due_date(first_request), read_state_and_due_date(second_request)] == [
-        ("ready", "2027-03-11"),
-        ("asked", "2027-05-30"),
-    ]
+    assert read_state_and_due_date(first_request) == ("ready", "2027-03-11")
+    assert read_state_and_due_date(second_request) == ("asked", "2027-05-30")
 
     request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
-    assert [read_state_and_due_date(first_request), read_state_and_due_date(second_request)] == [
-        ("dropped", "2027-03-11"),
-        ("ready", "2027-03-22"),
-    ]
+    assert read_state_and_due_date(first_request) == ("dropped", "2027-03-11")
+    assert read_state_and_due_date(second_request) == ("ready", "2027-03-22")
     assert "3月22日前领取" in Notification.objects.get(person=town.world.li).text
 
 
@@ -53,11 +49,8 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
     assert read_state_and_due_date(loan) == ("asked", "2027-05-30")
 
     request_expiry.expire_loan_requests(now=moment("2027-05-31 00:00"))
-    assert (reload_loan(loan).state, reload_loan(loan).why, reload_loan(loan).closed_at) == (
-        "missed",
-        "lapsed",
-        moment("2027-05-31"),
-    )
+    lapsed_loan = reload_loan(loan)
+    assert (lapsed_loan.state, lapsed_loan.why, lapsed_loan.closed_at) == ("missed", "lapsed", moment("2027-05-31"))
 
 
 def test_reader_whose_copy_went_to_another_gets_a_new_ninety_days(town: Town) -> None:
@@ -65,10 +58,8 @@ def test_reader_whose_copy_went_to_another_gets_a_new_ninety_days(town: Town) ->
     loan = town.request_book(book, town.world.wang)
     town.set_clock("2027-03-05 10:00").lend(book, town.world.li, override=True)
 
-    assert (read_state_and_due_date(loan), reload_loan(loan).asked_at) == (
-        ("asked", "2027-06-03"),
-        moment("2027-03-01 00:30"),
-    )
+    assert read_state_and_due_date(loan) == ("asked", "2027-06-03")
+    assert reload_loan(loan).asked_at == moment("2027-03-01 00:30")
 
 
 def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None:
@@ -96,55 +87,66 @@ def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> No
         second_request.pk: 2,
         village_request.pk: 1,
     }
-    assert town.return_copy(city_copy).reserved_for == first_request
+
+    returned = town.return_copy(city_copy)
+    assert returned.reserved_for == first_request
     assert loans.compute_queue_positions([city_copy.item_id]) == {second_request.pk: 1, village_request.pk: 1}
 
+    # New copies in the city serve only the city's queue.
     town.add_item("老街", count=2)
-    assert [reload_loan(loan).state for loan in (first_request, second_request, village_request)] == [
-        "ready",
-        "ready",
-        "asked",
-    ]
+    assert reload_loan(first_request).state == "ready"
+    assert reload_loan(second_request).state == "ready"
+    assert reload_loan(village_request).state == "asked"
 
 
 def test_reader_waits_for_at_most_five_books_unless_a_keeper_makes_the_request(town: Town) -> None:
     wang = town.world.wang
-    books = [town.add_item(f"书{number}") for number in range(7)]
-    town.lend(books[6], wang)
+    *first_five_books, sixth_book, borrowed_book = [town.add_item(f"书{number}") for number in range(7)]
+    town.lend(borrowed_book, wang)
 
-    assert [refusal_of(town.request_book, book, wang) for book in books[:5]] == [""] * 5
-    assert "已借 5 件，每次限借 5 件" in refusal_of(town.request_book, books[5], wang)
-    assert refusal_of(town.request_book, books[0], wang) == ""
-    assert refusal_of(town.request_book, books[6], wang) == "该读者已借阅此书。"
-    assert waiting_list.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
+    for book in first_five_books:
+        assert refusal_of(town.request_book, book, wang) == ""
+    assert "已借 5 件，每次限借 5 件" in refusal_of(town.request_book, sixth_book, wang)
+    assert refusal_of(town.request_book, first_five_books[0], wang) == ""  # asking again is no further request
+    assert refusal_of(town.request_book, borrowed_book, wang) == "该读者已借阅此书。"
+
+    keepers_request = waiting_list.request_book(item=sixth_book.item, person=wang, station=town.city, **town.how)
+    assert keepers_request.state == "ready"
 
 
 def test_minimum_age_also_applies_to_the_waiting_list(town: Town) -> None:
     book = town.add_item("老街")
     town.set_rule("2027-03-01", least_age=12)
 
-    assert "年满 12 岁" in refusal_of(town.request_book, book, town.add_resident("小满", 2016))
-    assert refusal_of(town.request_book, book, town.add_resident("小雪", 2015)) == ""
+    eleven_year_old = town.add_resident("小满", born=2016)
+    assert "年满 12 岁" in refusal_of(town.request_book, book, eleven_year_old)
+
+    twelve_year_old = town.add_resident("小雪", born=2015)
+    assert refusal_of(town.request_book, book, twelve_year_old) == ""
 
 
 def mark_as_left(town: Town, person: Person) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=day("2027-03-02"))
-    request_expiry.expire_loan_requests(now=town.set_clock("2027-03-02 10:00").now)
+    town.set_clock("2027-03-02 10:00")
+    request_expiry.expire_loan_requests(now=town.now)
 
 
 def undo_leaving(town: Town, person: Person, when: str) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=None)
-    event = PersonStayed(person=str(person.uuid), left_at=moment("2027-03-02 10:00"), at=town.set_clock(when).now)
+    town.set_clock(when)
+    event = PersonStayed(person=str(person.uuid), left_at=moment("2027-03-02 10:00"), at=town.now)
     request_expiry.on_person_stayed(event)
 
 
 def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town) -> None:
     wang = town.world.wang
     ladder = town.add_item("梯子", kind="tool")
-    requests = [town.reserve(ladder, wang, reserved_day)[0] for reserved_day in ("2027-03-04", "2027-03-05")]
+    requests = [*town.reserve(ladder, wang, "2027-03-04"), *town.reserve(ladder, wang, "2027-03-05")]
     mark_as_left(town, wang)
 
-    assert [(reload_loan(loan).state, reload_loan(loan).why) for loan in requests] == [("dropped", "left")] * 2
+    for request in requests:
+        dropped_request = reload_loan(request)
+        assert (dropped_request.state, dropped_request.why) == ("dropped", "left")
 
     undo_leaving(town, wang, "2027-03-05 23:59")
     assert [read_state_and_due_date(loan) for loan in requests] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]

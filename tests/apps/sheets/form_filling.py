@@ -14,7 +14,8 @@ from django.test import Client
 from openpyxl.styles import Border, Protection, Side
 from openpyxl.worksheet.datavalidation import DataValidation
 
-RULED = Border(*[Side(style="thin")] * 4)
+_THIN = Side(style="thin")
+RULED = Border(left=_THIN, right=_THIN, top=_THIN, bottom=_THIN)
 
 
 def _split_row(row: str) -> list[str | None]:
@@ -38,18 +39,20 @@ def build_sheet(
     sheet = book.active
     table = [_split_row(row) if isinstance(row, str) else row for row in rows]
     width = len(table[0])
-    last_row = len(table) + 1 + free
+    ruled_rows = table + [()] * free
+    last_row = 1 + len(ruled_rows)  # the title takes the first row
+    note_row = last_row + 1
 
     sheet["A1"] = title
-    for row_number in range(2, last_row + 1):
-        values = table[row_number - 2] if row_number - 2 < len(table) else ()
+    for row_number, values in enumerate(ruled_rows, start=2):
         for column in range(width):
-            cell = sheet.cell(row_number, column + 1, values[column] if column < len(values) else None)
+            value = values[column] if column < len(values) else None
+            cell = sheet.cell(row_number, column + 1, value)
             cell.border = RULED
             cell.protection = Protection(locked=bool(values))
 
-    sheet.cell(last_row + 1, 1, note or "负责人：            填表人：")
-    for row in (1, last_row + 1):
+    sheet.cell(note_row, 1, note or "负责人：            填表人：")
+    for row in (1, note_row):
         sheet.merge_cells(start_row=row, end_row=row, start_column=1, end_column=width)
 
     for area in merges:
@@ -69,13 +72,14 @@ def build_sheet(
 def read_rows(data: bytes, first: int = 3) -> list[str]:
     """The ruled rows from `first` on that hold anything, each as its cells between blanks; _ is an empty cell."""
     sheet = openpyxl.load_workbook(io.BytesIO(data), data_only=True).worksheets[0]
-    rows = sheet.iter_rows(min_row=first)
-    ruled_rows = [[cell.value for cell in row] for row in rows if row[0].border.left and row[0].border.left.style]
-    return [
-        " ".join("_" if value is None else str(value) for value in row)
-        for row in ruled_rows
-        if any(value is not None for value in row)
-    ]
+    texts = []
+    for row in sheet.iter_rows(min_row=first):
+        left_border = row[0].border.left
+        is_ruled = left_border and left_border.style
+        values = [cell.value for cell in row]
+        if is_ruled and any(value is not None for value in values):
+            texts.append(" ".join("_" if value is None else str(value) for value in values))
+    return texts
 
 
 class Desk:
@@ -102,7 +106,10 @@ class Desk:
         return read_text(response)
 
     def post(self, action: str, query: str = "", **changes: object) -> Any:
-        """Open an action's page and send its form as it stands, with the changes; a key may be a field's label."""
+        """Open an action's page and send its form as it stands, with the changes.
+
+        A key may be a field's label, and the value False leaves a field out.
+        """
         address = f"{self.url}?do={action}{query}"
         response = self.client.get(address)
 
@@ -113,9 +120,16 @@ class Desk:
         for name, value in form.form_values():
             fields.setdefault(name, []).append(value)
 
-        labels = {label.text.strip(): label.get("for")[3:] for label in form.xpath(".//label[@for]") if label.text}
-        fields |= {labels.get(name, name): value for name, value in changes.items()}
-        return self.client.post(address, {name: value for name, value in fields.items() if value is not False})
+        field_name_by_label = {
+            label.text.strip(): label.get("for").removeprefix("id_")
+            for label in form.xpath(".//label[@for]")
+            if label.text
+        }
+        for key, value in changes.items():
+            fields[field_name_by_label.get(key, key)] = value
+
+        sent_fields = {name: value for name, value in fields.items() if value is not False}
+        return self.client.post(address, sent_fields)
 
     def do(self, action: str, query: str = "", **changes: object) -> str:
         return self.follow(self.post(action, query, **changes))
@@ -135,13 +149,15 @@ class Desk:
             candidate for candidate in page.xpath("//main//button") if candidate.text_content().startswith(label)
         ]
 
-        form = page.get_element_by_id(button.get("form")) if button.get("form") else next(button.iterancestors("form"))
+        form_id = button.get("form")
+        form = page.get_element_by_id(form_id) if form_id else next(button.iterancestors("form"))
         return self.client.post(button.get("formaction") or address, dict(form.form_values()))
 
 
 def read_text(response: Any) -> str:
     page = lxml.html.fromstring(response.text)
-    content = (page.xpath("//main") or [page])[0]
+    main_elements = page.xpath("//main")
+    content = main_elements[0] if main_elements else page
     text = " ".join(content.itertext())
     return " ".join(text.split())
 
@@ -185,7 +201,8 @@ def type_into(data: bytes, **cells: object) -> bytes:
 
 def build_workbook() -> bytes:
     """A blank workbook of three lists and a count table."""
-    book = openpyxl.load_workbook(io.BytesIO(build_sheet("独居老人名单", "序号 姓名 社区")))
+    first_sheet = build_sheet("独居老人名单", "序号 姓名 社区")
+    book = openpyxl.load_workbook(io.BytesIO(first_sheet))
     book.worksheets[0].title = "独居"
     for name, title, headings in (
         ("残疾", "残疾人名单", ("序号", "姓名", "性别")),

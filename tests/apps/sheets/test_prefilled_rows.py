@@ -41,6 +41,7 @@ CHECK = build_sheet(
 
 
 def list_phones(desk: Desk) -> list[str]:
+    """Download the filled sheet and return its last column but one; _ is an empty cell."""
     return [row.split()[-2] for row in read_rows(desk.download())]
 
 
@@ -58,22 +59,30 @@ def test_only_empty_cells_of_certainly_matched_rows_are_filled(worker):
         "第 4 行 电话 表中：139****0000；档案：138****0002",
     ):
         assert message in page
-    assert list_phones(worker) == ["13800000007", "13900000000", *"_______"]
+    assert list_phones(worker) == ["13800000007", "13900000000", "_", "_", "_", "_", "_", "_", "_"]
 
 
 def test_workers_answers_resolve_unmatched_rows(worker, roll):
     worker.upload(CHECK)
     answers = {"row_6": roll["gu"].uuid, "row_8": roll["shen91"].uuid, "row_7": "nobody", "cell_5_4": "查无此人"}
 
-    assert "第 7 行 周德明 档案中无此人" in worker.do("rows", **answers)
-    assert list_phones(worker) == ["13800000007", "13900000000", "_", "13800000003", "_", "13800000001", *"___"]
-    assert read_rows(worker.download())[2] == "钱福生 990101194909099911 _ 查无此人"
-    assert worker.post("rows", row_8=roll["xu"].uuid).status_code == 422
+    page = worker.do("rows", **answers)
+
+    assert "第 7 行 周德明 档案中无此人" in page
+    assert list_phones(worker) == ["13800000007", "13900000000", "_", "13800000003", "_", "13800000001", "_", "_", "_"]
+    filled_rows = read_rows(worker.download())
+    assert filled_rows[2] == "钱福生 990101194909099911 _ 查无此人"
+
+    response = worker.post("rows", row_8=roll["xu"].uuid)
+    assert response.status_code == 422
 
 
 def test_a_door_tells_namesakes_apart(worker):
     rows = ("沈桂英 3-301 _ 甲", "沈桂英 1栋101室 _ 乙", "陆阿根 9幢101 _ 丙", "蒋宝林 _ _ 丁")
-    assert "姓名一致，住址不一致" in worker.upload(build_sheet("核对表", "姓名 住址 电话 备注", *rows, free=0))
+
+    page = worker.upload(build_sheet("核对表", "姓名 住址 电话 备注", *rows, free=0))
+
+    assert "姓名一致，住址不一致" in page
     assert list_phones(worker) == ["13800000007", "13800000001", "_", "13800000008"]
 
 
@@ -84,30 +93,38 @@ def test_last_months_rows_are_compared_or_replaced(worker):
     assert "符合条件但未列入 共 3 人 周德明 吴月娥 周建华 已列入但不符合条件 共 1 人 顾秀珍" in page
 
     worker.do("who", replace_rows="on")
-    assert [row.split()[1] for row in read_rows(worker.download())] == ["沈桂英", "周德明", "吴月娥", "周建华"]
-    assert read_rows(bytes(RememberedForm.objects.get().blank)) in ([], ["1 _ _", "2 _ _"])
+    names = [row.split()[1] for row in read_rows(worker.download())]
+    assert names == ["沈桂英", "周德明", "吴月娥", "周建华"]
+
+    remembered_rows = read_rows(bytes(RememberedForm.objects.get().blank))
+    assert remembered_rows in ([], ["1 _ _", "2 _ _"])  # none of last month's people
 
 
 def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worker, world):
     worker.upload(CHECK)
 
-    assert Desk(signed_in("gh-colleague", "worker", world.gh)).client.get(worker.url).status_code == 404
+    # A colleague cannot open it.
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    assert colleague.get(worker.url).status_code == 404
 
+    # It is not stored as a readable workbook, which would begin with "PK" like every ZIP file.
     worker.download()
     assert not bytes(Fill.objects.get().file).startswith(b"PK")
     assert bytes(RememberedForm.objects.get().blank) == b""
 
+    # The same worker gets nothing in another browser.
     other_browser = Desk(signed_in("gh-worker", "worker", world.gh))
     other_browser.url = worker.url
     assert "该文件已无法打开" in other_browser.read()
-    assert (
-        other_browser.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"}).status_code == 200
-    )
+    response = other_browser.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"})
+    assert response.status_code == 200
     assert Handover.objects.count() == 1
 
+    # Later only the number of rows is left.
     (category,) = [candidate for candidate in retention.list_data_categories() if candidate.name == "sheets.files"]
     retention.delete_expired_batch(category, now=timezone.now() + timedelta(days=2))
-    assert [(bytes(fill.file), fill.answers, fill.rows) for fill in Fill.objects.all()] == [(b"", "", 9)]
+    fill = Fill.objects.get()
+    assert (bytes(fill.file), fill.answers, fill.rows) == (b"", "", 9)
 
 
 @pytest.mark.parametrize("cells", [("姓名", "钱福生"), ("编号", "990101194909099911")])
@@ -122,22 +139,21 @@ def test_a_blank_form_with_people_on_a_hidden_sheet_is_not_kept(worker, tmp_path
     worker.upload((tmp_path / "form.xlsx").read_bytes())
     worker.download()
 
-    assert (Fill.objects.get().sealed, bytes(RememberedForm.objects.get().blank)) == (True, b"")
+    assert Fill.objects.get().sealed is True
+    assert bytes(RememberedForm.objects.get().blank) == b""
 
 
 def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker, world):
     worker.upload(build_sheet("核对表", "姓名 身份证号 是否低保 性别", "沈桂英 990101193503080124 _ _", "周德明 _ _ _"))
     grants = tuple(grant for grant in world.worker.grants if grant.verb != SENSITIVE)
     restricted_viewer = replace(world.worker, grants=grants)
+    browser_key = worker.client.cookies[encryption.COOKIE].value
 
-    open_form = open_stored_form_file(
-        Fill.objects.get(), restricted_viewer, timezone.now(), worker.client.cookies[encryption.COOKIE].value
-    )
-    cells = [
-        {key: value for key, value in line.cells.items() if value} for line in compute_form_fill_values(open_form).lines
-    ]
+    open_form = open_stored_form_file(Fill.objects.get(), restricted_viewer, timezone.now(), browser_key)
+    lines = compute_form_fill_values(open_form).lines
 
-    assert cells == [{}, {"性别": "男"}]
+    filled_cells = [{key: value for key, value in line.cells.items() if value} for line in lines]
+    assert filled_cells == [{}, {"性别": "男"}]
 
 
 def test_rows_of_another_source_are_matched_by_their_key(worker):
@@ -150,13 +166,19 @@ def test_rows_of_another_source_are_matched_by_their_key(worker):
         SourceRow("A1", "/desk/", {"number": "007", "day": date(2026, 6, 2), "fixed": True}),
         SourceRow("A2", "/desk/", {"number": "008", "day": None, "fixed": None}),
     ]
-    source = RowSource("repairs", "维修单", "voice.read", columns, "number", lambda _query: rows)
+    source = RowSource("repairs", "维修单", "voice.read", columns, key="number", list_rows=lambda _query: rows)
 
     with row_sources._SOURCES.override({"repairs": source}):
         heads = "维修单号 完工日期(YYYYMMDD) 是否修好"
-        assert "完工日期：1 行在档案中未登记 A2" in worker.upload(build_sheet("维修回复表", heads))
+
+        # A blank sheet gets all rows of the source.
+        page = worker.upload(build_sheet("维修回复表", heads))
+        assert "完工日期：1 行在档案中未登记 A2" in page
         assert read_rows(worker.download()) == ["007 20260602 是", "008 _ _"]
-        assert "第 3 行 009：未找到记录" in worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
+
+        # A sheet that comes with keys keeps its own rows.
+        page = worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
+        assert "第 3 行 009：未找到记录" in page
         assert read_rows(worker.download()) == ["009 _ _", "007 20260602 是"]
 
 

@@ -26,7 +26,8 @@ def read_archive(data: bytes) -> dict[str, list[str]]:
 
 
 def test_a_list_in_a_word_table_grows_and_the_offices_telephone_stays_empty(worker):
-    worker.upload(build_document("低保人员名单", ["序号 姓名 出生日期", "_ _ _", "_ _ _"], "联系电话：    "), "表.docx")
+    document = build_document("低保人员名单", ["序号 姓名 出生日期", "_ _ _", "_ _ _"], "联系电话：    ")
+    worker.upload(document, "表.docx")
     filled_file = worker.download()
 
     assert read_document_rows(filled_file)[1:] == [
@@ -44,7 +45,7 @@ def test_each_table_of_a_word_file_is_filled(worker):
     filled_file = worker.download()
 
     assert read_document_rows(filled_file)[1:] == ["低保 4", "其中：女 2"]
-    assert read_document_rows(filled_file, 1)[1:] == ["1 吴月娥"]
+    assert read_document_rows(filled_file, table=1)[1:] == ["1 吴月娥"]
 
 
 def test_labels_with_a_blank_beside_each_are_counted(worker):
@@ -56,7 +57,9 @@ def test_labels_with_a_blank_beside_each_are_counted(worker):
 
     assert "无法识别以下栏目的统计对象，已留空：老年人(失能)" in page
     assert read_document_rows(worker.download()) == expected
-    assert "低保：是；性别：女" in worker.upload(document, "情况表.docx")
+
+    second_page = worker.upload(document, "情况表.docx")
+    assert "低保：是；性别：女" in second_page
 
 
 def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
@@ -74,11 +77,13 @@ def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
 
 def test_many_households_are_filled_at_once(worker):
     worker.upload(HOUSEHOLD, "入户.docx")
-    assert "共 2 份" in worker.do("who", marks="mark.dibao")
+    page = worker.do("who", marks="mark.dibao")
+    assert "共 2 份" in page
 
     files = read_archive(worker.download())
     assert list(files) == ["入户-1-沈桂英.docx", "入户-2-周德明.docx"]
-    assert files["入户-2-周德明.docx"][2:] == ["吴月娥 配偶 女 83", "周建华 子 男 56"]
+    _household_head, _headings, *members = files["入户-2-周德明.docx"]
+    assert members == ["吴月娥 配偶 女 83", "周建华 子 男 56"]
 
 
 def test_members_without_a_line_go_onto_a_further_copy(worker):
@@ -86,8 +91,9 @@ def test_members_without_a_line_go_onto_a_further_copy(worker):
     worker.upload(build_document("入户登记表", table, f"{JUNE}成员包括户主。"), "入户.docx")
     worker.do("person", name="周德明")
 
-    members = [rows[2:] for rows in read_archive(worker.download()).values()]
-    assert members == [["周德明 户主 男 85", "吴月娥 配偶 女 83"], ["周建华 子 男 56"]]
+    copies = read_archive(worker.download()).values()
+    members_by_copy = [members for _household_head, _headings, *members in copies]
+    assert members_by_copy == [["周德明 户主 男 85", "吴月娥 配偶 女 83"], ["周建华 子 男 56"]]
 
 
 def test_relation_to_the_head_is_not_written_as_relation_to_the_applicant(worker):
@@ -95,15 +101,21 @@ def test_relation_to_the_head_is_not_written_as_relation_to_the_applicant(worker
     worker.upload(build_document("困难家庭申请表", table, JUNE), "表.docx")
     worker.do("person", name="吴月娥")
 
-    assert read_document_rows(worker.download())[2:] == ["周德明 _ 男 85", "周建华 _ 男 56"]
+    _applicant, _headings, *members = read_document_rows(worker.download())
+    assert members == ["周德明 _ 男 85", "周建华 _ 男 56"]
 
 
 def read_first_rows(data: bytes) -> list[list[object]]:
-    return [[cell.value for cell in sheet[3]] for sheet in openpyxl.load_workbook(io.BytesIO(data)).worksheets]
+    """Return the first row below the title and the headings of each sheet."""
+    sheets = openpyxl.load_workbook(io.BytesIO(data)).worksheets
+    return [[cell.value for cell in sheet[3]] for sheet in sheets]
 
 
 def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
-    assert "空巢：未填写。无法从标题判断" in worker.upload(build_workbook())
+    page = worker.upload(build_workbook())
+    assert "空巢：未填写。无法从标题判断" in page
+
+    # Say on the page of the fourth sheet whom it lists.
     first_url = worker.url
     worker.url += "4/"
     worker.do("who", marks="mark.veteran")
@@ -114,14 +126,16 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
     assert Handover.objects.count() == 3
 
     worker.follow(worker.press("再次填写", "/desk/sheets/"))
-    assert read_first_rows(worker.press("下载填好的表").content) == rows
+    response = worker.press("下载填好的表")
+    assert read_first_rows(response.content) == rows
 
 
 def test_a_sheet_can_be_left_out(worker):
     worker.upload(build_workbook())
     worker.do("sheets", sheets=["汇总"])
 
-    assert [row[1] for row in read_first_rows(worker.download())] == ["沈桂英", None, 4, None]
+    second_cells = [row[1] for row in read_first_rows(worker.download())]
+    assert second_cells == ["沈桂英", None, 4, None]
     assert worker.client.get(f"{worker.url}3/").status_code == 404
 
 
@@ -140,9 +154,9 @@ def test_hotline_replies_in_a_word_table_are_found_by_their_numbers(worker, worl
 @pytest.mark.parametrize("printed", ["DH20260001", "_"])
 def test_the_reply_to_one_ticket_is_filled_by_its_printed_or_typed_number(worker, world, printed):
     record_ticket(world)
-    page = worker.upload(
-        build_document("工单回复单", [f"工单编号 {printed} 所属社区 _", "诉求内容 _ 是否办结 _"]), "表.docx"
-    )
+    document = build_document("工单回复单", [f"工单编号 {printed} 所属社区 _", "诉求内容 _ 是否办结 _"])
+
+    page = worker.upload(document, "表.docx")
     if printed == "_":
         assert "请先填写该表对应的编号" in page
         worker.do("record", key="dh20260001")

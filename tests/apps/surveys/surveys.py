@@ -19,6 +19,7 @@ from mulin.core.questions import Question
 from mulin.core.records.days import record_daily_checksum
 from tests.world import NOON, World, later
 
+# The keys are left empty here; a survey numbers its questions q1, q2 and so on as they are added.
 QUESTIONS = (
     Question("", "one", "家里最需要什么？", options=("吃饭", "看病", "有人说话")),
     Question("", "many", "哪些要近一点？", options=("菜场", "药店", "公园", "学校"), most=2),
@@ -135,36 +136,42 @@ def close_small_survey(place: Place, by: Viewer) -> Survey:
     return lifecycle.close_survey(number=number, by=by, now=later(days=3))
 
 
+def _build_filled_form(turn: int, ages: Sequence[str]) -> FilledForm:
+    """Answer `QUESTIONS` and `LONG`. The remainders of `turn` only spread the answers, the same way in every run."""
+    return FilledForm(
+        age=ages[turn * turn % 4],
+        values={
+            "q1": [turn % 5 // 2 + 1],
+            "q2": [1, 2 + turn % 3],
+            "q3": [1 + turn % 5],
+            "q4": [turn % 4],
+            "q5": [1 + turn % 3],
+            "q8": [1, 2] if turn % 3 else [2, 3],
+            "q9": [1, 1 + turn % 2],
+        },
+        words={"q7": "想有个食堂"} if turn < 3 else {},
+        adults=1 + turn % 3,
+        community=Place.objects.get(path="BG/GH/"),
+    )
+
+
 def publish_answered_survey(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     """A survey that every drawn household and twelve passers-by answered, closed and published."""
     create_households(total)
     survey = open_sampled_survey(place, by, total, open_door=True, **more)
     number = survey.thread.number
 
-    ages = rules.list_age_groups(18, 120)
-    figures = "\n".join(
-        f"{code} {age} {people}" for code, people in (("GH", 300), ("YX", 500)) for age in [*ages, "户"]
-    )
+    ages = rules.list_age_groups(youngest=18, oldest=120)
+    figure_lines = []
+    for community_code, people in (("GH", 300), ("YX", 500)):
+        figure_lines += [f"{community_code} {age} {people}" for age in [*ages, "户"]]
     population.set_population_figures(
-        within=place.path, rows=figures, starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
+        within=place.path, rows="\n".join(figure_lines), starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
     )
 
-    for turn, code in enumerate([*list_invitation_codes(survey), *[""] * 12]):
-        filled_form = FilledForm(
-            age=ages[turn * turn % 4],
-            values={
-                "q1": [turn % 5 // 2 + 1],
-                "q2": [1, 2 + turn % 3],
-                "q3": [1 + turn % 5],
-                "q4": [turn % 4],
-                "q5": [1 + turn % 3],
-                "q8": [1, 2] if turn % 3 else [2, 3],
-                "q9": [1, 1 + turn % 2],
-            },
-            words={"q7": "想有个食堂"} if turn < 3 else {},
-            adults=1 + turn % 3,
-            community=Place.objects.get(path="BG/GH/"),
-        )
+    passer_by_codes = [""] * 12  # they have no invitation
+    for turn, code in enumerate(list_invitation_codes(survey) + passer_by_codes):
+        filled_form = _build_filled_form(turn, ages)
         door = "web" if code else "open"
         answers.record_survey_answer(
             number=number, code=code, filled=filled_form, door=door, by=ANONYMOUS, now=later(days=2)

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import codecs
 import csv
 import io
 import random
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import product
+from typing import NamedTuple
 
 import numpy as np
 import pytest
@@ -25,9 +29,17 @@ QUESTIONS = (
     Question("q2", "one", "?", options=("近", "远", "说不准"), when="q1", among=(1, 4)),
     Question("q3", "many", "?", options=("菜场", "药店", "公园"), most=3),
 )
+SINGLE_CHOICE_QUESTIONS = QUESTIONS[:2]
+MULTIPLE_CHOICE_QUESTION = QUESTIONS[2]
+NOT_ASKED = 0  # in place of a choice in q2
 AGES = ("18-34", "35-59", "60-74", "75+")
 PLACES = ("A/", "B/", "C/")
 GROUPS = {"age": lambda answer: answer.age, "place": lambda answer: answer.place}
+
+
+def draw(rng: random.Random, options: Sequence, weights: Sequence[int]):
+    (option,) = rng.choices(options, weights)
+    return option
 
 
 def generate_answers(seed: int) -> list[CountedAnswer]:
@@ -35,163 +47,197 @@ def generate_answers(seed: int) -> list[CountedAnswer]:
     rng = random.Random(seed)
     counted_answers = []
     for _ in range(rng.randint(40, 260)):
-        first_choice = rng.choices((1, 2, 3, 4), (50, 30, 6, 5))[0]
-        tick_count = rng.choices((1, 2, 3), (6, 3, 1))[0]
+        first_choice = draw(rng, (1, 2, 3, 4), weights=(50, 30, 6, 5))
+        tick_count = draw(rng, (1, 2, 3), weights=(6, 3, 1))
         values = {"q1": [first_choice], "q3": sorted(rng.sample((1, 2, 3), tick_count))}
         if first_choice in {1, 4}:
-            values["q2"] = [rng.choices((1, 2, 3), (8, 4, 1))[0]]
-        age = rng.choices(AGES, (30, 40, 12, 5))[0]
-        place = rng.choices(PLACES, (60, 25, 6))[0]
+            values["q2"] = [draw(rng, (1, 2, 3), weights=(8, 4, 1))]
+        age = draw(rng, AGES, weights=(30, 40, 12, 5))
+        place = draw(rng, PLACES, weights=(60, 25, 6))
         counted_answers.append(CountedAnswer(place, "all", age, values, weight=1_000_000))
 
     return counted_answers
 
 
-class Attack:
-    """The published figures as linear equations over the true cells.
+class Cell(NamedTuple):
+    """One combination of choices and groups. The fields are named like the questions' keys and like `GROUPS`."""
 
-    A cell is (choice in q1, choice in q2 or 0 if not asked, age, place). `position` and `axis` are indexes into it.
-    """
+    q1: int
+    q2: int
+    age: str
+    place: str
+
+
+def list_possible_cells() -> list[Cell]:
+    cells = []
+    for first_choice in (1, 2, 3, 4):
+        second_choices = (1, 2, 3) if first_choice in {1, 4} else (NOT_ASKED,)
+        cells += [Cell(first_choice, *rest) for rest in product(second_choices, AGES, PLACES)]
+    return cells
+
+
+def get_cell(answer: CountedAnswer) -> Cell:
+    (first_choice,) = answer.values["q1"]
+    (second_choice,) = answer.values.get("q2", [NOT_ASKED])
+    return Cell(first_choice, second_choice, answer.age, answer.place)
+
+
+def filter_cells(cells: Iterable[Cell], field: str, value: int | str) -> set[Cell]:
+    return {cell for cell in cells if getattr(cell, field) == value}
+
+
+class Attack:
+    """The published figures as linear equations over the true counts of the cells. A negative figure is hidden."""
 
     def __init__(self, counted_answers: list[CountedAnswer], published: list[dict]) -> None:
-        self.cells = [
-            (first_choice, second_choice, age, place)
-            for first_choice in (1, 2, 3, 4)
-            for second_choice in ((1, 2, 3) if first_choice in {1, 4} else (0,))
-            for age in AGES
-            for place in PLACES
-        ]
-        self.published = {question["key"]: question for question in published}
-        self.left: list[list[int]] = []
-        self.right: list[int] = []
+        self.cells = list_possible_cells()
+        self.true_counts = Counter(get_cell(answer) for answer in counted_answers)
+        self.coefficients: list[list[int]] = []
+        self.sums: list[int] = []
 
-        answer_cells = [self.get_cell(answer) for answer in counted_answers]
-        self.truth = [answer_cells.count(cell) for cell in self.cells]
+        self.add_equation(set(self.cells), len(counted_answers))
+        tabulation_by_key = {tabulation["key"]: tabulation for tabulation in published}
+        for question in SINGLE_CHOICE_QUESTIONS:
+            self.read_question(question, tabulation_by_key[question.key])
 
-        self.add_equation(lambda _cell: True, len(counted_answers))
-        for key, position in (("q1", 0), ("q2", 1)):
-            self.read_question(self.published[key], position)
+    def build_coefficients(self, summed_cells: set[Cell]) -> list[int]:
+        return [int(cell in summed_cells) for cell in self.cells]
 
-    @staticmethod
-    def get_cell(answer: CountedAnswer) -> tuple[int, int, str, str]:
-        second_choices = answer.values.get("q2") or [0]
-        return answer.values["q1"][0], second_choices[0], answer.age, answer.place
+    def add_equation(self, summed_cells: set[Cell], count: int) -> None:
+        self.coefficients.append(self.build_coefficients(summed_cells))
+        self.sums.append(count)
 
-    def add_equation(self, includes, count: int) -> None:
-        self.left.append([int(includes(cell)) for cell in self.cells])
-        self.right.append(count)
-
-    def read_question(self, question: dict, position: int) -> None:
-        if question["n"] < 0:
+    def read_question(self, question: Question, tabulation: dict) -> None:
+        if tabulation["n"] < 0:
             return
 
-        self.add_equation(lambda cell: cell[position] > 0, question["n"])
-        for number, row in enumerate(question["rows"], 1):
+        answered_cells = set(self.cells) - filter_cells(self.cells, question.key, NOT_ASKED)
+        self.add_equation(answered_cells, tabulation["n"])
+        for choice, row in enumerate(tabulation["rows"], 1):
             if row["count"] >= 0:
-                self.add_equation(lambda cell, number=number: cell[position] == number, row["count"])
+                self.add_equation(filter_cells(answered_cells, question.key, choice), row["count"])
 
-        for grouping, table in question["by"].items():
-            self.read_table(table, 2 if grouping == "age" else 3, position)
+        for grouping, table in tabulation["by"].items():
+            self.read_table(question, answered_cells, grouping, table)
 
-    def read_table(self, table: dict, axis: int, position: int) -> None:
+    def read_table(self, question: Question, answered_cells: set[Cell], grouping: str, table: dict) -> None:
         named_groups = {name for name in table["groups"] if name != results.MERGED_GROUP}
-        answered_cells = [cell for cell in self.cells if cell[position]]
 
         for column, (group, group_size) in enumerate(zip(table["groups"], table["n"], strict=True)):
             if group in named_groups:
-                group_cells = {cell for cell in answered_cells if cell[axis] == group}
+                group_cells = filter_cells(answered_cells, grouping, group)
             else:
-                group_cells = {cell for cell in answered_cells if cell[axis] not in named_groups}
-            self.add_equation(group_cells.__contains__, group_size)
+                group_cells = {cell for cell in answered_cells if getattr(cell, grouping) not in named_groups}
+            self.add_equation(group_cells, group_size)
 
             for label, line in zip(table["labels"], table["cells"], strict=True):
-                if line[column] >= 0:  # weights are equal: a share of a known number is a count
-                    number = QUESTIONS[position].options.index(label) + 1
-                    option_cells = {cell for cell in group_cells if cell[position] == number}
-                    self.add_equation(option_cells.__contains__, round(line[column] * group_size / 1000))
+                permille = line[column]
+                if permille >= 0:  # weights are equal: a share of a known number is a count
+                    choice = question.options.index(label) + 1
+                    choice_cells = filter_cells(group_cells, question.key, choice)
+                    self.add_equation(choice_cells, round(permille * group_size / 1000))
 
-    def compute_range(self, includes) -> tuple[float, float]:
+    def compute_range(self, summed_cells: set[Cell]) -> tuple[float, float]:
         """The smallest and largest sum of these cells that the equations allow."""
-        goal = np.array([int(includes(cell)) for cell in self.cells], dtype=float)
-        least = linprog(goal, A_eq=self.left, b_eq=self.right, bounds=(0, None)).fun
-        most = -linprog(-goal, A_eq=self.left, b_eq=self.right, bounds=(0, None)).fun
-        return least, most
+        goal = np.array(self.build_coefficients(summed_cells), dtype=float)
+        smallest = linprog(goal, A_eq=self.coefficients, b_eq=self.sums, bounds=(0, None)).fun
+        # `linprog` only minimises.
+        largest = -linprog(-goal, A_eq=self.coefficients, b_eq=self.sums, bounds=(0, None)).fun
+        return smallest, largest
 
-    def iterate_small_counts(self) -> Iterator[tuple[object, int]]:
-        """Each count of the tables that is too small to show: a test for its cells, and its true value."""
-        for position in (0, 1):
-            for number in range(1, len(QUESTIONS[position].options) + 1):
-                for axis, names in ((0, ("",)), (2, AGES), (3, PLACES)):
-                    for name in names:
+    def iterate_table_entries(self) -> Iterator[set[Cell]]:
+        """The cells behind each count of the tables: a choice overall, in each age group and in each place."""
+        for question in SINGLE_CHOICE_QUESTIONS:
+            for choice in range(1, len(question.options) + 1):
+                choice_cells = filter_cells(self.cells, question.key, choice)
+                yield choice_cells
+                for age in AGES:
+                    yield filter_cells(choice_cells, "age", age)
+                for place in PLACES:
+                    yield filter_cells(choice_cells, "place", place)
 
-                        def includes(cell, position=position, number=number, axis=axis, name=name) -> bool:
-                            return cell[position] == number and (not axis or cell[axis] == name)
-
-                        count = sum(size for cell, size in zip(self.cells, self.truth, strict=True) if includes(cell))
-                        if 0 < count < MIN_CELL_SIZE:
-                            yield includes, count
+    def iterate_small_counts(self) -> Iterator[tuple[set[Cell], int]]:
+        """Each count of the tables that is too small to show: its cells, and its true value."""
+        for summed_cells in self.iterate_table_entries():
+            count = sum(self.true_counts[cell] for cell in summed_cells)
+            if 0 < count < MIN_CELL_SIZE:
+                yield summed_cells, count
 
 
 @pytest.mark.parametrize("seed", range(24))
 def test_small_counts_cannot_be_derived_by_subtraction(seed: int) -> None:
     counted_answers = generate_answers(seed)
-    attack = Attack(counted_answers, results.tabulate_all_questions(QUESTIONS, counted_answers, GROUPS, weighted=True))
+    published = results.tabulate_all_questions(QUESTIONS, counted_answers, GROUPS, weighted=True)
+    attack = Attack(counted_answers, published)
 
-    assert np.array_equal(np.array(attack.left) @ np.array(attack.truth), attack.right), "what is said is true"
+    true_counts = [attack.true_counts[cell] for cell in attack.cells]
+    true_sums = np.array(attack.coefficients) @ np.array(true_counts)
+    assert np.array_equal(true_sums, attack.sums), "what is said is true"
 
+    tolerance = 1e-6
     checked_count = 0
-    for includes, count in attack.iterate_small_counts():
-        least, most = attack.compute_range(includes)
-        assert least - 1e-6 <= count <= most + 1e-6
-        assert most - least >= 1 - 1e-6, f"{count} can be worked out"
+    for summed_cells, count in attack.iterate_small_counts():
+        smallest, largest = attack.compute_range(summed_cells)
+        assert smallest - tolerance <= count <= largest + tolerance
+        assert largest - smallest >= 1 - tolerance, f"{count} can be worked out"
         checked_count += 1
     assert checked_count
+
+
+def assert_line_hides_small_counts(line: list[int], chooser_counts: list[int], group_sizes: list[int]) -> None:
+    """Each list has one entry for each group; a negative entry of `line` is hidden."""
+    hidden_columns = [column for column, permille in enumerate(line) if permille < 0]
+    shown_columns = [column for column, permille in enumerate(line) if permille >= 0]
+
+    for column in shown_columns:
+        choosers = chooser_counts[column]
+        non_choosers = group_sizes[column] - choosers
+        assert choosers == 0 or choosers >= MIN_CELL_SIZE
+        assert non_choosers == 0 or non_choosers >= MIN_CELL_SIZE
+
+    # The sum of the hidden entries follows from the shown ones, so it must not be small either.
+    if hidden_columns and shown_columns:
+        hidden_choosers = sum(chooser_counts[column] for column in hidden_columns)
+        hidden_total = sum(group_sizes[column] for column in hidden_columns)
+        assert len(hidden_columns) > 1
+        assert hidden_choosers >= MIN_CELL_SIZE
+        assert hidden_total - hidden_choosers >= MIN_CELL_SIZE
 
 
 @pytest.mark.parametrize("seed", range(24))
 def test_multiple_choice_hides_small_counts_of_both_choosers_and_non_choosers(seed: int) -> None:
     counted_answers = generate_answers(seed)
-    tabulation = results.tabulate_question(QUESTIONS[2], counted_answers, GROUPS, weighted=True)
+    tabulation = results.tabulate_question(MULTIPLE_CHOICE_QUESTION, counted_answers, GROUPS, weighted=True)
+
     for grouping, table in tabulation["by"].items():
-        sizes = table["n"]
-        merged_groups = results.merge_small_groups([GROUPS[grouping](answer) for answer in counted_answers])
+        get_group = GROUPS[grouping]
+        answer_groups = results.merge_small_groups([get_group(answer) for answer in counted_answers])
         for label, line in zip(table["labels"], table["cells"], strict=True):
-            number = QUESTIONS[2].options.index(label) + 1
-            counts = [
-                sum(
-                    number in answer.values["q3"] and name == group
-                    for answer, name in zip(counted_answers, merged_groups, strict=True)
-                )
-                for group in table["groups"]
-            ]
-            hidden_columns = [column for column, cell in enumerate(line) if cell < 0]
-
-            assert all(
-                part == 0 or part >= MIN_CELL_SIZE
-                for column, count in enumerate(counts)
-                if column not in hidden_columns
-                for part in (count, sizes[column] - count)
+            choice = MULTIPLE_CHOICE_QUESTION.options.index(label) + 1
+            choosers_by_group = Counter(
+                group
+                for answer, group in zip(counted_answers, answer_groups, strict=True)
+                if choice in answer.values["q3"]
             )
+            chooser_counts = [choosers_by_group[group] for group in table["groups"]]
 
-            if hidden_columns and len(hidden_columns) < len(line):
-                hidden_choosers = sum(counts[column] for column in hidden_columns)
-                hidden_total = sum(sizes[column] for column in hidden_columns)
-                assert len(hidden_columns) > 1
-                assert min(hidden_choosers, hidden_total - hidden_choosers) >= MIN_CELL_SIZE
+            assert_line_hides_small_counts(line, chooser_counts, group_sizes=table["n"])
 
 
 def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
     """21 of the 23 people in the two groups chose the option, so their sum would show that hardly anybody did not."""
     sizes = {"18-34": 12, "35-59": 11, "60-74": 40}
     chooser_counts = {"18-34": 11, "35-59": 10, "60-74": 20}
-    counted_answers = [
-        CountedAnswer("A/", "all", age, {"q3": [1] if index < chooser_counts[age] else [2]}, weight=1_000_000)
-        for age, size in sizes.items()
-        for index in range(size)
-    ]
-    table = results.tabulate_question(QUESTIONS[2], counted_answers, GROUPS, weighted=True)["by"]["age"]
+    counted_answers = []
+    for age, size in sizes.items():
+        choices = [1] * chooser_counts[age] + [2] * (size - chooser_counts[age])
+        counted_answers += [CountedAnswer("A/", "all", age, {"q3": [choice]}, weight=1_000_000) for choice in choices]
 
-    assert table["cells"][table["labels"].index("菜场")] == [-1, -1, -1]
+    tabulation = results.tabulate_question(MULTIPLE_CHOICE_QUESTION, counted_answers, GROUPS, weighted=True)
+
+    table = tabulation["by"]["age"]
+    market_line = table["cells"][table["labels"].index("菜场")]
+    assert market_line == [-1, -1, -1]  # all hidden
 
 
 def test_extreme_numbers_are_hidden_in_bands() -> None:
@@ -204,34 +250,47 @@ def test_extreme_numbers_are_hidden_in_bands() -> None:
     assert results.group_numbers_into_bands([1] * 3 + [4] * 9) == []
 
 
+def count_hidden_cells(question_results: list[dict]) -> int:
+    hidden_count = 0
+    for question in question_results:
+        for table in question.get("by", {}).values():
+            for line in table["cells"]:
+                hidden_count += sum(cell < 0 for cell in line)
+    return hidden_count
+
+
 def test_the_file_holds_what_the_page_holds(world: World) -> None:
     survey: Survey = surveys.publish_answered_survey(world.street, world.clerk, 60)
     client = signed_in("office-1", "office", world.street)
     content = client.get(f"/desk/survey/{survey.thread.number}/answers.csv").content
 
-    assert content.startswith(b"\xef\xbb\xbf")
+    assert content.startswith(codecs.BOM_UTF8)
 
-    head, *rows = csv.reader(io.StringIO(content.decode("utf-8-sig")))
-    assert tuple(head) == export.CSV_HEADERS
+    reader = csv.DictReader(io.StringIO(content.decode("utf-8-sig")))
+    rows = list(reader)
+    assert tuple(reader.fieldnames) == export.CSV_HEADERS
 
-    published = survey.published_results
-    first_question = published["questions"][0]
-    # Columns: 0 the set of answers, 1 the question, 2 the grouping, 5 the option, 6 its count, 7 its permille.
-    rows_by_label = {row[5]: row for row in rows if row[:3] == ["sample", "q1", ""]}
-    assert {label: (row[6], row[7]) for label, row in rows_by_label.items()} == {
-        row["label"]: ("", "") if row["count"] < 0 else (str(row["count"]), str(row["permille"]))
-        for row in first_question["rows"]
-    }
-    assert all(int(row[6]) >= MIN_CELL_SIZE for row in rows if row[6] and row[0] == "sample" and int(row[6]))
+    # The first question's figures are the published ones; a hidden figure is an empty cell.
+    question_results = survey.published_results["questions"]
+    expected_figures = {}
+    for result_row in question_results[0]["rows"]:
+        if result_row["count"] < 0:
+            expected_figures[result_row["label"]] = ("", "")
+        else:
+            expected_figures[result_row["label"]] = (str(result_row["count"]), str(result_row["permille"]))
 
-    hidden_count = sum(
-        cell < 0
-        for question in published["questions"]
-        for table in question.get("by", {}).values()
-        for line in table["cells"]
-        for cell in line
-    )
-    assert sum(row[2] != "" and row[7] == "" for row in rows) == hidden_count > 0
+    sample_rows = [row for row in rows if row["part"] == "sample"]
+    overall_rows = [row for row in sample_rows if row["question"] == "q1" and row["by"] == ""]
+    assert {row["option"]: (row["chose"], row["permille"]) for row in overall_rows} == expected_figures
+
+    # No count is small, and the tables by group hide as many cells as the page does.
+    shown_counts = [int(row["chose"]) for row in sample_rows if row["chose"]]
+    assert all(count == 0 or count >= MIN_CELL_SIZE for count in shown_counts)
+
+    hidden_count = count_hidden_cells(question_results)
+    hidden_rows = [row for row in rows if row["by"] != "" and row["permille"] == ""]
+    assert hidden_count > 0
+    assert len(hidden_rows) == hidden_count
 
     codebook = client.get(f"/desk/survey/{survey.thread.number}/codebook.md").content.decode()
     assert "1 = 吃饭" in codebook
@@ -244,6 +303,7 @@ def test_export_is_only_for_published_surveys_and_those_who_run_them(world: Worl
     for name in ("answers.csv", "codebook.md"):
         address = f"/desk/survey/{survey.thread.number}/{name}"
         assert signed_in("gh-worker", "worker", world.gh).get(address).status_code == 404
+
         Survey.objects.update(state="closed")
         assert signed_in("office-1", "office", world.street).get(address).status_code == 404
         Survey.objects.update(state="published")
