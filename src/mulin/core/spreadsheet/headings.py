@@ -15,7 +15,7 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_h
 
 HEADING_SEARCH_ROWS = 30  # rows in which the heads are looked for
 LONGEST_HEAD = 100  # with its advice in brackets
-_DATA = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
+_DATA_VALUE = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
 _UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?(?:亩|平方米)|㎡|m[2²]|公顷|[股册本%])[)）]?")
 
 
@@ -44,16 +44,10 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     first_lines = grid.lines[:HEADING_SEARCH_ROWS]
     known_counts = [count_known_headings(line, known) for line in first_lines]
     required_count = max(2, max(known_counts) / 2)
-    best_index = next((index for index, count in enumerate(known_counts) if count >= required_count), -1)
+    best_index = next((index for index, count in enumerate(known_counts) if count >= required_count), None)
 
-    if best_index < 0:
-        greatest_width = max(len(list_filled_columns(line)) for line in first_lines)
-        # A list of one column is narrower than its rows where these have commas in them.
-        is_wide_enough = (
-            2 * len(list_filled_columns(line)) > greatest_width or _is_single_column_heading(line, known)
-            for line in first_lines
-        )
-        best_index = next(index for index, fits in enumerate(is_wide_enough) if fits)
+    if best_index is None:
+        best_index = _find_first_wide_row(first_lines, known)
         if not known_counts[best_index] and not _could_be_heading_row(first_lines[best_index]):
             raise BadTable(
                 _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
@@ -71,13 +65,25 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     return top, below
 
 
+def _find_first_wide_row(lines: Sequence[SheetRow], known: Collection[str]) -> int:
+    """Return the index of the first row that is more than half as wide as the widest."""
+    widths = [len(list_filled_columns(line)) for line in lines]
+    greatest_width = max(widths)
+    # A list of one column is narrower than its rows where these have commas in them.
+    return next(
+        index
+        for index, line in enumerate(lines)
+        if 2 * widths[index] > greatest_width or _is_single_column_heading(line, known)
+    )
+
+
 def _is_single_column_heading(line: SheetRow, known: Collection[str]) -> bool:
     return len(line.cells) == 1 and line.cells[0].text in known and line.number == 1
 
 
 def _could_be_heading_row(line: SheetRow) -> bool:
     """Return whether a row holds only words, with no numbers, dates or other data values."""
-    return not any(cell.number or cell.date or _DATA.search(cell.text) for cell in line.cells)
+    return not any(cell.number or cell.date or _DATA_VALUE.search(cell.text) for cell in line.cells)
 
 
 def _is_upper_heading_row(line_above: SheetRow, line: SheetRow) -> bool:
@@ -98,7 +104,9 @@ def _is_lower_heading_row(
     last_number = heading_lines[-1].number
     if line.number != last_number + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
         return False
-    if any(heading_lines[0].number <= area.top <= last_number < area.bottom for area in grid.merged):
+    first_number = heading_lines[0].number
+    is_merged_with_headings = any(first_number <= area.top <= last_number < area.bottom for area in grid.merged)
+    if is_merged_with_headings:
         return True
 
     filled_columns = list_filled_columns(line)
@@ -106,9 +114,9 @@ def _is_lower_heading_row(
     if all(index in columns_above and _UNIT.fullmatch(line.cells[index].text) for index in filled_columns):
         return True
 
-    return 2 * count_known_headings(line, known) >= len(filled_columns) and any(
-        index not in columns_above for index in filled_columns
-    )
+    is_mostly_known = 2 * count_known_headings(line, known) >= len(filled_columns)
+    names_further_column = any(index not in columns_above for index in filled_columns)
+    return is_mostly_known and names_further_column
 
 
 def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden: Collection[int]) -> list[str]:
@@ -119,13 +127,18 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
     column's name says that it is hidden.
     """
     width = max([len(line.cells) for line in heads] + [column + 1 for column in used])
-    rows = [
-        [" ".join(strip_heading_hint(cell.text).split()) for cell in line.cells] + [""] * (width - len(line.cells))
-        for line in heads
-    ]
+    rows = []
+    for line in heads:
+        texts = [" ".join(strip_heading_hint(cell.text).split()) for cell in line.cells]
+        rows.append(texts + [""] * (width - len(texts)))
 
-    names = [_pick_column_heading([row[column] for row in rows if row[column]]) for column in range(width)]
-    names = [name + HIDDEN_SUFFIX if name and column in hidden else name for column, name in enumerate(names)]
+    names = []
+    for column in range(width):
+        name = _pick_column_heading([row[column] for row in rows if row[column]])
+        if name and column in hidden:
+            name += HIDDEN_SUFFIX
+        names.append(name)
+
     groups = _list_group_headings(rows) if len(rows) > 1 else [""] * width
 
     column_names = []
@@ -135,8 +148,10 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
         if column not in used:
             column_names.append("" if namesakes else name)
         elif len(namesakes) > 1:
-            is_group_distinct = groups[column] and [groups[other] for other in namesakes].count(groups[column]) == 1
-            column_names.append(f"{name}（{groups[column] if is_group_distinct else letter}）")
+            namesake_groups = [groups[other] for other in namesakes]
+            is_group_distinct = groups[column] and namesake_groups.count(groups[column]) == 1
+            distinction = groups[column] if is_group_distinct else letter
+            column_names.append(f"{name}（{distinction}）")
         elif heading_may_mean_other_person(groups[column]) and groups[column] != name:
             column_names.append(f"{name}（{groups[column]}）")
         else:

@@ -8,7 +8,7 @@ import time
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import pdfplumber
 from django.utils.translation import gettext as _
@@ -23,10 +23,23 @@ from mulin.core.spreadsheet.table import BadTable
 MOST_PAGES = 100
 TIME_LIMIT = 30  # seconds
 MOST_LINES = 20_000  # on a page; finding cells takes the square of their number
-_DAMAGE = (PdfminerException, MalformedPDFException, PSException, LookupError, TypeError, ValueError, AttributeError)
+_DAMAGE_ERRORS = (
+    PdfminerException,
+    MalformedPDFException,
+    PSException,
+    LookupError,
+    TypeError,
+    ValueError,
+    AttributeError,
+)
 Box = tuple[float, float, float, float]  # left, top, right, bottom
 _PAGE_NUMBER = re.compile(r"[-—–\s第页共/，,\d]+|page.*", re.IGNORECASE)
 _UNMAPPED_GLYPH = re.compile(r"\(cid:\d+\)")
+
+
+class _PlacedBlock(NamedTuple):
+    top: float
+    block: Block
 
 
 def read_pdf_blocks(data: bytes) -> list[Block]:
@@ -42,7 +55,7 @@ def read_pdf_blocks(data: bytes) -> list[Block]:
             blocks = list(_read_pages(document.pages))
     except BadTable:
         raise
-    except _DAMAGE as error:
+    except _DAMAGE_ERRORS as error:
         if any(isinstance(cause, PDFEncryptionError) for cause in error.args):
             raise BadTable(_("该文件设有打开密码，请取消密码并另存后重新上传。")) from error
         raise BadTable(_("该 PDF 文件无法打开，可能已损坏，请重新获取。")) from error
@@ -50,7 +63,8 @@ def read_pdf_blocks(data: bytes) -> list[Block]:
     kept_blocks: list[Block] = []
     for block in blocks:
         if isinstance(block, DocumentTable):
-            kept_blocks.append(_join_row_cut_by_page(kept_blocks[-1], block) if kept_blocks else block)
+            table = _join_row_cut_by_page(kept_blocks[-1], block) if kept_blocks else block
+            kept_blocks.append(table)
         elif block not in kept_blocks and not _PAGE_NUMBER.fullmatch(block):
             kept_blocks.append(block)
     return kept_blocks
@@ -83,24 +97,29 @@ def _is_scan(page: Any) -> bool:
     return is_mostly_image and not page.edges
 
 
+def _is_upright(pdf_object: dict[str, Any]) -> bool:
+    """Return whether an object is anything but slanted text, which is a watermark or a seal."""
+    if pdf_object["object_type"] != "char":
+        return True
+    slant = pdf_object["matrix"][1]
+    return bool(abs(slant) < 0.01)
+
+
 def _read_page(page: Any) -> list[Block]:
-    # A slanted text is a watermark or a seal.
-    upright_page = page.filter(
-        lambda pdf_object: pdf_object["object_type"] != "char" or abs(pdf_object["matrix"][1]) < 0.01
-    )
+    upright_page = page.filter(_is_upright)
     tables = [table for table in upright_page.find_tables() if len(table.cells) > 1]
-    blocks_with_tops: list[tuple[float, Block]] = [
-        (table.bbox[1], _read_table(table.cells, upright_page.chars)) for table in tables
-    ]
+    placed_blocks = []
+    for table in tables:
+        _left, top, _right, _bottom = table.bbox
+        placed_blocks.append(_PlacedBlock(top, _read_table(table.cells, upright_page.chars)))
 
-    text_outside_tables = upright_page.filter(
-        lambda pdf_object: (
-            pdf_object["object_type"] == "char" and not any(_is_inside(pdf_object, table.bbox) for table in tables)
-        )
-    )
-    blocks_with_tops += [(line["top"], line["text"]) for line in text_outside_tables.extract_text_lines()]
+    def is_text_outside_tables(pdf_object: dict[str, Any]) -> bool:
+        return pdf_object["object_type"] == "char" and not any(_is_inside(pdf_object, table.bbox) for table in tables)
 
-    return [block for _top, block in sorted(blocks_with_tops, key=lambda pair: pair[0])]
+    text_lines = upright_page.filter(is_text_outside_tables).extract_text_lines()
+    placed_blocks += [_PlacedBlock(line["top"], line["text"]) for line in text_lines]
+
+    return [placed.block for placed in sorted(placed_blocks, key=lambda placed: placed.top)]
 
 
 def _is_inside(character: dict[str, Any], box: Box) -> bool:
@@ -155,12 +174,14 @@ def _join_row_cut_by_page(previous_block: Block, table: DocumentTable) -> Docume
 
     first_column_texts = {cell.top: cell.text for cell in previous_block.cells if cell.left == 1}
     heading_texts = {cell.text for cell in previous_block.cells if cell.top == 1}
-    first_data_row = next((cell.top for cell in table.cells if cell.text not in heading_texts or not cell.text), 1)
+    # The next page may begin by repeating the headings.
+    data_cells = [cell for cell in table.cells if not cell.text or cell.text not in heading_texts]
+    first_data_row = data_cells[0].top if data_cells else 1
     carried_texts = {cell.left: cell.text for cell in table.cells if cell.top == first_data_row}
+
     # In a numbered list, a row without a number is the rest of the row before it.
-    is_numbered = all(
-        text.isdecimal() for top, text in first_column_texts.items() if top > previous_block.height - 2 and top > 1
-    )
+    first_checked_row = max(previous_block.height - 1, 2)  # the last two rows, but not the headings
+    is_numbered = all(text.isdecimal() for top, text in first_column_texts.items() if top >= first_checked_row)
     if not is_numbered or carried_texts.get(1) != "":
         return table
 

@@ -65,7 +65,8 @@ def read_spreadsheet(
 
     title_lines = top_lines[:heading_start]
     heading_lines = top_lines[heading_start:]
-    if heading_start and not any(_MEANINGFUL_TITLE.search(cell.text) for line in title_lines for cell in line.cells):
+    title_cells = (cell for line in title_lines for cell in line.cells)
+    if title_lines and not any(_MEANINGFUL_TITLE.search(cell.text) for cell in title_cells):
         notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": heading_lines[0].number})
 
     if grid.far:
@@ -77,7 +78,7 @@ def read_spreadsheet(
     last_column, overflow = text.join_overflow_cells(grid, heading_lines, lines)
     hidden_columns = grid.hidden_columns
     used_columns = _find_used_columns(lines)
-    del grid
+    del grid  # frees its memory before the rows are rebuilt
 
     column_names = headings.build_column_names(heading_lines, used_columns, hidden_columns)
     hidden_names = [f"“{column_names[column]}”" for column in sorted(hidden_columns & used_columns)]
@@ -88,13 +89,14 @@ def read_spreadsheet(
     while column_names and not column_names[-1]:
         column_names.pop()
 
+    texts_above_last_heading = [cell.text for line in top_lines[:-1] for cell in line.cells]
     return Sheet(
         head=tuple(column_names),
         lines=_normalize_row_widths(lines, len(column_names), longest),
         told=(*notices, *left_out.values()),
         divided="part" in left_out or data_rows.is_section_title(source.name),
         totals=tuple(totals),
-        title=" ".join(cell.text for line in top_lines[:-1] for cell in line.cells if cell.text),
+        title=" ".join(filter(None, texts_above_last_heading)),
         name=source.name,
         notes=tuple(notes),
         overflow=overflow,
@@ -211,15 +213,18 @@ def _choose_sheet(sources: Sequence[SheetSource], name: str) -> tuple[SheetSourc
             names,
         )
 
-    other_names = "、".join(f"“{source.name}”" for source in sources if source is not candidates[0])
-    return candidates[0], [_("已读取工作表“%(name)s”，未读取%(others)s。") % {"name": names[0], "others": other_names}]
+    [chosen_source] = candidates
+    other_names = "、".join(f"“{source.name}”" for source in sources if source is not chosen_source)
+    notice = _("已读取工作表“%(name)s”，未读取%(others)s。") % {"name": chosen_source.name, "others": other_names}
+    return chosen_source, [notice]
 
 
 def _looks_like_list(grid: RawGrid, known_headings: Collection[str]) -> bool:
     """Return whether a sheet has known column headings with data below them."""
     heading_counts = [headings.count_known_headings(line, known_headings) for line in grid.lines]
     best_count = max(heading_counts)
-    return best_count > 1 and heading_counts.index(best_count) + 1 < len(heading_counts)
+    has_rows_below = heading_counts.index(best_count) + 1 < len(heading_counts)
+    return best_count > 1 and has_rows_below
 
 
 def _describe_empty_file(sources: Sequence[SheetSource]) -> str:
@@ -246,7 +251,8 @@ def _normalize_row_widths(lines: list[SheetRow], width: int, max_length: int) ->
     for index, line in enumerate(lines):
         cells = line.cells
         if len(cells) != width:
-            cells = (*cells, *[EMPTY] * (width - len(cells)))[:width]
+            padding = (EMPTY,) * (width - len(cells))
+            cells = (*cells, *padding)[:width]
         if any(len(cell.text) > max_length for cell in cells):
             fault = _("不能超过 %(most)s 个字。") % {"most": max_length}
             cells = tuple(cell._replace(fault=fault) if len(cell.text) > max_length else cell for cell in cells)

@@ -8,6 +8,7 @@ import re
 from collections.abc import Collection, Sequence
 from functools import partial
 from itertools import islice
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -21,7 +22,27 @@ _SEPARATORS = ",;\t，|"
 _SEPARATOR_DIRECTIVE = re.compile(r'"?sep=(.)"?\r?\n?', re.IGNORECASE)  # a first line that only Excel reads
 _CELL_CACHE_SIZE = 20_000
 _LONGEST_HEAD = 40
+_BINARY_SAMPLE_LENGTH = 4000
+_MAX_UNPRINTABLE_IN_SAMPLE = 40
+_SEPARATOR_SAMPLE_LENGTH = 20_000
+_SEPARATOR_SAMPLE_ROWS = 20
 csv.field_size_limit(2**31 - 1)  # holds for the whole process, so no list may set it for itself
+
+
+class _SeparatorScore(NamedTuple):
+    """How well a separator splits a text; the fields are compared in this order."""
+
+    has_headings: bool = False
+    rows_of_usual_width: int = 0
+    usual_width: int = 0
+
+
+def _looks_binary(text: str) -> bool:
+    if "\x00" in text:
+        return True
+    sample = text[:_BINARY_SAMPLE_LENGTH]
+    unprintable_count = sum(not character.isprintable() and character not in "\r\n\t" for character in sample)
+    return unprintable_count > _MAX_UNPRINTABLE_IN_SAMPLE
 
 
 def parse_csv_grid(text: str, most: int) -> RawGrid:
@@ -32,10 +53,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
     BadTable
         It is no text, or a quotation mark has no end.
     """
-    if (
-        "\x00" in text
-        or sum(not character.isprintable() and character not in "\r\n\t" for character in text[:4000]) > 40
-    ):
+    if _looks_binary(text):
         raise BadTable(_("该文件不是表格。仅支持 Excel（XLSX、XLS）和 CSV。"))
 
     directive = _SEPARATOR_DIRECTIVE.match(text)
@@ -50,8 +68,8 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
                 continue
 
             line = tuple(_get_cached_cell(value, cell_cache) for value in row[:MAX_COLUMNS])
-            if any(row[MAX_COLUMNS:]):
-                grid.far = grid.far or line_number
+            if not grid.far and any(row[MAX_COLUMNS:]):
+                grid.far = line_number
             if not any(cell.text for cell in line):
                 continue
             if len(grid.lines) >= most:
@@ -117,22 +135,23 @@ def _get_cached_cell(text: str, cell_cache: dict[str, SheetCell]) -> SheetCell:
 def _detect_separator(text: str) -> str:
     """Detect the separator: the one that yields known headings, or else the most rows of equal length."""
     known_headings = get_known_headings()
-    if text.partition("\n")[0].strip('\r"') in known_headings:  # one column: a Chinese comma in it is no separator
+    first_line, _newline, _rest = text.partition("\n")
+    if first_line.strip('\r"') in known_headings:  # one column: a Chinese comma in it is no separator
         return ","
 
     def count_headings(row: list[str]) -> int:
         return sum(0 < len(value) < _LONGEST_HEAD and normalize_heading(value) in known_headings for value in row)
 
-    def score_separator(separator: str) -> tuple[bool, int, int]:
-        reader = csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=separator)
+    def score_separator(separator: str) -> _SeparatorScore:
+        reader = csv.reader(io.StringIO(text[:_SEPARATOR_SAMPLE_LENGTH], newline=""), delimiter=separator)
         try:
-            rows = list(islice(reader, 20))
+            rows = list(islice(reader, _SEPARATOR_SAMPLE_ROWS))
         except csv.Error:
-            return False, 0, 0
+            return _SeparatorScore()
 
         has_headings = any(count_headings(row) > 1 for row in rows)
         widths = [len(row) for row in rows if len(row) > 1]
         usual_width = max(set(widths), key=widths.count, default=0)
-        return has_headings, widths.count(usual_width), usual_width
+        return _SeparatorScore(has_headings, widths.count(usual_width), usual_width)
 
     return max(_SEPARATORS, key=score_separator)

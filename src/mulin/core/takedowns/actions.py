@@ -46,6 +46,12 @@ SHORTEST_WORDS = 2
 SHORTEST_QUOTED_TEXT = 6  # a shorter text, say 已修好, is not looked for inside others
 COPY_PREFIX = 12  # characters by which another thread's copy of a text is recognised
 CORRECTED_MARK = "〔已更正〕"  # stands in a copy for words that a correction has replaced
+_QUOTED_LENGTH = 40  # of the words that a refusal quotes
+
+
+def _build_finder(words: Sequence[str], whole_texts: Collection[str] = ()) -> Masker:
+    """Build a masker that belongs to no take-down, for searching and trying out."""
+    return Masker(number=0, words=words, whole_texts=whole_texts, limits={})
 
 
 def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
@@ -74,12 +80,10 @@ def _load_hidden_words(text: str) -> dict[str, str]:
     """Return the words behind the placeholders in a text, as far as they are still hidden and not erased."""
     placeholders = set(PLACEHOLDER.findall(text))
     takedowns = Takedown.objects.filter(pk__in=list_takedown_numbers(text), restored_at=None).select_related("words")
-    return {
-        placeholder: words
-        for takedown in takedowns
-        for placeholder, words in takedown.words_by_placeholder.items()
-        if placeholder in placeholders
-    }
+    hidden_words = {}
+    for takedown in takedowns:
+        hidden_words.update(takedown.words_by_placeholder)
+    return {placeholder: words for placeholder, words in hidden_words.items() if placeholder in placeholders}
 
 
 def _require_public_words(public_texts: Sequence[PublicText], requested_words: Iterable[str]) -> None:
@@ -87,12 +91,14 @@ def _require_public_words(public_texts: Sequence[PublicText], requested_words: I
     for words in requested_words:
         if len(words) < SHORTEST_WORDS:
             raise Refusal(_("请至少输入两个字，以免误隐去其他内容。"))
-        if "隐去" in PLACEHOLDER.sub("", words) and not any(words == public.text for public in public_texts):
+        has_broken_placeholder = "隐去" in PLACEHOLDER.sub("", words)
+        if has_broken_placeholder and not any(words == public.text for public in public_texts):
             raise Refusal(_("该文字已隐去。"))
 
-        finder = Masker(0, words=[words], limits={})
+        finder = _build_finder([words])
         if not any(finder.find_spans(public.text) for public in public_texts):
-            raise Refusal(_("公开内容中未找到“%(words)s”，可能已隐去。请按原文输入。") % {"words": words[:40]})
+            message = _("公开内容中未找到“%(words)s”，可能已隐去。请按原文输入。")
+            raise Refusal(message % {"words": words[:_QUOTED_LENGTH]})
 
 
 def _require_facts_kept(finder: Masker, public: PublicText) -> None:
@@ -108,7 +114,8 @@ def _require_facts_kept(finder: Masker, public: PublicText) -> None:
             raise Refusal(_("会议结果和决议不能整段隐去，请仅输入需隐去的文字。"))
 
     if fact := find_hidden_fact(public.text, spans, is_decision=public.is_decision):
-        raise Refusal(_("“%(words)s”含有日期、数量或结论，不能隐去。如有错误，请更正。") % {"words": fact[:40]})
+        message = _("“%(words)s”含有日期、数量或结论，不能隐去。如有错误，请更正。")
+        raise Refusal(message % {"words": fact[:_QUOTED_LENGTH]})
 
 
 def _require_impartial_office(
@@ -151,7 +158,7 @@ def _hide(
     stored_texts.columns.extend(lock_directory_columns(own_threads))
     public_texts = texts.list_public_texts(stored_texts, own_ids)
 
-    finder = Masker(0, words=words, whole_texts=whole_texts, limits={})
+    finder = _build_finder(words, whole_texts)
     _require_public_words(public_texts, [*words, *whole_texts])
     for public in public_texts:
         _require_facts_kept(finder, public)
@@ -176,7 +183,8 @@ def _hide(
     masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored_texts))
 
     def mask_copy(text: str) -> str:
-        return masker.mask(text) if any(beginning in text for beginning in beginnings) else text
+        is_copy = any(beginning in text for beginning in beginnings)
+        return masker.mask(text) if is_copy else text
 
     def get_rewrite(thread_id: int) -> Rewrite:
         return masker.mask if thread_id in own_ids else mask_copy
@@ -230,9 +238,10 @@ def take_down(
         if earlier_result := idempotency.claim_form_token(key, now=now):
             return Takedown.objects.get(pk=earlier_result)
 
+        quotable_texts = [text for text in whole_texts if len(text) >= SHORTEST_QUOTED_TEXT]
         takedown = _hide(
             thread,
-            words=[*words, *(text for text in whole_texts if len(text) >= SHORTEST_QUOTED_TEXT)],
+            words=[*words, *quotable_texts],
             whole_texts=whole_texts,
             photos=list(texts.list_public_photos(texts.list_own_threads(thread)).filter(uuid__in=photos)),
             ground=ground,
@@ -260,8 +269,8 @@ def keep_words_hidden(text: str, earlier_versions: Iterable[str]) -> str:
     """
     hidden_words = _load_hidden_words("\n".join(earlier_versions))
     # Longest first, so that words inside a longer passage do not break it up.
-    for placeholder, words in sorted(hidden_words.items(), key=lambda pair: -len(pair[1])):
-        text = Masker(0, words=[words], limits={}).replace_words_by(text, placeholder)
+    for placeholder in sorted(hidden_words, key=lambda placeholder: len(hidden_words[placeholder]), reverse=True):
+        text = _build_finder([hidden_words[placeholder]]).replace_words_by(text, placeholder)
     return text
 
 
@@ -290,7 +299,7 @@ def withdraw_replaced_content(
     if not gone_texts and not photos:
         return
 
-    finder = Masker(0, words=[*gone_texts, *list_own_clauses(gone_texts, standing_texts)], limits={})
+    finder = _build_finder([*gone_texts, *list_own_clauses(gone_texts, standing_texts)])
     change = TextChange(
         numbers={own_thread.number for own_thread in texts.list_own_threads(thread)},
         place_path=thread.place_path,
@@ -340,7 +349,15 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         rewrite_result = rewrite_thread_texts(threads, stored_texts, lambda _thread_id: rewrite, now=now)
         takedown.photos.update(audience=Attachment.PUBLIC)
         numbers = {thread.number for thread in threads}
-        rewrite_copies(TextChange(numbers, takedown.thread.place_path, rewrite, rewrite, (), now), ())
+        change = TextChange(
+            numbers=numbers,
+            place_path=takedown.thread.place_path,
+            rewrite=rewrite,
+            rewrite_copy=rewrite,
+            hidden_files=(),
+            now=now,
+        )
+        rewrite_copies(change, ())
 
         takedown.restored_by = by.ref
         takedown.restored_at = now

@@ -88,14 +88,17 @@ def _find_path_to_thread(model: type[Model], depth: int = DEEPEST_PATH) -> tuple
 @cache
 def _list_models_of_threads() -> list[tuple[type[Model], tuple[models.Field[Any, Any], ...]]]:
     """List the models whose rows belong to a thread, with the way there, in the order in which actions lock them."""
-    paths = [
-        (model, path)
-        for model in apps.get_models()
-        if model is not Entry and not model._meta.proxy
-        if (path := _find_path_to_thread(model)) is not None
-    ]
+    paths = {}
+    for model in apps.get_models():
+        if model is Entry or model._meta.proxy:
+            continue
+        path = _find_path_to_thread(model)
+        if path is not None:
+            paths[model] = path
+
     # Nearest to the thread first, but `Thread` itself, whose path is empty, last.
-    return sorted(paths, key=lambda pair: len(pair[1]) or DEEPEST_PATH + 1)
+    ordered_models = sorted(paths, key=lambda model: len(paths[model]) or DEEPEST_PATH + 1)
+    return [(model, paths[model]) for model in ordered_models]
 
 
 def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[models.Field[Any, Any]]:
@@ -115,9 +118,11 @@ def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[mo
 def _filter_public_rows(rows: QuerySet[Any], path: tuple[models.Field[Any, Any], ...]) -> QuerySet[Any]:
     if rows.model in gate.get_registered_policies():
         return gate.filter_visible(rows, gate.ANONYMOUS, "read")
-    parent: Any = path[0].related_model
-    public_parents = _filter_public_rows(parent._default_manager.all(), path[1:])
-    return rows.filter(**{f"{path[0].name}__in": public_parents.values("pk")})
+
+    parent_field = path[0]
+    parent_model: Any = parent_field.related_model
+    public_parents = _filter_public_rows(parent_model._default_manager.all(), path[1:])
+    return rows.filter(**{f"{parent_field.name}__in": public_parents.values("pk")})
 
 
 def get_fixed_keys(entry: Entry) -> set[str]:
@@ -157,7 +162,9 @@ def list_related_threads(threads: Collection[Thread]) -> list[Thread]:
     for thread in threads:
         if thread.public:
             naming_filter |= Q(payload__contains=f'"{thread.number}"')
-    naming_threads = Entry.objects.filter(naming_filter or Q(pk__in=[])).values("thread")
+    if not naming_filter:
+        naming_filter = Q(pk__in=[])  # an empty filter would match every entry
+    naming_threads = Entry.objects.filter(naming_filter).values("thread")
 
     related_threads = Thread.objects.filter(Q(number__in=named_numbers) | Q(pk__in=naming_threads))
     return list(related_threads.exclude(pk__in=[thread.pk for thread in threads]).order_by("pk"))
@@ -181,7 +188,10 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
         rows = model._default_manager.filter(**{f"{lookup}__in": thread_ids})
         rows_to_load = rows.select_for_update(of=["self"], no_key=True) if lock else rows
         loaded_rows = list(rows_to_load.annotate(owning_thread=models.F(lookup)).order_by("pk"))
-        public_ids = set(_filter_public_rows(rows, path).values_list("pk", flat=True)) if loaded_rows else set()
+        if not loaded_rows:
+            continue
+
+        public_ids = set(_filter_public_rows(rows, path).values_list("pk", flat=True))
         for row in loaded_rows:
             columns = public_columns if row.pk in public_ids else private_columns
             columns += [StoredText(vars(row)["owning_thread"], row, field) for field in fields]
@@ -191,11 +201,11 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
 
     # A private row may hold what an entry has in clear; the two must stay equal.
     entry_texts = {text for entry in entries for text in iter_entry_texts(entry)}
-    public_columns += [
-        column
-        for column in private_columns
-        if private_too or (isinstance(column.value, str) and column.value in entry_texts)
-    ]
+    for column in private_columns:
+        is_in_entry = isinstance(column.value, str) and column.value in entry_texts
+        if private_too or is_in_entry:
+            public_columns.append(column)
+
     return ThreadTexts(threads, entries, [*public_columns, *_list_quoted_words(threads)])
 
 
@@ -207,20 +217,22 @@ def find_quote_owner(words: Sealed) -> Model | None:
     """Return the row of a thread, such as a report, whose own words these are."""
     for model, _path in _list_models_of_threads():
         for field in model._meta.concrete_fields:
-            rows = model._default_manager
-            if field.related_model is Sealed and (owner := rows.filter(**{field.name: words}).first()):
+            if field.related_model is not Sealed:
+                continue
+            owner = model._default_manager.filter(**{field.name: words}).first()
+            if owner:
                 return owner
     return None
 
 
 def _list_quoted_words(threads: Collection[Thread]) -> list[StoredText]:
     finders = [declaration.quotes for declaration in registry.list_declarations() if declaration.quotes]
-    columns = {
-        words.pk: build_quote_column(thread.pk, words, owner)
-        for thread in list(threads)[::-1]  # the first thread that shows them counts
-        for find_quotes in finders
-        for owner, words in find_quotes(thread)
-    }
+    columns = {}
+    # In reverse, so that the first thread that shows the words overwrites the later ones.
+    for thread in reversed(list(threads)):
+        for find_quotes in finders:
+            for owner, words in find_quotes(thread):
+                columns[words.pk] = build_quote_column(thread.pk, words, owner)
     return list(columns.values())
 
 

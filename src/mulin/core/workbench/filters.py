@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from functools import reduce
@@ -49,13 +49,11 @@ class SearchFilter:
         text = values[self.name]
         if isinstance(rows, QuerySet):
             return rows.filter(build_column_search_filter(text, self.lookups))
-        return [
-            row
-            for row in rows
-            if contains_all_search_words(
-                text, (str(resolve_attribute_path(row, lookup) or "") for lookup in self.lookups)
-            )
-        ]
+        return [row for row in rows if contains_all_search_words(text, self._iter_searched_texts(row))]
+
+    def _iter_searched_texts(self, row: object) -> Iterator[str]:
+        for lookup in self.lookups:
+            yield str(resolve_attribute_path(row, lookup) or "")
 
     def describe(self, values: dict[str, Any]) -> str:
         """Return the search text, or "" if there is none."""
@@ -129,7 +127,13 @@ class DateFilter:
         if isinstance(rows, QuerySet):
             bounds = {f"{self.lookup}__gte": first, f"{self.lookup}__lte": last}
             return rows.filter(**{lookup: day for lookup, day in bounds.items() if day})
-        return [row for row in rows if (day := self._get_row_date(row)) and (first or day) <= day <= (last or day)]
+
+        kept_rows = []
+        for row in rows:
+            day = self._get_row_date(row)
+            if day and (first or date.min) <= day <= (last or date.max):
+                kept_rows.append(row)
+        return kept_rows
 
     def _get_row_date(self, row: object) -> date | None:
         value: date | None = resolve_attribute_path(row, self.lookup.removesuffix("__date"))
@@ -142,7 +146,9 @@ class DateFilter:
             return _("%(first)s 至 %(last)s") % days
         if days["first"]:
             return _("%(first)s 起") % days
-        return _("%(last)s 止") % days if days["last"] else ""
+        if days["last"]:
+            return _("%(last)s 止") % days
+        return ""
 
 
 @dataclass(frozen=True)
@@ -187,9 +193,12 @@ class FilterForm(forms.Form):
         """Reject a date range that ends before it begins."""
         values = self.cleaned_data
         for list_filter, _fields in self.filters:
-            if isinstance(list_filter, DateFilter) and (values.get(list_filter.first) or date.min) > (
-                values.get(list_filter.last) or date.max
-            ):
+            if not isinstance(list_filter, DateFilter):
+                continue
+
+            first_day = values.get(list_filter.first)
+            last_day = values.get(list_filter.last)
+            if first_day and last_day and first_day > last_day:
                 self.add_error(list_filter.last, _("结束日期不能早于开始日期。"))
         return values
 
@@ -198,21 +207,22 @@ class FilterForm(forms.Form):
         if not self.is_valid():
             return rows.none() if isinstance(rows, QuerySet) else []
         for list_filter, _fields in self.filters:
-            if list_filter is not but and list_filter.describe(self.cleaned_data):
+            if list_filter is but:
+                continue
+            is_set = list_filter.describe(self.cleaned_data)
+            if is_set:
                 rows = list_filter.filter_rows(rows, self.cleaned_data)
         return rows
 
     @property
     def controls(self) -> list[FilterControl]:
         """Return each filter with its bound fields, for the template."""
-        return [
-            FilterControl(
-                list_filter,
-                [self[name] for name in fields],
-                list_filter.describe(self.cleaned_data) if self.is_valid() else "",
-            )
-            for list_filter, fields in self.filters
-        ]
+        controls = []
+        for list_filter, fields in self.filters:
+            bound_fields = [self[name] for name in fields]
+            setting = list_filter.describe(self.cleaned_data) if self.is_valid() else ""
+            controls.append(FilterControl(list_filter, bound_fields, setting))
+        return controls
 
 
 @dataclass(frozen=True)

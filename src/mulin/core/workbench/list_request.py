@@ -84,11 +84,12 @@ class ListRequest:
     def filter_rows_by_key(self, rows: Rows, keys: Sequence[str]) -> Rows:
         """Keep the rows with these keys; none if a key is malformed."""
         key = self.listing.key
-        ticked = keys if key else []
+        if not key or not keys:
+            return rows.none() if isinstance(rows, QuerySet) else []
         if not isinstance(rows, QuerySet):
-            return [row for row in rows if ticked and str(resolve_attribute_path(row, key)) in ticked]
+            return [row for row in rows if str(resolve_attribute_path(row, key)) in keys]
         try:
-            return rows.filter(**{f"{key}__in": ticked}) if ticked else rows.none()
+            return rows.filter(**{f"{key}__in": keys})
         except (ValidationError, ValueError):
             return rows.none()
 
@@ -108,22 +109,26 @@ class ListRequest:
         page_rows = list(rows)
         prepared = listing.prepare(page_rows)
         cells = name_instances_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared])
-        return [
-            TableRow(
-                self.get_row_key(source),
-                list(zip(self.columns, row_cells, strict=True)),
-                bool(listing.urgent and listing.urgent(row)),
-                [
-                    self._build_cell_edit(source, column, cell)
-                    for column, cell in zip(self.columns, row_cells, strict=True)
-                ],
+
+        table_rows = []
+        for source, row, row_cells in zip(page_rows, prepared, cells, strict=True):
+            column_cells = list(zip(self.columns, row_cells, strict=True))
+            table_rows.append(
+                TableRow(
+                    key=self.get_row_key(source),
+                    cells=column_cells,
+                    urgent=bool(listing.urgent and listing.urgent(row)),
+                    edits=[self._build_cell_edit(source, column, cell) for column, cell in column_cells],
+                )
             )
-            for source, row, row_cells in zip(page_rows, prepared, cells, strict=True)
-        ]
+        return table_rows
 
     def _build_cell_edit(self, row: Any, column: Column, cell: Cell) -> CellEdit | None:
-        subject = column.editor.subject(row) if column.editor else None
-        if column.editor is None or subject is None:
+        if column.editor is None:
+            return None
+
+        subject = column.editor.subject(row)
+        if subject is None:
             return None
 
         query = {PARAMETER: FILL, FILL_COLUMN: column.name, self.listing.tick_name: self.get_row_key(row)}
@@ -217,9 +222,13 @@ class ListRequest:
         """Return each column with the URL that sorts by it and its `aria-sort` value."""
         headings = []
         for column in self.columns:
-            direction = {column.sort: "ascending", f"-{column.sort}": "descending"}.get(self.order or "none", "")
-            order = f"-{column.sort}" if direction == "ascending" else column.sort
-            headings.append((column, self.build_url(sort=order) if column.sort else "", direction))
+            if not column.sort:
+                headings.append((column, "", ""))
+            elif self.order == column.sort:
+                headings.append((column, self.build_url(sort=f"-{column.sort}"), "ascending"))
+            else:
+                direction = "descending" if self.order == f"-{column.sort}" else ""
+                headings.append((column, self.build_url(sort=column.sort), direction))
         return headings
 
     @property
@@ -265,7 +274,9 @@ class ListRequest:
             if isinstance(list_filter, SearchFilter) and not list_filter.storable
         ]
         remaining = set(self.build_query(*private)) & {*self.form.fields, COLUMNS}
-        return self.build_url(*private) if remaining and self.form.is_valid() else ""
+        if not remaining or not self.form.is_valid():
+            return ""
+        return self.build_url(*private)
 
     @property
     def other_parameters(self) -> list[tuple[str, str]]:
@@ -289,13 +300,22 @@ class ListRequest:
         ]
         if isinstance(listing.primary, Link):
             buttons.append((listing.primary, True))
-        return sorted(buttons, key=lambda button: button[1])
+
+        secondary_buttons = [(link, False) for link, is_primary in buttons if not is_primary]
+        primary_buttons = [(link, True) for link, is_primary in buttons if is_primary]
+        return [*secondary_buttons, *primary_buttons]
 
 
 def select_columns(columns: Sequence[Column], query: QueryDict) -> list[Column]:
     """Return the columns that a list's query shows: those that it names, or else the default ones."""
     chosen = query.getlist(COLUMNS)
-    return [column for column in columns if (column.name in chosen if column.group and chosen else column.shown)]
+
+    def is_shown(column: Column) -> bool:
+        if chosen and column.group:  # only a column in a group can be switched
+            return column.name in chosen
+        return column.shown
+
+    return [column for column in columns if is_shown(column)]
 
 
 def build_list_query(request: HttpRequest, *without: str) -> QueryDict:
