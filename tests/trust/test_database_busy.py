@@ -43,13 +43,9 @@ def lock_database() -> Iterator[None]:
         connection.cursor().execute("PRAGMA busy_timeout = 30")
     else:
         parameters = connection.get_connection_params()
-        other_connection = psycopg.connect(
-            **{
-                name: parameters[name]
-                for name in ("dbname", "user", "password", "host", "port")
-                if parameters.get(name)
-            }
-        )
+        names = ("dbname", "user", "password", "host", "port")
+        given_parameters = {name: parameters[name] for name in names if parameters.get(name)}
+        other_connection = psycopg.connect(**given_parameters)
         other_connection.execute("LOCK TABLE records_chain, voice_voice, access_attempt IN EXCLUSIVE MODE")
         connection.cursor().execute("SET lock_timeout = '30ms'")
 
@@ -67,7 +63,7 @@ def drop_connection() -> Iterator[None]:
 
     def record(**arguments: Any) -> Any:
         if connection.vendor == "sqlite":
-            connection.connection.set_progress_handler(lambda: 1, 1)
+            connection.connection.set_progress_handler(lambda: 1, 1)  # SQLite aborts when the handler returns non-zero
         else:
             connection.cursor().execute("SELECT pg_terminate_backend(pg_backend_pid())")
         return original_record_voice(**arguments)
@@ -78,42 +74,56 @@ def drop_connection() -> Iterator[None]:
     connection.close()
 
 
+def _find_text_between(text: str, start: str, end: str) -> str:
+    """Return what stands between the first `start` and the next `end`; nothing if `start` is missing."""
+    _before, _start, rest = text.partition(start)
+    between, _end, _after = rest.partition(end)
+    return between
+
+
 def read_carried_form(page: str) -> tuple[str, dict[str, str]]:
     """Return the address and the fields of the form that the page offers to send again."""
-    form = page.partition('<form method="post"')[2].partition("</form>")[0]
-    address = form.partition('action="')[2].partition('"')[0]
+    form = _find_text_between(page, '<form method="post"', "</form>")
+    address = _find_text_between(form, 'action="', '"')
     fields = {html.unescape(name): html.unescape(value) for name, value in HIDDEN.findall(form)}
     return html.unescape(address), fields
 
 
+def compute_checksums_without_attempts() -> dict[str, Any]:
+    return {table: value for table, value in compute_table_checksums().items() if table != "access_attempt"}
+
+
 @pytest.mark.parametrize("trouble", [lock_database, drop_connection])
-@pytest.mark.parametrize(("language", "said"), [("zh-hans", "已填内容仍保留"), ("en", "your answers have been kept")])
+@pytest.mark.parametrize(("language", "notice"), [("zh-hans", "已填内容仍保留"), ("en", "your answers have been kept")])
 def test_what_was_typed_is_sent_again_by_one_press(
-    world: World, trouble: Callable[[], Any], language: str, said: str
+    world: World, trouble: Callable[[], Any], language: str, notice: str
 ) -> None:
     client = Client(enforce_csrf_checks=True, raise_request_exception=False)
     client.cookies["language"] = language
     client.get("/say/")
     typed_fields = {"community": str(world.gh.pk), "words": WORDS, "kind": "idea", "name": "王阿姨", "key": "k1"}
-    checksums_before = {table: value for table, value in compute_table_checksums().items() if table != "access_attempt"}
+    checksums_before = compute_checksums_without_attempts()
     with trouble():
         response = client.post("/say/", {**typed_fields, "csrfmiddlewaretoken": client.cookies["csrf"].value})
 
     page = response.content.decode()
 
     assert response.status_code == 503
-    assert (response["Retry-After"], response["Cache-Control"]) == ("60", "private, no-store")
-    assert said in page
+    assert response["Retry-After"] == "60"
+    assert response["Cache-Control"] == "private, no-store"
+    assert notice in page
     assert html.escape(WORDS) in page
     assert "Traceback" not in page
-    assert {
-        table: value for table, value in compute_table_checksums().items() if table != "access_attempt"
-    } == checksums_before
+    assert compute_checksums_without_attempts() == checksums_before
 
     address, fields = read_carried_form(page)
     assert {name: fields[name] for name in typed_fields} == typed_fields
-    assert client.post(address, fields).status_code == 302
-    assert client.post(address, fields).status_code == 302, "the same form twice"
+
+    first_resend = client.post(address, fields)
+    second_resend = client.post(address, fields)
+
+    assert first_resend.status_code == 302
+    assert second_resend.status_code == 302, "the same form twice"
 
     voice = Voice.objects.select_related("words").get()
     assert voice.words.text == WORDS.replace("\r\n", "\n")
@@ -122,7 +132,9 @@ def test_what_was_typed_is_sent_again_by_one_press(
 
 def test_reading_goes_on_while_another_writes(world: World) -> None:
     with lock_database():
-        assert Client(raise_request_exception=False).get("/matters/").status_code == 200
+        response = Client(raise_request_exception=False).get("/matters/")
+
+    assert response.status_code == 200
 
 
 def test_carried_form_drops_secrets_keeps_files_and_says_so(world: World) -> None:
@@ -134,13 +146,19 @@ def test_carried_form_drops_secrets_keeps_files_and_says_so(world: World) -> Non
         files = {"photos": SimpleUploadedFile("x.jpg", build_jpeg())}
         report_response = client.post("/unit/say/", {"text": "水管换好了", "key": "k2", **files})
 
-    page = slip_response.content.decode()
+    slip_page = slip_response.content.decode()
+    _address, slip_fields = read_carried_form(slip_page)
 
-    assert (slip_response.status_code, read_carried_form(page)[1].get("number")) == (503, "GH-2026-000001-2")
-    assert "7K3Q9XHB" not in page
-    assert "密码和各类验证码不会保留" in page
-    assert read_carried_form(report_response.content.decode())[1]["text"] == "水管换好了"
-    assert "您选择的照片或文件已保留" in report_response.content.decode()
+    assert slip_response.status_code == 503
+    assert slip_fields.get("number") == "GH-2026-000001-2"
+    assert "7K3Q9XHB" not in slip_page
+    assert "密码和各类验证码不会保留" in slip_page
+
+    report_page = report_response.content.decode()
+    _address, report_fields = read_carried_form(report_page)
+
+    assert report_fields["text"] == "水管换好了"
+    assert "您选择的照片或文件已保留" in report_page
 
 
 def test_a_form_of_another_site_is_not_carried(rf: RequestFactory) -> None:
@@ -175,4 +193,7 @@ def test_a_program_is_told_in_its_own_format(world: World) -> None:
         response = Client(raise_request_exception=False).post(
             "/open311/v2/requests.json", {"api_key": key, "service_code": "clean", "description": "x", **INSIDE}
         )
-    assert (response.status_code, response.json()[0]["code"], response["Retry-After"]) == (503, 503, "60")
+
+    assert response.status_code == 503
+    assert response.json()[0]["code"] == 503
+    assert response["Retry-After"] == "60"

@@ -24,14 +24,15 @@ Row = tuple[type[Any], Any]
 
 def list_due_rows(category: RetentionCategory, now: datetime, **options: int) -> set[Row]:
     """Rows, and files that wait for a decision."""
-    return {
-        (type(row), row.pk if isinstance(row, Model) else row.uuid)
-        for row in retention.list_expired_rows(category, now=now, **options)
-    }
+    due_rows: set[Row] = set()
+    for row in retention.list_expired_rows(category, now=now, **options):
+        key = row.pk if isinstance(row, Model) else row.uuid
+        due_rows.add((type(row), key))
+    return due_rows
 
 
 def find_first_due_day(category: RetentionCategory, now: datetime) -> datetime | None:
-    """When the oldest of it is due."""
+    """Return the first day on which any of it is due, by a binary search over the days before and after `now`."""
     early = -YEARS.days
     late = YEARS.days
     if not list_due_rows(category, now + YEARS):
@@ -80,10 +81,11 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
 
             after = read_tables(due_rows)
             other_rows = before.keys() - due_rows
-            assert {row: before[row] for row in other_rows} == {row: after.get(row) for row in other_rows}, (
-                category.name
-            )
-            assert not SOAK or list(checks.run_integrity_checks()) == [], category.name
+            other_rows_before = {row: before[row] for row in other_rows}
+            other_rows_after = {row: after.get(row) for row in other_rows}
+            assert other_rows_before == other_rows_after, category.name
+            if SOAK:
+                assert list(checks.run_integrity_checks()) == [], category.name
 
     assert len(due_categories) > len(retention.list_data_categories()) / 2, "the samples hold too little"
 

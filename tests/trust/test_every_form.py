@@ -72,6 +72,10 @@ HOSTILE = {
 }
 
 
+def describe_server_error(response: HttpResponse) -> str:
+    return f"answers {response.status_code}" if response.status_code >= 500 else ""
+
+
 def attempt_form(ground: Ground, form: Form, sent: dict[str, object]) -> tuple[HttpResponse | None, str]:
     """Send the form and roll back; return the response and a description of any server fault."""
     with ground.undone():
@@ -80,7 +84,7 @@ def attempt_form(ground: Ground, form: Form, sent: dict[str, object]) -> tuple[H
         except Exception as fault:  # noqa: BLE001 - whatever it is, it is the finding
             frame = traceback.extract_tb(fault.__traceback__)[-1]
             return None, f"{fault!r:.200} at {frame.filename}:{frame.lineno}"
-    return response, f"answers {response.status_code}" if response.status_code >= 500 else ""
+    return response, describe_server_error(response)
 
 
 def list_text_field_names(form: Form) -> list[str]:
@@ -93,10 +97,15 @@ def resolve_route(path: str) -> str:
     return resolve(urlsplit(path).path).route
 
 
+def accepts_post(pattern: Any) -> bool:
+    rule = get_page_access(pattern)
+    return bool(rule) and "POST" in rule.methods
+
+
 def test_most_post_addresses_have_a_form_on_some_page(ground: Ground) -> None:
     """The walk sees the forms of the pages; what no page offers just now is tried with the names of all of them."""
     offered_routes = {resolve_route(form.action) for form in ground.posts()}
-    post_routes = {route for route, pattern in ALL if (rule := get_page_access(pattern)) and "POST" in rule.methods}
+    post_routes = {route for route, pattern in ALL if accepts_post(pattern)}
 
     assert len(offered_routes) > 50
     assert len(post_routes - offered_routes) < len(post_routes) / 3
@@ -106,7 +115,8 @@ def test_most_post_addresses_have_a_form_on_some_page(ground: Ground) -> None:
 def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground) -> None:
     """As the visitor who sees the form: without the token of her browser 403 and nothing written, with it no 403."""
     before = compute_table_checksums()
-    for form in {resolve_route(form.action): form for form in ground.posts()}.values():
+    one_form_by_route = {resolve_route(form.action): form for form in ground.posts()}
+    for form in one_form_by_route.values():
         client = build_client(form.cookies, enforce_csrf_checks=True)
         values = {name: value for name, value in build_form_values(form).items() if name != "csrfmiddlewaretoken"}
         response = client.post(form.action, values)
@@ -125,7 +135,9 @@ def assign_hostile_texts(names: list[str], shift: int) -> dict[str, str]:
     texts = list(HOSTILE.values())
     values = {name: texts[(index * 5 + shift) % len(texts)] for index, name in enumerate(names)}
     long_fields = [name for name, text in values.items() if text == HOSTILE["very long"]]
-    return values | dict.fromkeys(long_fields[1:], HOSTILE["five hundred"])
+    for name in long_fields[1:]:
+        values[name] = HOSTILE["five hundred"]
+    return values
 
 
 def check_hostile_texts(ground: Ground, turns: list[tuple[int, int]]) -> None:
@@ -133,10 +145,11 @@ def check_hostile_texts(ground: Ground, turns: list[tuple[int, int]]) -> None:
     faults = []
     for number, shift in turns:
         form = ground.forms[number]
-        all_texts = assign_hostile_texts(list_text_field_names(form), shift * 8 + number)
-        hostile_values = {
-            name: text for name, text in all_texts.items() if shift % 2 or form.fields[name].kind in TYPED
-        }
+        hostile_values = assign_hostile_texts(list_text_field_names(form), shift * 8 + number)
+        only_typed_fields = shift % 2 == 0
+        if only_typed_fields:
+            hostile_values = {name: text for name, text in hostile_values.items() if form.fields[name].kind in TYPED}
+
         _response, fault = attempt_form(ground, form, build_form_values(form, **hostile_values))
         if fault:
             excerpts = {name: text[:20] for name, text in hostile_values.items()}
@@ -163,10 +176,12 @@ def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
 
 @pytest.mark.soak
 def test_no_hostile_text_in_any_field(ground: Ground) -> None:
-    check_hostile_texts(ground, list(product(range(len(ground.forms)), range(2 * len(HOSTILE)))))
+    form_numbers = range(len(ground.forms))
+    shifts = range(2 * len(HOSTILE))
+    check_hostile_texts(ground, list(product(form_numbers, shifts)))
 
 
-def test_addresses_that_no_page_offers(ground: Ground) -> None:
+def test_no_hostile_post_to_an_address_that_no_page_offers_is_our_fault(ground: Ground) -> None:
     """POST to each of them as two who are let in, by turns, with every field name there is and hostile texts."""
     names = sorted({name for form in ground.posts() for name in list_text_field_names(form)})
     offered_routes = {resolve_route(form.action) for form in ground.posts()}
@@ -177,37 +192,45 @@ def test_addresses_that_no_page_offers(ground: Ground) -> None:
     visitors = [(cookies, build_client(cookies).get("/").wsgi_request.viewer) for cookies in ground.visitors()]
 
     for number, (route, pattern) in enumerate(ALL):
+        if not accepts_post(pattern) or route in offered_routes:
+            continue
+
         rule = get_page_access(pattern)
-        if rule and "POST" in rule.methods and route not in offered_routes:
-            url = build_url(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
-            admitted = [cookies for cookies, viewer in visitors if rule.admits(viewer)] or [{}]
-            for shift in range(len(admitted) if SOAK else 2):
-                cookies = admitted[(number + shift) % len(admitted)]
-                response, fault = attempt_form(
-                    ground, Form(url, url, "post", False, cookies), assign_hostile_texts(names, shift)
-                )
-                assert response is None or response.status_code != 413, url
-                if fault:
-                    faults.append(f"{url} {fault}")
+        url = build_url(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
+        admitted_cookies = [cookies for cookies, viewer in visitors if rule.admits(viewer)]
+        if not admitted_cookies:
+            admitted_cookies = [{}]  # a passer-by
+
+        turn_count = len(admitted_cookies) if SOAK else 2
+        for shift in range(turn_count):
+            cookies = admitted_cookies[(number + shift) % len(admitted_cookies)]
+            form = Form(page=url, action=url, method="post", multipart=False, cookies=cookies)
+            response, fault = attempt_form(ground, form, assign_hostile_texts(names, shift))
+            if response is not None:
+                assert response.status_code != 413, url  # too large a request is refused unread
+            if fault:
+                faults.append(f"{url} {fault}")
 
     assert not faults, "\n".join(faults)
 
 
 def list_hostile_urls(ground: Ground) -> Iterator[tuple[str, Cookies]]:
     """Each view with hostile arguments, in the path and behind the question mark."""
-    parameter_names = sorted(
-        {name for form in ground.forms if form.method == "get" for name in form.fields} | {"page", "next"}
-    )
+    get_forms = [form for form in ground.forms if form.method == "get"]
+    field_names = {name for form in get_forms for name in form.fields}
+    parameter_names = sorted(field_names | {"page", "next"})
     first_page_by_route = {resolve_route(page.path): page for page in reversed(ground.pages)}
     for number, page in enumerate(first_page_by_route.values()):
-        path = page.path.partition("?")[0]
+        path, _question_mark, _query = page.path.partition("?")
         query = {
             name: text.encode("utf-8", "surrogatepass")[:200]
             for name, text in assign_hostile_texts(parameter_names, number).items()
         }
         yield f"{path}?{urlencode(query)}", page.cookies
 
-        kinds = ("nul", "huge") if SOAK or number % 8 == 0 else ("huge",)  # `page` refuses a NUL for every view alike
+        # `page` refuses a NUL for every view alike, so every eighth view is enough.
+        tries_nul = SOAK or number % 8 == 0
+        kinds = ("nul", "huge") if tries_nul else ("huge",)
         for value in resolve(path).kwargs.values():
             if str(value) not in path:
                 continue
@@ -226,7 +249,7 @@ def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
         try:
             with transaction.atomic():
                 response = build_client(cookies).get(path)
-            fault = f"answers {response.status_code}" if response.status_code >= 500 else ""
+            fault = describe_server_error(response)
         except Exception as error:  # noqa: BLE001 - whatever it is, it is the finding
             fault = f"{error!r:.200}"
         if fault:
@@ -255,7 +278,8 @@ def is_refused(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
     page = response.content.decode()
     assert "This field" not in page, form
     assert 'id="errors"' in page or 'aria-invalid="true"' in page, form
-    assert not [name for name, text in typed.items() if html.escape(text) not in page], form
+    lost_fields = [name for name, text in typed.items() if html.escape(text) not in page]
+    assert not lost_fields, form
 
     return True
 
@@ -268,10 +292,11 @@ def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -
         text_fields = [
             field.name for field in form.fields.values() if field.kind in TYPED and not SECRET_NAMES.search(field.name)
         ]
-        if text_fields and is_refused(ground, form, {name: f"记号{name}甲乙<丙>" for name in text_fields}):
+        typed_texts = {name: f"记号{name}甲乙<丙>" for name in text_fields}
+        if typed_texts and is_refused(ground, form, typed_texts):
             refused_count += 1
         else:
-            is_refused(ground, form, {})
+            is_refused(ground, form, {})  # for its assertions; either answer is right
 
     assert refused_count > 15
 
@@ -285,17 +310,15 @@ def test_who_reads_an_old_version_does_not_overwrite_a_new_one(ground: Ground) -
             continue
 
         name = text_fields[0]
+        first_edit = f"{form.fields[name].value}一"
+        second_edit = f"{form.fields[name].value}二"
         with ground.undone():
-            first_response = submit_crawled_form(
-                form, build_form_values(form, **{name: f"{form.fields[name].value}一"})
-            )
+            first_response = submit_crawled_form(form, build_form_values(form, **{name: first_edit}))
             if first_response.status_code != 302:
                 continue
-            second_response = submit_crawled_form(
-                form, build_form_values(form, **{name: f"{form.fields[name].value}二"})
-            )
+            second_response = submit_crawled_form(form, build_form_values(form, **{name: second_edit}))
         assert second_response.status_code == 422, form
-        assert f"{form.fields[name].value}二" in second_response.content.decode(), form
+        assert second_edit in second_response.content.decode(), form
 
         checked_forms.append(form)
 
@@ -315,9 +338,8 @@ def test_whatever_is_typed_is_no_fault_of_ours(ground: Ground, data: st.DataObje
 
     changed_values = data.draw(st.dictionaries(st.sampled_from(names), LETTERS, min_size=1, max_size=3))
     omitted_names = data.draw(st.sets(st.sampled_from(names), max_size=1))
-    values = {
-        name: value for name, value in build_form_values(form, **changed_values).items() if name not in omitted_names
-    }
+    all_values = build_form_values(form, **changed_values)
+    values = {name: value for name, value in all_values.items() if name not in omitted_names}
     _response, fault = attempt_form(ground, form, values)
 
     assert not fault, f"{form} {fault}"

@@ -38,7 +38,8 @@ class Inline(HTMLParser):
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         attributes = dict(attrs)
-        if tag == "style" or (tag == "script" and "src" not in attributes):
+        is_inline_script = tag == "script" and "src" not in attributes
+        if tag == "style" or is_inline_script:
             self.found.append(f"<{tag}>")
 
         for name, value in attributes.items():
@@ -47,7 +48,9 @@ class Inline(HTMLParser):
             if name in {"href", "src", "action", "formaction", "data"}:
                 target = (value or "").strip().lower()
                 is_fetched = tag in FETCHED and attributes.get("rel") != "canonical"
-                if target.startswith(("javascript:", "data:", "vbscript:")) or (is_fetched and "//" in target):
+                is_code = target.startswith(("javascript:", "data:", "vbscript:"))
+                is_from_another_host = is_fetched and "//" in target
+                if is_code or is_from_another_host:
                     self.found.append(f"<{tag} {name}={value}>")
 
 
@@ -81,24 +84,41 @@ def test_the_walk_reaches_every_sampled_page_and_more(ground: Ground) -> None:
     assert len(ground.pages) > len(samples.PAGES)
 
     samples_and_pages = zip(samples.PAGES, ground.pages, strict=False)
-    assert not [str(sample) for sample, page in samples_and_pages if page.answer.status_code != sample.status]
+    unexpected_statuses = [
+        str(sample) for sample, page in samples_and_pages if page.answer.status_code != sample.status
+    ]
+    assert not unexpected_statuses
     assert len(ground.visitors()) >= 6
-    assert not [f"{page.path}: {page.answer.status_code}" for page in ground.pages if page.answer.status_code >= 500]
+
+    server_errors = [
+        f"{page.path}: {page.answer.status_code}" for page in ground.pages if page.answer.status_code >= 500
+    ]
+    assert not server_errors
 
 
 def test_every_page_carries_the_headers_and_nothing_inline(ground: Ground) -> None:
-    assert not {page.path: faults for page in ground.pages if (faults := list_header_faults(page.answer))}
+    faults_by_path = {}
+    for page in ground.pages:
+        if faults := list_header_faults(page.answer):
+            faults_by_path[page.path] = faults
+
+    assert not faults_by_path
 
 
 def test_pages_for_somebody_stay_in_no_cache(ground: Ground) -> None:
     """The computer at the counter is shared: the key Back shows nothing after signing out."""
-    signed_in = [page for page in ground.pages if not is_public_page(page.path) and page.answer.status_code == 200]
-    assert len(signed_in) > 20
-    assert not [page.path for page in signed_in if "no-store" not in page.answer.headers.get("Cache-Control", "")]
+    private_pages = [page for page in ground.pages if not is_public_page(page.path) and page.answer.status_code == 200]
+    cacheable_paths = [
+        page.path for page in private_pages if "no-store" not in page.answer.headers.get("Cache-Control", "")
+    ]
+
+    assert len(private_pages) > 20
+    assert not cacheable_paths
 
 
 def is_public_page(path: str) -> bool:
-    return resolve(path.partition("?")[0]).func.admission.everybody
+    bare_path, _question_mark, _query = path.partition("?")
+    return resolve(bare_path).func.admission.everybody
 
 
 def test_inline_content_and_missing_headers_are_detected() -> None:
@@ -112,6 +132,7 @@ def test_inline_content_and_missing_headers_are_detected() -> None:
 
 
 def list_error_responses(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str, int, HttpResponse]]:
+    """Provoke each kind of error, and yield its name, the expected status and the response."""
     client = Client(raise_request_exception=False)
     yield "host", 400, client.get("/", headers={"host": "evil.example"})
     yield "missing", 404, client.get("/there-is-no-such-page/")
@@ -138,11 +159,12 @@ def test_error_pages_too(ground: Ground, monkeypatch: pytest.MonkeyPatch) -> Non
         page = response.content.decode()
         assert response.status_code == code, name
         assert not list_header_faults(response), name
-        assert re.search(r"[一-龥]{4}", page), name
+        assert re.search(r"[一-龥]{4}", page), name  # words in Chinese
         assert "Traceback" not in page, name
         assert "secret detail" not in page, name
 
 
 def test_reading_changes_nothing(ground: Ground) -> None:
     """For the visitor of each page; `test_every_private_word.py` asks as others and compares every table."""
-    assert not {page.path: page.wrote for page in ground.pages if page.wrote - WRITTEN_BY_READING}
+    writing_pages = {page.path: page.wrote for page in ground.pages if page.wrote - WRITTEN_BY_READING}
+    assert not writing_pages

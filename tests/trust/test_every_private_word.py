@@ -18,7 +18,7 @@ from django.core.cache import cache
 from django.db.models import CharField, Model, Q, TextField
 from django.http import HttpResponseNotFound
 from django.test import Client
-from django.urls import resolve
+from django.urls import ResolverMatch, resolve
 from django.utils import timezone
 
 from mulin.apps.care.models import Emergency, Pair, Visit
@@ -59,18 +59,22 @@ THROUGH = {  # rows that are seen with another
     "worklog.Note": "writeup",
 }
 SCOUTS = {"colleague", "unit", "resident", "passer-by"}  # one of each kind, whose rows the samples are
-SIGN = re.compile(rb"88123\d{6}")
+SIGN = re.compile(rb"88123\d{6}")  # a number that `plant_markers` wrote
+
+
+def _resolve_path(path: str) -> ResolverMatch:
+    bare_path, _question_mark, _query = path.partition("?")
+    return resolve(bare_path)
 
 
 def _list_owners(text: Model) -> list[Model]:
     """The rows whose words a sealed text is."""
     owners: list[Model] = []
     for model in apps.get_models():
+        if model._meta.label in {"records.SealKey", "deliberation.Remark"}:
+            continue
         for field in model._meta.concrete_fields:
-            if field.related_model is type(text) and model._meta.label not in {
-                "records.SealKey",
-                "deliberation.Remark",
-            }:
+            if field.related_model is type(text):
                 owners += model._default_manager.filter(**{field.name: text})
 
     for petition in Petition.objects.all():  # only its entries point to its letters
@@ -98,17 +102,16 @@ def _may_read_indirectly(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - o
         case "people.Person":  # who hears her knows who speaks; who helps her, or arranges it, knows both
             voices = gate.filter_visible(Voice.objects.filter(speaker=row), viewer, "read")
             helps = gate.filter_visible(Help.objects.filter(Q(helper=row) | Q(served=row)), viewer, "read")
-            sign_ups = gate.filter_visible(
-                SignUp.objects.filter(person=row), viewer, "read"
-            )  # who runs it reads its list
-            loans = gate.filter_visible(Loan.objects.filter(person=row), viewer, "read")  # a keeper knows who borrows
-            own_record = Person.objects.filter(uuid__in=[viewer.person] if viewer.person else [])
+            # Who runs an activity reads its list, and a keeper knows who borrows.
+            sign_ups = gate.filter_visible(SignUp.objects.filter(person=row), viewer, "read")
+            loans = gate.filter_visible(Loan.objects.filter(person=row), viewer, "read")
+            own_uuids = [viewer.person] if viewer.person else []
+            own_record = Person.objects.filter(uuid__in=own_uuids)
             delegations = Delegation.objects.filter(
                 Q(principal=row, delegate__in=own_record) | Q(delegate=row, principal__in=own_record)
             )
-            return any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations)) or _sees_her_care(
-                row, viewer
-            )
+            sees_related_row = any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations))
+            return sees_related_row or _sees_her_care(row, viewer)
         case "places.Place":  # a door is read with whoever lives or spoke there
             voices = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
             return voices.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
@@ -144,20 +147,28 @@ def may_read(row: Any, viewer: Viewer) -> bool:
 
     person = getattr(row, "person", None)
     is_own_login = label == "access.Login" and viewer.ref == f"login:{row.uuid}"  # with the sentences she keeps
-    if is_own_login or (person and str(person.uuid) == viewer.person):  # her own copy holds everything about her
+    is_about_viewer = bool(person) and str(person.uuid) == viewer.person  # her own copy holds everything about her
+    if is_own_login or is_about_viewer:
         return True
 
-    is_visible = (
-        model in gate.get_registered_policies()
-        and gate.filter_visible(model._default_manager.filter(pk=row.pk), viewer, "read").exists()
-    )
-    return is_visible or _may_read_indirectly(row, viewer)
+    if model in gate.get_registered_policies():
+        visible_rows = gate.filter_visible(model._default_manager.filter(pk=row.pk), viewer, "read")
+        if visible_rows.exists():
+            return True
+
+    return _may_read_indirectly(row, viewer)
 
 
 def may_read_location(voice: Voice, viewer: Viewer) -> bool:
     """Whether the viewer works on the matter, and the reporter was told that the unit reads its location."""
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).first()
     return voice.for_unit and matter is not None and gate.has_permission(viewer, "work", matter)
+
+
+def may_read_column(row: Any, column: str, viewer: Viewer) -> bool:
+    if may_read(row, viewer):
+        return True
+    return column == "where" and may_read_location(row, viewer)
 
 
 def plant_markers() -> dict[bytes, tuple[Model, str]]:
@@ -169,7 +180,9 @@ def plant_markers() -> dict[bytes, tuple[Model, str]]:
             for column in columns:
                 sign = f"88123{len(planted):06}"
                 text = getattr(row, column)
-                marked_text = f'{text[:-2]}{sign}"}}' if text.endswith('"}') else sign  # some are the fields of a form
+                # Some columns hold the fields of a form as JSON; there the number goes at the end of the last value.
+                is_json = text.endswith('"}')
+                marked_text = text.removesuffix('"}') + sign + '"}' if is_json else sign
                 model._default_manager.filter(pk=row.pk).update(**{column: marked_text})
                 planted[sign.encode()] = (row, column)
 
@@ -179,9 +192,9 @@ def plant_markers() -> dict[bytes, tuple[Model, str]]:
 def _sign_in_by_card(name: str) -> Client:
     client = Client()
     issued = access.issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
+    response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
 
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
-
+    assert response.status_code == 302
     return client
 
 
@@ -216,7 +229,7 @@ def list_all_paths(ground: Ground) -> Iterator[str]:
     """Every page of the walk, and each further address once."""
     reached_routes = set()
     for page in ground.pages:
-        reached_routes.add(resolve(page.path.partition("?")[0]).route)
+        reached_routes.add(_resolve_path(page.path).route)
         yield page.path
 
     sample_world = SimpleNamespace(
@@ -229,7 +242,7 @@ def list_all_paths(ground: Ground) -> Iterator[str]:
 
 def list_admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]:
     """Those who get as far as the view; that the others learn nothing is `tests/project/test_url_access_by_role.py`."""
-    rule = vars(resolve(path.partition("?")[0]).func)["admission"]
+    rule = vars(_resolve_path(path).func)["admission"]
     return [visitor for visitor, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
 
 
@@ -239,23 +252,29 @@ def _read_markers(client: Client, path: str, fields: dict[str, object] | None) -
     assert response.status_code < 500, path
     assert response.status_code != 403, f"{path}: it would tell that there is something"
 
-    signs = set(SIGN.findall(b"".join(response) if response.streaming else response.content))  # type: ignore[arg-type]
-    return signs if signs or response.status_code == 200 else None
+    body = b"".join(response) if response.streaming else response.content  # type: ignore[arg-type]
+    signs = set(SIGN.findall(body))
+    if not signs and response.status_code != 200:
+        return None
+    return signs
 
 
 def read_markers_by_visitor(
     path: str, clients: dict[str, Client], sent: dict[str, object] | None
 ) -> dict[str, set[bytes] | None]:
     """What each reads there. Where the SCOUTS get the page and see no number, the others ask only in soak."""
-    markers = {
-        visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS and not SOAK
-    }
-    match = resolve(path.partition("?")[0])
+    markers: dict[str, set[bytes] | None] = {}
+    if not SOAK:
+        markers = {visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS}
+
+    match = _resolve_path(path)
     by_role = not match.kwargs and not vars(match.func)["admission"].everybody  # such as Today: another page for each
-    if by_role or any(markers.values()) or set() not in markers.values():
-        markers |= {
-            visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor not in markers
-        }
+    a_scout_saw_a_number = any(markers.values())
+    a_scout_got_a_clean_page = set() in markers.values()
+    if by_role or a_scout_saw_a_number or not a_scout_got_a_clean_page:
+        for visitor, client in clients.items():
+            if visitor not in markers:
+                markers[visitor] = _read_markers(client, path, sent)
     return markers
 
 
@@ -290,26 +309,29 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     cache.clear()
     before = compute_table_checksums()
 
+    # Who sees which number, and on which page first.
     viewers = {visitor: client.get("/").wsgi_request.viewer for visitor, client in all_clients.items()}
     sightings: dict[tuple[bytes, str], str] = {}
     for path in (*paths, *suggestion_requests):
-        clients = {
-            visitor: all_clients[visitor]
-            for visitor in list_admitted(path, viewers, method="POST" if path in suggestion_requests else "GET")
-        }
+        method = "POST" if path in suggestion_requests else "GET"
+        clients = {visitor: all_clients[visitor] for visitor in list_admitted(path, viewers, method=method)}
         for visitor, signs in read_markers_by_visitor(path, clients, suggestion_requests.get(path)).items():
-            for sign in planted.keys() & (signs or ()):
+            if signs is None:
+                continue
+            for sign in planted.keys() & signs:
                 sightings.setdefault((sign, visitor), path)
 
-    assert {table for table, value in compute_table_checksums().items() if value != before[table]} <= WRITTEN_BY_READING
+    changed_tables = {table for table, value in compute_table_checksums().items() if value != before[table]}
+    assert changed_tables <= WRITTEN_BY_READING
 
+    # Whether each of them may read what she saw.
     readers_by_column: dict[str, set[str]] = {}
     leaks: dict[str, str] = {}
     for (sign, visitor), path in sightings.items():
         row, column = planted[sign]
         column_label = f"{row._meta.label}.{column}"
         readers_by_column.setdefault(column_label, set()).add(visitor)
-        if not (may_read(row, viewers[visitor]) or (column == "where" and may_read_location(row, viewers[visitor]))):
+        if not may_read_column(row, column, viewers[visitor]):
             leaks.setdefault(f"{column_label} to {visitor}", path)
 
     assert not leaks, "\n".join(f"{column_label}: {path}" for column_label, path in leaks.items())
@@ -317,24 +339,21 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     assert len(readers_by_column) > 15, "a scan that sees nothing proves nothing"
     assert {"worker", "office", "resident", "unit"} <= readers_by_column["voice.CallRequest.text"]
     assert "worker" in readers_by_column["places.Place.name"]
-    assert "passer-by" not in {
-        visitor
-        for column_label in readers_by_column
-        if not column_label.startswith("records.")
-        for visitor in readers_by_column[column_label]
-    }
+    for column_label, readers in readers_by_column.items():
+        if not column_label.startswith("records."):
+            assert "passer-by" not in readers, column_label
 
 
 @pytest.mark.once
 def test_every_column_with_words_about_people_is_planted_or_has_a_reason() -> None:
     """A new table joins by being part of somebody's copy (`personal_data.register`)."""
-    text_columns = {
-        f"{label}.{column.name}"
-        for store in personal_data.list_personal_data_stores()
-        for label in set(store.covers) - PHONES
-        for column in apps.get_model(label)._meta.concrete_fields
-        if isinstance(column, CharField | TextField) and not column.choices and not MARKS.fullmatch(column.name)
-    }
+    text_columns = set()
+    for store in personal_data.list_personal_data_stores():
+        for label in set(store.covers) - PHONES:
+            for column in apps.get_model(label)._meta.concrete_fields:
+                is_free_text = isinstance(column, CharField | TextField) and not column.choices
+                if is_free_text and not MARKS.fullmatch(column.name):
+                    text_columns.add(f"{label}.{column.name}")
     planted = {f"{label}.{column}" for label, columns in PRIVATE.items() for column in columns}
 
     assert text_columns - planted == set(OPEN)

@@ -61,7 +61,14 @@ def pick_photo(colour: str = "olive") -> SimpleUploadedFile:
 
 
 def list_attachment_types(voice: Voice) -> list[str]:
-    return sorted(kind.partition("/")[0] for kind in voice.thread.attachments.values_list("content_type", flat=True))
+    """Return the main type of each attachment, such as "image"."""
+    content_types = voice.thread.attachments.values_list("content_type", flat=True)
+    return sorted(content_type.split("/")[0] for content_type in content_types)
+
+
+def resend_carried_form(client: Client, page: str, *, follow: bool = False) -> Any:
+    address, fields = read_carried_form(page)
+    return client.post(address, fields, follow=follow)
 
 
 def read_textareas(page: str) -> list[str]:
@@ -74,23 +81,25 @@ def test_words_photos_and_recording_outlast_two_failed_tries(
     world: World, outage: Callable[[], Any], *, signed_in: bool
 ) -> None:
     client, form_values = open_form(world, signed_in=signed_in)
+    files = {"photos": [pick_photo(), pick_photo("red")], "recording": build_recording_upload(build_wav())}
     with outage():
-        first_response = client.post(
-            "/say/",
-            form_values
-            | {"photos": [pick_photo(), pick_photo("red")], "recording": build_recording_upload(build_wav())},
-        )
+        first_response = client.post("/say/", form_values | files)
+    with outage():
+        second_response = resend_carried_form(client, first_response.text)
 
-    with outage():
-        second_response = client.post(*read_carried_form(first_response.text))
     for response in (first_response, second_response):
-        assert (response.status_code, read_textareas(response.text)) == (503, [WORDS])
+        assert response.status_code == 503
+        assert read_textareas(response.text) == [WORDS]
         assert "您的录音已保留" in response.text
         assert "您选择的照片或文件已保留" in response.text
-    assert client.post(*read_carried_form(second_response.text)).status_code == 302
+
+    third_response = resend_carried_form(client, second_response.text)
+    assert third_response.status_code == 302
 
     voice = Voice.objects.get()
-    assert (voice.words.text, voice.speaker) == (WORDS, world.wang if signed_in else None)
+    expected_speaker = world.wang if signed_in else None
+    assert voice.words.text == WORDS
+    assert voice.speaker == expected_speaker
     assert list_attachment_types(voice) == ["audio", "image", "image"]
 
 
@@ -106,25 +115,28 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         with lose_commit(nth, stored=stored) as commits:
             response = client.post("/say/", form_values | {"photos": pick_photo()})
 
-        if commits.seen < nth:
+        if commits.seen < nth:  # every commit of the request has been lost once
             break
 
         assert response.status_code == 503
         assert "暂时无法确认本次是否提交成功" in response.text
         assert "不会重复记录" in response.text
 
-        stored_despite_error += Voice.objects.count() == nth
-        receipt = client.post(*read_carried_form(response.text), follow=True)
+        # Each round adds one report, so there are `nth` if this one was stored.
+        if Voice.objects.count() == nth:
+            stored_despite_error += 1
+
+        receipt = resend_carried_form(client, response.text, follow=True)
         assert Voice.objects.count() == nth
 
         voice = Voice.objects.latest("pk")
         assert receipt.redirect_chain == [(f"/said/{voice.thread.number}/", 302)]
-        assert any(
-            receipts.is_receipt_secret_valid(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
-        )
+        possible_secrets = re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
+        assert any(receipts.is_receipt_secret_valid(voice, secret) for secret in possible_secrets)
         assert list_attachment_types(voice) == ["image"]
 
-    assert stored_despite_error >= (2 if stored else 1), "the report's own commit, and the session's after it"
+    expected_at_least = 2 if stored else 1
+    assert stored_despite_error >= expected_at_least, "the report's own commit, and the session's after it"
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -133,34 +145,37 @@ def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: Worl
     slip = intake.record_voice(by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door)
     thread = slip.voice.thread
     with transaction.atomic():
-        first, never_again = (
-            attachments.create_attachment(thread, build_jpeg(colour), role="photo", now=NOON)
-            for colour in ("red", "navy")
-        )
+        first = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
+        never_again = attachments.create_attachment(thread, build_jpeg("navy"), role="photo", now=NOON)
         transaction.set_rollback(True)
 
     second = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
+    committed_paths = {second.path}
     if erased:
         attachments.delete_attachment(second, by=world.worker, now=NOON)
+        committed_paths = set()
 
+    # The copy of the red photo stays at first, and is gone two hours later.
     last_written_at = max(file.modified for file in storage.list_files())
-    for hours, expected in ((0, {first.path, never_again.path}), (2, {never_again.path})):
+    for hours, left_over_paths in ((0, {first.path, never_again.path}), (2, {never_again.path})):
         now = last_written_at + timedelta(hours=hours)
         jobs.enqueue_job(retention_job.NAME, by=SYSTEM, now=now)
         while run_next_job(lambda now=now: now):
             pass
-        assert {file.name for file in storage.list_files()} == expected | (set() if erased else {second.path})
+        assert {file.name for file in storage.list_files()} == left_over_paths | committed_paths
 
 
 def test_her_last_report_of_the_day_still_gets_its_receipt(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rate_limit, "DAILY_LIMIT", 1)
     client, form_values = open_form(world)
 
-    assert [client.post("/say/", form_values | {"key": key}).status_code for key in ("k1", "k1", "k2")] == [
-        302,
-        302,
-        422,
-    ]
+    report = client.post("/say/", form_values | {"key": "k1"})
+    same_report_again = client.post("/say/", form_values | {"key": "k1"})
+    another_report = client.post("/say/", form_values | {"key": "k2"})
+
+    assert report.status_code == 302
+    assert same_report_again.status_code == 302
+    assert another_report.status_code == 422
     assert Voice.objects.count() == 1
 
 
@@ -176,24 +191,27 @@ def test_a_session_that_cannot_be_saved_is_answered_in_her_language(world: World
             break
         pages.append(response.text)
 
-    assert {"It will not be recorded twice" in page for page in pages} == {True}
+    assert pages
+    assert all("It will not be recorded twice" in page for page in pages)
 
 
 def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: Any) -> None:
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 200_000
     client, form_values = open_form(world)
     large_photos = [SimpleUploadedFile("a.jpg", build_jpeg() + bytes(60_000)) for _one in range(2)]
+    files = {"photos": large_photos, "recording": build_recording_upload(build_wav())}
     with refused():
-        page = client.post(
-            "/say/", form_values | {"photos": large_photos, "recording": build_recording_upload(build_wav())}
-        ).text
+        page = client.post("/say/", form_values | files).text
+
     assert "您的录音已保留" in page
     assert "您选择的照片或文件已保留" not in page
     assert "如需提交，请重新选择" in page
     assert re.search(r'<input[^>]* type="file" name="photos"[^>]* multiple>', page)
 
     address, fields = read_carried_form(page)
-    assert client.post(address, fields | {"photos": pick_photo()}).status_code == 302
+    response = client.post(address, fields | {"photos": pick_photo()})
+
+    assert response.status_code == 302
     assert list_attachment_types(Voice.objects.get()) == ["audio", "image"]
 
 
@@ -203,15 +221,22 @@ def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: Worl
     kept_recording = re.findall(r'name="recording_kept" value="([^"]+)"', refusal.text)[0]
     with refused():
         page = client.post("/say/", form_values | {"recording_kept": kept_recording}).text
-    assert (read_textareas(page), "您的录音已保留" in page) == ([WORDS], True)
-    assert client.post(*read_carried_form(page)).status_code == 302
+
+    assert read_textareas(page) == [WORDS]
+    assert "您的录音已保留" in page
+
+    response = resend_carried_form(client, page)
+
+    assert response.status_code == 302
     assert list_attachment_types(Voice.objects.get()) == ["audio"]
 
 
 @pytest.mark.parametrize("damaged", ["", "photos:a.jpg:image%2Fjpeg:A", "photos:a.jpg::照片"])
 def test_a_damaged_carried_file_is_a_bad_request(world: World, damaged: str) -> None:
     client, form_values = open_form(world)
-    assert client.post("/say/", form_values | {"unsent_file_0": damaged}).status_code == 400
+    response = client.post("/say/", form_values | {"unsent_file_0": damaged})
+
+    assert response.status_code == 400
     assert not Voice.objects.exists()
 
 
@@ -219,7 +244,9 @@ def test_form_without_a_key_does_not_promise_to_be_stored_once(world: World) -> 
     client, form_values = open_form(world, key="")
     with refused():
         page = client.post("/say/", form_values).text
-    assert ("不会重复记录" in page, "确认是否已成功" in page) == (False, True)
+
+    assert "不会重复记录" not in page
+    assert "确认是否已成功" in page
 
 
 @pytest.mark.parametrize("signed_in", [False, True])
@@ -240,31 +267,40 @@ def test_a_write_that_reached_a_standby_is_no_fault_of_ours(rf: RequestFactory) 
     try:
         raise InternalError from psycopg.errors.ReadOnlySqlTransaction()  # noqa: TRY301 - as Django wraps it
     except InternalError:
-        assert errors.handle_server_error(rf.post("/say/", {"words": WORDS})).status_code == 503
+        response = errors.handle_server_error(rf.post("/say/", {"words": WORDS}))
+
+    assert response.status_code == 503
 
 
 @pytest.mark.postgresql
 def test_a_connection_to_a_standby_is_not_kept_and_one_to_the_primary_is(world: World) -> None:
     client, form_values = open_form(world)
     make_read_only()
+    first_response = client.post("/say/", form_values)
+    second_response = client.post("/say/", form_values)
 
-    assert [client.post("/say/", form_values).status_code for _try in range(2)] == [503, 302]
+    assert first_response.status_code == 503
+    assert second_response.status_code == 302
 
     primary_connection = connection.connection
     client.get("/matters/")
-    assert primary_connection is connection.connection is not None
+    assert connection.connection is not None
+    assert connection.connection is primary_connection
 
 
 def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
     options = build_database_settings("postgresql://db1,db2/m?keepalives_idle=7")["OPTIONS"]
-    assert [options[name] for name in ("connect_timeout", "tcp_user_timeout", "keepalives_idle")] == [3, 10_000, "7"]
+
+    assert options["connect_timeout"] == 3
+    assert options["tcp_user_timeout"] == 10_000
+    assert options["keepalives_idle"] == "7"
 
 
 @pytest.mark.parametrize("stored", [True, False])
 @pytest.mark.parametrize("nth", [1, 2, 4], ids=["taking", "first step", "last step"])
 def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored: bool) -> None:
     counting_job.register_counting_job()
-    counting_job.enqueue_counting_job()
+    counting_job.enqueue_counting_job(rows=9)
     with lose_commit(nth, stored=stored) as commits:
         try:
             run_next_job(timezone.now)
@@ -273,7 +309,8 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
     assert commits.seen == nth
 
     run_next_job(lambda: timezone.now() + timedelta(minutes=3))
-    assert (Job.objects.get().state, counting_job.list_row_counts()) == (State.DONE, [1] * 9)
+    assert Job.objects.get().state == State.DONE
+    assert counting_job.list_row_counts() == [1] * 9
 
 
 @pytest.mark.parametrize("outage", [refused, standby])
@@ -281,7 +318,7 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
     outage: Callable[[], Any], monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     counting_job.register_counting_job()
-    counting_job.enqueue_counting_job(3)
+    counting_job.enqueue_counting_job(rows=3)
     trouble = outage()
     rests = count(1)
 
@@ -303,4 +340,5 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
     worker.run_worker_loop(Rests())
 
     assert "the tick failed" in caplog.messages
-    assert (Job.objects.get().state, counting_job.list_row_counts()) == (State.DONE, [1, 1, 1, 1])
+    assert Job.objects.get().state == State.DONE
+    assert counting_job.list_row_counts() == [1, 1, 1, 1]  # the job's three rows and the tick's

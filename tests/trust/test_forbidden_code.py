@@ -61,38 +61,54 @@ def is_built_at_runtime(node: ast.AST) -> bool:
     return isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in {"format", "join"}
 
 
-def list_forbidden_code(text: str, where: str) -> Iterator[str]:  # noqa: C901, PLR0912 - a list of what is refused
+def _list_call_faults(call: ast.Call, where: str) -> Iterator[str]:
+    dotted_name = get_dotted_name(call.func)
+    name = dotted_name.split(".")[-1]
+    takes_built_text = bool(call.args) and is_built_at_runtime(call.args[0])
+    runs_sql = name in {"execute", "executemany", "raw", "RawSQL", "extra"}
+    may_build_sql = where.startswith(("engines/", "bench/", *SQL))
+
+    if runs_sql and takes_built_text and not may_build_sql:
+        yield "SQL put together"
+    if name in {"RawSQL", "extra"}:
+        yield name
+    if dotted_name in DANGEROUS:
+        yield dotted_name
+    if name in {"mark_safe", "SafeString", "SafeText"} and where not in SAFE:
+        yield name
+    if name == "format_html" and takes_built_text:
+        yield "format_html of a text put together"
+    if any(keyword.arg == "shell" and getattr(keyword.value, "value", False) for keyword in call.keywords):
+        yield "shell"
+
+
+def _list_import_faults(statement: ast.Import | ast.ImportFrom) -> set[str]:
+    names = {alias.name for alias in statement.names}
+    if isinstance(statement, ast.ImportFrom) and statement.module:
+        names.add(statement.module)
+    return {"pickle", "marshal", "shelve", "telnetlib", "ftplib"} & names
+
+
+def _get_identifier(node: ast.Name | ast.Attribute | ast.alias) -> str:
+    if isinstance(node, ast.Attribute):
+        return node.attr
+    return node.name if isinstance(node, ast.alias) else node.id
+
+
+def list_forbidden_code(text: str, where: str) -> Iterator[str]:
     for node in list_nodes(text):
         if not isinstance(node, CHECKED_NODES):
             continue
 
         location = f"{where}:{node.lineno}"
         if isinstance(node, ast.Call):
-            name = get_dotted_name(node.func).rpartition(".")[2]
-            may_not_build_sql = not where.startswith(("engines/", "bench/", *SQL))
-            runs_sql = name in {"execute", "executemany", "raw", "RawSQL", "extra"}
-            if runs_sql and node.args and may_not_build_sql and is_built_at_runtime(node.args[0]):
-                yield f"{location} SQL put together"
-
-            if name in {"RawSQL", "extra"}:
-                yield f"{location} {name}"
-            if get_dotted_name(node.func) in DANGEROUS:
-                yield f"{location} {get_dotted_name(node.func)}"
-            if name in {"mark_safe", "SafeString", "SafeText"} and where not in SAFE:
-                yield f"{location} {name}"
-            if name == "format_html" and node.args and is_built_at_runtime(node.args[0]):
-                yield f"{location} format_html of a text put together"
-            if any(word.arg == "shell" and getattr(word.value, "value", False) for word in node.keywords):
-                yield f"{location} shell"
+            for fault in _list_call_faults(node, where):
+                yield f"{location} {fault}"
         elif isinstance(node, ast.Import | ast.ImportFrom):
-            names = {getattr(node, "module", "") or "", *(alias.name for alias in node.names)}
-            for module in {"pickle", "marshal", "shelve", "telnetlib", "ftplib"} & names:
+            for module in _list_import_faults(node):
                 yield f"{location} {module}"
-
-        if isinstance(node, ast.Name | ast.Attribute | ast.alias):
-            word = getattr(node, "attr", "") or getattr(node, "name", "") or getattr(node, "id", "")
-            if word == "csrf_exempt" and where not in TOKENLESS:
-                yield f"{location} csrf_exempt"
+        elif _get_identifier(node) == "csrf_exempt" and where not in TOKENLESS:
+            yield f"{location} csrf_exempt"
 
 
 @pytest.mark.once
@@ -115,7 +131,7 @@ def test_nothing_dangerous_in_any_module() -> None:
         "format_html(f'<b>{x}')", "Voice.objects.extra(where=[x])",
     ],
 )  # fmt: skip
-def test_each_would_be_seen(line: str) -> None:
+def test_each_kind_of_forbidden_code_is_detected(line: str) -> None:
     assert list(list_forbidden_code(line, "apps/new/views.py"))
 
 
@@ -143,26 +159,27 @@ def list_ungated_queries(text: str, where: str) -> Iterator[str]:
         calls = [node for node in ast.walk(function) if isinstance(node, ast.Call)]
         called_names = {get_dotted_name(call.func) for call in calls}
         is_guarded = any(name.startswith("gate.") or name.endswith(VIEWER_CHECKS) for name in called_names)
-        gated_call_ids = {
-            id(call.args[0]) for call in calls if call.args and get_dotted_name(call.func).startswith("gate.")
-        }
+        if is_guarded:
+            continue
+
         for call in calls:
-            parts = get_dotted_name(call.func).split(".")
-            lists_all_rows = len(parts) == 3 and parts[1] == "objects" and parts[2] in {"all", "order_by"}
-            if (
-                lists_all_rows
-                and parts[0] in list_gated_model_names()
-                and not is_guarded
-                and id(call) not in gated_call_ids
-            ):
-                yield f"{where}:{call.lineno} {get_dotted_name(call.func)}"
+            dotted_name = get_dotted_name(call.func)
+            model_name, _dot, query = dotted_name.partition(".")
+            lists_all_rows = query in {"objects.all", "objects.order_by"}
+            if lists_all_rows and model_name in list_gated_model_names():
+                yield f"{where}:{call.lineno} {dotted_name}"
+
+
+def is_page_module(path: Path) -> bool:
+    folder_and_module_names = {*path.relative_to(SOURCE).parts, path.stem}
+    return bool({"views", "desk"} & folder_and_module_names)
 
 
 def test_no_page_lists_rows_past_the_gate() -> None:
     assert {"Voice", "Matter", "Person", "Attachment"} <= list_gated_model_names()
-    assert all(hasattr(gate.Viewer, name[1:]) for name in VIEWER_CHECKS)
+    assert all(hasattr(gate.Viewer, name.removeprefix(".")) for name in VIEWER_CHECKS)
 
-    pages = [path for path in list_modules() if {"views", "desk"} & {*path.relative_to(SOURCE).parts, path.stem}]
+    pages = [path for path in list_modules() if is_page_module(path)]
     assert len(pages) > 250
 
     faults = [
@@ -171,10 +188,14 @@ def test_no_page_lists_rows_past_the_gate() -> None:
         for fault in list_ungated_queries(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
     ]
     assert not faults, "\n".join(faults)
-    assert list(list_ungated_queries("def page(request):\n    return Voice.objects.all()", "x"))
-    assert not list(
-        list_ungated_queries("def page(v):\n    return gate.filter_visible(Voice.objects.all(), v, 'list')", "x")
-    )
+
+
+def test_a_list_past_the_gate_is_detected() -> None:
+    ungated_page = "def page(request):\n    return Voice.objects.all()"
+    gated_page = "def page(v):\n    return gate.filter_visible(Voice.objects.all(), v, 'list')"
+
+    assert list(list_ungated_queries(ungated_page, "x"))
+    assert not list(list_ungated_queries(gated_page, "x"))
 
 
 def test_every_app_of_ours_is_read() -> None:

@@ -43,9 +43,25 @@ def list_later_migrations() -> list[Path]:
     return [path for path in sorted(SOURCE.rglob("migrations/0*.py")) if not path.name.startswith("0001")]
 
 
-def read_keyword_text(call: ast.Call, word: str) -> str:
-    value = next((keyword.value for keyword in call.keywords if keyword.arg == word), None)
+def find_keyword_value(call: ast.Call, name: str) -> ast.expr | None:
+    return next((keyword.value for keyword in call.keywords if keyword.arg == name), None)
+
+
+def read_keyword_text(call: ast.Call, name: str) -> str:
+    value = find_keyword_value(call, name)
     return str(value.value) if isinstance(value, ast.Constant) else ""
+
+
+def fits_old_rows(field: ast.expr | None) -> bool:
+    """Return whether a new field needs no value in the rows that are there, or brings one."""
+    if not isinstance(field, ast.Call):
+        return False
+
+    field_class = getattr(field.func, "attr", "")
+    options = {keyword.arg for keyword in field.keywords}
+    if field_class == "ManyToManyField" or options & {"null", "default", "db_default"}:
+        return True
+    return field_class in {"CharField", "TextField"} and "blank" in options  # old rows get ""
 
 
 def list_risky_operations(text: str) -> Iterator[str]:
@@ -56,17 +72,10 @@ def list_risky_operations(text: str) -> Iterator[str]:
 
         name = node.func.attr
         if name in TAKES_AWAY:
-            yield f"{name} {read_keyword_text(node, 'name') or read_keyword_text(node, 'old_name')}"
-        elif name in {"AddField", "AlterField"}:
-            field = next((keyword.value for keyword in node.keywords if keyword.arg == "field"), None)
-            options = {keyword.arg for keyword in field.keywords} if isinstance(field, ast.Call) else set()
-            is_many_to_many = isinstance(field, ast.Call) and getattr(field.func, "attr", "") == "ManyToManyField"
-            is_text = isinstance(field, ast.Call) and getattr(field.func, "attr", "") in {"CharField", "TextField"}
-            has_value_for_old_rows = options & {"null", "default", "db_default"} or (
-                is_text and "blank" in options
-            )  # old rows get ""
-            if name == "AddField" and not is_many_to_many and not has_value_for_old_rows:
-                yield f"{name} {read_keyword_text(node, 'name')}"
+            target = read_keyword_text(node, "name") or read_keyword_text(node, "old_name")
+            yield f"{name} {target}"
+        elif name == "AddField" and not fits_old_rows(find_keyword_value(node, "field")):
+            yield f"{name} {read_keyword_text(node, 'name')}"
 
 
 @pytest.mark.django_db
@@ -108,5 +117,6 @@ def test_a_later_migration_takes_nothing_away_unseen() -> None:
         ("migrations.CreateModel(name='X', fields=[('id', models.BigAutoField())])", False),
     ],
 )
-def test_each_would_be_seen(line: str, seen: bool) -> None:  # noqa: FBT001
-    assert bool(list(list_risky_operations(line))) is seen
+def test_each_kind_of_risky_operation_is_detected(line: str, seen: bool) -> None:  # noqa: FBT001
+    is_reported = bool(list(list_risky_operations(line)))
+    assert is_reported is seen
