@@ -32,6 +32,8 @@ Cause = Setback.Cause
 DependencyKey = tuple[type[Model], int | None]  # a model and a primary key
 SETBACK_KIND = kinds.NotificationKind("setback", at_once=True)
 TIME_TO_HANDLE = timedelta(days=2)
+_UUID_BYTES = 16
+_MAX_TITLE_LENGTH = 200  # that of `Setback.title`
 
 
 @dataclass(frozen=True)
@@ -136,7 +138,7 @@ def get_dependency_key(row: Model) -> DependencyKey:
 def format_setback_reference(key: str) -> str:
     """Return the reference under which people are notified that an appointment cannot be kept."""
     digest = hashlib.sha256(key.encode()).digest()
-    return private_notices.format_arrangement_reference("BG", UUID(bytes=digest[:16]))
+    return private_notices.format_arrangement_reference("BG", UUID(bytes=digest[:_UUID_BYTES]))
 
 
 def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
@@ -219,12 +221,20 @@ def _refresh_setback(
 
 
 def _build_setback_columns(arrangement: Arrangement) -> dict[str, str]:
-    return {"title": arrangement.title[:200], "url": arrangement.url, "place_path": arrangement.place_path}
+    return {
+        "title": arrangement.title[:_MAX_TITLE_LENGTH],
+        "url": arrangement.url,
+        "place_path": arrangement.place_path,
+    }
 
 
 def _is_setback_outdated(setback: Setback, arrangement: Arrangement) -> bool:
     has_changed = any(getattr(setback, name) != value for name, value in _build_setback_columns(arrangement).items())
-    return arrangement.obstacle is None or has_changed or any(_diff_setback_messages(setback, arrangement))
+    if arrangement.obstacle is None or has_changed:
+        return True
+
+    outdated_ids, missing_messages = _diff_setback_messages(setback, arrangement)
+    return bool(outdated_ids or missing_messages)
 
 
 def _sync_setback_row(watch: ArrangementWatch, arrangement: Arrangement, now: datetime) -> Setback | None:
@@ -238,9 +248,10 @@ def _sync_setback_row(watch: ArrangementWatch, arrangement: Arrangement, now: da
             setback.delete()
         return None
 
+    handle_by = min(arrangement.day, today + TIME_TO_HANDLE)
     obstacle_columns = {
         "cause": arrangement.obstacle.cause,
-        "due_on": max(today, min(arrangement.day, today + TIME_TO_HANDLE)),
+        "due_on": max(today, handle_by),
         "handled_at": None,
     }
     setback, _created = locked_setbacks.get_or_create(
@@ -267,17 +278,28 @@ def _get_recipient_key(message: Notification) -> int | str:
 def _list_people_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
     """Return the people who were sent an event's date after a warning about it, and may think it is lifted."""
     warned_at = {_get_recipient_key(message): message.done_at for message in warnings if message.done_at}
-    is_to_warned_people = Q(person__in={warning.person_id for warning in warnings}) | Q(
-        number__in={warning.number for warning in warnings}
-    )
+    person_ids = {warning.person_id for warning in warnings}
+    numbers = {warning.number for warning in warnings}
+    is_to_warned_people = Q(person__in=person_ids) | Q(number__in=numbers)
 
     date_messages = Notification.objects.filter(is_to_warned_people, link=link, outcome__in=DELIVERED_OUTCOMES)
     date_messages = date_messages.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
 
-    delivery_times = (
-        (person_id or number, at) for person_id, number, at in date_messages.values_list("person", "number", "done_at")
-    )
-    return {key for key, at in delivery_times if at and at > warned_at.get(key, at)}
+    invited_keys: set[int | str] = set()
+    for person_id, number, delivered_at in date_messages.values_list("person", "number", "done_at"):
+        key = person_id or number
+        if delivered_at and key in warned_at and delivered_at > warned_at[key]:
+            invited_keys.add(key)
+    return invited_keys
+
+
+def _list_setback_addressees(arrangement: Arrangement, *, is_warning: bool) -> list[tuple[str, Addressee]]:
+    """Return everybody to notify about an appointment, each with their app; those who have left get no warning."""
+    people = [person for person in arrangement.people() if not (is_warning and person.left_on)]
+    people.sort(key=attrgetter("pk"))
+    addressees = [(direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people]
+    addressees.extend(arrangement.others())
+    return addressees
 
 
 def _diff_setback_messages(
@@ -289,33 +311,31 @@ def _diff_setback_messages(
     about = format_setback_reference(arrangement.key)
     messages = list(Notification.objects.filter(about=about).order_by("pk"))
     # An all-clear is owed for any warning that may have arrived, including one from an earlier setback.
-    relevant_messages = [
-        message for message in messages if not warning or message.done_at is None or message.at >= setback.since
-    ]
+    relevant_messages = messages
+    if warning:
+        relevant_messages = [message for message in messages if message.done_at is None or message.at >= setback.since]
     if not (relevant_messages or warning):
         return [], []
 
     text = wording.text if wording else ""
-    heard_messages = [
-        message
-        for message in relevant_messages
-        if message.outcome in DELIVERED_OUTCOMES or (not warning and message.announced_at and message.text != text)
-    ]
+
+    def may_have_arrived(message: Notification) -> bool:
+        is_attempted_warning = not warning and message.announced_at is not None and message.text != text
+        return message.outcome in DELIVERED_OUTCOMES or is_attempted_warning
+
+    heard_messages = list(filter(may_have_arrived, relevant_messages))
     known_texts = {_get_recipient_key(message): message.text for message in heard_messages}
     if warning and known_texts and arrangement.link:
         known_texts |= dict.fromkeys(_list_people_invited_after_warning(heard_messages, arrangement.link), "")
 
-    people = [person for person in arrangement.people() if not (warning and person.left_on)]
-    people.sort(key=attrgetter("pk"))
-    addressees = [(direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people]
-    addressees.extend(arrangement.others())
-
+    addressees = _list_setback_addressees(arrangement, is_warning=bool(warning))
     details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=arrangement.link)
     missing_messages = {}
     for app, draft in addressees:
         new_message = actions.build_notification(app, draft, about, text, details)
         key = _get_recipient_key(new_message)
-        if wording and (warning or key in known_texts) and known_texts.get(key) != text:
+        is_owed = warning or key in known_texts  # an all-clear goes only to those who may have been warned
+        if wording and is_owed and known_texts.get(key) != text:
             missing_messages[key] = draft, new_message
 
     outdated_ids = []

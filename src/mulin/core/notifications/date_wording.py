@@ -133,7 +133,8 @@ def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = F
     until = format_chinese_datetime(ends)
     if ends.date() == starts.date():
         # On the same day, repeat neither the date, which ends with the weekday in brackets, nor the part of the day.
-        end_time = until.partition("）")[2].replace("下午12点", "中午12点")
+        _day, _bracket, end_time = until.partition("）")
+        end_time = end_time.replace("下午12点", "中午12点")
         until = end_time.removeprefix(_name_part_of_day(starts))
 
     return f"{format_chinese_datetime(starts)}到{until}"
@@ -145,7 +146,8 @@ def _format_time_slot_briefly(slot: Slot, *, end: bool = True) -> str:
     if not (end and slot.ends):
         return format_brief_time(slot.starts)
     start_day_text = format_brief_time(slot.starts.astimezone(ZONE).date())
-    return f"{format_brief_time(slot.starts)}-{format_brief_time(slot.ends).removeprefix(start_day_text)}"
+    end_text = format_brief_time(slot.ends).removeprefix(start_day_text)
+    return f"{format_brief_time(slot.starts)}-{end_text}"
 
 
 def _join_unique_texts(separator: str, texts: Iterable[str]) -> str:
@@ -157,7 +159,8 @@ def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: C
         (later.starts - earlier.starts, later.over_at - earlier.over_at) == (WEEK, WEEK)
         for earlier, later in pairwise(slots)
     )
-    if is_weekly and len(slots) > LISTED_AT_MOST and separator == "、":
+    are_all_meant = separator == "、"  # not alternatives, which are joined with 或
+    if is_weekly and len(slots) > LISTED_AT_MOST and are_all_meant:
         last_day = slots[-1].starts.astimezone(ZONE).date()
         return f"{format_slot(slots[0])}起每星期，到{format_chinese_date(last_day)}为止"
     return _join_unique_texts(separator, map(format_slot, slots))
@@ -165,21 +168,23 @@ def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: C
 
 def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, now: datetime) -> _Sentence | None:
     known_slots = [slot for slot in belief.known if slot]
-    current_slot = belief.holds if belief.holds and belief.holds.over_at > now else None
-    if current_slot is None:
-        cancelled_slots = [slot for slot in known_slots if slot.over_at > now and slot != belief.holds]
+    current_slot = belief.holds
+    if current_slot is None or current_slot.over_at <= now:
+        cancelled_slots = [slot for slot in known_slots if slot.over_at > now and slot != current_slot]
         return _Sentence(style.off, TemplateKind.CANCELLED, was=cancelled_slots) if cancelled_slots else None
 
     other_times = [slot for slot in known_slots if (slot.starts, slot.ends) != (current_slot.starts, current_slot.ends)]
     if other_times:
-        return _Sentence(style.moved, TemplateKind.MOVED, other_times, [current_slot])
+        return _Sentence(style.moved, TemplateKind.MOVED, was=other_times, when=[current_slot])
 
     other_places = [slot for slot in known_slots if slot != current_slot]
     if other_places:
-        return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, other_places, [current_slot])
+        return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, was=other_places, when=[current_slot])
 
     if belief.known == (current_slot,):
-        return _Sentence(style.moved, TemplateKind.MOVED, known_slots, [current_slot]) if style.asks_again else None
+        if not style.asks_again:
+            return None
+        return _Sentence(style.moved, TemplateKind.MOVED, was=known_slots, when=[current_slot])
 
     phrase = style.kept if style.kept and belief.back else style.new
     return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
@@ -191,6 +196,7 @@ def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Senten
     sentences_by_key: dict[object, _Sentence] = {}
     for index, sentence in enumerate(sorted_sentences):
         place = sentence.when[0].place if sentence.when else ""
+        # A moved date gets a key of its own, so it is never merged.
         key: object = index if sentence.form is TemplateKind.MOVED else (sentence.phrase, place)
 
         merged_sentence = sentences_by_key.setdefault(key, sentence)
@@ -226,13 +232,16 @@ def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWording
         when=_format_time_slot_list(sentence.when, "、", partial(_format_time_slot_briefly, end=names_end)),
         **placeholders,
     )
-    return re.sub(r" +([，。、])", r"\1", long_text).strip(), short_text
+    long_text = re.sub(r" +([，。、])", r"\1", long_text).strip()  # a time in digits brings spaces around it
+    return long_text, short_text
 
 
 def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
     """Build the short version of a date-change message; its template fields are filled only for a single date."""
     sentence = sentences[0]
-    if len(sentences) > 1 or sentence.count > 1 or len({slot.starts for slot in sentence.was}) > 1:
+    has_several_dates = len(sentences) > 1 or sentence.count > 1
+    has_several_former_times = len({slot.starts for slot in sentence.was}) > 1
+    if has_several_dates or has_several_former_times:
         return ShortMessage(news, title=title, note=note)
 
     slot = (sentence.when or sentence.was)[0]
@@ -270,7 +279,8 @@ def compose_date_message(
 
     sentences = _merge_date_change_sentences(single_sentences)
     for sentence in sentences:
-        if style.all_off and nothing_left and not sentence.when and sentence.count > LISTED_AT_MOST:
+        cancels_long_series = not sentence.when and sentence.count > LISTED_AT_MOST
+        if style.all_off and nothing_left and cancels_long_series:
             sentence.phrase = style.all_off
             sentence.was = sentence.was[:1]
 

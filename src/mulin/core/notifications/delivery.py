@@ -31,7 +31,8 @@ log = logging.getLogger(__name__)
 
 def schedule_delivery_if_due(now: datetime) -> None:
     """Enqueue the delivery job if a message is ready outside quiet hours; at most one job a minute."""
-    if rules.skip_quiet_hours(now) == now and _list_pending_gateway_messages().filter(ready_at__lte=now).exists():
+    is_quiet_hour = rules.skip_quiet_hours(now) != now
+    if not is_quiet_hour and _list_pending_gateway_messages().filter(ready_at__lte=now).exists():
         jobs.enqueue_job(JOB_NAME, by=SYSTEM, now=now, key=f"{JOB_NAME}:{now:%Y-%m-%dT%H:%M}")
 
 
@@ -58,7 +59,9 @@ def _group_rows_into_messages(notifications: list[Notification]) -> list[list[No
     groups: dict[object, list[Notification]] = {}
     for notification in notifications:
         is_sent_apart = notification.way in templated_channels or notification.about in confidential_numbers
-        subject = (notification.about or notification.pk) if is_sent_apart else None
+        subject = None
+        if is_sent_apart:
+            subject = notification.about or notification.pk
         groups.setdefault((notification.person_id, notification.way, subject), []).append(notification)
     return list(groups.values())
 
@@ -79,7 +82,8 @@ def deliver_notifications(work: JobRun) -> None:
 
 def _claim_notifications_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
     """Count a send attempt and schedule the next, so that no other process takes the rows and a crash loses none."""
-    if rules.skip_quiet_hours(now) != now:
+    is_quiet_hour = rules.skip_quiet_hours(now) != now
+    if is_quiet_hour:
         return []
 
     # Read the rows again: a message that was withdrawn or rerouted meanwhile must not be sent.
@@ -110,9 +114,9 @@ def _claim_notifications_for_sending(group: list[Notification], now: datetime) -
         notification.ready_at = rules.compute_retry_time(now, notification.tries)
 
     Notification.objects.bulk_update(claimed_notifications, ["tries", "ready_at"])
-    Notification.objects.filter(pk__in=[notification.pk for notification in claimed_notifications]).update(
-        announced_at=now
-    )
+    claimed_ids = [notification.pk for notification in claimed_notifications]
+    # Set in the database only: the objects keep the earlier time, which `_send_message_group` may have to restore.
+    Notification.objects.filter(pk__in=claimed_ids).update(announced_at=now)
     return claimed_notifications
 
 
@@ -123,9 +127,8 @@ def _compose_gateway_messages(
     address = _get_recipient_address(notifications[0])
     message = compose_gateway_message(notifications, address)
     # Confidential content never goes by SMS. The concealed message is not whole, so a worker follows up.
-    if notifications[0].way == Channel.SMS and confidential.find_confidential_numbers(
-        {notification.about for notification in notifications}
-    ):
+    subjects = {notification.about for notification in notifications}
+    if notifications[0].way == Channel.SMS and confidential.find_confidential_numbers(subjects):
         return [(notifications, backends.fit_message_to_backend(gateway, conceal_message_content(message)))]
 
     combined_message = backends.fit_message_to_backend(gateway, message)
@@ -189,9 +192,8 @@ def _record_send_result(notifications: list[Notification], message: Message, now
     sent_notifications = [
         notification for notification in notifications if message.whole and notification.about not in blocked_subjects
     ]
-    _fall_back_to_call_or_visit(
-        [notification for notification in notifications if notification not in sent_notifications], now
-    )
+    left_to_worker = [notification for notification in notifications if notification not in sent_notifications]
+    _fall_back_to_call_or_visit(left_to_worker, now)
     if sent_notifications:
         _filter_pending_notifications(sent_notifications).update(ready_at=now)
         delivery_records.mark_notifications_delivered(

@@ -67,6 +67,8 @@ def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingSta
     require(payload["room"], _("请填写会议地点。"))
     require(payload.get("entitled", 0) >= 0, _("应到人数不能小于 0。"))
 
+    material_by = date.fromisoformat(payload["material_by"]) if payload.get("material_by") else None
+    sitting = state.sitting + 1 if is_next_sitting else state.sitting
     is_rescheduled = is_next_sitting or (state.starts_at is not None and starts_at != state.starts_at)
     new_state = replace(
         state,
@@ -79,8 +81,8 @@ def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingSta
         notice=payload["notice"],
         procedure=_parse_payload_procedure(payload),
         entitled=payload.get("entitled", 0),
-        material_by=date.fromisoformat(payload["material_by"]) if payload.get("material_by") else None,
-        sitting=state.sitting + is_next_sitting,
+        material_by=material_by,
+        sitting=sitting,
         opened_at=None,
         chair="" if is_next_sitting else state.chair,
         notices=() if is_rescheduled else state.notices,
@@ -119,7 +121,8 @@ def apply_agenda_item_added(state: MeetingState, entry: MeetingEntry) -> Meeting
 
     about = payload["about"]
     purpose = payload.get("purpose", "")
-    require(not about or all(item.about != about for item in state.items.values()), _("该事项已列入议题。"))
+    is_on_agenda = bool(about) and any(item.about == about for item in state.items.values())
+    require(not is_on_agenda, _("该事项已列入议题。"))
     require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
 
     item = AgendaItemState(
@@ -204,12 +207,14 @@ def apply_invitation_sent(state: MeetingState, entry: MeetingEntry) -> MeetingSt
     """Add the invitation of an office holder or a unit to a meeting's state."""
     require_meeting_not_over(state)
     payload = entry.payload
-    require(bool(payload["office"]) != bool(payload["unit"]), _("请选择任职人员或单位。"))
+    names_exactly_one = bool(payload["office"]) != bool(payload["unit"])
+    require(names_exactly_one, _("请选择任职人员或单位。"))
+
     invitation = InvitationState(payload["office"], payload["unit"])
-    require(
-        all((other.office, other.unit) != (invitation.office, invitation.unit) for other in state.invited.values()),
-        _("已邀请，无需重复邀请。"),
+    is_invited = any(
+        (other.office, other.unit) == (invitation.office, invitation.unit) for other in state.invited.values()
     )
+    require(not is_invited, _("已邀请，无需重复邀请。"))
     return replace(state, invited={**state.invited, payload["invited"]: invitation})
 
 

@@ -52,17 +52,16 @@ def render_staff_procedure_list(
     ]
 
     query = f"?place={place.code}" if place else ""
+
+    def build_name_cell(row: ProcedureRow) -> Cell:
+        return Cell(row.name, href=reverse("meetings:procedure", args=[row.code]) + query, note=row.summary)
+
     listing = Listing(
         title=TITLE,
         subtitle=place.title if place else "",
         rows=procedure_rows,
         columns=[
-            Column(
-                _("规程"),
-                lambda row: Cell(
-                    row.name, href=reverse("meetings:procedure", args=[row.code]) + query, note=row.summary
-                ),
-            ),
+            Column(_("规程"), build_name_cell),
             Column(_("类别"), "group"),
             Column(_("要求"), "summary", shown=False),
         ],
@@ -70,6 +69,24 @@ def render_staff_procedure_list(
         export=Export(NOBODY),
     )
     return serve_list(request, listing)
+
+
+def _build_version_history(context: Mapping[str, Any], place_code: str) -> list[TimelineItem]:
+    """Return a timeline item for each version of a procedure, newest first; the original one has no date."""
+    versions = [version for version, _last_day in context["versions"]]
+    history = []
+    for version in versions:
+        is_original = version is versions[-1]
+        is_current = version == context["current"]
+        item = TimelineItem(
+            at=None if is_original else version.starts_on,
+            title=_("初始版本") if is_original else _("修订生效"),
+            who=_("现行") if is_current else "",
+            href=f"?version={version.starts_on.isoformat()}&place={place_code}",
+            icon="book-open",
+        )
+        history.append(item)
+    return history
 
 
 def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) -> HttpResponse:
@@ -82,26 +99,12 @@ def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) 
     if context["may_call"]:
         links.append(Link(_("按此规程新建会议"), f"{reverse('meetings:new')}?way={procedure.code}", "plus"))
     if context["may_differ"]:
-        links.append(
-            Link(
-                _("修改本社区规程"), reverse("meetings:local_figures", args=[procedure.code, place_code]), "pencil-line"
-            )
-        )
+        local_url = reverse("meetings:local_figures", args=[procedure.code, place_code])
+        links.append(Link(_("修改本社区规程"), local_url, "pencil-line"))
     if context["may_change"]:
         links.append(Link(_("修改规程"), reverse("meetings:change_procedure", args=[procedure.code]), "pencil-line"))
 
-    versions = [version for version, _last_day in context["versions"]]
-    first_version = versions[-1]
-    history = [
-        TimelineItem(
-            None if version is first_version else version.starts_on,
-            _("初始版本") if version is first_version else _("修订生效"),
-            _("现行") if version == context["current"] else "",
-            href=f"?version={version.starts_on.isoformat()}&place={place_code}",
-            icon="book-open",
-        )
-        for version in versions
-    ]
+    history = _build_version_history(context, place_code)
     query = f"?place={place_code}" if place_code else ""
     record = Record(
         title=procedure.name,

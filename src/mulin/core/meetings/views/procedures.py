@@ -71,7 +71,7 @@ def list_procedures_page(request: Request) -> HttpResponse:
 
 def _list_rule_versions_or_404(code: str, place: Place | None) -> list[Any]:
     versions = list_rule_versions(code, place.path if place else "")
-    if not versions or getattr(versions[0], "steps", None):
+    if not versions or getattr(versions[0], "steps", None):  # one with `steps` is a sequence of other procedures
         raise Http404
     return versions
 
@@ -85,6 +85,7 @@ def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
     relevant_overrides = [
         override for override in overrides if override.starts_on > today or override == current_by_place[override.place]
     ]
+    # An override without figures ends the one before it.
     return list(dict.fromkeys(override.place for override in relevant_overrides if override.figures != "{}"))
 
 
@@ -101,13 +102,14 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     if meeting_number:
         meetings = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
         meeting = gate.get_visible_or_404(meetings, viewer, "read", thread__number=meeting_number)
-        version_day = meeting.procedure.partition("@")[2]  # stored as code@day
+        _code, _at_sign, version_day = meeting.procedure.partition("@")
         place = meeting.place if meeting.place.kind in COMMUNITIES else None
     else:
         place = _find_requested_community(request)
 
-    versions = _list_rule_versions_or_404(code, place)
-    current_version = next((version for version in versions if version.starts_on <= today), versions[-1])
+    versions = _list_rule_versions_or_404(code, place)  # newest first
+    original_version = versions[-1]
+    current_version = next((version for version in versions if version.starts_on <= today), original_version)
     chosen_version = next(
         (version for version in versions if version.starts_on.isoformat() == version_day), current_version
     )
@@ -125,7 +127,9 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         procedure = replace(meeting_rules, sources=matching_sources if is_same_edition else {})
 
     earlier_versions = [version for version in versions if version.starts_on < chosen_version.starts_on]
+    # Each version ends on the day before the next one starts; the newest has no end.
     last_days = [None, *(later_version.starts_on - timedelta(days=1) for later_version in versions[:-1])]
+    may_differ = place and viewer.can(kind.verb, place.path) and chosen_version.held_in in ("", place.kind)
     context = {
         "procedure": procedure,
         "figures": list(kind.figures(procedure, earlier_versions)),
@@ -134,11 +138,11 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         "differing": _list_communities_with_overrides(code, today),
         "current": current_version,
         "versions": list(zip(versions, last_days, strict=True)),
-        "since": chosen_version.starts_on if chosen_version != versions[-1] else None,
+        "since": chosen_version.starts_on if chosen_version != original_version else None,
         "kind": kind,
         "may_call": kind is rule_kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
         "may_change": viewer.can_somewhere(VERB),
-        "may_differ": place and viewer.can(kind.verb, place.path) and chosen_version.held_in in ("", place.kind),
+        "may_differ": may_differ,
     }
     if _may_manage_procedures(request):
         return render_staff_procedure_record(request, context)
@@ -176,12 +180,11 @@ def _serve_procedure_form(request: Request, procedure: Any, place: Place | None)
             "kept": old_rules_note,
         },
     )
+    earliest_start = max(procedure.starts_on, to_local_date(now))
     action = Action(
         _("修改规程"),
         save_procedure_rule_values,
-        partial(
-            ProcedureForm, procedure=procedure, initial={"starts_on": max(procedure.starts_on, to_local_date(now))}
-        ),
+        partial(ProcedureForm, procedure=procedure, initial={"starts_on": earliest_start}),
         note=old_rules_note or _("修改内容和依据会公开。已安排的会议仍按原规程。"),
         button=_("保存并公布"),
         intro="meetings/procedure_intro.html",
@@ -193,8 +196,8 @@ def _serve_procedure_form(request: Request, procedure: Any, place: Place | None)
 @declare_page_access(verb=VERB, post=True)
 def edit_procedure(request: Request, code: str) -> HttpResponse:
     """Show and handle the form that changes a meeting procedure's rules for the whole sub-district."""
-    newest_version = _list_rule_versions_or_404(code, None)[0]
-    return _serve_procedure_form(request, newest_version, None)
+    newest_version = _list_rule_versions_or_404(code, place=None)[0]
+    return _serve_procedure_form(request, newest_version, place=None)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -203,7 +206,7 @@ def edit_local_procedure(request: Request, code: str, community: str) -> HttpRes
     place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
 
-    newest_version = _list_rule_versions_or_404(code, None)[0]
+    newest_version = _list_rule_versions_or_404(code, place=None)[0]
     if newest_version.held_in not in ("", place.kind):
         raise Http404
 

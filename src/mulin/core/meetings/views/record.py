@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from functools import partial
 from typing import Any
@@ -110,14 +110,17 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
     else:
         call_label = _("安排会议")
 
+    is_scheduled = is_active and meeting.starts_at
+    is_rating = procedure and procedure.supervisor_chairs
+    # By step: whether it is offered, its label, URL name, icon and menu group.
     pages = {
         "call": (is_upcoming, call_label, "meetings:call", "calendar-days", preparation_group),
         "agenda": (is_active, _("新增议题"), "meetings:item", "plus", preparation_group),
         "roll": (progress.wants_roll, _("应到名单"), "meetings:roll", "list-checks", preparation_group),
         "invite": (is_active, _("邀请参会"), "meetings:invitations", "send", preparation_group),
-        "posted": (is_active and meeting.starts_at, _("张贴通知"), "meetings:posted", "megaphone", preparation_group),
-        "room": (is_active and meeting.starts_at, _("进入会场"), "deliberation:room", "door-open", other_group),
-        "rate": (procedure and procedure.supervisor_chairs, _("民主评议计票"), "governance:rate", "vote", other_group),
+        "posted": (is_scheduled, _("张贴通知"), "meetings:posted", "megaphone", preparation_group),
+        "room": (is_scheduled, _("进入会场"), "deliberation:room", "door-open", other_group),
+        "rate": (is_rating, _("民主评议计票"), "governance:rate", "vote", other_group),
         "public": (True, _("预览公开页面"), "deliberation:meeting", "eye", other_group),
         "cancel": (is_upcoming, _("取消会议"), "meetings:cancel", "circle-x", other_group),
     }
@@ -130,7 +133,7 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
 
 def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datetime) -> list[Link]:
     """Return the link that finishes a meeting in one form or, once it is over, to its photos and record."""
-    url = reverse("worklog:event", args=[meeting.thread.number, 0])
+    url = reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": 0})
     if meeting.kind == Meeting.Kind.MEDIATION:
         return []
     if state.phase in rules.HELD_PHASES:
@@ -162,9 +165,8 @@ def _find_next_meeting_step(
     if progress.step == "room" and meeting.starts_at:
         day = to_local_date(meeting.starts_at)
         if day > today:
-            return MeetingNextStep(
-                link, _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}, waits=True
-            )
+            text = _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}
+            return MeetingNextStep(link, text, waits=True)
 
     texts = {
         "call": _("确定会议的时间和地点。"),
@@ -202,7 +204,9 @@ def _build_meeting_record_context(
     is_active = _is_meeting_upcoming_or_open(progress)
 
     threads = queries.get_visible_threads_by_number([item.about for item in state.items.values()], viewer)
-    subjects = {order: (subject, obstacles) for order, _item, subject, obstacles in progress.subjects if is_active}
+    subjects = {}
+    if is_active:
+        subjects = {order: (subject, obstacles) for order, _item, subject, obstacles in progress.subjects}
     agenda = [
         (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
     ]
@@ -236,7 +240,7 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's staff record: steps, agenda, invitees and history."""
     meeting = get_managed_meeting_or_404(request, number)
     if not meeting.thread.public and not get_requested_action(request):
-        return redirect("worklog:event", number, 0)
+        return redirect("worklog:event", number=number, order=0)
 
     now = timezone.now()
     progress = queries.build_meeting_progress(meeting, now=now)
@@ -251,8 +255,9 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
         next_step = _find_next_meeting_step(meeting, progress, step_links, to_local_date(now)) or app_step
 
     build_context = partial(_build_meeting_record_context, request, meeting, progress, extensions, next_step)
+    subject = replace(build_meeting_subject(meeting), context=build_context)
     record = Record(
-        **vars(build_meeting_subject(meeting)) | {"context": build_context},
+        **vars(subject),
         template="meetings/record.html",
         dated=meeting,
         group_post=number if meeting.thread.public else "",

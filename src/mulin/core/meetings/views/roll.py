@@ -51,6 +51,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 TITLE = gettext_lazy("应到名单")
 EDITABLE_STATES = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.INQUORATE})
+_MAX_SEARCH_LENGTH = 120
 
 
 def _collect_people_to_add_to_roll(
@@ -71,11 +72,12 @@ def _collect_people_to_add_to_roll(
         for name, person, phone in pasted_names
     ]
     if cleaned_data.get("last"):
-        lines += [
-            actions.NewRollLine(line.capacity, line.person, line.name, line.affected, line.named, of_age=True)
-            for line in previous_roll
-            if line.name != ERASED_NAME and not (line.person and line.person.left_on)
-        ]
+        for line in previous_roll:
+            has_left = line.person and line.person.left_on
+            if line.name != ERASED_NAME and not has_left:
+                lines.append(
+                    actions.NewRollLine(line.capacity, line.person, line.name, line.affected, line.named, of_age=True)
+                )
 
     return lines
 
@@ -92,7 +94,7 @@ def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.Meet
     """Serve the form that adds people to a roll: by search, pasted, a whole group or the previous roll."""
     by = request.viewer
     now = timezone.now()
-    search_text = request.GET.get("q", "")[:120]
+    search_text = request.GET.get("q", "")[:_MAX_SEARCH_LENGTH]
     previous_roll = list_previous_meeting_roll(meeting) if meeting.procedure else []
 
     def add_people(form: AddToRollForm) -> str:
@@ -155,27 +157,26 @@ def _build_roll_member_name_cell(line: Listed) -> Cell:
     if line.person is None:
         return Cell(line.name, note=_("未关联居民档案，请另行通知"))
     tags = ((_("已迁出或去世"), "warm"),) if line.person.left_on else ()
-    return Cell(line.name, note=_("来宾") if line.person.guest else line.person.place.title, tags=tags)
+    note = _("来宾") if line.person.guest else line.person.place.title
+    return Cell(line.name, note=note, tags=tags)
 
 
 def _build_roll_columns(meeting: Meeting, viewer: Viewer) -> list[Column]:
     def build_roll_line_url(url_name: str, line: Listed) -> str:
         return reverse(url_name, args=[meeting.thread.number, line.uuid])
 
+    def build_capacity_cell(line: Listed) -> Cell:
+        tags = ((_("利害相关"), "gold"),) if line.affected else ()
+        return Cell(line.get_capacity_display(), tags=tags)
+
+    def build_publish_name_cell(line: Listed) -> Cell:
+        text = _("公布") if line.named else _("不公布")
+        return Cell(text, href=build_roll_line_url("meetings:publish_name", line))
+
     return [
         Column(_("姓名"), _build_roll_member_name_cell, sort="name"),
-        Column(
-            _("身份"),
-            lambda line: Cell(line.get_capacity_display(), tags=((_("利害相关"), "gold"),) if line.affected else ()),
-            sort="capacity",
-        ),
-        Column(
-            _("公布姓名"),
-            lambda line: Cell(
-                _("公布") if line.named else _("不公布"), href=build_roll_line_url("meetings:publish_name", line)
-            ),
-            sort="named",
-        ),
+        Column(_("身份"), build_capacity_cell, sort="capacity"),
+        Column(_("公布姓名"), build_publish_name_cell, sort="named"),
         Column(_("电话"), lambda line: build_call_cell(line.person, viewer)),
         Column(
             _("操作"),
