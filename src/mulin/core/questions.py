@@ -34,6 +34,7 @@ LONGEST_LABEL = 200
 MAX_LONG_QUESTIONS = 5  # budgets and lists of statements; each takes much of a page
 MAX_NUMBER_ANSWER = 1_000_000
 MOST_DIGITS = 20  # typed in one go; longer ones are no ticks
+_MAX_QUOTED_LENGTH = 20  # of typed text in an error message
 
 Values = dict[str, list[int]]
 
@@ -123,8 +124,7 @@ def require_valid_question(question: Question, earlier_questions: Sequence[Quest
         if len(set(question.options)) != len(question.options):
             raise Refusal(_("选项不能重复。"))
 
-    has_two_distinct_ends = question.kind == SCALE and len(question.ends) == len({*question.ends} - {""}) == 2
-    require(has_two_distinct_ends or not question.ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
+    _require_valid_scale_ends(question)
     if question.kind == BUDGET:
         require(question.rule in {TICKS, SHARES}, _("请选择计票规则。"))
         amounts.validate_costed_options(
@@ -137,21 +137,31 @@ def require_valid_question(question: Question, earlier_questions: Sequence[Quest
             long_count < MAX_LONG_QUESTIONS,
             _("预算分配题和观点表态题合计最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
         )
+        require(not question.when, _("该题型须向所有人显示，不能设置显示条件。"))
 
-    require(not (question.when and question.kind in {BUDGET, AGREE}), _("该题型须向所有人显示，不能设置显示条件。"))
     if question.most > len(question.options):
         raise Refusal(_("最多可选项数不能超过选项总数。"))
 
     _require_valid_question_dependency(question, earlier_questions)
 
 
+def _require_valid_scale_ends(question: Question) -> None:
+    if question.ends:
+        has_two_distinct_ends = len(question.ends) == 2 and len(set(question.ends) - {""}) == 2
+        require(question.kind == SCALE and has_two_distinct_ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
+
+
 def _require_valid_question_dependency(question: Question, earlier_questions: Sequence[Question]) -> None:
-    if question.when:
-        earlier_question = next((other for other in earlier_questions if other.key == question.when), None)
-        if earlier_question is None or earlier_question.kind not in {ONE, MANY, SCALE}:
-            raise Refusal(_("显示条件只能关联前面的选择题。"))
-        if not question.among or not set(question.among) <= set(range(1, earlier_question.top + 1)):
-            raise Refusal(_("请填写关联题目选中哪些选项时显示本题。"))
+    if not question.when:
+        return
+
+    earlier_question = next((other for other in earlier_questions if other.key == question.when), None)
+    if earlier_question is None or earlier_question.kind not in {ONE, MANY, SCALE}:
+        raise Refusal(_("显示条件只能关联前面的选择题。"))
+
+    are_its_options = all(1 <= number <= earlier_question.top for number in question.among)
+    if not question.among or not are_its_options:
+        raise Refusal(_("请填写关联题目选中哪些选项时显示本题。"))
 
 
 def format_condition_options(earlier: Question, among: Sequence[int]) -> str:
@@ -163,7 +173,10 @@ def format_condition_options(earlier: Question, among: Sequence[int]) -> str:
 
 def is_question_asked(question: Question, values: Mapping[str, Sequence[int]]) -> bool:
     """Return whether a conditional question applies, given the earlier answers."""
-    return not question.when or bool(set(question.among) & set(values.get(question.when, ())))
+    if not question.when:
+        return True
+    earlier_answer = values.get(question.when, ())
+    return any(number in question.among for number in earlier_answer)
 
 
 def parse_natural_number(text: str) -> int | None:
@@ -205,11 +218,15 @@ def _list_digit_splits(digits: str, top: int) -> list[list[str]]:
     """
     if not digits:
         return [[]]
-    first_lengths = [
-        length for length in (1, 2) if length <= len(digits) and digits[0] != "0" and int(digits[:length]) <= top
-    ]
-    splits = [[digits[:length], *rest] for length in first_lengths for rest in _list_digit_splits(digits[length:], top)]
-    return [split for split in splits if len(set(split)) == len(split)]
+    if digits.startswith("0"):
+        return []
+
+    splits = []
+    for length in (1, 2):
+        first = digits[:length]
+        if len(first) == length and int(first) <= top:
+            splits += [[first, *rest] for rest in _list_digit_splits(digits[length:], top) if first not in rest]
+    return splits
 
 
 def _split_unspaced_option_numbers(digits: str, top: int) -> list[str]:
@@ -232,7 +249,8 @@ def _refuse_ambiguous_range(text: str, top: int) -> None:
             continue
 
         first, last = ends
-        if first >= 1 and first + 1 < last <= top:
+        has_options_between = last - first > 1
+        if first >= 1 and last <= top and has_options_between:
             message = _("无法判断是 %(first)s 和 %(last)s，还是 %(first)s 至 %(last)s。请输入 %(two)s 或 %(all)s。")
             whole_range = " ".join(map(str, range(first, last + 1)))
             raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": whole_range})
@@ -242,25 +260,27 @@ def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[
     """Parse chosen or typed option numbers, with any separator or, where unambiguous, with none."""
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
-    if question.kind in {*MULTI_SELECT_KINDS, RANK}:
+    takes_several = question.kind in {*MULTI_SELECT_KINDS, RANK}
+    if takes_several:
         _refuse_ambiguous_range(parsing.normalize_input(text), question.top)
 
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
-    if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and question.top <= 9:
+    is_one_run_of_digits = len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1
+    has_one_digit_options = question.top <= 9
+    was_typed = isinstance(raw, str)
+    if is_one_run_of_digits and has_one_digit_options:
         pieces = list(pieces[0])
-    elif (
-        isinstance(raw, str) and question.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip())
-    ):
+    elif was_typed and takes_several and re.fullmatch(r"\d{2,}", text.strip()):
         pieces = _split_unspaced_option_numbers(text.strip(), question.top)
 
-    parsed_numbers = [parse_natural_number(piece) for piece in pieces]
-    for piece, number in zip(pieces, parsed_numbers, strict=True):
+    numbers = []
+    for piece in pieces:
+        number = parse_natural_number(piece)
         if number is None or not 1 <= number <= question.top:
-            raise Refusal(
-                _("“%(typed)s”不是有效的选项序号，请输入 1 至 %(top)s。") % {"typed": piece[:20], "top": question.top}
-            )
+            message = _("“%(typed)s”不是有效的选项序号，请输入 1 至 %(top)s。")
+            raise Refusal(message % {"typed": piece[:_MAX_QUOTED_LENGTH], "top": question.top})
+        numbers.append(number)
 
-    numbers = [number for number in parsed_numbers if number is not None]
     if len(set(numbers)) != len(numbers):
         raise Refusal(_("选项序号重复。"))
 
@@ -278,7 +298,8 @@ def _parse_agree_disagree_answers(question: Question, raw: str | Sequence[str]) 
         message = _("共 %(n)s 条观点，已输入 %(typed)s 位。每条请输入一个数字：1 同意，2 不同意，3 说不好，0 未填。")
         raise Refusal(message % {"n": question.top, "typed": len(text)})
 
-    return [int(digit) for digit in text] if text.strip("0") else []
+    is_skipped = all(digit == "0" for digit in text)
+    return [] if is_skipped else [int(digit) for digit in text]
 
 
 def parse_question_answer(question: Question, raw: str | Sequence[str]) -> list[int]:
@@ -290,9 +311,10 @@ def parse_question_answer(question: Question, raw: str | Sequence[str]) -> list[
         text = raw if isinstance(raw, str) else " ".join(raw)
         if not text.strip():
             return []
-        number = parse_natural_number(text.strip().removesuffix(question.unit) if question.unit else text)
+        number_text = text.strip().removesuffix(question.unit) if question.unit else text
+        number = parse_natural_number(number_text)
         if number is None or number > MAX_NUMBER_ANSWER:
-            raise Refusal(_("无法识别“%(typed)s”，请填写整数，如 3。") % {"typed": text.strip()[:20]})
+            raise Refusal(_("无法识别“%(typed)s”，请填写整数，如 3。") % {"typed": text.strip()[:_MAX_QUOTED_LENGTH]})
         return [number]
 
     numbers = _parse_option_numbers(question, raw)

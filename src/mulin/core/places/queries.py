@@ -30,6 +30,8 @@ FACILITY_NAMES = NameTranslator("mulin.facilities-in-english", Facility.objects.
 COMMUNITY_CACHE_KEY = "mulin.communities"
 COMMUNITY_CACHE_SECONDS = 60
 DUTY_KEY = "mulin.duty"
+_MAX_PATH_LENGTH = 120  # of `Place.path`
+_MAX_QUOTED_LENGTH = 20  # of typed text in an error message
 
 
 def choose_duty_phone(*places: Place | None) -> str:
@@ -39,7 +41,9 @@ def choose_duty_phone(*places: Place | None) -> str:
 
 def get_duty_phone(place: Place | None) -> str:
     """Return the place's telephone number, else the sub-district's, else the national service hotline."""
-    return place.phone if place and place.phone else choose_duty_phone(find_subdistrict())
+    if place and place.phone:
+        return place.phone
+    return choose_duty_phone(find_subdistrict())
 
 
 def find_subdistrict() -> Place | None:
@@ -80,12 +84,13 @@ def get_community_path(path: str) -> str:
     >>> get_community_path("BG/GH/3/201/"), get_community_path("BG/")
     ('BG/GH/', 'BG/')
     """
-    return "/".join(path.strip("/").split("/")[:2]) + "/"
+    subdistrict_and_community = path.strip("/").split("/")[:2]
+    return "/".join(subdistrict_and_community) + "/"
 
 
 def clean_public_place_path(text: str) -> str:
     """Return the place path requested for a public list; 404 below community level, so nobody can probe homes."""
-    path = text.replace("\x00", "")[:120]
+    path = text.replace("\x00", "")[:_MAX_PATH_LENGTH]
     depth = len(path.strip("/").split("/"))
     community_depth = len(get_community_path(path).strip("/").split("/"))
     if depth > community_depth:
@@ -101,7 +106,8 @@ def find_community_of_path(path: str) -> Place | None:
 def _get_cached_communities(path: str = "") -> dict[str, tuple[str, str, str]]:
     """Return names and telephones of the sub-district and communities, cached a minute; a new path reloads."""
     communities: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
-    if not communities or (path and path not in communities):
+    is_new_path = bool(path) and path not in communities
+    if not communities or is_new_path:
         places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("kind", "path")
         rows = places.values_list("path", "name", "name_en", "phone")
         communities = {place_path: (name, name_en, phone) for place_path, name, name_en, phone in rows}
@@ -138,11 +144,12 @@ class CommunitySummary(NamedTuple):
 
 def list_cached_communities() -> list[CommunitySummary]:
     """Return every community, then every village, cached for up to a minute."""
-    return [
-        CommunitySummary(path, path.split("/")[1], choose_localized_name(name, name_en))
-        for path, (name, name_en, _phone) in _get_cached_communities().items()
-        if path.count("/") > 1  # leaves out the sub-district
-    ]
+    summaries = []
+    for path, (name, name_en, _phone) in _get_cached_communities().items():
+        _subdistrict_code, *codes = path.rstrip("/").split("/")
+        if codes:  # leaves out the sub-district
+            summaries.append(CommunitySummary(path, codes[0], choose_localized_name(name, name_en)))
+    return summaries
 
 
 def is_community_alone() -> bool:
@@ -168,7 +175,8 @@ def coarsen_place_to_building(place: Place) -> Place:
 
 def list_place_ancestors(place: Place) -> list[Place]:
     """Return a place's ancestors, from the sub-district down to its parent."""
-    return list(Place.objects.filter(path__in=list_path_prefixes(place.path)[:-1]).order_by("path"))
+    *ancestor_paths, _own_path = list_path_prefixes(place.path)
+    return list(Place.objects.filter(path__in=ancestor_paths).order_by("path"))
 
 
 def format_full_address(place: Place) -> str:
@@ -176,7 +184,8 @@ def format_full_address(place: Place) -> str:
 
     A door bears the name of its building (`3幢201`): community and door are its address.
     """
-    names = [step.title for step in [*list_place_ancestors(place)[1:], place]]
+    ancestors_below_subdistrict = list_place_ancestors(place)[1:]
+    names = [step.title for step in (*ancestors_below_subdistrict, place)]
     distinct_names = [
         name for name, next_name in pairwise(names) if not build_name_key(next_name).startswith(build_name_key(name))
     ]
@@ -194,9 +203,8 @@ def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Pl
     if parsed_address:
         is_match |= Q(pk__in=[place.pk for place in find_places_matching_address(within, parsed_address)])
 
-    return gate.filter_visible(Place.objects.filter(is_match, path__startswith=within), viewer, "search").order_by(
-        "path"
-    )
+    places = Place.objects.filter(is_match, path__startswith=within)
+    return gate.filter_visible(places, viewer, "search").order_by("path")
 
 
 def has_door_with_prefix(key: str) -> bool:
@@ -277,7 +285,10 @@ def _find_place_by_name(within: str, text: str) -> Place | None:
             if address.matches_ancestor_names(key.removesuffix(name), list_ancestor_name_keys(place)):
                 matches_by_length.setdefault(len(name), []).append(place)
 
-    longest_matches = matches_by_length[max(matches_by_length)] if matches_by_length else []
+    if not matches_by_length:
+        return None
+
+    longest_matches = matches_by_length[max(matches_by_length)]
     return longest_matches[0] if len(longest_matches) == 1 else None
 
 
@@ -328,7 +339,7 @@ def find_place_by_address(within: str, text: str) -> Place | None:
 def describe_unknown_compound(parsed_address: address.Address) -> str:
     """Return the error message for an address whose building number exists, but not in the named compound."""
     message = _("无法识别门牌：%(n)s 幢（组）不在“%(where)s”。请核对，或去掉该名称。")
-    return message % {"n": parsed_address.building, "where": parsed_address.compound[-20:]}
+    return message % {"n": parsed_address.building, "where": parsed_address.compound[-_MAX_QUOTED_LENGTH:]}
 
 
 def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:
@@ -336,13 +347,10 @@ def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:
     buildings, parsed_address = _find_candidate_buildings(within, text)
     if parsed_address is None:
         raise Refusal(_("无法识别该门牌，请按 3-201（3 幢 201 室）的格式填写。"))
-    if (
-        not buildings
-        and parsed_address.compound
-        and find_matching_buildings(within, replace(parsed_address, compound=""))
-    ):
-        raise Refusal(describe_unknown_compound(parsed_address))
     if not buildings:
+        without_compound = replace(parsed_address, compound="")
+        if parsed_address.compound and find_matching_buildings(within, without_compound):
+            raise Refusal(describe_unknown_compound(parsed_address))
         raise Refusal(_("未找到 %(building)s 幢（组），请核对门牌。") % {"building": parsed_address.building})
     if len(buildings) > 1:
         raise Refusal(_("有多个 %(building)s 幢，请在前面加上小区名称。") % {"building": parsed_address.building})

@@ -48,7 +48,9 @@ def _compute_stored_image_size(width: int, height: int) -> tuple[int, int]:
     """Return the size at which an image is stored, never larger than the original."""
     longer = max(width, height)
     shorter = min(width, height)
-    scale = min(1, max(MAX_LONG_EDGE / longer, MIN_SHORT_EDGE / shorter))
+    scale_for_long_edge = MAX_LONG_EDGE / longer
+    scale_for_short_edge = MIN_SHORT_EDGE / shorter
+    scale = min(1, max(scale_for_long_edge, scale_for_short_edge))
     return max(1, round(width * scale)), max(1, round(height * scale))
 
 
@@ -82,7 +84,7 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
     except UnidentifiedImageError as error:
         raise BadFile(_("文件不是照片或已损坏。仅支持照片（JPG、PNG、WebP）和 PDF。")) from error
     except (OSError, SyntaxError, ValueError) as error:
-        if isinstance(error, BadFile):
+        if isinstance(error, BadFile):  # a ValueError too
             raise
         raise BadFile(_("照片无法打开，可能已损坏，请另选一张。")) from error
 
@@ -94,14 +96,19 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
 
 def _reject_heic_and_video(data: bytes) -> None:
     """Reject HEIC photos and videos with their own message, before they are mistaken for broken photos."""
-    brand = data[8:12].decode("ascii", "replace") if data[4:8] == b"ftyp" else ""
+    # An MP4 or HEIC file names the type of its first box, then its brand; a RIFF file has its format there.
+    box_type = data[4:8]
+    subtype = data[8:12]
+    brand = subtype.decode("ascii", "replace") if box_type == b"ftyp" else ""
     if brand in HEIC:
         raise BadFile(
             _("暂不支持苹果手机的 HEIC 照片。请在手机“设置 > 相机 > 格式”中选择“兼容性最佳”后重拍，或上传截图。")
         )
 
-    is_movie = (brand and brand not in {"avif", "avis"}) or data[4:8] in {b"moov", b"mdat", b"wide"}
-    if is_movie or data.startswith(VIDEO_SIGNATURES) or (data.startswith(b"RIFF") and data[8:12] == b"AVI "):
+    is_mp4 = bool(brand) and brand not in {"avif", "avis"}
+    is_quicktime = box_type in {b"moov", b"mdat", b"wide"}
+    is_avi = data.startswith(b"RIFF") and subtype == b"AVI "
+    if is_mp4 or is_quicktime or is_avi or data.startswith(VIDEO_SIGNATURES):
         raise BadFile(_("不支持视频，仅支持照片和 PDF。请截图后上传。"))
 
 
@@ -123,7 +130,7 @@ def sanitize_upload(data: bytes) -> tuple[bytes, str, int | None, int | None]:
             raise BadFile(_("PDF 文件不完整，请重新保存后上传。"))
         return data, "application/pdf", None, None
 
-    if data.lstrip()[:1] == b"<":
+    if data.lstrip().startswith(b"<"):  # markup, such as SVG or HTML
         raise BadFile(_("仅支持照片（JPG、PNG、WebP）和 PDF。"))
     _reject_heic_and_video(data)
     photo, width, height = _reencode_photo(data)
@@ -156,7 +163,8 @@ def store_sanitized_upload(
     """Store the result of `sanitize_upload` as a file of a thread."""
     stored, content_type, width, height = upload
     name = uuid.uuid4()
-    path = write_attachment_file(name, stored, ".pdf" if content_type == "application/pdf" else ".jpg")
+    suffix = ".pdf" if content_type == "application/pdf" else ".jpg"
+    path = write_attachment_file(name, stored, suffix)
     return Attachment.objects.create(
         uuid=name,
         thread=thread,

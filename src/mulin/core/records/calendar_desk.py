@@ -40,6 +40,24 @@ COLUMNS = (
 )
 
 
+def _parse_calendar_line(number: int, line: str) -> EnteredDay:
+    cells = [cell.strip().strip('"') for cell in CELL_SEPARATOR.split(line)]
+    day_text, works_text, name, *_rest = [*cells, "", ""]  # missing cells count as empty
+
+    works = WORKDAY_WORDS.get(works_text.lower())
+    try:
+        day = parsing.parse_typed_date(day_text)
+    except Refusal:
+        day = None
+    if day is None or works is None:
+        raise forms.ValidationError(
+            _("第 %(line)s 行无法识别。格式示例：“2027-01-01，放假，元旦”，第二项须为“放假”或“上班”。")
+            % {"line": number}
+        )
+
+    return EnteredDay(day, works, name)
+
+
 def parse_calendar_lines(text: str) -> list[EnteredDay]:
     """Parse typed or CSV lines of date, working or free, and name; a heading line is skipped.
 
@@ -55,23 +73,10 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
             _("每年最多 %(most)s 行，当前为 %(now)s 行。") % {"most": MOST_LINES, "now": len(lines)}
         )
 
-    for number, line in lines:
-        cells = [cell.strip().strip('"') for cell in CELL_SEPARATOR.split(line)]
-        if number == lines[0][0] and not any(character.isdigit() for character in line):
-            continue
-
-        works = WORKDAY_WORDS.get(cells[1].lower()) if len(cells) > 1 else None
-        try:
-            day = parsing.parse_typed_date(cells[0])
-        except Refusal:
-            day = None
-        if day is None or works is None:
-            raise forms.ValidationError(
-                _("第 %(line)s 行无法识别。格式示例：“2027-01-01，放假，元旦”，第二项须为“放假”或“上班”。")
-                % {"line": number}
-            )
-
-        days.append(EnteredDay(day, works, cells[2] if len(cells) > 2 else ""))
+    for index, (number, line) in enumerate(lines):
+        is_heading = index == 0 and not any(character.isdigit() for character in line)
+        if not is_heading:
+            days.append(_parse_calendar_line(number, line))
     return days
 
 
@@ -142,7 +147,8 @@ def edit_working_calendar(request: Request) -> HttpResponse:
     today = to_local_date(now)
     entered_years = sorted(CalendarDay.objects.order_by().values_list("year", flat=True).distinct())
     year_text = request.GET.get("year", "")
-    shown_year = int(year_text) if year_text.isdecimal() and len(year_text) == 4 else today.year
+    is_valid_year = year_text.isdecimal() and len(year_text) == 4
+    shown_year = int(year_text) if is_valid_year else today.year
 
     def save_calendar_days(form: CalendarDaysForm) -> str:
         data = form.cleaned_data
@@ -172,13 +178,15 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         icon="plus",
     )
 
+    year_tabs = []
+    for year in sorted({*entered_years, shown_year}):
+        query = "?" if year == today.year else f"?year={year}"
+        year_tabs.append(ListTab(str(year), query))
+
     listing = Listing(
         title=_("工作日"),
         rows=list(calendar.list_calendar_days(shown_year)),
-        views=[
-            ListTab(str(year), "?" if year == today.year else f"?year={year}")
-            for year in sorted({*entered_years, shown_year})
-        ],
+        views=year_tabs,
         columns=COLUMNS,
         export=Export(NOBODY),
         actions={"enter": enter},

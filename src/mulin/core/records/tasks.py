@@ -183,8 +183,11 @@ def is_always_listed_task(kind: TaskType) -> bool:
 
 def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """Return the viewer's open tasks, or `only` one type: urgent first, then today's appointments, then by due date."""
-    verbs = {"", *(grant.verb for grant in viewer.grants)}
-    task_types = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
+    verbs = {"", *(grant.verb for grant in viewer.grants)}  # "": a type that asks for no permission
+    task_types = [kind for kind in _KINDS.values() if kind.verb in verbs]
+    if only:
+        task_types = [kind for kind in task_types if kind.name == only]
+
     switches = get_feature_switches()
     task_types = [
         kind for kind in task_types if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer)
@@ -230,6 +233,7 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
             viewers[viewer.ref] = viewer
             tasks_by_viewer_and_type[viewer.ref, task.kind.name].append(task)
 
+    # Keyed by the viewer's reference, "task" or "recusal", and the name of the task type or recusal.
     queries: dict[tuple[str, str, str], tuple[QuerySet[Any], Column]] = {}
     for (ref, name), tasks in tasks_by_viewer_and_type.items():
         kind = tasks[0].kind
@@ -241,10 +245,12 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
 
     listed = []
     for (ref, name), tasks in tasks_by_viewer_and_type.items():
-        recusal_names = [
-            recusal_name for recusal_name, recusal in _recusals.items() if recusal.verb == tasks[0].kind.verb
-        ]
-        recused = {key for recusal_name in recusal_names for key in keys[ref, "recusal", recusal_name]}
+        verb = tasks[0].kind.verb
+        recused: set[str] = set()
+        for recusal_name, recusal in _recusals.items():
+            if recusal.verb == verb:
+                recused |= keys[ref, "recusal", recusal_name]
+
         own_keys = keys[ref, "task", name]
         listed += [(viewers[ref], task) for task in tasks if task.stored_key in own_keys and task.key not in recused]
     return listed
@@ -281,8 +287,10 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
     if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
         return
 
-    has_place_path = any(column.name == "place_path" for column in rows.model._meta.fields)
-    place = kind.place or ("place_path" if has_place_path else "")
+    place = kind.place
+    if not place and any(column.name == "place_path" for column in rows.model._meta.fields):
+        place = "place_path"
+
     # The database writes the key as text, because who took a task is stored under the hash of that spelling.
     sources = {
         "text": kind.text,
@@ -299,10 +307,21 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
 
     for stored_day, *values in rows.order_by().values_list(day_column, *columns.values()):
         texts = dict.fromkeys(sources, "") | {name: value or "" for name, value in zip(columns, values, strict=True)}
-        when = _parse_sql_date_or_datetime(stored_day) if isinstance(stored_day, str) else stored_day or now
-        day = to_local_date(when) if isinstance(when, datetime) else when
-        at = when if kind.timed and stored_day and isinstance(when, datetime) else None
-        ends = when + timedelta(seconds=1) if kind.hourly and stored_day and isinstance(when, datetime) else None
+        when = _parse_sql_date_or_datetime(stored_day) if isinstance(stored_day, str) else stored_day
+
+        at = None
+        ends = None
+        if when is None:
+            day = to_local_date(now)
+        elif isinstance(when, datetime):
+            day = to_local_date(when)
+            if kind.timed:
+                at = when
+            if kind.hourly:
+                ends = when + timedelta(seconds=1)
+        else:
+            day = when
+
         yield Task(kind, due=last_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
 
 
@@ -315,9 +334,9 @@ def _parse_sql_date_or_datetime(text: str) -> date | datetime:
 
 def _find_recused_task_keys(viewer: Viewer, verbs: set[str]) -> set[tuple[str, str]]:
     """Return the permission and key of each task that the viewer must leave to colleagues."""
-    return {
-        (recusal.verb, key)
-        for recusal in _recusals.values()
-        if recusal.verb in verbs
-        for key in recusal.rows(viewer).values_list(Cast(recusal.key, TextField()), flat=True)
-    }
+    recused_keys: set[tuple[str, str]] = set()
+    for recusal in _recusals.values():
+        if recusal.verb in verbs:
+            keys = recusal.rows(viewer).values_list(Cast(recusal.key, TextField()), flat=True)
+            recused_keys.update((recusal.verb, key) for key in keys)
+    return recused_keys

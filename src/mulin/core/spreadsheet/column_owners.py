@@ -27,12 +27,13 @@ _CONTACTS = (
     "(?:紧急|应急|家属|亲属)?联[系络]人|网格[员长]|[楼组]长|楼栋长|社工|民警|(?:家庭|签约)?医生|(?:包[户村片]|驻村)?干部|"
     ".{0,4}[责负]任人|负责人|(?:填[表报]|登记|录入|调查|走访|经办|审核|采集|照[料护])[人员]"
 )
-_ANYBODY = re.compile(f"{FORMER_HOMES}|{HANDLERS}")
+_OTHER_PERSON_WORD = re.compile(f"{FORMER_HOMES}|{HANDLERS}")
 _ROLE = re.compile(f"{SUBJECTS}|{_FAMILY}|{_CONTACTS}")
-_HEADS_TICKS = re.compile(
+# Roles that, standing alone, head a column of ticks and not one of names.
+_TICK_COLUMN_HEADING = re.compile(
     "党员|志愿者|义工|残疾人|老年?人|[学会][生员]|儿童|租[户客]|遗属|退役..|流动人口|(?!帮扶|服务|救助).+对象|(?!家庭).+[人成]员"
 )
-_NAME = re.compile(r"(.{0,7}?)的?(?:姓名|名字)(\d?)")
+_NAME_HEADING = re.compile(r"(.{0,7}?)的?(?:姓名|名字)(\d?)")
 _ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式")
 _INSTRUCTION = re.compile(r"[必选]填[，,；;：: ]|[没无]|可填")  # （必填，没有手机的填子女的）
 
@@ -49,7 +50,7 @@ class ColumnOwner(Enum):
 
 def heading_may_mean_other_person(group: str) -> bool:
     """Return whether a group heading could, in some import type, make its columns somebody else's."""
-    return _ANYBODY.search(group) is not None
+    return _OTHER_PERSON_WORD.search(group) is not None
 
 
 def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> bool:
@@ -68,9 +69,8 @@ def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> b
     if not _ANY_PHONE.fullmatch(BRACKETED_TEXT.sub("", heads[column])):
         return False
 
-    previous_heading = next(
-        (BRACKETED_TEXT.sub("", head) for head in reversed(heads[:column]) if "关系" not in head), ""
-    )
+    earlier_headings = [head for head in heads[:column] if "关系" not in head]
+    previous_heading = BRACKETED_TEXT.sub("", earlier_headings[-1]) if earlier_headings else ""
     return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", previous_heading) is not None
 
 
@@ -119,11 +119,11 @@ class NameColumns:
         self._keys = keys
         self.roles: dict[int, str] = {}
         for column, key in enumerate(keys):
-            name_match = _NAME.fullmatch(key)
+            name_match = _NAME_HEADING.fullmatch(key)
             if name_match:
                 role, number = name_match.groups()  # 子女 and 2 in 子女姓名2
                 self.roles[column] = _normalize_role_in_heading(role + number) or _find_role_in_brackets(heads[column])
-            elif _ROLE.fullmatch(key) and not _HEADS_TICKS.fullmatch(key):
+            elif _ROLE.fullmatch(key) and not _TICK_COLUMN_HEADING.fullmatch(key):
                 self.roles[column] = _normalize_role_in_heading(key)
 
     def find_column_role(self, column: int, names: Collection[str]) -> str | None:
@@ -131,10 +131,13 @@ class NameColumns:
         key = self._keys[column]
         if key in names:
             return "本人" if "本人" in self._heads[column] else _find_role_in_brackets(self._heads[column])
-        prefixes = (
-            _normalize_role_in_heading(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name)
-        )
-        return next((role for role in prefixes if _ROLE.fullmatch(role) or role in self.roles.values()), None)
+
+        for name in names:
+            if len(name) > 1 and key.endswith(name):
+                role = _normalize_role_in_heading(key.removesuffix(name))
+                if _ROLE.fullmatch(role) or role in self.roles.values():
+                    return role
+        return None
 
     def find_preceding_name_column(self, column: int) -> int | None:
         """Return the nearest name column to the left of a column."""
@@ -145,8 +148,10 @@ class NameColumns:
         subject_role = self.roles.get(subject, "")
         if role:
             is_unnamed_subject = not subject_role and role not in self.roles.values() and is_main_person_role(role)
-            return ColumnOwner.OWN if role in {subject_role, "本人"} or is_unnamed_subject else ColumnOwner.OTHER
+            is_subject = role in {subject_role, "本人"} or is_unnamed_subject
+            return ColumnOwner.OWN if is_subject else ColumnOwner.OTHER
 
+        # A contact comes with a telephone only, so other columns after a contact's name are not the contact's.
         name_columns = [
             name_column
             for name_column, name_role in self.roles.items()

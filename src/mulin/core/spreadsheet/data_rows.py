@@ -15,16 +15,18 @@ from mulin.core.spreadsheet.headings import count_known_headings, list_filled_co
 from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
 
 MAX_LINES_SHOWN = 10
+_MAX_QUOTED_LENGTH = 20  # of a skipped row's text in a message
+_MIN_REPEATED_HEADINGS = 2
 LONGEST_COUNT = 60
 # 王小计 is a name; 第三组小计 and 本页小计 are not
-_TOTAL = re.compile(
+_TOTAL_LABEL = re.compile(
     r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
     r"|(以上)?(共|共计|总计|合计)|(grand)?total)([(（].{1,8}[)）])?[:：]?"
     r"([,，、]?[男女]?[\d.]++[万千]?[人户名个条件本册种项份家处股亩元]?)*+",
     re.IGNORECASE,
 )
 _PLAIN_TOTAL = re.compile(r"[合总小]\s*计[:：]?")
-_COUNTED = re.compile(
+_COUNT_OR_AMOUNT = re.compile(
     r"[\d,.]{1,6}|[¥￥]?\d{1,3}(,\d{3})+(\.\d+)?|[¥￥]?\d+\.\d*[1-9]\d*|[总共]?(人|户|件|条)数[:：]?\d*"
     r"|([,，、\s]*+(共计?|其中|[男女])*+\s*+[\d,.]++\s*+[万千]?([人户名个条件次元本册种项份家处台股亩%㎡]|小时|平方米))++"
     r"|(人民币|大写|[:：()（）])*+[零壹贰叁肆伍陆柒捌玖拾佰仟万亿元圆角分整]{3,}"
@@ -35,15 +37,17 @@ _UNIT_NOTE = re.compile(
     r"(单位均?[为是:：(（\s]*+|[以按为])(人民币)?[万千亿]?([元亩㎡]|平方米)"
 )
 _DASHES = re.compile(r"[-—–－_=/`]+")  # a rule across the sheet, or a cell that is struck out
-_WHOLE = re.compile(r"\d{1,15}")
+_WHOLE_NUMBER = re.compile(r"\d{1,15}")
 _YEAR = re.compile(r"(19|20)\d\d")
-_DAY = re.compile(r"\d{4}\s*[-/.年]")
+_DATE_START = re.compile(r"\d{4}\s*[-/.年]")
 _NOTE = re.compile(
     r"(注|备注|附注|说明|填表说明|单位负责人|负责人|联系人|主管领导|日期|盖章|时间|填报单位|填表单位|制表单位|单位)\s*[:：]"
     r"|(填表|填报|制表|统计|审核|审批|经办|打印|导出)(人|日期|时间)?\s*([:：]|$)"
     r"|第\s*\d+\s*页|共\s*\d+\s*页|[-—–*·.\s（(]*以下(空白|无正文)|(填写)?(示例|样例)\s*[:：]"
 )
-_PART = re.compile(r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?")
+_SECTION_TITLE = re.compile(
+    r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?"
+)
 
 
 def extract_data_rows(
@@ -90,7 +94,7 @@ def extract_data_rows(
 
         template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
         first_text = line.cells[filled_columns[0]].text
-        skipped_by_reason[reason].append(template % {"line": line.number, "text": first_text[:20]})
+        skipped_by_reason[reason].append(template % {"line": line.number, "text": first_text[:_MAX_QUOTED_LENGTH]})
         if reason == "total":
             totals.append(line)
         elif reason in {"note", "part"}:
@@ -108,7 +112,10 @@ def _classify_heading_like_row(
         return "columns"
     if line.cells[filled_columns[0]].text not in known:
         return ""
-    if 2 * count_known_headings(line, known) < max(len(filled_columns), 4):
+
+    known_count = count_known_headings(line, known)
+    is_half_known = 2 * known_count >= len(filled_columns)
+    if known_count < _MIN_REPEATED_HEADINGS or not is_half_known:
         return ""
 
     heading_texts = [[cell.text for cell in heading_line.cells] for heading_line in heading_lines]
@@ -123,12 +130,12 @@ def _classify_heading_like_row(
 def is_labelled_total(line: SheetRow) -> bool:
     """Return whether a row's first cell labels it as a total."""
     first_text = next((cell.text for cell in line.cells if cell.text), "")
-    return _TOTAL.fullmatch("".join(first_text.split())) is not None
+    return _TOTAL_LABEL.fullmatch("".join(first_text.split())) is not None
 
 
 def is_section_title(name: str) -> bool:
     """Return whether a text is the name of a building or village group, such as 第三组."""
-    return _PART.fullmatch(name) is not None
+    return _SECTION_TITLE.fullmatch(name) is not None
 
 
 def _index_merged_cells(grid: RawGrid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
@@ -190,19 +197,20 @@ def _classify_non_data_row(
 
     if filled_columns[0] == 0 and _NOTE.match(first_text):
         has_few_cells = 2 * len(filled_columns) <= width or merge_width * 2 > width
-        if has_few_cells or all(_NOTE.match(text) or _DAY.match(text) for _column, text in other_cells):
+        if has_few_cells or all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells):
             return "note"
 
-    spans_row = merge_width > 2 or (merge_width and merge_width == width)
-    if not other_cells and (spans_row or (width > 2 and _PART.fullmatch(first_text))):
-        return "part"
+    if not other_cells:
+        spans_row = merge_width > 2 or merge_width == width
+        if spans_row or (width > 2 and _SECTION_TITLE.fullmatch(first_text)):
+            return "part"
 
     return ""
 
 
 def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
-    if not _TOTAL.fullmatch("".join(first_text.split())):
+    if not _TOTAL_LABEL.fullmatch("".join(first_text.split())):
         if len(other_cells) < 2:
             return False
         _second_column, second_text = other_cells[0]
@@ -220,14 +228,15 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
         return False
     if len(text) > LONGEST_COUNT:
         return False
-    if _COUNTED.fullmatch(text) or _TOTAL.fullmatch(text) or _DASHES.fullmatch(text):
+    if _COUNT_OR_AMOUNT.fullmatch(text) or _TOTAL_LABEL.fullmatch(text) or _DASHES.fullmatch(text):
         return True
 
     # AutoSum adds up every column of numbers, also telephones and tickets
+    if len(data_rows) <= 1:
+        return False
     texts_above = (line.cells[column].text for line in data_rows if column < len(line.cells))
-    return len(data_rows) > 1 and text == str(
-        sum(int(text_above) for text_above in texts_above if _WHOLE.fullmatch(text_above))
-    )
+    column_sum = sum(int(text_above) for text_above in texts_above if _WHOLE_NUMBER.fullmatch(text_above))
+    return text == str(column_sum)
 
 
 def _describe_skipped_rows(reason: str, lines: Sequence[str]) -> str:

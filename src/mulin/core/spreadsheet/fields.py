@@ -49,8 +49,12 @@ def _reduce_to_core_words(keys: list[str]) -> list[str]:
 
     reduced_keys = []
     for key, core in zip(keys, cores, strict=True):
-        is_plain = core is not None and (not core.owner or is_person_role(core.owner))
-        if core and is_plain and key not in known_headings and _get_meaning(core) not in taken_meanings:
+        if core is None or key in known_headings:
+            reduced_keys.append(key)
+            continue
+
+        has_plain_owner = not core.owner or is_person_role(core.owner)
+        if has_plain_owner and _get_meaning(core) not in taken_meanings:
             reduced_keys.append(core.owner + core.word)
         else:
             reduced_keys.append(key)
