@@ -72,10 +72,12 @@ def _format_value_by_type(value: object) -> str | None:
         (ResolvedHome, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
         (opening_hours.OpeningHours, opening_hours.describe_opening_hours),
     )
-    text = next((formatter(value) for types, formatter in formatters if isinstance(value, types)), None)
-    if text is None:
-        text = getattr(value, "title", None) or getattr(value, "name", None)
-    return None if text is None else str(text)
+    for types, formatter in formatters:
+        if isinstance(value, types):
+            return str(formatter(value))
+
+    name = getattr(value, "title", None) or getattr(value, "name", None)
+    return None if name is None else str(name)
 
 
 class _ValueFormatter:
@@ -90,7 +92,8 @@ class _ValueFormatter:
         """Format the parsed value of a field; return None for a value that has no display form."""
         if code in self.quantities and isinstance(value, int):
             measure = self.quantities[code].measure
-            return measure.show(value * 100 if measure.is_whole else value)
+            hundredths = value * 100 if measure.is_whole else value
+            return measure.show(hundredths)
         if code in self._labels:
             choices = value if isinstance(value, list) else [value]
             return _("、").join(str(self._labels[code].get(choice, choice)) for choice in choices)
@@ -111,12 +114,16 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
         values[finest_code] = values.pop("community")
     elif isinstance(place, tuple):  # a message's place, and the words for it
         place_code = next((code for code in ("where", "door") if row.text(code)), "community")
-        values[place_code] = values.pop("community")[0]
+        message_place, *_words = values.pop("community")
+        values[place_code] = message_place
 
     point = values.get("lat")
     if isinstance(point, tuple):
         lon, lat = map(geometry.format_degrees, point)
-        values |= {"lat": lat, "lon": lon} if "lon" in columns else {"lat": f"{lat}, {lon}"}
+        if "lon" in columns:
+            values |= {"lat": lat, "lon": lon}
+        else:  # both stand in one cell
+            values["lat"] = f"{lat}, {lon}"
 
     values.pop("words", None)  # kept word for word
     return values
@@ -128,7 +135,8 @@ def _format_parsed_cell_value(row: ImportRow, code: str, text: str, value: str |
         return UNREAD
     if not row.text(code) or value == "":
         return _("不予导入") if text else ""
-    value = row.text(code) if value is None else value
+    if value is None:
+        value = row.text(code)
     return "" if value == text else value
 
 
@@ -150,8 +158,11 @@ def _build_parsed_cell_previews(
 
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
-        value = describe(text) or (_("不予导入") if text else "")
-        yield CellReading(label, mask_identity_numbers_in_text(text), "" if value == text else value)
+        value = describe(text)
+        if not value:
+            value = _("不予导入") if text else ""
+        shown_value = "" if value == text else value
+        yield CellReading(label, mask_identity_numbers_in_text(text), shown_value)
 
 
 def _summarize_columns(
@@ -159,14 +170,20 @@ def _summarize_columns(
 ) -> Iterator[ColumnSummary]:
     for field in fields:
         value_range = plan.ranges.get(field.code)
+        if not value_range:
+            continue
+
         is_quantity = field.code in formatter.quantities
-        if value_range and (is_quantity or field.code in YEARS or isinstance(value_range.least, date)):
+        is_year_or_date = field.code in YEARS or isinstance(value_range.least, date)
+        if is_quantity or is_year_or_date:
             total = formatter.format_value(field.code, value_range.total) if is_quantity else ""
-            least, greatest = (
-                formatter.format_value(field.code, value) or "" for value in (value_range.least, value_range.greatest)
-            )
             yield ColumnSummary(
-                str(field.label), total or "", least, value_range.least_line, greatest, value_range.greatest_line
+                label=str(field.label),
+                total=total or "",
+                least=formatter.format_value(field.code, value_range.least) or "",
+                least_line=value_range.least_line,
+                greatest=formatter.format_value(field.code, value_range.greatest) or "",
+                greatest_line=value_range.greatest_line,
             )
 
 
@@ -183,8 +200,9 @@ def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> Par
         (row.line, list(_build_parsed_cell_previews(draft, line, row, fields, formatter))) for line, row in first_rows
     ]
 
-    columns = [
-        (draft.sheet.head[mapped[field.code]] if field.code in mapped else "", str(field.label)) for field in fields
-    ]
+    columns = []
+    for field in fields:
+        heading = draft.sheet.head[mapped[field.code]] if field.code in mapped else ""
+        columns.append((heading, str(field.label)))
     columns += [(draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.further.items())]
     return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields, formatter)))

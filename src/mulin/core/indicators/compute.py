@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import hashlib
 import json
+import math
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import date, datetime
 from itertools import groupby
 from statistics import median_high
+from typing import NamedTuple
 
 from django.db.models import Max
 from django.utils.translation import gettext_lazy as _
@@ -41,14 +43,24 @@ MOST_MONTHS = 12  # the most months that are caught up after the machine was off
 CountedObservations = list[tuple[Observation, int]]  # each with how often it occurs
 
 
+class _Cell(NamedTuple):
+    """The figures of one indicator at one place, as they are displayed."""
+
+    good: int
+    total: int
+    value: int | None
+
+
+_EMPTY_CELL = _Cell(good=0, total=0, value=None)
+
+
 def _aggregate_indicator_observations(observations: CountedObservations, shape: Aggregation) -> dict[str, int | None]:
     counted_observations = [(observation, times) for observation, times in observations if observation.good is not None]
     noted_observations = [(observation, times) for observation, times in counted_observations if observation.noted]
+    good_count = sum(times for observation, times in counted_observations if observation.good)
     columns: dict[str, int | None] = {
         "n": sum(times for _observation, times in counted_observations),
-        "good": 0
-        if shape is Aggregation.MEDIAN
-        else sum(times for observation, times in counted_observations if observation.good),
+        "good": 0 if shape is Aggregation.MEDIAN else good_count,
         "silent": sum(times for observation, times in observations if observation.silent),
         "noted": sum(times for _observation, times in noted_observations),
         "noted_good": sum(times for observation, times in noted_observations if observation.good),
@@ -64,10 +76,10 @@ def _aggregate_indicator_observations(observations: CountedObservations, shape: 
         )
         weights, chosen, unseen = zip(*answers, strict=True)
         share = sample.share(weights, chosen, unseen)
-        columns["value"] = (share.permille + 5) // 10
+        columns["value"] = (share.permille + 5) // 10  # to the nearest percent
         if share.sure:
             # From permille to percent, widening the interval: the lower bound rounds down, the upper one up.
-            columns |= {"low": share.low // 10, "high": -(-share.high // 10)}
+            columns |= {"low": share.low // 10, "high": math.ceil(share.high / 10)}
 
     return columns
 
@@ -79,11 +91,13 @@ def _group_observations_by_place(
     by_place: dict[str, CountedObservations] = defaultdict(list, {street_path: []})
     by_compound_and_groups: dict[tuple[str, ...], CountedObservations] = defaultdict(list)
     for observation, times in Counter(observations).items():
-        compound = "/".join(observation.path.split("/", 3)[:3]).rstrip("/") + "/"
+        codes_down_to_compound = observation.path.split("/", 3)[:3]  # sub-district, community, compound
+        compound = "/".join(codes_down_to_compound).rstrip("/") + "/"
         by_compound_and_groups[compound, *observation.groups].append((observation, times))
 
     for (compound, *groups), compound_observations in by_compound_and_groups.items():
         community_path = get_community_path(compound)
+        # A village is one kind of estate as a whole. With no kind, the sub-district stands in, and the set drops it.
         estate = estates.get(community_path) or estates.get(compound) or street_path
         for place in {street_path, community_path, estate, *groups}:
             by_place[place] += compound_observations
@@ -156,24 +170,24 @@ def _store_indicator_rows(rows: Sequence[Measured], street_path: str, turn: int,
             row.counted_at = now
 
         Measured.objects.bulk_create(rows)
-        entries.add_entry(
-            "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_hash_indicator_rows(rows)
-        )
+        verb = "month_recounted" if turn else "month_kept"
+        entries.add_entry(verb, month=str(month), turn=turn, digest=_hash_indicator_rows(rows))
 
 
 def find_latest_indicator_month(today: date) -> date | None:
     """Return the latest past month with stored indicators, or None."""
-    past_rows = Measured.objects.filter(month__lt=shift_month(today, 0))
+    first_of_this_month = shift_month(today, 0)
+    past_rows = Measured.objects.filter(month__lt=first_of_this_month)
     latest_month: date | None = past_rows.aggregate(last=Max("month"))["last"]
     return latest_month
 
 
-def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
+def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dict[str, _Cell]]:
     """Return the displayed indicator values by indicator and place, taking the latest recount of each."""
     values_by_key = {}
     sorted_rows = sorted(rows, key=lambda row: (row.key, row.turn))
     for (key, _turn), turn_rows in groupby(sorted_rows, lambda row: (row.key, row.turn)):
-        values_by_key[key] = {row.place: (row.good, row.n, row.value) for row in turn_rows if row.n}
+        values_by_key[key] = {row.place: _Cell(row.good, row.n, row.value) for row in turn_rows if row.n}
 
     indicators = indicator_definitions.list_indicators_in_force(date.max)
     never_recounted_keys = {RESIDENTS, *(indicator.key for indicator in indicators if not indicator.recounted)}
@@ -189,12 +203,12 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
     street = find_subdistrict()
     last_ended_month = shift_month(to_local_date(now), -1)
     last_stored_month = find_latest_indicator_month(to_local_date(now))
-    if (
-        street is None
-        or not Entry.objects.filter(
-            at__lt=MonthRange(last_ended_month, last_day_of_month(last_ended_month)).end
-        ).exists()
-    ):
+    if street is None:
+        return
+
+    month_end = MonthRange(last_ended_month, last_day_of_month(last_ended_month)).end
+    was_in_use = Entry.objects.filter(at__lt=month_end).exists()
+    if not was_in_use:
         return
 
     if last_stored_month != last_ended_month:
@@ -202,15 +216,22 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
         for months_back in reversed(range(month_count)):
             month = shift_month(last_ended_month, -months_back)
             if last_stored_month is None or month > last_stored_month:
-                _store_indicator_rows(compute_monthly_indicators(month, street.path, between), street.path, 0, now)
-        return
+                rows = compute_monthly_indicators(month, street.path, between)
+                _store_indicator_rows(rows, street.path, turn=0, now=now)
+    else:
+        _store_changes_of_recount(last_ended_month, street.path, now, between)
 
-    stored_rows = list(Measured.objects.filter(month=last_ended_month).order_by("turn"))
+
+def _store_changes_of_recount(month: date, street_path: str, now: datetime, between: Callable[[int], None]) -> None:
+    """Recount a stored month, and store the indicators that have changed as its next turn."""
+    stored_rows = list(Measured.objects.filter(month=month).order_by("turn"))
     stored_values = _index_displayed_indicator_values(stored_rows)
-    recounted_rows = compute_monthly_indicators(last_ended_month, street.path, between)
+    recounted_rows = compute_monthly_indicators(month, street_path, between)
     versions = {(row.key, row.version) for row in stored_rows}
     recounted_values = _index_displayed_indicator_values(recounted_rows)
-    changed_keys = {key for key, cells in recounted_values.items() if stored_values.get(key, cells) != cells}
+    changed_keys = {
+        key for key, cells in recounted_values.items() if key in stored_values and stored_values[key] != cells
+    }
     changed_rows = [row for row in recounted_rows if row.key in changed_keys and (row.key, row.version) in versions]
     if not changed_rows:
         return
@@ -218,7 +239,7 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
     was_erased = _was_personal_data_erased_since(stored_rows[0].counted_at)
     for row in changed_rows:
         row.erased = was_erased
-    _store_indicator_rows(changed_rows, street.path, stored_rows[-1].turn + 1, now)
+    _store_indicator_rows(changed_rows, street_path, turn=stored_rows[-1].turn + 1, now=now)
 
 
 def _run_indicator_job(work: JobRun) -> None:
@@ -232,6 +253,11 @@ def _run_indicator_job(work: JobRun) -> None:
     store_monthly_indicators(now=work.now(), between=save_progress)
 
 
+def _format_month(first_day: str) -> str:
+    """Shorten an ISO date to its year and month."""
+    return first_day[: len("YYYY-MM")]
+
+
 def _verify_indicator_digests() -> Iterator[int | Finding]:
     """Verify that the stored indicator rows match their digests in the register."""
     payloads = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
@@ -240,11 +266,11 @@ def _verify_indicator_digests() -> Iterator[int | Finding]:
     for (month, turn), group in groupby(rows, lambda row: (str(row.month), row.turn)):
         turn_rows = list(group)
         if digests.pop((month, turn), "") != _hash_indicator_rows(turn_rows):
-            yield Finding(month[:7], f"{month[:7]} 保存的四个距离与台账不一致")
+            yield Finding(_format_month(month), f"{_format_month(month)} 保存的四个距离与台账不一致")
         yield len(turn_rows)
 
     for month, _turn in digests:
-        yield Finding(month[:7], f"{month[:7]} 保存的四个距离已缺失")
+        yield Finding(_format_month(month), f"{_format_month(month)} 保存的四个距离已缺失")
 
 
 def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
@@ -258,11 +284,8 @@ def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
     indicators_by_key: dict[str, IndicatorDefinition] = {
         indicator.key: indicator for indicator in indicator_definitions.list_indicators_in_force(month)
     }
-    reason = (
-        "此后有人依法删除了个人信息，或记录有变动"
-        if _was_personal_data_erased_since(stored_rows[0].counted_at)
-        else "此后记录有变动"
-    )
+    was_erased = _was_personal_data_erased_since(stored_rows[0].counted_at)
+    reason = "此后有人依法删除了个人信息，或记录有变动" if was_erased else "此后记录有变动"
     recounted_values = _index_displayed_indicator_values(compute_monthly_indicators(month, street.path))
 
     # A figure that was stored under an earlier definition differs although no record has changed.
@@ -275,8 +298,8 @@ def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
 
         recounted_cells = recounted_values[key]
         for place in sorted({*stored_cells, *recounted_cells}):
-            stored_cell = stored_cells.get(place, (0, 0, None))
-            recounted_cell = recounted_cells.get(place, (0, 0, None))
+            stored_cell = stored_cells.get(place, _EMPTY_CELL)
+            recounted_cell = recounted_cells.get(place, _EMPTY_CELL)
             if stored_cell != recounted_cell:
                 title = indicators_by_key[key].title
                 stored_text = _format_indicator_cell(*stored_cell)

@@ -44,6 +44,8 @@ LONGEST_SUBJECT = 3  # characters of a clause that may be the subject of the nex
 MOST_REMARKS = 30  # unlike remarks of a column with a question each; the rarer ones share one
 MAX_QUOTE_LENGTH = 20
 MAX_EXAMPLES = 3
+_MAX_CELL_LENGTH = 2 * MAX_QUOTE_LENGTH  # of a cell in a question's text, and of a word in its key
+_DIGEST_LENGTH = 8
 YES = frozenset({"是", "是的", "y", "yes", "true", "1", "√", "✓", "✔", "有"})
 NO = frozenset({"否", "不是", "不", "n", "no", "false", "0", "×", "x", "未"})
 
@@ -60,13 +62,18 @@ _REMARK_HEAD = re.compile(
     r".*(?:[备附标]注|[变异]动).*|.{0,8}(?:说明|状态|现状|状况|情况|去向|结果|类别|类型|标记|标签)\d?|注|其[他它]|[a-z]{1,2}列"
 )
 _REMARK_HEADS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
-_CLAUSES = re.compile(r"[，,；;。！!\n（）()]")
+_CLAUSE_SEPARATOR = re.compile(r"[，,；;。！!\n（）()]")
 _DAY_OR_FILLER = re.compile(r"\d+[-./年月日号]?[份初底]?|[今去前]年|已经?|[于了]|本人|因病|不幸|将?户口|\s")
 _DESTINATION = re.compile("^[至往到去].*")
 _NEGATED_OR_HYPOTHETICAL = re.compile(  # before the word: denied, planned or only a condition
     r"(?:[未没非]|不(?![幸慎善久])).?$|(?:未办理|[无将])$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|即将|将[于要在]|"
     "准备|计划|打算|防止|避免"
 )
+
+
+def _split_into_clauses(remark: str) -> list[str]:
+    clauses = (clause.strip() for clause in _CLAUSE_SEPARATOR.split(remark))
+    return [clause for clause in clauses if clause]
 
 
 @dataclass(frozen=True)
@@ -118,7 +125,7 @@ class StatusVocabulary:
 
     harmless: str
     endings: tuple[EndedStatus, ...]
-    others_before: str = "(?!)"
+    others_before: str = "(?!)"  # this pattern never matches
     others: str = "(?!)"
     other_heads: str = "(?!)"
     name_field: str = "name"
@@ -133,11 +140,10 @@ class StatusVocabulary:
 
     def is_active_status(self, word: str) -> bool:
         """Return whether a whole cell of a status column says that the record has not ended."""
-        unnegated_word = word.removeprefix("未")
-        return bool(
-            re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word)
-            or (unnegated_word != word and self.match_status_word(unnegated_word))
-        )
+        if re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word):
+            return True
+        # A denied ending, such as 未注销.
+        return word.startswith("未") and self.match_status_word(word.removeprefix("未")) is not None
 
     def match_status_word(self, word: str) -> EndedStatus | None:
         """Return the ended status that a word names exactly, if any."""
@@ -152,7 +158,7 @@ class StatusVocabulary:
             return self._summarize_remark(remark)
 
         subject = ""
-        for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
+        for clause in _split_into_clauses(remark):
             match = self._words.search(clause)
             if match:
                 before = clause[: match.start()]
@@ -167,20 +173,25 @@ class StatusVocabulary:
         clauses = []
         matches = []
         subject = ""
-        for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
+        for clause in _split_into_clauses(remark):
             match = self._words.search(clause)
             if match:
                 before = _DAY_OR_FILLER.sub("", subject + clause[: match.start()])
-                after = "" if match[0][-1] in "至往到去" else _DAY_OR_FILLER.sub("", clause[match.end() :])
+                is_followed_by_destination = match[0].endswith(("至", "往", "到", "去"))
+                after = "" if is_followed_by_destination else _DAY_OR_FILLER.sub("", clause[match.end() :])
                 clauses.append(before + match[0] + _DESTINATION.sub("", after))
                 matches.append(match)
-            subject = clause if len(clause) <= LONGEST_SUBJECT and not match else ""  # 老伴，2020年去世
+            may_be_subject = not match and len(clause) <= LONGEST_SUBJECT  # 老伴，2020年去世
+            subject = clause if may_be_subject else ""
 
-        return ("，".join(clauses), self._get_matched_status(matches[0])) if matches else None
+        if not matches:
+            return None
+        return "，".join(clauses), self._get_matched_status(matches[0])
 
     def _get_matched_status(self, match: re.Match[str]) -> EndedStatus:
         # The groups of `_words` are named e0, e1 and so on, after the index of their ending.
-        return self.endings[int(str(match.lastgroup)[1:])]
+        index = int(str(match.lastgroup).removeprefix("e"))
+        return self.endings[index]
 
     def ask_about_status_words(self, draft: ImportDraft) -> None:
         """Ask about each status word in a list and apply the answers, which may drop rows."""
@@ -188,6 +199,7 @@ class StatusVocabulary:
         groups = list(_group_rows_by_status(draft, self, columns))
         answers = [(group, draft.ask_question(_build_status_question(draft, self, group))) for group in groups]
 
+        # Columns that exist only to state a status count as read; so do remark columns that raised a question.
         read_columns = [column for column in columns if column.sort < StatusColumnType.NAME]
         read_columns += [
             group.column for group in groups if _is_remark_heading(draft.sheet.head[group.column.position])
@@ -279,22 +291,24 @@ def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) ->
     ending = vocabulary.match_status_word(status_word)
     if ending:
         return StatusColumn(index, StatusColumnType.FLAG, ending)
-    if status_word != key and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
+    is_yes_no_heading = status_word != key
+    if is_yes_no_heading and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
         return StatusColumn(index, StatusColumnType.NEGATED_FLAG, vocabulary.endings[0])
 
     match = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
     if not match or key in get_known_headings():
         return None
 
-    ending = vocabulary.match_status_word(match[1])
+    subject, date_word = match.groups()
+    ending = vocabulary.match_status_word(subject)
     if not ending:
         return None
-    column_type = StatusColumnType.DAY if match[2] else StatusColumnType.DETAIL
+    column_type = StatusColumnType.DAY if date_word else StatusColumnType.DETAIL
     return StatusColumn(index, column_type, ending)
 
 
 def _read_status_word(
-    words: StatusVocabulary, column: StatusColumn, text: str
+    vocabulary: StatusVocabulary, column: StatusColumn, text: str
 ) -> tuple[str, EndedStatus | None] | None:
     """Return a cell's status word to ask the user about, and its meaning if known; None for a harmless cell."""
     key = build_name_key(text)
@@ -302,12 +316,12 @@ def _read_status_word(
         return None
 
     if column.sort is StatusColumnType.NAME:
-        return words.search_remark("，".join(BRACKETED_TEXT.findall(text)))
+        return vocabulary.search_remark("，".join(BRACKETED_TEXT.findall(text)))
     if column.sort is StatusColumnType.REMARK:
-        return words.search_remark(text)
+        return vocabulary.search_remark(text)
     if column.sort is StatusColumnType.STATE:
-        return _read_status_column_cell(words, text)
-    return _read_flag_column_cell(words, column, text)
+        return _read_status_column_cell(vocabulary, text)
+    return _read_flag_column_cell(vocabulary, column, text)
 
 
 def _read_flag_column_cell(
@@ -323,6 +337,7 @@ def _read_flag_column_cell(
     if key in NO or vocabulary.is_active_status(key):
         return None
 
+    # A date or a reason confirms the ending by being there; a yes/no column has to say so, or give a year.
     confirms_ending = (
         column.sort is not StatusColumnType.FLAG
         or key in YES
@@ -354,14 +369,19 @@ def _group_rows_by_status(
         cells_by_status: dict[tuple[str, EndedStatus | None], dict[int, str]] = defaultdict(dict)
         for line in draft.sheet.lines:
             text = line.cells[column.position].text
-            status = read_status(text) if text and line.number not in ended_lines else None
-            if status:
+            if not text or line.number in ended_lines:
+                continue
+            if status := read_status(text):
                 cells_by_status[status][line.number] = text
 
         groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells_by_status.items()]
-        ended_lines.update(line for group in groups if group.ending for line in group.cells)
-        yield from _merge_rare_status_words([group for group in groups if group.ending], mixed=vocabulary.about_people)
-        yield from _merge_rare_status_words([group for group in groups if not group.ending])
+        known_groups = [group for group in groups if group.ending]
+        unknown_groups = [group for group in groups if not group.ending]
+        for group in known_groups:
+            ended_lines.update(group.cells)
+
+        yield from _merge_rare_status_words(known_groups, mixed=vocabulary.about_people)
+        yield from _merge_rare_status_words(unknown_groups)
 
 
 def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) -> Iterator[StatusGroup]:
@@ -370,10 +390,14 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
     With `mixed`, words of one status may still need different answers, so the merged rows cannot come in as ended.
     """
     limit = MOST_REMARKS if mixed else MOST_UNKNOWN
-    if len(groups) <= limit + 1:
+    has_few_words = len(groups) <= limit + 1  # merging a single word would save no question
+    if has_few_words:
         yield from groups
         return
-    if groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending and not mixed:
+
+    is_state_column = groups[0].column.sort is StatusColumnType.STATE
+    are_known_endings = groups[0].ending is not None
+    if are_known_endings and not is_state_column and not mixed:
         yield from groups
         return
 
@@ -384,15 +408,18 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
         rare_groups_by_ending[group.ending].append(group)
 
     for ending, rare_groups in rare_groups_by_ending.items():
+        if len(rare_groups) == 1:
+            yield rare_groups[0]
+            continue
+
         # Named by all its words, so that the answer is not remembered for other ones.
         all_words = "\0".join(sorted(group.word for group in rare_groups))
-        digest = hashlib.sha256(all_words.encode()).hexdigest()[:8]
+        digest = hashlib.sha256(all_words.encode()).hexdigest()[:_DIGEST_LENGTH]
         cells = dict(sorted(cell for group in rare_groups for cell in group.cells.items()))
-        shared_ending = replace(ending, label="", default=BACK, default_elsewhere=BACK) if ending and mixed else ending
-        if len(rare_groups) > 1:
-            yield StatusGroup(rare_groups[0].column, digest, shared_ending, cells)
-        else:
-            yield rare_groups[0]
+        shared_ending = ending
+        if ending and mixed:
+            shared_ending = replace(ending, label="", default=BACK, default_elsewhere=BACK)
+        yield StatusGroup(rare_groups[0].column, digest, shared_ending, cells)
 
 
 def format_line_numbers(lines: Sequence[int]) -> str:
@@ -404,7 +431,17 @@ def format_line_numbers(lines: Sequence[int]) -> str:
 
 
 def _quote_cell(text: str) -> str:
-    return mask_identity_numbers_in_text(collapse_whitespace(text))[: 2 * MAX_QUOTE_LENGTH]
+    return mask_identity_numbers_in_text(collapse_whitespace(text))[:_MAX_CELL_LENGTH]
+
+
+def _list_ending_choices(vocabulary: StatusVocabulary, ending: EndedStatus | None) -> dict[str, str]:
+    """Return the endings that rows can be imported with: any for an unknown word, else only the word's own."""
+    labels = {status.code: str(status.label) for status in vocabulary.endings if status.label}
+    if ending is None:
+        return labels
+    if not ending.label:
+        return {}
+    return {code: label for code, label in labels.items() if code == ending.code}
 
 
 def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
@@ -418,21 +455,19 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
 
     if ending is None:
         text = _("“%(column)s”的内容为%(words)s（%(lines)s），无法识别其含义。这些行如何处理？")
-        default = BACK if draft.mapped.get(vocabulary.state_field) == group.column.position else ""
+        is_state_field = draft.mapped.get(vocabulary.state_field) == group.column.position
+        default = BACK if is_state_field else ""
     else:
         text = _("“%(column)s”的内容为%(words)s（%(lines)s）。这些行如何处理？")
         default = ending.default if group.column.sort is StatusColumnType.STATE else ending.default_elsewhere
 
-    labels = {status.code: str(status.label) for status in vocabulary.endings if status.label}
-    choices = {
-        code: label for code, label in labels.items() if ending is None or (ending.label and code == ending.code)
-    }
+    choices = _list_ending_choices(vocabulary, ending)
     choices |= {SKIP: _("不导入"), KEEP: _("忽略该内容，继续导入")}
     if default == BACK:
         choices[BACK] = _("先退回，核对后再导入")
 
     return ImportQuestion(
-        f"state:{head}:{group.word[: MAX_QUOTE_LENGTH * 2]}",
+        f"state:{head}:{group.word[:_MAX_CELL_LENGTH]}",
         text % placeholders,
         tuple(choices.items()),
         default=default,
@@ -449,8 +484,10 @@ def _apply_status_answer(
 
     if answer == BACK:
         message = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
-        status_aside = next((aside for aside in BRACKETED_TEXT.findall(text) if vocabulary.search_remark(aside)), "")
-        quote = status_aside if column.sort is StatusColumnType.NAME else text
+        quote = text
+        if column.sort is StatusColumnType.NAME:  # quote only the brackets, not the name
+            asides = BRACKETED_TEXT.findall(text)
+            quote = next((aside for aside in asides if vocabulary.search_remark(aside)), "")
         placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[column.position]}
         draft.reject_row(line, vocabulary.state_field or vocabulary.name_field, message % placeholders)
     elif answer not in {KEEP, SKIP, ""}:
@@ -459,8 +496,17 @@ def _apply_status_answer(
         if vocabulary.state_field:
             draft.set_text(line, vocabulary.state_field, answer)
         if column.sort is StatusColumnType.NAME:
-            name = BRACKETED_TEXT.sub(lambda aside: "" if vocabulary.search_remark(aside[1]) else aside[0], text)
-            draft.set_text(line, vocabulary.name_field, name.strip())
+            draft.set_text(line, vocabulary.name_field, _remove_status_asides(vocabulary, text))
+
+
+def _remove_status_asides(vocabulary: StatusVocabulary, name: str) -> str:
+    """Return a name without the brackets that hold a status word; other brackets stay."""
+
+    def keep_unless_status(aside: re.Match[str]) -> str:
+        whole_aside, bracketed_words = aside.group(0, 1)
+        return "" if vocabulary.search_remark(bracketed_words) else whole_aside
+
+    return BRACKETED_TEXT.sub(keep_unless_status, name).strip()
 
 
 def skip_declined_rows(draft: ImportDraft, lines: set[int]) -> None:

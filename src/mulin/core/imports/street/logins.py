@@ -56,6 +56,7 @@ _ROLE_SYNONYMS = {
 # Most secretaries also hold one of these titles; alone, such a title names no role.
 _DIRECTOR = frozenset({"主任", "居委会主任", "村委会主任", "村主任"})
 _STREET = frozenset({"街道", "全街道", "街道办", "街道办事处"})
+_MAX_NAME_LENGTH = 120
 
 
 def get_role_labels() -> dict[str, str]:
@@ -68,15 +69,16 @@ def _build_role_lookup() -> dict[str, str]:
     codes_by_word = {word: code for code, synonyms in _ROLE_SYNONYMS.items() for word in synonyms}
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
-            codes_by_word |= {
-                build_name_key(word): code for code, name in get_role_labels().items() for word in (code, name)
-            }
+            for code, label in get_role_labels().items():
+                codes_by_word[build_name_key(code)] = code
+                codes_by_word[build_name_key(label)] = code
     return codes_by_word
 
 
 def is_role_name(text: str) -> bool:
     """Return whether a text consists only of role names or job titles."""
-    return all(build_name_key(word) in _build_role_lookup().keys() | _DIRECTOR for word in re.split("[/+兼]", text))
+    known_words = _build_role_lookup().keys() | _DIRECTOR
+    return all(build_name_key(word) in known_words for word in re.split("[/+兼]", text))
 
 
 def _parse_roles(text: str) -> list[str]:
@@ -138,12 +140,10 @@ class LoginsImport:
         self._closing = {}
         plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
 
-        street_wide_counts = Counter(
-            get_role_name(role)
-            for _account, roles, workplace in self._wanted
-            for role in roles
-            if isinstance(workplace, Place) and workplace.kind == Kind.STREET
-        )
+        street_wide_counts = Counter[str]()
+        for _account, roles, workplace in self._wanted:
+            if isinstance(workplace, Place) and workplace.kind == Kind.STREET:
+                street_wide_counts.update(get_role_name(role) for role in roles)
         if street_wide_counts:
             role_summary = _("、").join(f"{name} {count}" for name, count in street_wide_counts.items())
             plan.notes.append(_("以下角色的权限覆盖所有社区，请核对：%(roles)s。") % {"roles": role_summary})
@@ -151,12 +151,11 @@ class LoginsImport:
         return plan
 
     def _plan_account_row(self, row: ImportRow) -> str:
-        name = row.parse_field("name", "", clean_place_name, row.text("name"), 120)
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), _MAX_NAME_LENGTH)
         roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
         username = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
-        workplace = row.parse_field(
-            "community", None, self._resolve_unit if UNIT in roles else self._resolve_workplace, row, roles
-        )
+        resolve_workplace = self._resolve_unit if UNIT in roles else self._resolve_workplace
+        workplace = row.parse_field("community", None, resolve_workplace, row, roles)
         if row.faults or workplace is None:
             return ""
 
@@ -176,8 +175,10 @@ class LoginsImport:
         if account is not None and not new_roles:
             return "same"
 
-        account = account or _Account(name, username or _derive_username(name), workplace, set())
-        if self._people.setdefault(account.username, account) is not account:
+        if account is None:
+            account = _Account(name, username or _derive_username(name), workplace, roles=set())
+        username_holder = self._people.setdefault(account.username, account)
+        if username_holder is not account:
             raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
 
         account.roles |= {(role, _get_place_path(workplace)) for role in new_roles}
@@ -190,12 +191,13 @@ class LoginsImport:
 
     def _plan_account_disabling(self, row: ImportRow, account: _Account | None) -> str:
         """Queue an account for disabling; refuse administrators and accounts outside the user's scope."""
-        if account is None or account.login is None or not account.login.is_active or account.login.pk in self._closing:
+        if account is None or account.login is None:
+            return "same"
+        if not account.login.is_active or account.login.pk in self._closing:
             return "same"
 
-        manages_all = self._by.ref == SYSTEM.ref or all(
-            self._by.can("access.manage", path) for _role, path in account.roles
-        )
+        is_system = self._by.ref == SYSTEM.ref
+        manages_all = is_system or all(self._by.can("access.manage", path) for _role, path in account.roles)
         if not manages_all or any(role == "steward" for role, _path in account.roles):
             raise Wrong("name", _("该账号不能通过导入停用，请在账号页面操作。"))
 
@@ -208,46 +210,60 @@ class LoginsImport:
     ) -> _Account | None:
         """Find an account by username, or else by name and workplace, so that namesakes are never confused."""
         if username:
-            account = self._people.get(username)
-            is_other_unit = (
-                account
-                and (isinstance(workplace, Group) or isinstance(account.home, Group))
-                and account.home != workplace
-            )
-            if account and (build_name_key(account.name) != build_name_key(name) or is_other_unit):
-                raise Wrong("username", _("登录名“%(name)s”已被使用，请更换。") % {"name": username})
+            account = self._find_account_by_username(username, name, workplace)
         else:
-            namesakes = [
-                namesake
-                for namesake in self._people.values()
-                if namesake.home == workplace and build_name_key(namesake.name) == build_name_key(name)
-            ]
-            namesakes = [namesake for namesake in namesakes if namesake.login is None or namesake.login.is_active]
-            if len(namesakes) > 1:
-                raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
+            account = self._find_account_by_name(name, workplace)
 
-            account = namesakes[0] if namesakes else None
-
-        if account and account.login and not account.login.is_active and not ended:
+        is_disabled = account and account.login and not account.login.is_active
+        if is_disabled and not ended:
             raise Wrong("username", _("该账号已停用。"))
 
         return account
 
+    def _find_account_by_username(self, username: str, name: str, workplace: Place | Group) -> _Account | None:
+        """Return the account with a username; refuse if it is another person's or another unit's."""
+        account = self._people.get(username)
+        if account is None:
+            return None
+
+        concerns_unit = isinstance(workplace, Group) or isinstance(account.home, Group)
+        is_other_unit = concerns_unit and account.home != workplace
+        if is_other_unit or build_name_key(account.name) != build_name_key(name):
+            raise Wrong("username", _("登录名“%(name)s”已被使用，请更换。") % {"name": username})
+        return account
+
+    def _find_account_by_name(self, name: str, workplace: Place | Group) -> _Account | None:
+        """Return the only account of this name at a workplace that is not disabled; refuse if there are several."""
+        namesakes = [
+            namesake
+            for namesake in self._people.values()
+            if namesake.home == workplace and build_name_key(namesake.name) == build_name_key(name)
+        ]
+        namesakes = [namesake for namesake in namesakes if namesake.login is None or namesake.login.is_active]
+        if len(namesakes) > 1:
+            raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
+        return namesakes[0] if namesakes else None
+
     def _find_groups_by_name(self, text: str) -> list[Group]:
         key = build_name_key(text)
+        if not key:
+            return []
         return [
             group
             for group in self._groups
-            if key and key in {group.name_key, build_name_key(group.key), build_name_key(group.name_en)}
+            if key in {group.name_key, build_name_key(group.key), build_name_key(group.name_en)}
         ]
 
     def _resolve_workplace(self, row: ImportRow, roles: list[str]) -> Place:
         """Resolve a row's community or sub-district, which may be named by its committee or in the unit column."""
         text = row.text("community") or row.text("group")
         streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
-        if not text and self._community and not {"office", "steward"} & set(roles):
+        has_street_role = "office" in roles or "steward" in roles
+        if not text and self._community and not has_street_role:
             return self._community
-        means_street = build_name_key(text) in _STREET or (not text and not COMMUNITY_ROLES & set(roles))
+
+        has_community_role = not COMMUNITY_ROLES.isdisjoint(roles)
+        means_street = build_name_key(text) in _STREET or (not text and not has_community_role)
         if len(streets) == 1 and means_street:
             return streets[0]
         if not text:

@@ -34,14 +34,15 @@ from mulin.core.places.queries import COMMUNITIES
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
-_KINDS = {build_name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
-    build_name_key(text): kind
-    for text, kind in {
-        "行政村": Kind.VILLAGE, "居委会": Kind.COMMUNITY, "自然村落": Kind.HAMLET, "楼": Kind.BUILDING,
-        "楼房": Kind.BUILDING, "幢": Kind.BUILDING, "栋": Kind.BUILDING, "组": Kind.BUILDING, "门牌": Kind.DOOR,
-        "房号": Kind.DOOR, "室": Kind.DOOR,
-    }.items()
+_KIND_SYNONYMS = {
+    "行政村": Kind.VILLAGE, "居委会": Kind.COMMUNITY, "自然村落": Kind.HAMLET, "楼": Kind.BUILDING,
+    "楼房": Kind.BUILDING, "幢": Kind.BUILDING, "栋": Kind.BUILDING, "组": Kind.BUILDING, "门牌": Kind.DOOR,
+    "房号": Kind.DOOR, "室": Kind.DOOR,
 }  # fmt: skip
+_KINDS = {build_name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))}
+_KINDS |= {build_name_key(text): kind for text, kind in _KIND_SYNONYMS.items()}
+_MAX_ENGLISH_NAME_LENGTH = 120
+_MAX_QUOTE_LENGTH = 40  # of a cell that an error message repeats
 
 
 def _parse_place_kind(text: str) -> Kind | None:
@@ -97,20 +98,24 @@ class PlacesImport:
         self._seen = set()
         return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row_import, progress)
 
+    def _find_place_by_path_or_name(self, text: str) -> Place | None:
+        """Find a place by its full path, its name, or its path without the sub-district's code (GH/3)."""
+        path = text.strip("/").upper() + "/"
+        place = self._atlas.by_path.get(path) or self._atlas.find_place_by_name(text)
+        if place or "/" not in text:
+            return place
+
+        for street_path, street in self._atlas.by_path.items():
+            if street.kind == Kind.STREET and street_path + path in self._atlas.by_path:
+                return self._atlas.by_path[street_path + path]
+        return None
+
     def _find_parent_place(self, kind: Kind, text: str) -> Place | None:
         if text:
-            place = self._atlas.by_path.get(text.strip("/").upper() + "/") or self._atlas.find_place_by_name(text)
-            if place is None and "/" in text:
-                street_paths = [
-                    path for path, candidate in self._atlas.by_path.items() if candidate.kind == Kind.STREET
-                ]
-                full_paths = (f"{root}{text.strip('/').upper()}/" for root in street_paths)
-                place = next(
-                    (self._atlas.by_path[full_path] for full_path in full_paths if full_path in self._atlas.by_path),
-                    None,
-                )
+            place = self._find_place_by_path_or_name(text)
             if place is None:
-                raise Wrong("parent", _("地点“%(text)s”不存在或有重名，可按 GH/3 的格式填写。") % {"text": text[:40]})
+                message = _("地点“%(text)s”不存在或有重名，可按 GH/3 的格式填写。")
+                raise Wrong("parent", message % {"text": text[:_MAX_QUOTE_LENGTH]})
             return place
 
         if kind == Kind.STREET:
@@ -129,7 +134,6 @@ class PlacesImport:
     def _plan_place_row_import(self, row: ImportRow) -> str:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
-        lon, lat = point or (None, None)
         kind = row.parse_field("kind", None, _parse_place_kind, row.text("kind"))
         code = ""
         parent = None
@@ -150,25 +154,32 @@ class PlacesImport:
             message = _("代号 %(code)s 已被%(name)s使用。如已更名，请在“楼栋房屋”中修改；如为另一地点，请更换代号。")
             raise Wrong("code", message % {"code": code, "name": stored_place.title})
 
-        phone = row.parse_field(
-            "phone", "", phones.clean_phone_number, row.text("phone"), [stored_place.phone] if stored_place else []
-        )
+        stored_phones = [stored_place.phone] if stored_place else []
+        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), stored_phones)
         if row.faults:
             return ""
-        if parent and kind == Kind.DOOR and not (stored_place and stored_place.name == name):
+
+        keeps_stored_name = stored_place is not None and stored_place.name == name
+        if parent and kind == Kind.DOOR and not keeps_stored_name:
             name = derive_door_name(name, code, parent.name, parent.code)
 
-        stored_lat, stored_lon = (stored_place.lat_e7, stored_place.lon_e7) if stored_place else (None, None)
+        name_en = collapse_whitespace(row.text("name_en"))[:_MAX_ENGLISH_NAME_LENGTH]
+        lon, lat = point or (None, None)
+        if stored_place:  # an empty cell keeps what is stored
+            name_en = name_en or stored_place.name_en
+            phone = phone or stored_place.phone
+            lon, lat = point or (stored_place.lon_e7, stored_place.lat_e7)
+
         place = Place(
             kind=kind,
             code=code,
             path=path,
             name=name,
             name_key=build_name_key(name, LONGEST_NAME),
-            name_en=collapse_whitespace(row.text("name_en"))[:120] or (stored_place.name_en if stored_place else ""),
-            phone=phone or (stored_place.phone if stored_place else ""),
-            lat_e7=stored_lat if lat is None else lat,
-            lon_e7=stored_lon if lon is None else lon,
+            name_en=name_en,
+            phone=phone,
+            lat_e7=lat,
+            lon_e7=lon,
         )
         return self._queue_place(place, stored_place)
 
@@ -179,7 +190,9 @@ class PlacesImport:
             raise Wrong("code", _("与前面的行重复。"))
 
         stored_place = self._atlas.by_path.get(path)
-        edited_path = path if stored_place or not parent_path else parent_path
+        # A new place needs the permission at its parent, if it has one.
+        is_new_child = stored_place is None and bool(parent_path)
+        edited_path = parent_path if is_new_child else path
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", edited_path):
             raise Wrong("parent", _("您没有此处的登记权限。"))
         if stored_place is not None and stored_place.kind != kind:

@@ -33,21 +33,22 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
-_KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.value, str(kind.label))} | {
-    build_name_key(text): kind
-    for text, kind in {
-        "居委会": GroupKind.COMMITTEE,
-        "村委会": GroupKind.COMMITTEE,
-        "支部": GroupKind.BRANCH,
-        "志愿队": GroupKind.TEAM,
-        "物业公司": GroupKind.PROPERTY,
-        "单位": GroupKind.UNIT,
-        "企业": GroupKind.UNIT,
-        "公司": GroupKind.UNIT,
-        "科室": GroupKind.BUREAU,
-        "街道办": GroupKind.OFFICE,
-    }.items()
+_KIND_SYNONYMS = {
+    "居委会": GroupKind.COMMITTEE,
+    "村委会": GroupKind.COMMITTEE,
+    "支部": GroupKind.BRANCH,
+    "志愿队": GroupKind.TEAM,
+    "物业公司": GroupKind.PROPERTY,
+    "单位": GroupKind.UNIT,
+    "企业": GroupKind.UNIT,
+    "公司": GroupKind.UNIT,
+    "科室": GroupKind.BUREAU,
+    "街道办": GroupKind.OFFICE,
 }
+_KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.value, str(kind.label))}
+_KINDS |= {build_name_key(text): kind for text, kind in _KIND_SYNONYMS.items()}
+_MAX_HOURS_LENGTH = 80
+_MAX_QUOTE_LENGTH = 40  # of a cell that an error message repeats
 _YES = {"是", "y", "yes", "1", "true", "承接"}
 _NO = {"否", "n", "no", "0", "false", "不承接"}
 
@@ -108,7 +109,7 @@ class UnitsImport:
         if text:
             named_place = self._atlas.find_place_by_name(text)
             if named_place is None or named_place.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
-                raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:40]})
+                raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:_MAX_QUOTE_LENGTH]})
             place = named_place
         elif self._community is not None:
             place = self._community
@@ -125,6 +126,23 @@ class UnitsImport:
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", place.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
 
+    def _claim_unit_key(self, typed_key: str, name: str, place: Place, stored_unit: Group | None) -> str:
+        """Return a row's code: the stored, the typed or a derived one; refuse one that is already taken."""
+        if stored_unit:
+            key = stored_unit.key
+        elif typed_key:
+            key = typed_key
+        else:
+            key = f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
+
+        if key in self._seen:
+            raise Wrong("name", _("与前面的行重复。"))
+        if stored_unit is None and key in self._by_key:
+            raise Wrong("name", _("代号已存在，请更换。"))
+
+        self._seen.add(key)
+        return key
+
     def _plan_unit_row_import(self, row: ImportRow) -> str:
         kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
@@ -138,22 +156,17 @@ class UnitsImport:
             key = ""
 
         stored_unit = self._find_existing_unit(key, name, kind, place)
-        if stored_unit:
-            key = stored_unit.key
-        elif not key:
-            key = f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
-        if key in self._seen or (stored_unit is None and key in self._by_key):
-            raise Wrong("name", _("与前面的行重复。") if key in self._seen else _("代号已存在，请更换。"))
-
-        self._seen.add(key)
+        key = self._claim_unit_key(key, name, place, stored_unit)
         if answers is None:
             answers = stored_unit.answers if stored_unit else kind in RESPONSIBLE_KINDS
 
-        hours = collapse_whitespace(row.text("hours"))[:80] or (stored_unit.hours if stored_unit else "")
-        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (
-            stored_unit.name_en if stored_unit else ""
-        )
-        phone = phone or (stored_unit.phone if stored_unit else "")
+        hours = collapse_whitespace(row.text("hours"))[:_MAX_HOURS_LENGTH]
+        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH]
+        if stored_unit:  # an empty cell keeps what is stored
+            hours = hours or stored_unit.hours
+            name_en = name_en or stored_unit.name_en
+            phone = phone or stored_unit.phone
+
         unit = _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
         if stored_unit is None:
             self._require_edit_permission(place)
