@@ -31,21 +31,27 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
         )
 
     listed_count, _present_count = file.headcount
-    if listed_count and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
+    needs_posting = file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale
+    if listed_count and needs_posting:
         text = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
         return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
 
-    page = "register" if listed_count or file.row.meeting or state.rules.party else "many"
+    starts_by_building = not (listed_count or file.row.meeting or state.rules.party)
+    page = "many" if starts_by_building else "register"
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
     has_unchecked = any(not (runner.checked or runner.withdrawn) for runner in state.runners.values())
-    if has_unchecked and state.rules.recommends and state.counted and not state.decided:
-        party_text = _("将推荐结果报上级党委，登记经批准的正式候选人。")
+    is_recommendation_counted = state.rules.recommends and state.counted and not state.decided
+    if has_unchecked and is_recommendation_counted:
+        if state.rules.party:
+            text = _("将推荐结果报上级党委，登记经批准的正式候选人。")
+        else:
+            text = _("按得票顺序审查，确定正式候选人。")
         link = Link(_("确定正式候选人"), desk.build_page_url("candidates", do="approve"), "shield-check")
-        return NextStep(party_text if state.rules.party else _("按得票顺序审查，确定正式候选人。"), link)
+        return NextStep(text, link)
 
     return NextStep(
         _("登记提名，完成资格审查。"), Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round")
@@ -53,11 +59,14 @@ def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
 
 
 def _find_next_ballot_printing_step(state: ElectionState) -> NextStep:
-    if all(state.boxes.values()):
+    has_polling_station = any(not is_mobile for is_mobile in state.boxes.values())
+    if not has_polling_station:
         return NextStep(_("设置投票站，办理委托后确定选票。"), "box")
     if state.recommending:
         return NextStep(_("如有人报名，请先在“候选人”中登记，再确定并打印推荐票。"), "print")
-    return NextStep(_("缺额另行选举，确定并打印选票。") if state.decided else _("确定并打印选票。"), "print")
+    if state.decided:
+        return NextStep(_("缺额另行选举，确定并打印选票。"), "print")
+    return NextStep(_("确定并打印选票。"), "print")
 
 
 def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
@@ -70,19 +79,22 @@ def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
 
 
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
-    if vote.tables and all(vote.tables.values()):
+    are_all_tables_closed = vote.tables and all(vote.tables.values())
+    if are_all_tables_closed:
         return NextStep(_("还有选票未计。请增设计票桌，或由监票人重新开启计票有误的计票桌。"), "table")
 
     text = _("唱票、计票，每桌计完由监票人确认。")
     tables_page_link = Link(_("投屏"), desk.build_page_url("wall"), "monitor")
-    if any(vote.tables[order] is None for order in vote.on_paper):
+    is_paper_table_open = any(vote.tables[order] is None for order in vote.on_paper)
+    if is_paper_table_open:
         text = _("唱票、画“正”字，并在计票单上签字。两名计票人凭各自的口令，在本人手机上录入合计。")
         tables_page_link = Link(_("口令单（每人一张）"), desk.build_page_url("paper", "seats"), "printer")
 
-    progress_link = (
-        tables_page_link if section == "tables" else Link(_("查看计票进度"), desk.build_page_url("tables"), "eye")
-    )
-    return NextStep(text, progress_link if vote.tables else "table")
+    if not vote.tables:
+        return NextStep(text, "table")
+    if section == "tables":
+        return NextStep(text, tables_page_link)
+    return NextStep(text, Link(_("查看计票进度"), desk.build_page_url("tables"), "eye"))
 
 
 def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
@@ -93,8 +105,9 @@ def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
     if state.open_seats:
         return NextStep(_("另行选举后仍有缺额。已当选人员可先任职，缺额以后补选；也可以再次选举。"), "offices")
 
-    party_text = _("将选举结果报上级党委，批准后张贴。")
-    return NextStep(party_text if state.rules.party else _("打印并张贴选举结果公告。"), "offices")
+    if state.rules.party:
+        return NextStep(_("将选举结果报上级党委，批准后张贴。"), "offices")
+    return NextStep(_("打印并张贴选举结果公告。"), "offices")
 
 
 def _find_next_objection_step(desk: ElectionDesk) -> NextStep:
@@ -111,6 +124,14 @@ def _find_next_running_vote_step(desk: ElectionDesk, vote: Vote, step: str, sect
     return _find_next_vote_counting_step(desk, vote, section)
 
 
+def _find_next_preparation_step(desk: ElectionDesk, step: str) -> NextStep:
+    if step == "list":
+        return _find_next_voter_list_step(desk)
+    if step == "candidates":
+        return _find_next_candidate_step(desk)
+    return _find_next_ballot_printing_step(desk.file.state)
+
+
 def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:
     """Return an election's next step, which is empty only once the election is over and handed over."""
     state = desk.file.state
@@ -121,8 +142,8 @@ def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep"
         return _find_next_objection_step(desk)
     if state.over:
         return NextStep(_("上一届向新一届移交工作。"), "handed") if state.awaits_handover else NextStep("")
-    if step == "offices" or (state.may_leave_vacant and any(state.seated.values())):
-        return _find_next_inauguration_step(desk)
 
-    step_finders = {"list": _find_next_voter_list_step, "candidates": _find_next_candidate_step}
-    return step_finders[step](desk) if step in step_finders else _find_next_ballot_printing_step(state)
+    has_winners = any(state.seated.values())
+    if step == "offices" or (state.may_leave_vacant and has_winners):
+        return _find_next_inauguration_step(desk)
+    return _find_next_preparation_step(desk, step)

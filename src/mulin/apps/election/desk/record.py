@@ -42,15 +42,13 @@ def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int
     if state.over or state.running or not state.open_seats:
         return []
 
-    return [
-        (
-            rules_text.get_elected_office_title(state.rules, post.key),
-            post.seats,
-            [file.get_candidate_name(key) for key in file.sort_by_stroke_order(post.names)],
-        )
-        for post in ballots.build_next_ballot(state).posts
-        if post.seats
-    ]
+    posts = []
+    for post in ballots.build_next_ballot(state).posts:
+        if post.seats:
+            title = rules_text.get_elected_office_title(state.rules, post.key)
+            names = [file.get_candidate_name(key) for key in file.sort_by_stroke_order(post.names)]
+            posts.append((title, post.seats, names))
+    return posts
 
 
 def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
@@ -59,6 +57,8 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
     main_url = desk.build_page_url("keep")
     is_ongoing = not state.over
     has_winners = any(state.seated.values())
+    is_box_opened = state.running and state.running.boxes
+    may_install_with_vacancies = state.phase == "open" and has_winners and state.may_leave_vacant
 
     return {
         "notice": desk.build_notice_action(group=group),
@@ -66,7 +66,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("变更时间地点"),
             forms.RescheduleElectionForm,
             scheduling.reschedule_election,
-            offered=is_ongoing and not (state.running and state.running.boxes),
+            offered=is_ongoing and not is_box_opened,
             note=_("候选人会收到通知。已张贴的相关公告需要重新张贴。"),
             icon="calendar-days",
             group=group,
@@ -88,7 +88,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             forms.InstallOfficersForm,
             results.install_elected_officers,
             then=main_url,
-            offered=step == "offices" or (state.phase == "open" and has_winners and state.may_leave_vacant),
+            offered=step == "offices" or may_install_with_vacancies,
             note=_("张贴后，上一届职务终止，新一届任期从今天算起；有完成时限的承诺将转为事项。"),
             intro="election/offices_intro.html",
             icon="users-round",
@@ -128,6 +128,16 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     else:
         can_arrange_boxes = has_stations and not state.over and state.open_seats > 0
 
+    has_polling_station = any(not is_mobile for is_mobile in state.boxes.values())
+    if state.recommending:
+        printing_note = _("推荐票列出已报名人员，并留有空行供推荐他人。确定后即可打印。")
+    else:
+        printing_note = _("确定后即可打印。如需再修改选票，须先宣布本次投票作废。")
+
+    may_declare_void = vote is not None
+    if vote and vote.recounts:
+        may_declare_void = may_oversee_election(desk.request.viewer, desk.file.row)
+
     def choose_url_after_box_opened() -> str:
         fresh_file = get_election_file_or_404(desk.file.number, desk.request.viewer)
         return tables_url if fresh_file.state.phase == "counting" else day_url
@@ -156,10 +166,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("确定推荐票") if state.recommending else _("确定选票"),
             election_day_forms.PrintBallotsForm,
             ballot_boxes.record_ballots_printed,
-            offered=step == "ballots" and not all(state.boxes.values()),
-            note=_("推荐票列出已报名人员，并留有空行供推荐他人。确定后即可打印。")
-            if state.recommending
-            else _("确定后即可打印。如需再修改选票，须先宣布本次投票作废。"),
+            offered=step == "ballots" and has_polling_station,
+            note=printing_note,
             intro="election/ballot_lines.html",
             icon="file-text",
         ),
@@ -213,8 +221,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("宣布本次推荐作废") if state.recommending else _("宣布本次投票作废"),
             ReasonForm,
             ballot_boxes.declare_running_vote_void,
-            offered=vote is not None
-            and (not vote.recounts or may_oversee_election(desk.request.viewer, desk.file.row)),
+            offered=may_declare_void,
             note=_("原因公开，候选人会收到通知。作废后须重新印票、重新投票，不能撤回。"),
             icon="circle-x",
         ),

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db.models import Q, QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
@@ -43,10 +44,16 @@ from mulin.core.workbench import (
     serve_record,
 )
 
+
+class _VotingMethod(NamedTuple):
+    label: str | Promise
+    condition: Q
+
+
 VOTING_METHODS = {
-    "self": (gettext_lazy("到站投票"), Q(holder=None, box=None)),
-    "proxy": (gettext_lazy("委托投票"), Q(holder__isnull=False)),
-    "mobile": (gettext_lazy("流动票箱"), Q(holder=None, box__isnull=False)),
+    "self": _VotingMethod(gettext_lazy("到站投票"), Q(holder=None, box=None)),
+    "proxy": _VotingMethod(gettext_lazy("委托投票"), Q(holder__isnull=False)),
+    "mobile": _VotingMethod(gettext_lazy("流动票箱"), Q(holder=None, box__isnull=False)),
 }
 VOTER_LIST_COLUMNS = (
     *("uuid", "election", "name", "ground", "holder__name", "box__name", "person__left_on"),
@@ -56,7 +63,8 @@ VOTER_LIST_COLUMNS = (
 
 def _is_voter_register_open(file: ElectionFile) -> bool:
     state = file.state
-    return not state.over and not (state.running and timezone.localdate() >= state.day)
+    has_voting_begun = state.running and timezone.localdate() >= state.day
+    return not state.over and not has_voting_begun
 
 
 def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
@@ -101,7 +109,7 @@ def _describe_how_voter_votes(voter: Voter) -> str:
 
 
 def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QuerySet[Voter]:
-    conditions = [VOTING_METHODS[name][1] for name in ticked]
+    conditions = [VOTING_METHODS[name].condition for name in ticked]
     return rows.filter(Q(*conditions, _connector=Q.OR))
 
 
@@ -113,7 +121,8 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
     )
 
     def build_name_cell(voter: Voter) -> Cell:
-        tags = ((_("已迁出或去世"), "warm"),) if voter.person and voter.person.left_on else ()
+        has_left = voter.person and voter.person.left_on
+        tags = ((_("已迁出或去世"), "warm"),) if has_left else ()
         return Cell(voter.name, f"{register_url}{voter.uuid}/", tags=tags)
 
     def build_export_disclosure(exported_voters: QuerySet[Voter]) -> Disclosure:
@@ -128,7 +137,7 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
         ChoiceFilter(
             "way",
             _("投票方式"),
-            [(name, label) for name, (label, _condition) in VOTING_METHODS.items()],
+            [(name, method.label) for name, method in VOTING_METHODS.items()],
             apply=_filter_by_voting_method,
         ),
         ChoiceFilter(
@@ -159,7 +168,7 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
     state = desk.file.state
 
     def build_objection_state_cell(objection: Objection) -> Cell:
-        upheld = state.objections[objection.order - 1].upheld
+        upheld = state.objections[objection.order - 1].upheld  # objections are numbered from 1
         if upheld is None:
             return Cell(_("待处理"), style="state state--waiting")
         return Cell(_("成立，更正名单") if upheld else _("不成立"), style="state state--done")
@@ -195,7 +204,12 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     obstacles = [] if state.over else list(ballots.list_voter_list_obstacles(state, listed_count))
 
     links: list[Link] = []
-    primary: str | Link = next((name for name in ("ruling", "voter") if actions[name].offered), "")
+    primary: str | Link = ""
+    if actions["ruling"].offered:
+        primary = "ruling"
+    elif actions["voter"].offered:
+        primary = "voter"
+
     if file.row.meeting:
         roll_link = Link(
             _("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round"
@@ -216,7 +230,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
 
     views = [ListTab(_("全部"), count=listed_count)]
     if not state.rules.by_meeting:
-        views += [ListTab(VOTING_METHODS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
+        views += [ListTab(VOTING_METHODS[name].label, f"?way={name}") for name in ("proxy", "mobile")]
 
     build_listing = _build_objections_listing if request.GET.get("view") == "objections" else _build_voters_listing
     listing = build_listing(
@@ -224,7 +238,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
         title=gettext_lazy("选民名单"),
         subtitle=_("共登记 %(n)s 人") % {"n": listed_count},
         parent=desk.parent,
-        views=[*views, ListTab(_("申诉"), "?view=objections", len(state.list_objections))],
+        views=[*views, ListTab(_("申诉"), "?view=objections", count=len(state.list_objections))],
         actions=actions,
         primary=primary,
         links=links,
@@ -259,9 +273,13 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, request.viewer, "run")
     desk = ElectionDesk(request, file)
     titled_places = [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)]
-    requested_path = request.GET.get("place")
-    matches = ((subplace, name) for subplace, name in titled_places if subplace.path == requested_path)
-    place, title = next(matches, (None, ""))
+    place = None
+    title = ""
+    for subplace, name in titled_places:
+        if subplace.path == request.GET.get("place"):
+            place, title = subplace, name
+            break
+
     parent = Link(_("选民名单"), desk.build_page_url("register"))
 
     if place or request.method == "POST":
@@ -311,6 +329,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     desk = ElectionDesk(request, file)
     state = file.state
     is_register_open = _is_voter_register_open(file)
+    has_mobile_box = any(is_mobile for is_mobile in state.boxes.values())
 
     actions = {
         "proxy": desk.build_action(
@@ -336,7 +355,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.MobileBoxForm,
             voters.assign_mobile_ballot_box,
             about=voter,
-            offered=not state.over and any(state.boxes.values()),
+            offered=not state.over and has_mobile_box,
             note=_("本人会收到通知。"),
             icon="vote",
         ),
@@ -369,4 +388,5 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         context=build_context,
     )
     has_left = voter.person is not None and voter.person.left_on is not None
-    return serve_record(request, record, actions, next_step="strike" if has_left else "proxy")
+    next_step = "strike" if has_left else "proxy"
+    return serve_record(request, record, actions, next_step=next_step)

@@ -19,8 +19,8 @@ from mulin.core.forms.fields import WholeNumberField
 from mulin.core.parsing import normalize_input
 from mulin.core.places.normalization import build_name_key, clean_typed_name
 
-_BETWEEN = re.compile(r"[、，,;；。\n]+")
-_NAME_AND_VOTES = re.compile(r"([^0-9:]{1,60})[: ]*([0-9]{1,5}) *[票张]?")
+_WRITE_IN_SEPARATORS = re.compile(r"[、，,;；。\n]+")
+_NAME_AND_VOTES = re.compile(r"(?P<name>[^0-9:]{1,60})[: ]*(?P<votes>[0-9]{1,5}) *[票张]?")
 
 
 def _build_vote_count_field(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
@@ -33,19 +33,20 @@ class WriteInsField(forms.CharField):
     def clean(self, value: Any) -> dict[str, int]:
         """Parse the typed text into votes by name."""
         votes_by_name: dict[str, int] = {}
-        for typed_part in _BETWEEN.split(super().clean(value)):
+        for typed_part in _WRITE_IN_SEPARATORS.split(super().clean(value)):
             part = normalize_input(typed_part).strip()
             if not part:
                 continue
 
             match = _NAME_AND_VOTES.fullmatch(part)
-            name = clean_typed_name(match[1]) if match else ""
-            if not (match and build_name_key(name) and int(match[2])):
+            name = clean_typed_name(match["name"]) if match else ""
+            votes = int(match["votes"]) if match else 0
+            if not votes or not build_name_key(name):
                 message = gettext("无法识别“%(typed)s”。请填写姓名和票数，例如：张三 12、李四 3。")
                 raise forms.ValidationError(message % {"typed": part})
             if build_name_key(name) in map(build_name_key, votes_by_name):
                 raise forms.ValidationError(gettext("%(name)s 重复填写，请合并为一个合计数。") % {"name": name})
-            votes_by_name[name] = int(match[2])
+            votes_by_name[name] = votes
 
         return votes_by_name
 
@@ -103,12 +104,8 @@ class PaperTotalsForm(forms.Form):
                 [self[f"yes{index}"], self[f"no{index}"]] for index in indexes if f"yes{index}" in self.fields
             ]
             other_fields = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
-            yield (
-                rules_text.get_elected_office_title(self.file.state.rules, post.key),
-                post.seats,
-                field_pairs,
-                other_fields,
-            )
+            title = rules_text.get_elected_office_title(self.file.state.rules, post.key)
+            yield title, post.seats, field_pairs, other_fields
 
     def build_paper_sums(self) -> PaperSums:
         """Return the typed figures as `PaperSums`, reading an empty field as zero."""

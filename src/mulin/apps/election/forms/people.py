@@ -20,6 +20,9 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
+_SPARE_NOMINEE_LINES = 2  # of each post, beyond its open seats
+_SPARE_PLEDGE_LINES = 2
+
 
 def _build_age_verified_field() -> forms.Field:
     return forms.BooleanField(
@@ -117,6 +120,7 @@ class ProxyForm(VoterStepForm):
 class MobileBoxForm(VoterStepForm):
     """The form for choosing whether a mobile ballot box visits a voter."""
 
+    # The choice 0 is the polling station, which the action takes as no box.
     box = forms.TypedChoiceField(label=_("投票方式"), coerce=lambda value: int(value) or None, widget=forms.RadioSelect)
 
     def adapt_fields(self) -> None:
@@ -238,13 +242,13 @@ class NominationsForm(StepForm):
             del self.fields["checker"], self.fields["proposers"]
 
         self.common = list(self.fields)
-        open_seats_by_post = {post: seats - len(state.seated[post]) for post, seats in state.seats.items()}
-        self.lines = {
-            f"{post}{line_number}": post
-            for post, seats in open_seats_by_post.items()
-            if seats
-            for line_number in range(1, seats + 3)
-        }
+        self.lines: dict[str, str] = {}  # the post of each name field
+        for post, seats in state.seats.items():
+            open_seats = seats - len(state.seated[post])
+            if open_seats:
+                for line_number in range(1, open_seats + _SPARE_NOMINEE_LINES + 1):
+                    self.lines[f"{post}{line_number}"] = post
+
         for name, post in self.lines.items():
             label = f"{rules_text.get_elected_office_title(state.rules, post)} {name.removeprefix(post)}"
             self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
@@ -270,7 +274,7 @@ class NominationsForm(StepForm):
         """Return the action's arguments, with the completed lines as `nominees`."""
         data = self.cleaned_data
         nominees = [
-            Nominee(self.resolve_person(name), post, data[f"{name}_woman"] == "yes")
+            Nominee(who=self.resolve_person(name), post=post, woman=data[f"{name}_woman"] == "yes")
             for name, post in self.lines.items()
             if data[name]
         ]
@@ -286,7 +290,11 @@ class ConfirmCandidatesForm(StepForm):
     def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
-        candidates = [row for row in schedule.list_candidate_rows(self.file) if not (row.checked or row.withdrawn)]
+        candidates = [
+            candidate
+            for candidate in schedule.list_candidate_rows(self.file)
+            if not (candidate.checked or candidate.withdrawn)
+        ]
         votes_by_order = {}
         for candidate in candidates:
             votes, _post = preparation.count_best_recommendation_votes(state, str(candidate.row.order))
@@ -294,11 +302,10 @@ class ConfirmCandidatesForm(StepForm):
 
         label = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         choices = []
-        for candidate in sorted(candidates, key=lambda row: -votes_by_order[row.row.order]):
+        for candidate in sorted(candidates, key=lambda candidate: -votes_by_order[candidate.row.order]):
             order = candidate.row.order
-            choices.append(
-                (order, label % {"name": candidate.row, "posts": candidate.posts, "n": votes_by_order[order]})
-            )
+            text = label % {"name": candidate.row, "posts": candidate.posts, "n": votes_by_order[order]}
+            choices.append((order, text))
         self.set_choices("orders", choices)
 
         if state.rules.party:
@@ -327,7 +334,7 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
         key = str(self.about.order)
         pledges = self.file.pledges.get(candidate.pk, [])
 
-        self.room = range(min(MAX_PLEDGES, len(pledges) + 2))
+        self.room = range(min(MAX_PLEDGES, len(pledges) + _SPARE_PLEDGE_LINES))  # the indexes of the pledge lines
         for index in self.room:
             self.fields[f"pledge{index}"] = forms.CharField(
                 label=gettext("承诺 %(n)s") % {"n": index + 1}, max_length=120, required=False
@@ -335,13 +342,17 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
             self.fields[f"day{index}"] = DayField(
                 label=gettext("承诺 %(n)s 的完成时限") % {"n": index + 1},
                 required=False,
-                help_text="" if index else _("填写时限的承诺，当选后将转为事项跟踪办理"),
+                help_text=_("填写时限的承诺，当选后将转为事项跟踪办理") if index == 0 else "",
             )
 
         for index, pledge in enumerate(pledges):
             self.initial.update({f"pledge{index}": pledge.text, f"day{index}": pledge.due_on})
 
-        kin_keys = [other for pair in state.relatives if key in pair for other in pair if other != key]
+        kin_keys: list[str] = []
+        for pair in state.relatives:
+            if key in pair:
+                kin_keys.extend(other for other in pair if other != key)
+
         self.initial.update(
             {
                 "speech": candidate.speech,
@@ -350,13 +361,17 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
                 "woman": "yes" if key in state.women else "no",
             }
         )
-        self.order_fields(["speech", *(f"{name}{index}" for index in self.room for name in ("pledge", "day"))])
+
+        field_order = ["speech"]
+        for index in self.room:
+            field_order += [f"pledge{index}", f"day{index}"]
+        self.order_fields(field_order)
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the pledges as pairs of text and deadline."""
         data = super().build_action_arguments()
         pledges = [(data.pop(f"pledge{index}"), data.pop(f"day{index}")) for index in self.room]
-        return {**data, "pledges": [pledge for pledge in pledges if any(pledge)]}
+        return {**data, "pledges": [(text, deadline) for text, deadline in pledges if text or deadline]}
 
 
 class EligibilityCheckForm(CandidateStepForm):
@@ -375,9 +390,9 @@ class EligibilityCheckForm(CandidateStepForm):
             for listed_candidate in schedule.list_candidate_rows(self.file)
             if listed_candidate.row != self.about and not listed_candidate.withdrawn
         ]
-        self.set_choices(
-            "kin", [(candidate.order, str(candidate)) for candidate in other_candidates if not self.about.stands]
-        )
+        if self.about.stands:  # not a write-in
+            other_candidates = []
+        self.set_choices("kin", [(candidate.order, str(candidate)) for candidate in other_candidates])
 
 
 class WithdrawalForm(CandidateStepForm):

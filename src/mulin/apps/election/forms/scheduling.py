@@ -71,11 +71,9 @@ class NoticeForm(StepForm):
     def adapt_fields(self) -> None:
         """Offer this election's notices, and prefill the place where the last one was posted."""
         state = self.file.state
-        notice_dates = [
-            planned
-            for planned in schedule.list_election_dates(state)
-            if planned.notice and (planned.notice != "result" or state.votes)
-        ]
+        notice_dates = [planned for planned in schedule.list_election_dates(state) if planned.notice]
+        if not state.votes:
+            notice_dates = [planned for planned in notice_dates if planned.notice != "result"]
 
         label = _("%(title)s（最迟 %(day)s）")
         kind_choices = [
@@ -84,11 +82,13 @@ class NoticeForm(StepForm):
         ]
         self.set_choices("kind", kind_choices)
 
-        still_to_post = [
-            planned for planned in notice_dates if (planned.stale or not planned.hung) and planned.notice != self.about
-        ]
-        self.set_choices("also", [(planned.notice, planned.title) for planned in still_to_post])
-        self.initial.update(kind=self.about, where=state.notices[-1].where if state.notices else "")
+        still_to_post = [planned for planned in notice_dates if planned.stale or not planned.hung]
+        self.set_choices(
+            "also", [(planned.notice, planned.title) for planned in still_to_post if planned.notice != self.about]
+        )
+
+        last_location = state.notices[-1].where if state.notices else ""
+        self.initial.update(kind=self.about, where=last_location)
 
 
 class AnnounceResultForm(StepForm):
@@ -139,7 +139,7 @@ class AnnounceResultForm(StepForm):
         data = dict(self.cleaned_data)
         sheet_fields = [name for name in data if name.startswith("sheet")]
         photos = {int(name.removeprefix("sheet")): data.pop(name).read() for name in sheet_fields}
-        joins = [tuple(choice.split(" ", 1)) for choice in data.get("joins", [])]
+        joins = [tuple(choice.split(" ", 1)) for choice in data.get("joins", [])]  # a choice is "<spelling> <target>"
         return {**data, "photos": photos, "joins": joins}
 
 

@@ -38,6 +38,7 @@ from mulin.engines.typeset import (
 )
 
 NAMES_PER_LINE = 6  # names in a line of the voters' list
+_SIGNATURE_LINES = 12  # on the blank nomination form
 
 
 def _build_election_summary_block(frame: ElectionLetterhead) -> Facts:
@@ -67,7 +68,7 @@ def _build_election_rules_block(frame: ElectionLetterhead, *names: str) -> Point
 def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the election day and the deadlines that precede it."""
     dates = Table(
-        [Column(_("最迟日期"), 2), Column(_("事项安排"), 3)],
+        [Column(_("最迟日期"), share=2), Column(_("事项安排"), share=3)],
         [[format_long_date(planned.day), planned.title] for planned in schedule.list_election_dates(frame.file.state)],
     )
     return [
@@ -85,7 +86,7 @@ def _summarize_candidate_platform(candidate: schedule.CandidateRow) -> str:
         deadline = _("%(day)s前") % {"day": format_long_date(pledge.due_on)} if pledge.due_on else ""
         words = _("%(name)s（%(note)s）") % {"name": pledge.text, "note": deadline} if deadline else pledge.text
         parts.append(_("%(title)s：%(words)s") % {"title": _("竞选承诺"), "words": words})
-    return "　".join(filter(None, parts))
+    return "　".join(part for part in parts if part)
 
 
 def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
@@ -110,7 +111,7 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
             _("%(title)s：%(words)s") % {"title": posts, "words": _("、").join(names)}
             for posts, names in names_by_post.items()
         )
-        columns = [Column(_("姓名"), 3), Column(_("提名和审查"), 4), Column(_("设想和承诺"), 11)]
+        columns = [Column(_("姓名"), share=3), Column(_("提名和审查"), share=4), Column(_("设想和承诺"), share=11)]
         blocks += [Framed("\n".join([_("候选人"), *lines]), _("候选人按姓氏笔画排列。")), Table(columns, rows)]
 
     return [frame.build_poster(NOTICES["candidates"], blocks, paper="A3")]
@@ -119,13 +120,14 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
 def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice on where and how to vote, and on what the count does and does not prove."""
     file = frame.file
-    blocks = list[Block]([_build_election_summary_block(frame)])
+    blocks: list[Block] = [_build_election_summary_block(frame)]
     if not file.state.rules.in_hall and file.state.boxes:
         rows = []
         for box in file.row.boxes.filter(order__in=file.state.boxes).prefetch_related("places"):
             served_places = _("、").join(place.title for place in box.places.all()) or _("其他选民")
-            rows.append([box.name, _("为行动不便的选民上门服务") if box.mobile else served_places])
-        blocks.append(Table([Column(_("投票地点"), 2), Column(_("适用选民"), 3)], rows))
+            voters = _("为行动不便的选民上门服务") if box.mobile else served_places
+            rows.append([box.name, voters])
+        blocks.append(Table([Column(_("投票地点"), share=2), Column(_("适用选民"), share=3)], rows))
 
     blocks += [
         Paragraph(describe_ballot_marking() + _("会场设有秘密写票处。本人不便填写选票的，可以请信任的人代写。")),
@@ -146,14 +148,18 @@ def describe_ballot_marking() -> str:
 def _build_votes_table(report: count.VoteReport) -> Table:
     """Build a result's table with a row per name and, if several tables counted, each one's votes in favour."""
     has_several_piles = len(report.vote.piles) > 1
-    post_width, name_width, sum_width, result_width = (7, 8, 5, 12) if is_english_active() else (4, 10, 3, 10)
-    columns = [
-        Column(_("职务"), post_width),
-        Column(_("姓名"), name_width),
-        *(Column(title, sum_width, "center") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))),
-        *([Column(_("各桌赞成"), 6, "center")] if has_several_piles else []),
-        Column(_("结果"), result_width),
+    if is_english_active():
+        widths = {"post": 7, "name": 8, "sum": 5, "result": 12}
+    else:
+        widths = {"post": 4, "name": 10, "sum": 3, "result": 10}
+
+    columns = [Column(_("职务"), share=widths["post"]), Column(_("姓名"), share=widths["name"])]
+    columns += [
+        Column(title, share=widths["sum"], align="center") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))
     ]
+    if has_several_piles:
+        columns.append(Column(_("各桌赞成"), share=6, align="center"))
+    columns.append(Column(_("结果"), share=widths["result"]))
 
     name_with_note = _("%(name)s（%(note)s）")
     rows = []
@@ -169,7 +175,8 @@ def _build_votes_table(report: count.VoteReport) -> Table:
 
 
 def _join_into_paragraph(sentences: list[str]) -> Paragraph:
-    return Paragraph((" " if is_english_active() else "").join(sentence.strip() for sentence in sentences))
+    separator = " " if is_english_active() else ""
+    return Paragraph(separator.join(sentence.strip() for sentence in sentences))
 
 
 def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) -> Iterator[Block]:
@@ -273,27 +280,28 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
 
     require(homes_and_names, _("名单中暂无人员。"))
 
+    shows_homes = not file.row.meeting  # representatives are listed without one
+    columns = [Column(_("姓名"), share=4)] * NAMES_PER_LINE
+    if shows_homes:
+        columns.insert(0, Column(_("住址"), share=7))
+
     rows = []
-    for home, pairs in groupby(homes_and_names, key=lambda pair: pair[0]):
-        names = [name for _home, name in pairs]
+    for home, neighbours in groupby(homes_and_names, key=lambda home_and_name: home_and_name[0]):
+        names = [name for _home, name in neighbours]
         for start in range(0, len(names), NAMES_PER_LINE):
             line_names = names[start : start + NAMES_PER_LINE]
-            padding = [""] * (NAMES_PER_LINE - len(line_names))
-            rows.append([home, *line_names, *padding])
-
-    columns = [Column(_("住址"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
-    if file.row.meeting:
-        columns = columns[1:]
-        rows = [row[1:] for row in rows]
+            line_names += [""] * (NAMES_PER_LINE - len(line_names))
+            rows.append([home, *line_names] if shows_homes else line_names)
 
     intro = [_("投票时间 %(when)s，选民共 %(n)s 人。") % {"when": frame.when, "n": len(homes_and_names)}]
     if rules.objection_days:
         deadline = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
         ruling_rule = rules_text.get_election_rule_description(rules, "ruling_days")
+        how_to_object = _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。")
+        when_ruled = _("选举委员会将在 %(period)s内作出处理决定（%(ground)s）。")
         intro.append(
-            _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。") % {"day": format_long_date(deadline)}
-            + _("选举委员会将在 %(period)s内作出处理决定（%(ground)s）。")
-            % {"period": ruling_rule.words, "ground": ruling_rule.ground}
+            how_to_object % {"day": format_long_date(deadline)}
+            + when_ruled % {"period": ruling_rule.words, "ground": ruling_rule.ground}
         )
 
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
@@ -306,11 +314,9 @@ def build_proxy_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
         _("共 %(n)s 人委托投票。") % {"n": len(rows)}
         + rules_text.format_rule_citation(frame.file.state.rules, "proxies")
     ]
-    return [
-        frame.build_list_sheet(
-            NOTICES["proxies"], [Column(_("委托人")), Column(_("受托人"))], rows, intro, blank_rows=int(not rows)
-        )
-    ]
+    columns = [Column(_("委托人")), Column(_("受托人"))]
+    blank_rows = 0 if rows else 1
+    return [frame.build_list_sheet(NOTICES["proxies"], columns, rows, intro, blank_rows=blank_rows)]
 
 
 def build_voter_list_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
@@ -318,17 +324,15 @@ def build_voter_list_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
     objections_with_states = zip(
         frame.file.row.objections.select_related("ruling"), frame.file.state.objections, strict=True
     )
-    rows = [
-        [
-            format_long_date(objection.on),
-            _("成立，更正名单") if objection_state.upheld else _("不成立"),
-            objection.ruling.text,
-        ]
-        for objection, objection_state in objections_with_states
-        if objection.ruling and not objection_state.vote
-    ]
+    rows = []
+    for objection, objection_state in objections_with_states:
+        is_about_result = objection_state.vote
+        if objection.ruling and not is_about_result:
+            verdict = _("成立，更正名单") if objection_state.upheld else _("不成立")
+            rows.append([format_long_date(objection.on), verdict, objection.ruling.text])
+
     require(rows, _("暂无已处理的申诉。"))
-    table = Table([Column(_("收到日期"), 3), Column(_("结果"), 3), Column(_("理由"), 6)], rows)
+    table = Table([Column(_("收到日期"), share=3), Column(_("结果"), share=3), Column(_("理由"), share=6)], rows)
     return [frame.build_record_sheet(NOTICES["rulings"], [table, Signing([_("选举委员会")])])]
 
 
@@ -339,7 +343,8 @@ def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
     def build_blank_fields(*labels: str) -> Facts:
         return Facts([(name, "") for name in labels])
 
-    signatures_table = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=12)
+    signature_columns = [Column(_("姓名")), Column(_("门牌")), Column(_("签名"))]
+    signatures_table = Table(signature_columns, [["", "", ""]] * _SIGNATURE_LINES, row_mm=12)
     reason_box = Table([Column(_("申诉事由"))], [[""]], row_mm=70)
     signing = Signing([_("签名"), _("日期")])
 
