@@ -390,7 +390,7 @@ class EligibilityCheckForm(CandidateStepForm):
             for listed_candidate in schedule.list_candidate_rows(self.file)
             if listed_candidate.row != self.about and not listed_candidate.withdrawn
         ]
-        if self.about.stands:  # not a write-in
+        if self.about.stands:  # a write-in stands only once it is checked
             other_candidates = []
         self.set_choices("kin", [(candidate.order, str(candidate)) for candidate in other_candidates])
 
