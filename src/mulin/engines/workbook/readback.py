@@ -15,7 +15,6 @@ from mulin.engines.workbook.package import MAIN, BadWorkbookError, Element, Offi
 from mulin.engines.workbook.references import format_column_letters, parse_cell_range
 from mulin.engines.workbook.sheet import (
     CELL,
-    FORMULA,
     INLINE,
     ROW,
     VALUE,
@@ -26,6 +25,7 @@ from mulin.engines.workbook.sheet import (
 )
 
 ExpectedCells = Mapping[int, Mapping[int, Value]]
+_SECONDS_PER_DAY = 86_400
 
 
 def _read_saved_cell_value(cell: Element, strings: list[str]) -> str | Decimal | None:
@@ -34,17 +34,16 @@ def _read_saved_cell_value(cell: Element, strings: list[str]) -> str | Decimal |
         return None
 
     child = cell[0]
-    if child.tag == FORMULA:
-        return None
     if child.tag == INLINE:
-        return unescape_cell_text(child[0].text) if len(child) == 1 and child[0].text else read_xlsx_string_text(child)
-    if child.tag != VALUE or not child.text:
+        is_single_text = len(child) == 1 and child[0].text
+        return unescape_cell_text(child[0].text) if is_single_text else read_xlsx_string_text(child)
+    if child.tag != VALUE or not child.text:  # a formula, too, since it stands before its cached value
         return None
 
     kind = cell.get("t", "n")
-    if kind == "s":
+    if kind == "s":  # an index into the shared strings
         return strings[int(child.text)]
-    return Decimal(child.text) if kind in {"n", "b"} else str(child.text)
+    return Decimal(child.text) if kind in {"n", "b"} else str(child.text)  # a number or a boolean
 
 
 def _matches_expected_value(stored: str | Decimal | None, expected: Value, epoch: datetime) -> bool:
@@ -58,7 +57,7 @@ def _matches_expected_value(stored: str | Decimal | None, expected: Value, epoch
     if not isinstance(stored, Decimal):
         return stored == format_date_as_text(expected)
 
-    moment = epoch + timedelta(seconds=round(stored * 86_400))
+    moment = epoch + timedelta(seconds=round(stored * _SECONDS_PER_DAY))
     if isinstance(expected, datetime):
         return moment == expected.replace(tzinfo=None, microsecond=0)
     return moment.date() == expected
@@ -115,5 +114,6 @@ def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime
         area = parse_cell_range(merge.get("ref"))
         for number in range(area.top, min(area.bottom, last_number) + 1):
             for column, value in expected.get(number, {}).items():
-                if value is not None and area.contains_cell(number, column) and (number, column) != area[:2]:
+                is_first_cell = number == area.top and column == area.left
+                if value is not None and not is_first_cell and area.contains_cell(number, column):
                     raise ReadBackError(f"{format_column_letters(column)}{number}")

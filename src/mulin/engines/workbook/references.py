@@ -14,7 +14,7 @@ _CELL = r"\$?[A-Z]{1,3}\$?\d{1,7}"
 _RANGE = rf"{_CELL}(?::{_CELL})?|\$?\d{{1,7}}:\$?\d{{1,7}}|\$?[A-Z]{{1,3}}:\$?[A-Z]{{1,3}}"
 REFERENCE = rf"(?:(?P<sheet>'(?:[^']|'')+'|[\w.\[\]]+)!)?(?P<range>{_RANGE})(?![\w(.!])"
 # Texts, table columns and other words are matched first or whole, so that nothing inside them is taken for a reference.
-_IN_FORMULA = re.compile(rf'"(?:[^"]|"")*"|{REFERENCE}|\[[^\]]*\]|[\w.]+')
+_FORMULA_TOKEN = re.compile(rf'"(?:[^"]|"")*"|{REFERENCE}|\[[^\]]*\]|[\w.]+')
 _CORNER = re.compile(r"(?P<fixed_column>\$(?=[A-Z]))?(?P<column>[A-Z]*)(?P<fixed_row>\$)?(?P<row>\d*)")
 
 
@@ -62,10 +62,17 @@ def format_cell_reference(row: int, column: int) -> str:
 
 
 def _split_cell_range_corners(text: str) -> list[re.Match[str]]:
-    corners = [_CORNER.fullmatch(corner) for corner in text.split(":")]
-    if not 1 <= len(corners) <= 2 or not all(corner and corner[0] for corner in corners):
+    corner_texts = text.split(":")
+    if len(corner_texts) > 2:
         raise ValueError(text)
-    return [corner for corner in corners if corner]
+
+    corners = []
+    for corner_text in corner_texts:
+        corner = _CORNER.fullmatch(corner_text)
+        if not corner_text or corner is None:
+            raise ValueError(text)
+        corners.append(corner)
+    return corners
 
 
 def parse_cell_range(text: str) -> Area:
@@ -73,11 +80,11 @@ def parse_cell_range(text: str) -> Area:
     corners = _split_cell_range_corners(text)
     first = corners[0]
     last = corners[-1]
-    top, bottom = sorted((int(first["row"] or 1), int(last["row"] or LAST_ROW)))
-    left, right = sorted(
-        (parse_column_letters(first["column"]) or 1, parse_column_letters(last["column"]) or LAST_COLUMN)
-    )
-    return Area(top, left, bottom, right)
+
+    # Whole columns (C:C) name no row, and whole rows (3:3) no column.
+    rows = (int(first["row"] or 1), int(last["row"] or LAST_ROW))
+    columns = (parse_column_letters(first["column"]) or 1, parse_column_letters(last["column"]) or LAST_COLUMN)
+    return Area(top=min(rows), left=min(columns), bottom=max(rows), right=max(columns))
 
 
 def unquote_sheet_name(name: str) -> str:
@@ -93,7 +100,7 @@ def _rewrite_formula_cell_references(formula: str, rewrite: Callable[[str, str],
         sheet_prefix = f"{sheet}!" if sheet else ""
         return sheet_prefix + rewrite(unquote_sheet_name(sheet), match["range"])
 
-    return _IN_FORMULA.sub(rewrite_matched_cell_reference, formula)
+    return _FORMULA_TOKEN.sub(rewrite_matched_cell_reference, formula)
 
 
 def _shift_cell_range_corner(corner: re.Match[str], rows: int, columns: int = 0) -> str:
@@ -164,11 +171,11 @@ def build_formula_copier(formula: str) -> Callable[[int], str]:
         rows.append(int(corner["row"]))
         return corner[0].removesuffix(corner["row"]) + "{}"
 
+    def replace_rows_with_placeholders(_sheet: str, text: str) -> str:
+        return ":".join(map(replace_relative_row_with_placeholder, _split_cell_range_corners(text)))
+
     escaped_formula = formula.replace("{", "{{").replace("}", "}}")
-    template = _rewrite_formula_cell_references(
-        escaped_formula,
-        lambda _sheet, text: ":".join(map(replace_relative_row_with_placeholder, _split_cell_range_corners(text))),
-    )
+    template = _rewrite_formula_cell_references(escaped_formula, replace_rows_with_placeholders)
     return lambda down: template.format(*[min(LAST_ROW, row + down) for row in rows])
 
 
@@ -192,7 +199,8 @@ class RowInsertion:
 
     def move_area(self, area: Area, *, stretch: bool) -> Area:
         """Return a range's position after the insertion; with `stretch`, one ending in the copied row grows."""
-        bottom = area.bottom + self.count if stretch and area.bottom == self.after else self.move_row(area.bottom)
+        grows = stretch and area.bottom == self.after
+        bottom = area.bottom + self.count if grows else self.move_row(area.bottom)
         return area._replace(top=self.move_row(area.top), bottom=bottom)
 
     def move_formula(self, formula: str, *, sheet: str, row: int = 0) -> str:
@@ -209,16 +217,22 @@ class RowInsertion:
         """
         in_copied_row = sheet == self.sheet and row == self.after
 
-        def shift_cell_reference(named: str, text: str) -> str:
-            if (named or sheet).casefold() != self.sheet.casefold():
+        def shift_corner(corner: re.Match[str], first_moving_row: int) -> str:
+            moves = int(corner["row"] or 0) >= first_moving_row
+            return _shift_cell_range_corner(corner, self.count if moves else 0)
+
+        def shift_cell_reference(named_sheet: str, text: str) -> str:
+            if (named_sheet or sheet).casefold() != self.sheet.casefold():
                 return text
 
             corners = _split_cell_range_corners(text)
-            grows = len(corners) == 2 and (corners[1]["fixed_row"] or not in_copied_row)
-            first_moving_rows = (self.after + 1, self.after if grows else self.after + 1)
-            return ":".join(
-                _shift_cell_range_corner(corner, self.count if int(corner["row"] or 0) >= first_moving_row else 0)
-                for corner, first_moving_row in zip(corners, first_moving_rows, strict=False)
-            )
+            start = shift_corner(corners[0], first_moving_row=self.after + 1)
+            if len(corners) == 1:
+                return start
+
+            end_corner = corners[1]
+            grows = end_corner["fixed_row"] or not in_copied_row
+            end = shift_corner(end_corner, first_moving_row=self.after if grows else self.after + 1)
+            return f"{start}:{end}"
 
         return _rewrite_formula_cell_references(formula, shift_cell_reference)

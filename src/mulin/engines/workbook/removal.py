@@ -20,18 +20,20 @@ def plan_row_moves(groups: Sequence[Sequence[int]], removed: Collection[int]) ->
     """
     moves: dict[int, int] = {}
     for rows in groups:
-        order = sorted(rows, key=lambda row: row in removed)
-        moves |= zip(order, rows, strict=True)
+        staying_rows = [row for row in rows if row not in removed]
+        leaving_rows = [row for row in rows if row in removed]
+        moves |= zip(staying_rows + leaving_rows, rows, strict=True)
     return moves
 
 
 def find_surviving_merges(sheet: Sheet, moves: Mapping[int, int], removed: Collection[int]) -> dict[Area, list[int]]:
     """Return each merge that begins in a moving row, with those of its rows that stay."""
-    areas = (area for area in sheet.merges if area.top in moves)
-    return {
-        area: [row for row in range(area.top, min(area.bottom, max(moves)) + 1) if row in moves and row not in removed]
-        for area in areas
-    }
+    staying_rows_by_merge = {}
+    for area in sheet.merges:
+        if area.top in moves:
+            rows = range(area.top, min(area.bottom, max(moves)) + 1)
+            staying_rows_by_merge[area] = [row for row in rows if row in moves and row not in removed]
+    return staying_rows_by_merge
 
 
 def require_movable_rows(package: OfficePackage, sheet: Sheet, rows: Collection[int]) -> None:
@@ -41,6 +43,7 @@ def require_movable_rows(package: OfficePackage, sheet: Sheet, rows: Collection[
 
     for part in package.list_related(sheet.part, "drawing").values():
         for picture in package.parse(part).iter(f"{DRAWING}pic"):
+            # A drawing counts rows from 0; a picture without an anchor row gets row 0, which is in no list.
             row = int(picture.getparent().findtext(f"{DRAWING}from/{DRAWING}row", "-1")) + 1
             if row in rows:
                 raise CellRefusedError("picture", format_cell_reference(row, 1))
@@ -64,10 +67,12 @@ def move_rows(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int], fi
         cells |= {column: cell for column, cell in sheet.cells[new_row].items() if column in fixed_columns}
         row = sheet.rows[new_row]
         # The cells that this row held are either moved already, or still known to `sheet.cells`.
-        row[:] = [*(cells[column] for column in sorted(cells)), *(child for child in row if child.tag != CELL)]
+        other_children = [child for child in row if child.tag != CELL]
+        row[:] = [cells[column] for column in sorted(cells)] + other_children
         for name, value in formats[old_row].items():
             row.attrib.pop(name, None)
-            row.attrib.update({name: value} if value else {})
+            if value:
+                row.set(name, value)
 
     _move_links_and_comments(package, sheet, real_moves)
     sheet.index_cells()
@@ -97,7 +102,7 @@ def move_merges(sheet: Sheet, moves: Mapping[int, int], surviving: Mapping[Area,
         rows = surviving[area] or [area.top]
         moved_area = area._replace(top=moves[rows[0]], bottom=moves[rows[-1]])
         merge.set("ref", str(moved_area))
-        if moved_area[:2] == moved_area[2:]:
+        if moved_area.top == moved_area.bottom and moved_area.left == moved_area.right:
             single_cells.add(moved_area)
 
     sheet.unmerge(single_cells)

@@ -31,6 +31,7 @@ ROW, CELL, FORMULA, VALUE, INLINE, TEXT = (f"{MAIN}{tag}" for tag in ("row", "c"
 PRESERVE = {"{http://www.w3.org/XML/1998/namespace}space": "preserve"}
 LONGEST_TEXT = 32_767
 FIRST_DAY = 61  # spreadsheets disagree about the days before March 1900
+_SECONDS_PER_DAY = 86_400
 Value = str | int | Decimal | bool | date | None
 
 
@@ -125,9 +126,13 @@ class Sheet:
     def index_merges(self) -> None:
         """Rebuild the index of merged areas by row."""
         self._merges = {}
-        last_row = max(max(self.rows, default=0), self.copies.last if self.copies else 0)
+        last_row = max(self.rows, default=0)
+        if self.copies:
+            last_row = max(last_row, self.copies.last)
+
         for area in self.merges:
-            for row in range(area.top, min(area.bottom, max(last_row, area.top)) + 1):
+            bottom = min(area.bottom, max(last_row, area.top))  # a merge may reach far below the last row
+            for row in range(area.top, bottom + 1):
                 self._merges.setdefault(row, []).append(area)
 
     def add_copies(self, after: int, count: int) -> None:
@@ -147,7 +152,8 @@ class Sheet:
             return
 
         declaration = f"xmlns:{copies.model.prefix}" if copies.model.prefix else "xmlns"
-        rows = etree.fromstring(f'<rows {declaration}="{MAIN[1:-1]}">{copies.serialize()}</rows>')
+        namespace = MAIN.strip("{}")
+        rows = etree.fromstring(f'<rows {declaration}="{namespace}">{copies.serialize()}</rows>')
         for row in reversed(rows):
             copies.model.addnext(row)
 
@@ -254,33 +260,43 @@ class Sheet:
         if kind == "inlineStr":
             return read_xlsx_string_text(cell)
         if not text:
-            return "" if kind == "str" and text is not None else None
+            is_empty_string = kind == "str" and text is not None  # a formula's result
+            return "" if is_empty_string else None
         return self._parse_stored_text(kind, text)
 
     def _parse_stored_text(self, kind: str, text: str) -> RawValue:
-        if kind == "s":
+        if kind == "s":  # an index into the shared strings
             return self.shared.strings[int(text)]
         if kind == "n":
             return Decimal(text)
-        return text == "1" if kind == "b" else str(text)
+        if kind == "b":
+            return text == "1"
+        return str(text)
 
     def read_cell(self, row: int, column: int) -> Cell:
         """Return a cell's value, formula and format; in a merged area only the first cell has the value."""
         style = self.shared.styles[self._get_style_index(row, column)]
         value = self.read_raw(row, column)
         element = self.cells.get(row, {}).get(column)
-        formula = "" if element is None or not len(element) else element.findtext(FORMULA, "")
         if self.copies and row in self._copied:
             formula = self.copies.read_formula(row, column)
-        displayed_value = self._excel_serial_to_date(value) if style.date and isinstance(value, Decimal) else value
+        elif element is not None and len(element):
+            formula = element.findtext(FORMULA, "")
+        else:
+            formula = ""
+
+        displayed_value: Value = value
+        if style.date and isinstance(value, Decimal):
+            displayed_value = self._excel_serial_to_date(value)
         return Cell(displayed_value, formula, self.protected and style.locked, style.ruled, style.red, style.date)
 
     def _excel_serial_to_date(self, number: Decimal) -> date | Decimal:
         try:
-            moment = self.shared.epoch + timedelta(seconds=round(number * 86_400))
+            moment = self.shared.epoch + timedelta(seconds=round(number * _SECONDS_PER_DAY))
         except OverflowError:
             return number
-        return moment if number % 1 else moment.date()
+        has_time_of_day = number % 1 != 0
+        return moment if has_time_of_day else moment.date()
 
     def _get_or_create_row(self, row: int) -> Element:
         if row not in self.rows:
@@ -313,7 +329,8 @@ class Sheet:
         """
         if self.protected and self.read_style(row, column).locked:
             raise CellRefusedError("locked", format_cell_reference(row, column))
-        if row in self._merges and (merge := self.find_merge(row, column)) and merge[:2] != (row, column):
+        merge = self.find_merge(row, column) if row in self._merges else None
+        if merge and (merge.top != row or merge.left != column):
             raise CellRefusedError("merged", format_cell_reference(row, column))
         if self.has_formula(row, column):
             raise CellRefusedError("formula", format_cell_reference(row, column))
@@ -340,8 +357,10 @@ class Sheet:
             store_cell_value(cell, raw_value)
 
     def _convert_to_xlsx_cell_value(self, row: int, column: int, value: Value) -> RawValue:
+        if value is None or isinstance(value, bool | Decimal):
+            return value
         if not isinstance(value, date):
-            return value if value is None or isinstance(value, bool | Decimal) else Decimal(str(value))
+            return Decimal(str(value))
 
         if self.read_style(row, column).text:
             return format_date_as_text(value)
@@ -382,7 +401,9 @@ class Sheet:
     def _date_to_excel_serial(self, day: date) -> Decimal:
         moment = day.replace(tzinfo=None) if isinstance(day, datetime) else datetime.combine(day, datetime.min.time())
         span = moment - self.shared.epoch
-        return span.days + round(Decimal(span.seconds) / 86_400, 10) if span.seconds else Decimal(span.days)
+        if not span.seconds:
+            return Decimal(span.days)
+        return span.days + round(Decimal(span.seconds) / _SECONDS_PER_DAY, 10)
 
     def copy_format(self, source: int, target: int) -> None:
         """Give a row the cell formats and formulas of another, as when a red example row becomes a real one."""

@@ -14,17 +14,22 @@ from mulin.engines.workbook.sheet import Value
 
 BOXES = "□☐▢"
 TICKED = "☑"
-_GAP = r"(?:[^\S\n]|[_＿])"
-_WORD = rf"[^\s：:_＿，。；,;{BOXES}☑☒]"
-_LABEL = re.compile(
+_GAP = r"(?:[^\S\n]|[_＿])"  # one space or underscore
+_WORD = rf"[^\s：:_＿，。；,;{BOXES}☑☒]"  # one character of a word
+# Group 1 is the label: a word, or up to five Chinese characters that are spaced out (姓  名).
+_LABEL_WITH_COLON = re.compile(
     rf"((?<!\S)(?:[\u4e00-\u9fff][^\S\n]{{1,6}}){{1,4}}[\u4e00-\u9fff]|(?<!{_WORD}){_WORD}{{1,24}})[：:]"
 )
-_DATE = re.compile(r"(?:20\d{0,2}~*|[_＿]+\s?)?年~+月(?:~+日)?".replace("~", _GAP))
-_VACANT = re.compile(rf"({_GAP}*)(?:[（(][^（()）]*[)）]|(?<![：:])[元人户岁])?[\s，。；,;]*")
+_EMPTY_DATE = re.compile(r"(?:20\d{0,2}~*|[_＿]+\s?)?年~+月(?:~+日)?".replace("~", _GAP))
+# In these two, group 1 is the gap to write in.
+_EMPTY_REST_OF_LINE = re.compile(rf"({_GAP}*)(?:[（(][^（()）]*[)）]|(?<![：:])[元人户岁])?[\s，。；,;]*")
 _WIDE_GAP = re.compile(r"([^\S\n]{8,})[^\s_＿]")
-_LINE = re.compile(r"[_＿]{2,}|(?:^|(?<=[县区市道镇乡]))[^\S\n]{3,}(?=(?:街道|社区|镇|乡|村)(?:\s|$|[（(居]))")
-_AFTER_LINE = re.compile(r"[（(][^（()）]{1,8}[)）]|街道|社区|网格|乡镇|[省市县区镇乡村]")
-_PROSE = re.compile(r"(?:注|说明|如下|附件\d*|要求|须知|提示|承诺|声明|事项|材料|关系式?)$")
+_LINE_TO_WRITE_ON = re.compile(
+    r"[_＿]{2,}|(?:^|(?<=[县区市道镇乡]))[^\S\n]{3,}(?=(?:街道|社区|镇|乡|村)(?:\s|$|[（(居]))"
+)
+_NAME_AFTER_LINE = re.compile(r"[（(][^（()）]{1,8}[)）]|街道|社区|网格|乡镇|[省市县区镇乡村]")
+_LABEL_OF_PROSE = re.compile(r"(?:注|说明|如下|附件\d*|要求|须知|提示|承诺|声明|事项|材料|关系式?)$")
+_END_OF_BOX_LABEL = re.compile(r"[（(_＿：:]|\s{3,}")
 Answer = Value | Sequence[str]
 
 
@@ -49,15 +54,15 @@ class TextEdit(NamedTuple):
 def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], ...]:
     """Return the tick boxes in a span with their labels, which follow the boxes unless the last box has none."""
     positions = [position for position in range(start, end) if text[position] in f"{BOXES}☑☒"]
-    labels_precede_boxes = not re.search(r"[^\W_]", text[positions[-1] + 1 : end])
+    text_after_last_box = text[positions[-1] + 1 : end]
+    labels_precede_boxes = not re.search(r"[^\W_]", text_after_last_box)  # no letter or digit follows
     edges = [start - 1, *positions] if labels_precede_boxes else [*positions, end]
-    words = [
-        re.split(r"[（(_＿：:]|\s{3,}", text[left_edge + 1 : right_edge].strip())[0]
-        for left_edge, right_edge in pairwise(edges)
-    ]
-    return tuple(
-        (remove_spaces_nfkc(word).strip("、,;/。()"), position) for word, position in zip(words, positions, strict=True)
-    )
+
+    labels = []
+    for left_edge, right_edge in pairwise(edges):
+        word, *_remarks = _END_OF_BOX_LABEL.split(text[left_edge + 1 : right_edge].strip())
+        labels.append(remove_spaces_nfkc(word).strip("、,;/。()"))
+    return tuple(zip(labels, positions, strict=True))
 
 
 def _find_fillable_lines(
@@ -65,24 +70,25 @@ def _find_fillable_lines(
 ) -> Iterator[TextSlot]:
     """Yield the lines to write on in a span, each named by the word after it, the word before it, or the label."""
     previous_name_end = -1
-    for line in _LINE.finditer(text, start, end):
+    for line in _LINE_TO_WRITE_ON.finditer(text, start, end):
         if any(day.start() <= line.start() < day.end() for day in dates):
             continue
 
-        word_after = _AFTER_LINE.match(text, line.end())
+        word_after = _NAME_AFTER_LINE.match(text, line.end())
         word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
         if word_after:
             name = word_after[0].strip("（()）")
         elif not word_before:
             name = label
         elif line.start() == previous_name_end:  # that word names the previous line
-            name = "" if text[line.end() : end].strip(" \u3000，。；,;") else label
+            is_last_in_span = not text[line.end() : end].strip(" \u3000，。；,;")
+            name = label if is_last_in_span else ""
         else:
             name = word_before[0]
         previous_name_end = word_after.end() if word_after else -1
 
-        is_part_of_date = text[line.end() : line.end() + 1] in set("年月日")
-        yield TextSlot(*line.span(), "" if is_part_of_date else name, "text")
+        is_part_of_date = text.startswith(("年", "月", "日"), line.end())
+        yield TextSlot(line.start(), line.end(), "" if is_part_of_date else name, "text")
 
 
 def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
@@ -92,22 +98,28 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
 
     newline = text.find("\n", start, end)
     line_end = end if newline < 0 else newline
-    dates = list(_DATE.finditer(text, start, end))
-    gap = _VACANT.fullmatch(text, start, line_end)
-    if not gap and not re.search("日期|时间|年月", label):
+    dates = list(_EMPTY_DATE.finditer(text, start, end))
+    gap = _EMPTY_REST_OF_LINE.fullmatch(text, start, line_end)
+    asks_for_date = re.search("日期|时间|年月", label)
+    if not gap and not asks_for_date:
         gap = _WIDE_GAP.match(text, start, line_end)
 
-    if label and gap and not _PROSE.search(re.sub("与.*", "", label)):
+    is_prose = _LABEL_OF_PROSE.search(re.sub("与.*", "", label))  # 与户主关系 ends in 关系, but asks for a value
+    if label and gap and not is_prose:
         yield TextSlot(start, gap.end(1), label, "text")
         start = gap.end(1)
-        if not re.search("签|章", label):
+        is_signature = re.search("签|章", label)  # its label also names the date that follows
+        if not is_signature:
             label = ""
 
     yield from _find_fillable_lines(text, label, start, end, dates)
 
     for day in dates:
         word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
-        yield TextSlot(*day.span(), word_before[1] if word_before and not label else label, "date")
+        date_label = label
+        if not label and word_before:
+            date_label = word_before[1]
+        yield TextSlot(day.start(), day.end(), date_label, "date")
 
 
 def find_fillable_text_spans(text: str) -> list[TextSlot]:
@@ -120,21 +132,27 @@ def find_fillable_text_spans(text: str) -> list[TextSlot]:
     [('社区', 'text'), ('姓  名', 'text'), ('性别', 'boxes'), ('日期', 'date')]
 
     """
-    labels = [match for match in _LABEL.finditer(text) if not match.start() or text[match.start() - 1] not in BOXES]
-    starts = [("", 0), *((match[1], match.end()) for match in labels)]
-    ends = [*(match.start() for match in labels), len(text)]
-    return [
-        slot
-        for (label, start), end in zip(starts, ends, strict=True)
-        for slot in _find_fillable_spans_after_label(text, label, start, end)
-    ]
+    slots: list[TextSlot] = []
+    label = ""  # the text before the first label has none
+    start = 0
+    for match in _LABEL_WITH_COLON.finditer(text):
+        belongs_to_box = match.start() > 0 and text[match.start() - 1] in BOXES
+        if belongs_to_box:
+            continue
+
+        slots += _find_fillable_spans_after_label(text, label, start, match.start())
+        label = match[1]
+        start = match.end()
+
+    slots += _find_fillable_spans_after_label(text, label, start, len(text))
+    return slots
 
 
 def is_placeholder_text(text: str) -> bool:
     """Return whether a text is only a placeholder: unticked boxes, an empty 年 月 日 date, or a line."""
     if any(box in text for box in BOXES):
         return not re.search("[☑☒■√✓]", text)
-    return bool(_DATE.fullmatch(text.strip()) or re.fullmatch(r"\s*[_＿]{2,}\s*", text))
+    return bool(_EMPTY_DATE.fullmatch(text.strip()) or re.fullmatch(r"\s*[_＿]{2,}\s*", text))
 
 
 def format_answer_text(value: Answer, pattern: str = "") -> str:
@@ -151,11 +169,13 @@ def format_answer_text(value: Answer, pattern: str = "") -> str:
 def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
     """Return the text edits that fill a form field with a value, or None if it names a missing tick box."""
     if slot.kind == "boxes":
-        is_list = isinstance(value, Sequence) and not isinstance(value, str)
-        words = [*value] if is_list else [format_answer_text(value)]  # type: ignore[misc]
         boxes = dict(slot.boxes)
-        if not is_list and words[0] not in boxes:
-            words = words[0].split("、")
+        if isinstance(value, Sequence) and not isinstance(value, str):
+            words = list(value)
+        else:
+            answer = format_answer_text(value)
+            words = [answer] if answer in boxes else answer.split("、")
+
         if not set(words) <= set(boxes):
             return None
         return [TextEdit(boxes[word], boxes[word] + 1, TICKED) for word in set(words)]
@@ -166,13 +186,13 @@ def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: 
         return [TextEdit(slot.start, slot.end, format_answer_text(value, date_pattern))]
 
     new_text = format_answer_text(value, pattern)
-    if old_text.strip() or not old_text:
-        is_followed_by_text = not old_text and text[slot.end : slot.end + 1].strip()
-        return [
-            TextEdit(
-                slot.start, slot.start + len(old_text.rstrip()), f"{new_text} " if is_followed_by_text else new_text
-            )
-        ]
+    if not old_text:
+        is_followed_by_text = text[slot.end : slot.end + 1].strip()
+        separator = " " if is_followed_by_text else ""
+        return [TextEdit(slot.start, slot.start, new_text + separator)]
+
+    if old_text.strip():  # a line, which the value replaces
+        return [TextEdit(slot.start, slot.start + len(old_text.rstrip()), new_text)]
 
     spaces_used = 0  # the value takes the room of spaces, so that what follows stays where it is
     while (
@@ -209,8 +229,13 @@ def replace_words(text: str, old: str, new: str) -> str:
 
     edits = []
     for kind, start, end, new_start, new_end in SequenceMatcher(None, old_chars, new_chars).get_opcodes():
-        edit_end = positions[offset + end - 1] + 1 if offset + end else 0
-        if kind != "equal":
-            edit_start = positions[offset + start] if start < end else edit_end
-            edits.append(TextEdit(edit_start, edit_end, new_chars[new_start:new_end]))
+        if kind == "equal":
+            continue
+
+        # Map the span from the text without spaces back to the text as written.
+        edit_end = positions[offset + end - 1] + 1 if offset + end > 0 else 0
+        is_insertion = start == end
+        edit_start = edit_end if is_insertion else positions[offset + start]
+        edits.append(TextEdit(edit_start, edit_end, new_chars[new_start:new_end]))
+
     return apply_text_edits(text, edits)

@@ -16,7 +16,8 @@ SHORT_DATE = 14
 BUILT_IN_DATES = frozenset([14, 15, 16, 17, 22, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58])
 RED_INDEXES = frozenset(["2", "10"])
 StyleVariant = Literal["date", "wrap", "shrink", "black"]
-_LITERALS = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.|General|G/通用格式', re.IGNORECASE)
+_FORMAT_LITERALS = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.|General|G/通用格式', re.IGNORECASE)
+_DEFAULT_FONT_SIZE = 11
 
 
 class CellStyle(NamedTuple):
@@ -30,7 +31,7 @@ class CellStyle(NamedTuple):
     wrap: bool = False
     shrink: bool = False
     indent: int = 0
-    size: float = 11  # of the type, in points
+    size: float = _DEFAULT_FONT_SIZE  # of the type, in points
 
 
 def read_bool_attribute(element: Element, attribute: str, *, default: bool = False) -> bool:
@@ -60,29 +61,39 @@ class StyleTable:
             sum(side.get("style", "none") != "none" for side in border) >= 2
             for border in root.iterfind(f"{MAIN}borders/{MAIN}border")
         ]
-        self._known = [self._read_cell_style(element) for element in self._formats] if self._formats is not None else []
+        self._known: list[CellStyle] = []
+        if self._formats is not None:
+            self._known = [self._read_cell_style(element) for element in self._formats]
         self._variants: dict[tuple[int, StyleVariant], int] = {}
 
     def _read_cell_style(self, element: Element) -> CellStyle:
         number_format = element.get("numFmtId", "0")
         code = self._codes.get(number_format)
-        border = int(element.get("borderId", 0))
-        alignment = element.find(f"{MAIN}alignment")
+        if code:
+            has_year_or_day = re.search("[yd]", _FORMAT_LITERALS.sub("", code).lower())
+            is_date = bool(has_year_or_day)
+        else:
+            is_date = int(number_format) in BUILT_IN_DATES
+
         # Slices, so that a font or border that the file lacks counts as none.
-        fonts = self._fonts[int(element.get("fontId", 0)) :][:1]
-        is_date = (
-            bool(re.search("[yd]", _LITERALS.sub("", code).lower())) if code else int(number_format) in BUILT_IN_DATES
-        )
+        border_index = int(element.get("borderId", 0))
+        is_ruled = any(self._ruled[border_index : border_index + 1])
+        font_index = int(element.get("fontId", 0))
+        fonts_from_index = self._fonts[font_index:]
+        font = fonts_from_index[0] if fonts_from_index else etree.Element(f"{MAIN}font")
+        size = font.find(f"{MAIN}sz")
+
+        alignment = element.find(f"{MAIN}alignment")
         return CellStyle(
             locked=read_bool_attribute(element.find(f"{MAIN}protection"), "locked", default=True),
-            ruled=any(self._ruled[border : border + 1]),
-            red=any(_is_red_colour_element(font.find(f"{MAIN}color")) for font in fonts),
+            ruled=is_ruled,
+            red=_is_red_colour_element(font.find(f"{MAIN}color")),
             date=is_date,
             text=code == "@" or int(number_format) == TEXT_FORMAT,
             wrap=read_bool_attribute(alignment, "wrapText"),
             shrink=read_bool_attribute(alignment, "shrinkToFit"),
             indent=0 if alignment is None else int(alignment.get("indent", 0)),
-            size=next((float(size.get("val", 11)) for font in fonts for size in font.iterfind(f"{MAIN}sz")), 11),
+            size=_DEFAULT_FONT_SIZE if size is None else float(size.get("val", _DEFAULT_FONT_SIZE)),
         )
 
     def __getitem__(self, index: int) -> CellStyle:
@@ -106,7 +117,8 @@ class StyleTable:
         else:
             if new_format.find(f"{MAIN}alignment") is None:
                 new_format.insert(0, etree.Element(f"{MAIN}alignment"))
-            new_format.find(f"{MAIN}alignment").set("wrapText" if variant == "wrap" else "shrinkToFit", "1")
+            attribute = "wrapText" if variant == "wrap" else "shrinkToFit"
+            new_format.find(f"{MAIN}alignment").set(attribute, "1")
             new_format.set("applyAlignment", "1")
 
         self._formats.append(new_format)

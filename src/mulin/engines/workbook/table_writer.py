@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 from collections.abc import Collection, Mapping, Sequence
 
 from mulin.engines.workbook import removal
@@ -59,8 +60,10 @@ class TableWriter(FormWriter):
 
     def remove_rows(self, removed: Collection[int]) -> None:
         """Take entries out of the list; the others close up within their part, and the last rows become free."""
-        parts = self.layout.parts
-        groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in parts] or [self.kept]
+        groups = [self.kept]
+        if self.layout.parts:
+            groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in self.layout.parts]
+
         moves = removal.plan_row_moves(groups, removed)
         merges = removal.find_surviving_merges(self.sheet, moves, removed)
         removal.require_movable_rows(self.book.package, self.sheet, moves)
@@ -137,9 +140,11 @@ class TableWriter(FormWriter):
 
     def replace_title(self, title: str) -> None:
         """Change the words of the title that differ, leaving its spacing and whatever else its cell holds."""
-        for row in range(1, self.layout.head_rows[0]):
+        first_head_row, _last_head_row = self.layout.head_rows
+        for row in range(1, first_head_row):
             for column, text in self.grid.read_row(row).items():
-                if isinstance(text, str) and (new_text := replace_words(text, self.layout.title, title)):
+                new_text = replace_words(text, self.layout.title, title) if isinstance(text, str) else ""
+                if new_text:
                     self.write(row, column, new_text)
                     return
 
@@ -212,15 +217,15 @@ class TableWriter(FormWriter):
     def split_merges(self) -> None:
         """Unmerge cells that span several prepared rows, where the form guessed the size of a household."""
         free_rows = set(self.free)
-        areas = {
-            area
-            for area in self.sheet.merges
-            if area.top in free_rows and area.top + 1 in free_rows and area.bottom > area.top
-        }
-        if not self.sheet.protected:
-            self.sheet.unmerge(
-                {area for area in areas if any(area.left <= column <= area.right for column in self.columns)}
-            )
+        if self.sheet.protected:
+            return
+
+        areas = set()
+        for area in self.sheet.merges:
+            spans_free_rows = area.bottom > area.top and area.top in free_rows and area.top + 1 in free_rows
+            if spans_free_rows and any(area.left <= column <= area.right for column in self.columns):
+                areas.add(area)
+        self.sheet.unmerge(areas)
 
     def ensure_free_rows(self, count: int) -> None:
         """Add rows until `count` entries fit, if the sheet allows it."""
@@ -234,16 +239,20 @@ class TableWriter(FormWriter):
             if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
                 self.write_prefilled_values(row)
 
-        missing_rows = -(-count // len(layout.panels)) - len(self.free)  # rounded up
-        last_row = max([*self.kept, *self.free, *layout.example_rows, layout.head_rows[1]])
+        missing_rows = math.ceil(count / len(layout.panels)) - len(self.free)
+        _first_head_row, last_head_row = layout.head_rows
+        last_row = max([*self.kept, *self.free, *layout.example_rows, last_head_row])
         if missing_rows <= 0 or not writable_columns:
             return
 
         if layout.open_ended:
             self.extend_open_ended_list(max(last_row, self.grid.last), missing_rows, writable_columns)
-        elif not sheet.protected and not any(
-            area.bottom > area.top for area in sheet.list_merges(last_row) if area.top in self.free
-        ):
+            return
+
+        ends_in_tall_merge = any(
+            area.bottom > area.top and area.top in self.free for area in sheet.list_merges(last_row)
+        )
+        if not sheet.protected and not ends_in_tall_merge:
             self.insert_rows(last_row, missing_rows)
 
     def insert_rows(self, after: int, count: int) -> None:
@@ -266,7 +275,8 @@ class TableWriter(FormWriter):
         if all(self.grid.is_locked(last + 1, column) for column in writable):
             return
 
-        first_row = self.layout.head_rows[1] + 1
+        _first_head_row, last_head_row = self.layout.head_rows
+        first_row = last_head_row + 1
         areas = [area for column in writable for _, area in self.book.list_rules(sheet, first_row, column)]
         areas += [
             parse_cell_range(package.parse(part).get("ref"))
@@ -293,9 +303,10 @@ class TableWriter(FormWriter):
         free_rows = self.free
         kept_rows = self.kept
         rows_added = 0
+        is_side_by_side = any(part.panel for part in full_layout.parts)
+        # `ensure_free_rows` and `write_rows` work on the writer's own state, so it is narrowed to one part at a time.
         for number, part in enumerate(full_layout.parts):
             part_rows = [values for values, index in zip(rows, parts, strict=True) if index == number]
-            is_side_by_side = any(part.panel for part in full_layout.parts)
             self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
             if is_side_by_side:
                 self.kept = []
@@ -308,27 +319,31 @@ class TableWriter(FormWriter):
                 self.ensure_free_rows(len(part_rows))
 
             rows_added += self.added
-            if self.write_rows(part_rows, 0) < len(
-                part_rows
-            ):  # a further copy of the form would repeat the other parts
-                raise CellRefusedError(
-                    "locked", format_cell_reference(part.top, full_layout.columns[0].number + part.panel)
-                )
+            written_count = self.write_rows(part_rows, start=0)
+            if written_count < len(part_rows):  # a further copy of the form would repeat the other parts
+                first_column = full_layout.columns[0].number + part.panel
+                raise CellRefusedError("locked", format_cell_reference(part.top, first_column))
 
         self.layout = full_layout
         self.added = rows_added
+
+    def _find_last_serial(self) -> int:
+        """Return the highest serial number of the entries that stay or, if they have none, their count."""
+        if not self.serials:
+            return len(self.kept)
+
+        serial_texts = [str(self.shown[row].get(self.serials[0])) for row in self.kept]
+        return max((int(text) for text in serial_texts if text.isdecimal()), default=len(self.kept))
 
     def write_rows(self, rows: Sequence[Values], start: int) -> int:
         """Write as many rows from index `start` as there is room for, and return how many were written."""
         panels = self.layout.panels
         columns = self.columns
         places = [(row, panel) for panel in panels for row in self.free]
-        existing_serials = [self.shown[row].get(column) for row in self.kept for column in self.serials[:1]]
-        last_serial = max(
-            (int(str(serial)) for serial in existing_serials if str(serial).isdecimal()), default=len(self.kept)
-        )
+        last_serial = self._find_last_serial()
         count = min(len(places), len(rows) - start)
-        must_renumber = self.renumbered or bool(self.added) or (start > 0 and not self.sheet.protected)
+        is_further_copy = start > 0
+        must_renumber = self.renumbered or bool(self.added) or (is_further_copy and not self.sheet.protected)
 
         for position, (row, panel) in enumerate(places):
             values = rows[start + position] if position < count else {}

@@ -36,7 +36,8 @@ def read_word_value(element: Element, path: str, default: str) -> str | None:
 
 
 def _get_symbol_font_and_code(node: Element) -> tuple[str, str]:
-    return node.get(f"{W}font", ""), node.get(f"{W}char", "")[-2:].upper()
+    code = node.get(f"{W}char", "")[-2:].upper()  # F0A8 and 00A8 are one symbol
+    return node.get(f"{W}font", ""), code
 
 
 def _find_docx_placeholder_flag(node: Element) -> Element:
@@ -55,7 +56,10 @@ def _read_node_text(node: Element) -> str:
 
     if node.tag != f"{W}t":
         return "\t" if node.tag == f"{W}tab" else "\n"
-    return " " * len(node.text or "") if _find_docx_placeholder_flag(node) is not None else str(node.text or "")
+
+    text = str(node.text or "")
+    is_prompt = _find_docx_placeholder_flag(node) is not None
+    return " " * len(text) if is_prompt else text
 
 
 class WordPassage:
@@ -88,20 +92,23 @@ class WordPassage:
                 for node_start, node_end, node in self._nodes
                 if node_start < end and start < node_end
             ]
-            if text == TICKED and overlapping_nodes and _tick_checkbox(overlapping_nodes[0][1]):
-                continue
+            if text == TICKED and overlapping_nodes:
+                _node_start, box_node = overlapping_nodes[0]
+                if _tick_checkbox(box_node):
+                    continue
 
-            text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"] or [
-                self._find_text_node_at(start)
-            ]
+            text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"]
+            if not text_nodes:
+                text_nodes = [self._find_text_node_at(start)]
+
             for number, (node_start, node) in enumerate(text_nodes):
                 _clear_docx_placeholder_text(node)
                 old_text = node.text or ""
                 # The new text goes into the first node; the others only lose their share of the span.
                 inserted_text = "" if number else text
-                node.text = (
-                    old_text[: max(0, start - node_start)] + inserted_text + old_text[max(0, end - node_start) :]
-                )
+                text_before = old_text[: max(0, start - node_start)]
+                text_after = old_text[max(0, end - node_start) :]
+                node.text = text_before + inserted_text + text_after
                 node.attrib.update(PRESERVE)
                 edited_nodes.append(node)
 
@@ -110,9 +117,9 @@ class WordPassage:
 
     def replace_text(self, text: str) -> None:
         """Replace the whole passage by a text in the format of its first run."""
-        paragraph, *others = self.paragraphs
-        for other in others:
-            other.getparent().remove(other)
+        paragraph, *later_paragraphs = self.paragraphs
+        for later_paragraph in later_paragraphs:
+            later_paragraph.getparent().remove(later_paragraph)
 
         run = next(iter_word_children(paragraph, "r"), None)
         properties = paragraph.find(f"{W}pPr/{W}rPr") if run is None else run.find(f"{W}rPr")
@@ -150,7 +157,8 @@ class WordPassage:
         if node is not None:
             node.getparent().addnext(run)
         else:
-            paragraph.insert(0 if paragraph.find(f"{W}pPr") is None else 1, run)
+            index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
+            paragraph.insert(index, run)
 
         return position, etree.SubElement(run, f"{W}t")
 
@@ -162,9 +170,12 @@ def _tick_checkbox(node: Element) -> bool:
         for checked in control.iterfind(f"{W}sdtPr/{W14}checkbox/{W14}checked"):
             checked.set(f"{W14}val", "1")
 
-    if node.tag == f"{W}sym":
-        node.set(f"{W}char", node.get(f"{W}char")[:-2] + SYMBOL_BOXES[_get_symbol_font_and_code(node)])
-    return bool(node.tag == f"{W}sym")
+    if node.tag != f"{W}sym":
+        return False
+
+    code_prefix = node.get(f"{W}char")[:-2]
+    node.set(f"{W}char", code_prefix + SYMBOL_BOXES[_get_symbol_font_and_code(node)])
+    return True
 
 
 def _clear_docx_placeholder_text(node: Element) -> None:
@@ -231,12 +242,12 @@ class WordFile:
             for cell in iter_word_children(row, "tc"):
                 span = int(read_word_value(cell, "tcPr/gridSpan", "1") or 1)
                 paragraphs = [*iter_word_children(cell, "p")]
-                if read_word_value(cell, "tcPr/vMerge", "continue") == "continue" and left in field_index_by_column:
-                    field = self.fields[field_index_by_column[left]]
-                    self.fields[field_index_by_column[left]] = field._replace(
-                        area=field.area._replace(bottom=self._row)
-                    )
-                elif any(True for _ in iter_word_children(cell, "tbl")):
+                continues_merge = read_word_value(cell, "tcPr/vMerge", "continue") == "continue"
+                if continues_merge and left in field_index_by_column:
+                    index = field_index_by_column[left]
+                    merged_area = self.fields[index].area._replace(bottom=self._row)
+                    self.fields[index] = self.fields[index]._replace(area=merged_area)
+                elif list(iter_word_children(cell, "tbl")):
                     cells_with_tables.append(cell)
                 elif paragraphs:
                     field_index_by_column[left] = len(self.fields)
