@@ -57,7 +57,7 @@ def _has_active_station_keeper(group: Group, offices: Sequence[Office], day: dat
         return True
 
     current_offices = (office for office in offices if office.starts_on <= day <= (office.ends_on or day))
-    return any(not (office.person and office.person.left_on) for office in current_offices)
+    return any(office.person is None or not office.person.left_on for office in current_offices)
 
 
 def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
@@ -166,10 +166,8 @@ def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: dat
         text = f"您在{station_name}预约的书因损坏、遗失或下架，暂时无法借阅。有书后将为您预留。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "您预约的书暂时无法借阅", station_name))
 
-    if any(
-        copy.state == Copy.State.TRAVELLING and copy.box and copy.box.target_id == loan.station_id
-        for copy in usable_copies
-    ):
+    boxes_in_transit = [copy.box for copy in usable_copies if copy.state == Copy.State.TRAVELLING and copy.box]
+    if any(box.target_id == loan.station_id for box in boxes_in_transit):
         return None
 
     local_copies = [
@@ -181,21 +179,20 @@ def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: dat
         for copy in usable_copies
         if copy.state == Copy.State.KEPT and copy.pk not in taken_ids and copy not in local_copies
     ]
-    free_elsewhere = [copy for copy in free_elsewhere if copy.home_id == loan.station_id or not local_copies]
+    if local_copies:  # a station that has copies fetches back only its own
+        free_elsewhere = [copy for copy in free_elsewhere if copy.home_id == loan.station_id]
     if position < len(free_elsewhere):
         other_station_name = free_elsewhere[position].station.facility.name
         text = f"您预约的书目前在{other_station_name}，社区会设法调回{station_name}并为您预留，您也可以直接前往借阅。"
-        return Obstacle(
-            Cause.ELSEWHERE,
-            MessageWording(
-                text, ShortMessage("书在别处，调回后为您预留", title="您预约的书", note=f"目前在{other_station_name}")
-            ),
-        )
+        short = ShortMessage("书在别处，调回后为您预留", title="您预约的书", note=f"目前在{other_station_name}")
+        return Obstacle(Cause.ELSEWHERE, MessageWording(text, short))
 
     if not local_copies:
         text = f"您预约的书目前不在{station_name}，社区会设法调回并为您预留。"
         return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station_name))
-    if position == 0 and all(due_by_copy.get(copy.pk, today) + GRACE < today for copy in local_copies):
+
+    are_all_overdue = all(copy.pk in due_by_copy and due_by_copy[copy.pk] + GRACE < today for copy in local_copies)
+    if position == 0 and are_all_overdue:
         text = f"您在{station_name}预约的书，上一位读者逾期未还，社区正在催还，归还后将为您预留。"
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "您预约的书尚未归还，正在催还", station_name))
 
@@ -216,8 +213,11 @@ def _list_book_arrangements(stock: _ItemStock, today: date) -> Iterator[Arrangem
             arrangement = _build_loan_arrangement(loan, station_name, loan.due_on, obstacle, all_clear, today=today)
             yield replace(arrangement, detail=_("排队中"))
         elif loan.state == State.READY:
-            obstacle = Obstacle(Cause.NOT_BROUGHT) if loan.to_door and loan.due_on < today else None
-            arrangement = _build_loan_arrangement(loan, station_name, loan.due_on, obstacle, None, today=today)
+            is_delivery_late = loan.to_door and loan.due_on < today
+            obstacle = Obstacle(Cause.NOT_BROUGHT) if is_delivery_late else None
+            arrangement = _build_loan_arrangement(
+                loan, station_name, loan.due_on, obstacle, all_clear=None, today=today
+            )
             yield replace(arrangement, detail=_("待取书"))
 
 
@@ -231,8 +231,9 @@ def _find_reservation_obstacle(
     lendable_count = sum(copy.state == Copy.State.KEPT for copy in item_stock.copies)
     starts_at, _ends_at = get_requested_loan_period(loan)
     first_day = to_local_date(starts_at)
+    needed_from, needed_until = get_item_unavailable_period(loan)
 
-    if count_spare_copies(lendable_count, loans_ahead, *get_item_unavailable_period(loan), now) <= 0:
+    if count_spare_copies(lendable_count, loans_ahead, needed_from, needed_until, now) <= 0:
         text = f"您预约的“{title}”因损坏、遗失或下架，可能无法借出。前来领取前请先致电{station_name}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))
 
@@ -242,10 +243,7 @@ def _find_reservation_obstacle(
             lent.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
             lent.ends_at = end_of_day(lent.due_on)
 
-    if (
-        count_spare_copies(lendable_count, [*loans_ahead, *lent_to_others], *get_item_unavailable_period(loan), now)
-        <= 0
-    ):
+    if count_spare_copies(lendable_count, [*loans_ahead, *lent_to_others], needed_from, needed_until, now) <= 0:
         text = (
             f"您预约{format_chinese_date(first_day)}使用的“{title}”仍被他人借用，可能无法按时还回{station_name}。"
             "前来领取前请先电话确认。"
@@ -253,12 +251,11 @@ def _find_reservation_obstacle(
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "他人尚未归还，请先来电确认", title))
 
     fetch_on = loan.fetch_on
-    if (
-        fetch_on
-        and today <= fetch_on
-        and to_local_date(loan.asked_at) < first_day
-        and not open_days.is_open_on(loan.station.facility, fetch_on)
-    ):
+    was_asked_in_advance = to_local_date(loan.asked_at) < first_day
+    if fetch_on is None or fetch_on < today or not was_asked_in_advance:
+        return None
+
+    if not open_days.is_open_on(loan.station.facility, fetch_on):
         text = f"{station_name}到{format_chinese_date(first_day)}都不开放，您预约的“{title}”无法领取，请来电改约。"
         return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "当天不开放，请来电改约", title))
 

@@ -59,12 +59,11 @@ TILES = (Round.Kind.CHECK, Round.Kind.WELFARE, Round.Kind.HANDOUT, Round.Kind.IN
 
 def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, str]:
     """Return who can be given a round in these communities: the viewer and, for a single community, its workers."""
-    colleagues = (
-        list_grid_worker_candidates(community_paths, to_local_date(now))[community_paths[0]]
-        if len(community_paths) == 1
-        else {}
-    )
-    return {viewer.ref: viewer.name} | colleagues
+    handlers = {viewer.ref: viewer.name}
+    if len(community_paths) == 1:
+        [community_path] = community_paths
+        handlers |= list_grid_worker_candidates(community_paths, to_local_date(now))[community_path]
+    return handlers
 
 
 def build_initial_terms(kind: str, viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, Any]:
@@ -111,7 +110,9 @@ class ListedResidents:
     def people(self) -> QuerySet[Person]:
         """Those of them who live where the viewer makes rounds."""
         people = self.list_query.select_people().filter(self.viewer.build_scope_filter(ROUND_PERMISSION), left_on=None)
-        return people.filter(uuid__in=list(filter(None, self.ticked))) if self.ticked else people
+        if not self.ticked:
+            return people
+        return people.filter(uuid__in=[uuid for uuid in self.ticked if uuid])  # an unreadable one is None
 
     def find_targets(self) -> TargetList:
         """Return them as targets; a list that is only filtered can be chosen again when the round is repeated."""
@@ -210,9 +211,8 @@ class StartPage:
         terms = form.read_terms()
         require(terms.questions or not self.template.questions, _("请至少保留一个问题。"))
         if self.kind == Round.Kind.CHECK:
-            terms = replace(
-                terms, questions=[replace(question, optional=bool(question.fact)) for question in terms.questions]
-            )
+            questions = [replace(question, optional=bool(question.fact)) for question in terms.questions]
+            terms = replace(terms, questions=questions)
 
         values = form.cleaned_data
         targets = self._find_targets(values["targets"], values.get("areas", ()))
@@ -292,10 +292,10 @@ def start_round(request: Request, kind: str) -> HttpResponse:
             messages.warning(request, caught.why)
             return redirect(listed_residents.url)
 
-    subject = ActionSubject(
-        title=_("居民档案") if listed_residents.is_given else _("上门任务"),
-        url=listed_residents.url if listed_residents.is_given else reverse("rounds:list"),
-        facts="rounds/listed_people.html" if listed_residents.is_given else "",
-        context=page.build_context,
-    )
+    if listed_residents.is_given:
+        subject = ActionSubject(
+            title=_("居民档案"), url=listed_residents.url, facts="rounds/listed_people.html", context=page.build_context
+        )
+    else:
+        subject = ActionSubject(title=_("上门任务"), url=reverse("rounds:list"), facts="", context=page.build_context)
     return serve_action(request, subject, page.build_action())

@@ -129,19 +129,16 @@ class SentDoor:
         """Return the answers by stop, with each fact given to every round that asks for it."""
         all_unchanged = self.pressed == ALL_UNCHANGED
         answers = {section.stop.pk: section.form.read_answers(all_unchanged=all_unchanged) for section in self.sections}
-        asked_facts = [
-            (section.stop, question)
-            for section in self.sections
-            for question in section.stop.round.questions
-            if question.fact
-        ]
+        fact_questions = []
+        for section in self.sections:
+            fact_questions += [(section.stop, question) for question in section.stop.round.questions if question.fact]
 
         fact_answers = {
             (stop.person_id, question.fact): answers[stop.pk][question.key]
-            for stop, question in asked_facts
+            for stop, question in fact_questions
             if question.key in answers[stop.pk]
         }
-        for stop, question in asked_facts:
+        for stop, question in fact_questions:
             if shared_answer := fact_answers.get((stop.person_id, question.fact)):
                 answers[stop.pk].setdefault(question.key, shared_answer)
         return answers

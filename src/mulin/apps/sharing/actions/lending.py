@@ -81,7 +81,8 @@ def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
         copy.loans.filter(state=State.LOST).update(state=State.BACK)
     if copy.station_id != station.pk or copy.state == Copy.State.TRAVELLING:
         copy.box = None
-    copy.state = Copy.State.BROKEN if copy.state == Copy.State.BROKEN else Copy.State.KEPT
+    if copy.state != Copy.State.BROKEN:
+        copy.state = Copy.State.KEPT
     copy.station = station
     copy.seen_at = now
     copy.save(update_fields=["state", "station", "box", "seen_at"])
@@ -107,6 +108,15 @@ def _end_loan(loan: Loan, now: datetime) -> None:
     reminders.withdraw_loan_reminder(loan, now)
 
 
+def _find_current_loan(copy: Copy, open_loans: list[Loan]) -> Loan | None:
+    """Return the loan on which a copy is out, if there is one."""
+    return next((loan for loan in open_loans if loan.copy_id == copy.pk and loan.state == State.OUT), None)
+
+
+def _was_just_lent(loan: Loan, now: datetime) -> bool:
+    return loan.out_at is not None and now - loan.out_at < SIMULTANEOUS_SCAN_WINDOW
+
+
 def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> ReturnResult:
     """Record that a copy is back at a station; repeating the scan, or scanning a copy not on loan, is harmless."""
     require_station_keeper(by, station, now)
@@ -114,16 +124,13 @@ def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> R
         copy = _lock_scanned_copy(copy, station)
         open_loans = list(copy.item.loans.filter(state__in=OPEN_STATES))
         was_lost = copy.state == Copy.State.LOST
-        loan = next(
-            (open_loan for open_loan in open_loans if open_loan.copy_id == copy.pk and open_loan.state == State.OUT),
-            None,
-        )
+        loan = _find_current_loan(copy, open_loans)
         if loan:
             _end_loan(loan, now)
 
         _put_copy_on_shelf(copy, station, now)
         if not any(open_loan.state in WAITING_STATES for open_loan in open_loans):
-            return ReturnResult(copy, loan, was_lost, None)
+            return ReturnResult(copy, loan, was_lost, reserved_for=None)
 
         assign_free_copies(copy.item, now)
         recheck_item_reservations(copy.item, now)
@@ -152,21 +159,14 @@ def lend_copy(
     with transaction.atomic():
         copy = _lock_scanned_copy(copy, station)
         open_loans = _list_item_and_borrower_loans(copy.item, person)
-        current_loan = next((loan for loan in open_loans if loan.copy_id == copy.pk and loan.state == State.OUT), None)
-        if (
-            current_loan
-            and current_loan.person_id == person.pk
-            and not _find_due_reservation(copy.item, person, open_loans, now)
-        ):
+        current_loan = _find_current_loan(copy, open_loans)
+        is_own_loan = current_loan is not None and current_loan.person_id == person.pk
+        if current_loan and is_own_loan and not _find_due_reservation(copy.item, person, open_loans, now):
             objections = _try_loan_renewal(current_loan, now, override=override)
-            return LendResult(None if objections else current_loan, already_borrowed=True, objections=objections)
+            renewed_loan = None if objections else current_loan
+            return LendResult(renewed_loan, already_borrowed=True, objections=objections)
 
-        if (
-            current_loan
-            and current_loan.person_id != person.pk
-            and current_loan.out_at
-            and now - current_loan.out_at < SIMULTANEOUS_SCAN_WINDOW
-        ):
+        if current_loan and not is_own_loan and _was_just_lent(current_loan, now):
             return _handle_simultaneous_scan(copy.item, person, station, open_loans, now)
 
         # The copy is at the counter, so whatever the records say, it has come back and is at this station.
@@ -239,14 +239,13 @@ def _list_reasons_against_lending(
     )
     held_for_another = any(loan.copy_id == copy.pk and loan.person_id != person.pk for loan in open_loans)
     held_for_borrower = any(loan.copy_id == copy.pk and loan.person_id == person.pk for loan in open_loans)
-    home_request = loans.find_request_at_home_station(copy) if copy.item.is_book and not held_for_borrower else None
-    send_home_message = (
-        _("%(station)s有读者预约了此书，请送回。") % {"station": home_request.station} if home_request else ""
-    )
+    home_request = None
+    if copy.item.is_book and not held_for_borrower:
+        home_request = loans.find_request_at_home_station(copy)
 
     reasons = []
     if home_request and home_request.person_id != person.pk:
-        reasons.append(send_home_message)
+        reasons.append(_("%(station)s有读者预约了此书，请送回。") % {"station": home_request.station})
     if not has_reservation:
         reasons.append(terms.describe_quantity_objection(borrowed_count))
     if person.left_on:
@@ -290,9 +289,9 @@ def _check_out_copy(
         copy, person, terms, open_loans, has_reservation=reservation is not None
     )
 
-    existing_request = (
-        next(iter(_list_borrower_requests(item, person, open_loans)), None) if item.is_book else reservation
-    )
+    existing_request = reservation
+    if item.is_book:
+        existing_request = next(iter(_list_borrower_requests(item, person, open_loans)), None)
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
 
@@ -334,6 +333,16 @@ def _check_out_copy(
     return LendResult(loan)
 
 
+def _is_awaited_by_other_readers(loan: Loan, other_loans: list[Loan]) -> bool:
+    """Return whether somebody queues for a lent book at the loan's station or at the copy's home station."""
+    stations_with_queue = {other.station_id for other in other_loans if other.state == State.ASKED}
+    if not stations_with_queue:
+        return False
+
+    home_station_id = loan.copy.home_id if loan.copy else None
+    return loan.station_id in stations_with_queue or home_station_id in stations_with_queue
+
+
 def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
     """Restart a loan's period from today, or return the objections; a second renewal that day does nothing."""
     item = loan.item
@@ -342,7 +351,8 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     last_day = terms.compute_last_day(today)
     due_on = compute_due_date(loan.station, last_day, now)
 
-    if due_on <= loan.due_on or item.kind == ItemKind.ROOM or (loan.out_at and to_local_date(loan.out_at) == today):
+    was_lent_today = loan.out_at and to_local_date(loan.out_at) == today
+    if due_on <= loan.due_on or item.kind == ItemKind.ROOM or was_lent_today:
         return []
 
     other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
@@ -350,18 +360,15 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     if loan.renewals >= terms.renewals:
         objections.append(_("最多续借 %(most)s 次（%(why)s）。") % {"most": terms.renewals, "why": terms.source_label})
 
-    stations_with_queue = {other.station_id for other in other_loans if other.state == State.ASKED}
-    if (
-        item.is_book
-        and stations_with_queue
-        and stations_with_queue & {loan.station_id, loan.copy and loan.copy.home_id}
-    ):
+    if item.is_book and _is_awaited_by_other_readers(loan, other_loans):
         objections.append(_("已有其他读者预约此书。"))
 
     if not item.is_book:
         fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
-        if fitted_dates and fitted_dates[0] > loan.due_on:
-            due_on, last_day = fitted_dates
+        fitted_due_on, fitted_last_day = fitted_dates or (loan.due_on, last_day)
+        if fitted_due_on > loan.due_on:
+            due_on = fitted_due_on
+            last_day = fitted_last_day
         else:
             objections.append(_("后续时段已被他人预约。"))
 

@@ -49,6 +49,7 @@ Why = Loan.Why
 WEEK = timedelta(days=7)
 BOOKING_HORIZON = timedelta(days=366)
 MOST_WEEKS = 52
+_MAX_ANSWER_LENGTH = 200  # that of `Loan.answer`
 
 
 @dataclass(frozen=True)
@@ -83,24 +84,31 @@ def format_replacement_borrower_key(group: int, item: int) -> str:
     return f"borrower:{group}:{item}"
 
 
+def _count_copies_left_for(loan: Loan, stock: int, open_loans: list[Loan], now: datetime) -> int:
+    """Count the copies of an item that are spare for as long as a requested loan would take one."""
+    starts_at, ends_at = get_item_unavailable_period(loan)
+    return count_spare_copies(stock, open_loans, starts_at, ends_at, now)
+
+
+def _ends_in_future(loan: Loan, now: datetime) -> bool:
+    _starts_at, ends_at = get_requested_loan_period(loan)
+    return ends_at > now
+
+
 def list_unavailable_reservation_dates(
     item: Item, requested_loans: list[Loan], open_loans: list[Loan], now: datetime
 ) -> list[tuple[Loan, str]]:
     """Return the requested dates that are taken; for a room, each with the clashing booking from any app."""
     if item.facility_id is None:
         stock = loans.count_lendable_copies(item)
-        return [
-            (loan, "")
-            for loan in requested_loans
-            if count_spare_copies(stock, open_loans, *get_item_unavailable_period(loan), now) <= 0
-        ]
+        return [(loan, "") for loan in requested_loans if _count_copies_left_for(loan, stock, open_loans, now) <= 0]
 
     loan_by_booking = {
         bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in requested_loans
     }
-    with override("zh-hans"):
+    with override("zh-hans"):  # the description is stored as the loan's answer
         return [
-            (loan_by_booking[booking], bookings.describe_booking(clashing_booking)[:200])
+            (loan_by_booking[booking], bookings.describe_booking(clashing_booking)[:_MAX_ANSWER_LENGTH])
             for booking, clashing_booking in bookings.find_booking_conflicts(list(loan_by_booking)).items()
         ]
 
@@ -125,6 +133,14 @@ def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, a
     loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
+def _require_may_borrow_for_group(group: Group | None, by: Viewer, today: date, *, is_keeper: bool) -> None:
+    if group is None or is_keeper:
+        return
+
+    may_act_for_group = by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today)
+    require(may_act_for_group, _("只有在该组织任职的人员才能代其借用。"))
+
+
 def reserve_item(
     *,
     item: Item,
@@ -146,10 +162,7 @@ def reserve_item(
     require_may_request_loan(person, station, by, now)
     is_keeper = is_station_keeper(by, station, now)
     spans = wish.list_spans(now)
-    require(
-        group is None or is_keeper or by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today),
-        _("只有在该组织任职的人员才能代其借用。"),
-    )
+    _require_may_borrow_for_group(group, by, today, is_keeper=is_keeper)
 
     with transaction.atomic():
         if (earlier_series := idempotency.claim_form_token(key, now=now)) is not None:
@@ -194,8 +207,9 @@ def reserve_item(
             loan.overruled = bool(objections)
             loan.starts_at = starts_at
             loan.ends_at = ends_at
-            loan.due_on = to_local_date(ends_at - timedelta(seconds=1))
-            loan.to_path = get_community_path(group.place_path) if group else loan.to_path
+            loan.due_on = to_local_date(ends_at - timedelta(seconds=1))  # an end at midnight belongs to the day before
+            if group:
+                loan.to_path = get_community_path(group.place_path)
             _fit_loan_to_opening_days(loan, open_days, today, at_counter=is_keeper)
             new_loans.append(loan)
 
@@ -240,28 +254,27 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
             for requested in open_loans
             if requested.series == loan.series and requested.state == State.ASKED and not item.is_book
         ]
-        future_dates = [requested for requested in requested_dates if get_requested_loan_period(requested)[1] > now]
+        future_dates = [requested for requested in requested_dates if _ends_in_future(requested, now)]
         require(future_dates or not requested_dates, _("申请的借用时间已过，不能再同意。"))
         requested_dates = future_dates
 
         stock = loans.count_lendable_copies(item)
         use_counts = loans.count_item_uses_per_borrower(item, today.year)
-        approval = ApprovalResult([], [], [])
+        approval = ApprovalResult(approved=[], taken=[], behind=[])
         for requested, clash in list_unavailable_reservation_dates(item, requested_dates, open_loans, now):
             requested.answer = clash
             close_loan(requested, State.MISSED, now, Why.TAKEN)
             approval.taken.append(requested)
 
         is_weekly = Loan.objects.filter(series=loan.series).count() > 1
-        for requested in (requested for requested in requested_dates if requested.state == State.ASKED):
+        available_dates = [requested for requested in requested_dates if requested.state == State.ASKED]
+        for requested in available_dates:
             priority = loans.compute_request_priority(requested, use_counts)
             ahead_count = sum(
                 loans.compute_request_priority(competitor, use_counts) < priority
                 for competitor in loans.list_competing_requests(requested, open_loans, now)
             )
-            if ahead_count and ahead_count >= count_spare_copies(
-                stock, open_loans, *get_item_unavailable_period(requested), now
-            ):
+            if ahead_count and ahead_count >= _count_copies_left_for(requested, stock, open_loans, now):
                 approval.behind.append(requested)
             else:
                 # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
@@ -276,7 +289,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
             for competitor in loans.list_competing_requests(approved, open_loans, now)
         }
         for competitor in competitors:
-            if count_spare_copies(stock, open_loans, *get_item_unavailable_period(competitor), now) <= 0:
+            if _count_copies_left_for(competitor, stock, open_loans, now) <= 0:
                 why = Why.TURN if use_counts[competitor.taker] > use_counts[loan.taker] else Why.EARLIER
                 close_loan(competitor, State.MISSED, now, why)
                 notices.notify_borrower(competitor, notices.MISSED, now)

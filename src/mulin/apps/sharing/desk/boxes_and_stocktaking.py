@@ -46,6 +46,8 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 SHOWN = 30
 JOINS = ("station__facility", "target__facility")
+_MAX_QUOTED_LENGTH = 40  # characters of an unclear scan that a warning repeats
+_STOCKTAKES_SHOWN = 5
 
 
 def _build_box_state_cell(box: Box) -> Cell:
@@ -92,7 +94,7 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("箱码"),
-                lambda box: Cell(box.barcode, reverse("sharing:box", args=[box.uuid])),
+                lambda box: Cell(box.barcode, href=reverse("sharing:box", args=[box.uuid])),
                 sort="barcode",
             ),
             Column(gettext_lazy("状态"), _build_box_state_cell),
@@ -114,7 +116,8 @@ def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out:
     copies = [matches[0] for matches in matches_by_scan.values() if len(matches) == 1]
     unpacked_copies = boxes.pack_book_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
 
-    if unclear_scans := [text[:40] for text, matches in matches_by_scan.items() if len(matches) != 1]:
+    unclear_scans = [text[:_MAX_QUOTED_LENGTH] for text, matches in matches_by_scan.items() if len(matches) != 1]
+    if unclear_scans:
         messages.warning(request, _("以下条码未登记或对应多件：%(codes)s") % {"codes": _("、").join(unclear_scans)})
     if unpacked_copies:
         titles = _("、").join(str(copy.item) for copy in unpacked_copies)
@@ -134,7 +137,9 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
 
     # The target station acts on a box in transit, and the sending station on any other.
     acting_end = box.target if box.sent_at else box.station
-    station: Station = acting_end if acting_end and acting_end in managed_ends else managed_ends[0]
+    station: Station = managed_ends[0]
+    if acting_end and acting_end in managed_ends:
+        station = acting_end
     can_pack = box.station in managed_ends and not box.sent_at
     list_url = reverse("sharing:boxes", args=[station.uuid])
 
@@ -239,7 +244,8 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
                     messages.info(request, _("%(thing)s实际在架，已更正记录。") % {"thing": copy.item})
             return redirect("sharing:stocktake", uuid)
 
-    stocktakes = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
+    newest_first = Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")
+    stocktakes = list(newest_first[:_STOCKTAKES_SHOWN])
     running = next((stocktake for stocktake in stocktakes if stocktake.ended_at is None), None)
     finished = [stocktake for stocktake in stocktakes if stocktake.ended_at]
     context = {"station": station, "form": form, "running": running, "past": finished}

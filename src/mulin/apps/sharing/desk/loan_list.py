@@ -79,17 +79,21 @@ def _build_item_cell(row: LoanRow) -> Cell:
         span = render_to_string("sharing/span.html", {"loan": loan, "starts": loan.starts_at, "ends": loan.ends_at})
         note = collapse_whitespace(span)
 
-    tags = [(_("每周一次，%(times)s 次") % {"times": row.times}, "lake")] if row.times > 1 else []
+    tags = []
+    if row.times > 1:
+        tags.append((_("每周一次，%(times)s 次") % {"times": row.times}, "lake"))
     if loan.to_door:
         tags.append((_("送上门"), "lake"))
-    return Cell(loan.item.title, reverse("sharing:loan", args=[loan.uuid]), note, tags=tuple(tags))
+    return Cell(loan.item.title, href=reverse("sharing:loan", args=[loan.uuid]), note=note, tags=tuple(tags))
 
 
 def _build_borrower_cell(row: LoanRow) -> Cell:
     person = row.loan.person
     group = row.loan.group
-    tags = ((_("已迁出或去世"), "gold"),) if person and person.left_on else ()
-    return Cell(person.name if person else _("已匿名"), note=group.title if group else "", tags=tags)
+    name = person.name if person else _("已匿名")
+    has_left = person and person.left_on
+    tags = ((_("已迁出或去世"), "gold"),) if has_left else ()
+    return Cell(name, note=group.title if group else "", tags=tags)
 
 
 def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
@@ -141,15 +145,19 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
             [row.loan.person.uuid for row in rows if row.loan.person], "loans", gettext_noop("导出借用记录")
         )
     )
+    rows = [LoanRow(loan, date_count) for loan, date_count in loans.group_loans_by_request(tab_loans)]
+    views = []
+    for code, title, count in loans.count_loans_per_tab(station, today):
+        is_open_by_default = code == tab and "pile" not in request.GET
+        href = "?" if is_open_by_default else f"?pile={code}"
+        views.append(ListTab(title, href, count))
+
     listing = Listing(
         title=gettext_lazy("借用记录"),
         parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=[LoanRow(loan, date_count) for loan, date_count in loans.group_loans_by_request(tab_loans)],
-        views=[
-            ListTab(title, "?" if code == tab and "pile" not in request.GET else f"?pile={code}", count)
-            for code, title, count in loans.count_loans_per_tab(station, today)
-        ],
+        rows=rows,
+        views=views,
         filters=[
             SearchFilter(_("名称、条码或借用人"), ["loan__item__title", "loan__copy__barcode", "loan__person__name"]),
             ChoiceFilter("kind", _("类别"), ItemKind.choices, "loan__item__kind"),
